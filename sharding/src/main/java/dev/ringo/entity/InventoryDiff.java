@@ -55,6 +55,15 @@ final class InventoryDiff {
       return replicaSet.replicas().members().stream()
           .anyMatch(member -> member.node().equals(node) && member.store() == store);
     }
+
+    /** Whether a store's replica is older than this one, or is missing although it is listed. */
+    boolean isAheadOf(Optional<PublishedReplica> replica, NodeId node, long store) {
+      if (replica.isEmpty()) {
+        return lists(node, store);
+      }
+      int order = replicaSet.compareTo(replica.get().replicaSetAt());
+      return order > 0 || (order == 0 && replica.get().log().last() < last);
+    }
   }
 
   /**

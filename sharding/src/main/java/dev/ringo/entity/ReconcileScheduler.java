@@ -120,8 +120,6 @@ final class ReconcileScheduler {
       ActorSystem<?> system, OwnerSettings settings, Consumer<Reconcile> owners) {
     ReconcileScheduler scheduler = new ReconcileScheduler(system, settings, owners);
     scheduler.local.subscribe(scheduler::onChange);
-    scheduler.local.newer().subscribe(scheduler::onChange);
-    scheduler.local.longer().subscribe(scheduler::onChange);
     scheduler.catalog.subscribe(scheduler.changedDomains::add);
     BackgroundTask.repeatWhenDue(
         system, "ringo-reconcile", Duration.ofNanos(BATCH_NANOS), scheduler.wakeUp, scheduler::run);

@@ -41,7 +41,7 @@ import java.util.function.Consumer;
  * committed, and then they are truncated.
  *
  * <p>The comparison is repeated when another node is lost or restarts, because only an owner on it
- * may have known that a replica here is lagging.
+ * may have known that a replica here is lagging, or was never created.
  *
  * <p>Runs on its own thread, which blocks until the other nodes have replied.
  */
@@ -145,10 +145,12 @@ final class StartCheck {
       Map<ChunkId, Long> longer = new HashMap<>();
       if (compareWith(node, store, other -> recordDifference(other, store, longer))) {
         local.longer().update(node, longer);
+        longer.keySet().forEach(local::changed);
         checked.add(node);
         compared.add(process);
       }
-    } else if (!compared.contains(process) && compareWith(node, store, this::suspectIfBehind)) {
+    } else if (!compared.contains(process)
+        && compareWith(node, store, other -> suspectIfBehind(other, store))) {
       compared.add(process);
     }
   }
@@ -198,9 +200,7 @@ final class StartCheck {
     ChunkId chunk = other.info().id();
     Optional<PublishedReplica> found = local.replicaOf(chunk);
     if (found.isEmpty()) {
-      if (other.lists(self, store) && !catalog.isRemoved(other.info())) {
-        local.suspect().add(chunk);
-      }
+      suspectIfBehind(other, store);
       return;
     }
     PublishedReplica replica = found.get();
@@ -210,22 +210,18 @@ final class StartCheck {
     if (isLagging) {
       longer.put(chunk, other.last());
     }
-    boolean hasMissedSet = local.newer().isMissedBy(replica, other.replicaSet());
-    if (!hasMissedSet && isShorter && (!isLagging || replica.isClosed())) {
+    if (local.newer().isMissedBy(replica, other.replicaSet())) {
+      local.changed(chunk);
+    } else if (isShorter && (!isLagging || replica.isClosed())) {
       local.suspect().add(chunk);
     }
   }
 
   /** Records nothing lasting, because the other replica may be the one that has to give way. */
-  private void suspectIfBehind(RemoteReplica other) {
+  private void suspectIfBehind(RemoteReplica other, long store) {
     ChunkId chunk = other.info().id();
-    local
-        .replicaOf(chunk)
-        .filter(
-            replica -> {
-              int order = other.replicaSet().compareTo(replica.replicaSetAt());
-              return order > 0 || (order == 0 && replica.log().last() < other.last());
-            })
-        .ifPresent(behind -> local.suspect().add(chunk));
+    if (other.isAheadOf(local.replicaOf(chunk), self, store) && !catalog.isRemoved(other.info())) {
+      local.suspect().add(chunk);
+    }
   }
 }

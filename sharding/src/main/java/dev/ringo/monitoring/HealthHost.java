@@ -107,8 +107,6 @@ public final class HealthHost {
     store = StoreHealth.get(system);
     totals = new HealthAggregator(view.self().orElseThrow().id(), new LocalSource());
     local.subscribe(totals::changed);
-    local.newer().subscribe(totals::changed);
-    local.longer().subscribe(totals::changed);
     catalog.subscribeToChunks(totals::changed);
   }
 

@@ -3,11 +3,9 @@ package dev.ringo.replica;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
 /**
@@ -17,7 +15,6 @@ import java.util.function.Function;
 public final class LongerReplicas {
 
   private final Function<ChunkId, Optional<PublishedReplica>> local;
-  private final List<ReplicaListener> listeners = new CopyOnWriteArrayList<>();
 
   /** The last indexes of each node's longer replicas. */
   private final Map<NodeId, Map<ChunkId, Long>> lastIndexesByNode = new ConcurrentHashMap<>();
@@ -30,7 +27,6 @@ public final class LongerReplicas {
   public void update(NodeId node, Map<ChunkId, Long> lastIndexes) {
     lastIndexesByNode.compute(
         node, (same, before) -> lastIndexes.isEmpty() ? null : Map.copyOf(lastIndexes));
-    listeners.forEach(listener -> lastIndexes.keySet().forEach(listener::onChange));
   }
 
   /** Forgets the replicas of all other nodes, and of nodes that are no longer ahead. */
@@ -54,10 +50,5 @@ public final class LongerReplicas {
   private static boolean lags(PublishedReplica replica, Map<ChunkId, Long> ofNode) {
     return !replica.isClosed()
         && replica.log().last() < ofNode.getOrDefault(replica.info().id(), 0L);
-  }
-
-  /** Adds a listener that is called when a local replica is found to be shorter than another. */
-  public void subscribe(ReplicaListener listener) {
-    listeners.add(listener);
   }
 }

@@ -2,10 +2,8 @@ package dev.ringo.replica;
 
 import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.ChunkId;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Replica sets on other nodes that are newer than those of the local replicas. A replica that
@@ -15,7 +13,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class NewerReplicaSets {
 
   private final Map<ChunkId, ReplicaSetAt> replicaSets = new ConcurrentHashMap<>();
-  private final List<ReplicaListener> listeners = new CopyOnWriteArrayList<>();
   private volatile boolean areAllCompared;
 
   NewerReplicaSets() {}
@@ -27,7 +24,6 @@ public final class NewerReplicaSets {
     boolean isMissed = other.compareTo(replica.replicaSetAt()) > 0;
     if (isMissed) {
       replicaSets.merge(replica.info().id(), other, (a, b) -> a.compareTo(b) < 0 ? b : a);
-      listeners.forEach(listener -> listener.onChange(replica.info().id()));
     }
     return isMissed;
   }
@@ -54,10 +50,5 @@ public final class NewerReplicaSets {
   /** Whether a local replica has missed a known replica set, or may not have been compared yet. */
   public boolean mayBeMissedBy(PublishedReplica replica) {
     return !areAllCompared || isMissedBy(replica);
-  }
-
-  /** Adds a listener that is called when a local replica is found to have missed a replica set. */
-  public void subscribe(ReplicaListener listener) {
-    listeners.add(listener);
   }
 }

@@ -72,4 +72,17 @@ final class InventoryDiffTest {
     theirs.put(chunk.id(), replica(chunk, node(2), List.of(node(2), node(3)), 9));
     assertThat(differences()).isEmpty();
   }
+
+  @Test
+  void aListedStoreIsBehindIfItsReplicaIsShorterOrWasNeverCreated() {
+    ChunkInfo chunk = chunks(1).toList().get(0);
+    List<NodeId> members = List.of(node(1), node(2));
+    PublishedReplica complete = replica(chunk, node(2), members, 9);
+    PublishedReplica shorter = replica(chunk, node(2), members, 8);
+    var other = new InventoryDiff.RemoteReplica(chunk, complete.replicaSetAt(), 9);
+    assertThat(other.isAheadOf(Optional.of(complete), node(2), STORE)).isFalse();
+    assertThat(other.isAheadOf(Optional.of(shorter), node(2), STORE)).isTrue();
+    assertThat(other.isAheadOf(Optional.empty(), node(2), STORE)).isTrue();
+    assertThat(other.isAheadOf(Optional.empty(), node(3), STORE)).isFalse();
+  }
 }
