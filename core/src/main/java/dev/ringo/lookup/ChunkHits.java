@@ -5,8 +5,8 @@ import java.util.List;
 /**
  * A key's values in one replica of a chunk.
  *
- * @param next the index from which to continue; 0 if there are no more, and negative if the replica
- *     could not be read
+ * @param next the index from which to continue; 0 if there are no more, and negative if the chunk
+ *     has to be read directly
  * @param nextBytes the size of the entry at {@code next}; 0 if unknown
  */
 public record ChunkHits<V>(long chunk, List<V> values, long next, int nextBytes) {

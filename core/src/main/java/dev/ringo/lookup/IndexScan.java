@@ -17,8 +17,15 @@ import static dev.ringo.lookup.ChunkSet.NONE;
  */
 public final class IndexScan<V> {
 
-  /** Maximum number of entries and chunks that are examined for one reply but filtered out. */
+  /**
+   * Limits the entries and chunks that are examined but filtered out. A reply ends with the chunk in
+   * which it reaches the limit. A chunk that reaches it alone is left to a direct read, which can
+   * seek by time.
+   */
   static final int MAX_SKIPPED = 1024;
+
+  /** A filtered entry counts once more for each of these that it fills. */
+  private static final int PAGE_BYTES = 4096;
 
   /**
    * An entry in an index.
@@ -88,10 +95,11 @@ public final class IndexScan<V> {
   private ChunkHits<V> readChunk() {
     long chunk = hit.chunk();
     List<V> values = new ArrayList<>();
+    int skippedBefore = skipped;
     for (; hit != null && hit.chunk() == chunk; step()) {
-      // A backward search cannot resume inside a chunk.
-      boolean hasSkippedEnough = skipped >= MAX_SKIPPED && !search.isBackward();
-      if (hasSkippedEnough || bytes + hit.bytes() > search.maxBytes()) {
+      if (skipped - skippedBefore >= MAX_SKIPPED) {
+        return ChunkHits.unreadable(chunk);
+      } else if (bytes + hit.bytes() > search.maxBytes()) {
         return new ChunkHits<>(chunk, values, hit.index(), hit.bytes());
       }
       Optional<V> value;
@@ -101,7 +109,7 @@ public final class IndexScan<V> {
         return ChunkHits.unreadable(chunk);
       }
       if (value.isEmpty()) {
-        skipped++;
+        skipped += 1 + hit.bytes() / PAGE_BYTES;
       } else if (search.mode() == ValueSearch.Mode.ALL) {
         values.add(value.get());
         bytes += hit.bytes();

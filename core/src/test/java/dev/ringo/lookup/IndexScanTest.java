@@ -43,9 +43,22 @@ final class IndexScanTest {
   }
 
   @Test
-  void aReplyEndsAfterManyEntriesThatWereFilteredOut() {
-    assertThat(scan(Mode.ALL, 25, true).chunks())
-        .containsExactly(new ChunkHits<>(0, List.of(), IndexScan.MAX_SKIPPED + 1, 10));
+  void aChunkWithManyFilteredEntriesIsLeftToADirectRead() {
+    assertThat(scan(Mode.ALL, 25, true))
+        .isEqualTo(new NodeHits<>(List.of(ChunkHits.unreadable(0)), 1));
     assertThat(reads).isEqualTo(IndexScan.MAX_SKIPPED);
+  }
+
+  @Test
+  void aBackwardSearchIsBoundedByTheSizeOfTheFilteredEntries() {
+    NodeHits<Long> found =
+        IndexScan.run(
+            new ValueSearch(Mode.NEWEST, ChunkRange.sealed(0, 0), 128 * 1024),
+            (chunk, index) ->
+                LongStream.range(0, ENTRIES)
+                    .mapToObj(i -> new IndexScan.Hit<>(0, ENTRIES - i, 100_000, () -> read(i, true)))
+                    .iterator());
+    assertThat(reads).isLessThan(50);
+    assertThat(found.chunks()).containsExactly(ChunkHits.unreadable(0));
   }
 }

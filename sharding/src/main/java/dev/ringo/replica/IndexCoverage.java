@@ -86,6 +86,10 @@ final class IndexCoverage {
   /** The closed replicas that should be covered and are not. */
   private final Set<ChunkId> pending = ConcurrentHashMap.newKeySet();
 
+  /** The chunks whose source, if they have one, may list offsets that are no longer valid. */
+  private final Set<ChunkId> stale = ConcurrentHashMap.newKeySet();
+
+  private boolean areSourcesLoaded;
   private long version = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE / 2);
 
   IndexCoverage(IndexedNode node, Function<ChunkId, Optional<Source>> sources) {
@@ -97,16 +101,24 @@ final class IndexCoverage {
    * Only erasures change a closed replica, and they lower its number of entries. So a source with
    * more records than that has erased keys, whichever build of Ringo erased them.
    */
-  private static boolean covers(Source source, PublishedReplica replica) {
+  private boolean covers(Source source, PublishedReplica replica) {
     return source.identity().equals(IndexedReplica.identityOf(replica))
+        && !isStale(source.chunk())
         && source.records() <= replica.entries().entries()
         && !replica.stored().damage().hasUnknownKeys();
   }
 
   /** Reevaluates a chunk, and returns whether it has a replica or a source without the other. */
   synchronized boolean refresh(ChunkId chunk) {
-    Optional<PublishedReplica> replica = node.replicaOf(chunk).filter(IndexedReplica::isIndexable);
+    Optional<PublishedReplica> published = node.replicaOf(chunk);
+    Optional<PublishedReplica> replica = published.filter(IndexedReplica::isIndexable);
     Optional<Source> source = sources.apply(chunk);
+    if (source.isEmpty() && areSourcesLoaded) {
+      stale.remove(chunk);
+    } else if (published.isPresent() && !published.get().isSealed()) {
+      // A replica that lost its unsynced tail receives it again in other batches, at other offsets.
+      stale.add(chunk);
+    }
     if (replica.isPresent() && source.isPresent() && covers(source.get(), replica.get())) {
       cover(source.get(), replica.get());
       pending.remove(chunk);
@@ -121,6 +133,25 @@ final class IndexCoverage {
     return replica.isPresent() || source.isPresent();
   }
 
+  synchronized void onSourcesLoaded() {
+    areSourcesLoaded = true;
+    stale.removeIf(chunk -> sources.apply(chunk).isEmpty());
+  }
+
+  /** Whether a chunk's source can never cover it again. */
+  boolean isStale(ChunkId chunk) {
+    return stale.contains(chunk);
+  }
+
+  private void onMoved(Source source) {
+    synchronized (this) {
+      if (sources.apply(source.chunk()).filter(current -> current.id() == source.id()).isPresent()) {
+        stale.add(source.chunk());
+      }
+    }
+    node.onDamage(source.chunk());
+  }
+
   private void cover(Source source, PublishedReplica replica) {
     Row known = covered.get(source.chunk());
     if (known != null
@@ -130,7 +161,7 @@ final class IndexCoverage {
     }
     withdraw(source.chunk());
     Row row =
-        new Row(replica.info(), source, replica.mayBeIncomplete(), new IndexedReplica(node, source));
+        new Row(replica.info(), source, replica.mayBeIncomplete(), new IndexedReplica(node, source, () -> onMoved(source)));
     Domain domain = domains.computeIfAbsent(replica.info().domain(), name -> new Domain());
     domain.rows.put(replica.info().number(), row);
     domain.snapshot = null;

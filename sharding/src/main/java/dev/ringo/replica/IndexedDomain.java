@@ -47,10 +47,7 @@ public record IndexedDomain(
 
   private static boolean mayOverlap(PublishedReplica replica, TimeSpan times) {
     return times.equals(TimeSpan.ALWAYS)
-        || replica
-            .times()
-            .map(stored -> stored.since() < times.until() && times.since() < stored.until())
-            .orElse(true);
+        || replica.times().map(times::overlaps).orElse(true);
   }
 
   private static Iterator<IndexScan.Hit<byte[]>> readable(

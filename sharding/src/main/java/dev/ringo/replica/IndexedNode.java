@@ -22,7 +22,7 @@ interface IndexedNode {
   /** Whether the index may grow. */
   boolean hasSpace();
 
-  /** Reports that a replica's log has recorded new damage. */
+  /** Reports that a replica or its source has new damage. The node then announces a change. */
   void onDamage(ChunkId chunk);
 
   static IndexedNode of(ActorSystem<?> system, NodeReplicas replicas, NodeStore store, StorageLimit limit) {

@@ -14,8 +14,13 @@ final class IndexedReplica implements AutoCloseable {
   private final IndexedNode node;
   private final Source source;
   private final Optional<EntryFile> file;
+  private final Runnable onMoved;
 
-  IndexedReplica(IndexedNode node, Source source) {
+  /**
+   * @param onMoved called if a read fails because the replica has the entry at another offset
+   */
+  IndexedReplica(IndexedNode node, Source source, Runnable onMoved) {
+    this.onMoved = onMoved;
     this.node = node;
     this.source = source;
     this.file = node.dataFile(source.chunk());
@@ -47,13 +52,15 @@ final class IndexedReplica implements AutoCloseable {
       }
       return Optional.of(entry.forReader());
     } catch (DamagedEntryException e) {
-      published().ifPresent(replica -> recordDamage(replica.stored(), index));
+      published().ifPresent(replica -> recordDamage(replica.stored(), index, offset));
       throw e;
     }
   }
 
-  private void recordDamage(StoredLog log, long index) {
-    if (!log.damage().has(index)) {
+  private void recordDamage(StoredLog log, long index, long offset) {
+    if (log.isOnDisk() && log.offsetOf(index) != offset) {
+      onMoved.run();
+    } else if (!log.damage().has(index)) {
       log.check(index, index);
       if (log.damage().has(index)) {
         node.onDamage(source.chunk());

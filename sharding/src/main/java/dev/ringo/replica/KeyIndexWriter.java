@@ -126,6 +126,7 @@ final class KeyIndexWriter implements ReplicaListener, LsmIndex.Listener {
   void load() {
     if (!isLoaded) {
       index.load();
+      coverage.onSourcesLoaded();
       isLoaded = true;
       firstRetry = index.stats().records() == 0 ? 0 : START_GRACE;
     }
@@ -140,7 +141,7 @@ final class KeyIndexWriter implements ReplicaListener, LsmIndex.Listener {
       nextTick = now + TICK;
       tick(now);
     }
-    boolean isBusy = clean();
+    boolean isBusy = index.cleanSkipped() || clean();
     long due = nextTick;
     if (node.hasSpace()) {
       isBusy |= build(now);
@@ -210,7 +211,7 @@ final class KeyIndexWriter implements ReplicaListener, LsmIndex.Listener {
           key,
           (source, posting) ->
               stateOf(
-                  replicas.computeIfAbsent(source, any -> new IndexedReplica(node, source)),
+                  replicas.computeIfAbsent(source, any -> new IndexedReplica(node, source, () -> {})),
                   key,
                   posting));
     } finally {

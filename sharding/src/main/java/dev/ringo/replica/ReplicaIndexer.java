@@ -68,13 +68,14 @@ final class ReplicaIndexer {
     }
   }
 
-  /** Queues changed replicas. A source is not given up yet, as its replica may be reloading. */
+  /** Queues changed replicas. Only stale sources are given up, as a replica may be reloading. */
   void examineChanges(long now) {
     List<ChunkId> chunks;
     synchronized (changed) {
       chunks = List.copyOf(changed);
       changed.clear();
     }
+    index.remove(chunks.stream().filter(coverage::isStale).toList());
     for (ChunkId chunk : chunks) {
       if (unindexed(chunk).isPresent()) {
         queue.add(chunk);
@@ -134,7 +135,8 @@ final class ReplicaIndexer {
       return !IndexedReplica.identityOf(replica.get()).equals(source.identity());
     }
     try {
-      return node.dataFile(source.chunk())
+      // A missing file has the id 0, as has one whose first frame is damaged.
+      return source.identity().dataFile() == 0 || node.dataFile(source.chunk())
           .filter(file -> file.id() == source.identity().dataFile())
           .isEmpty();
     } catch (UncheckedIOException e) {

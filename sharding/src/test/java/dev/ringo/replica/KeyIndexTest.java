@@ -375,6 +375,47 @@ class KeyIndexTest {
   }
 
   @Test
+  void aReplicaThatLostItsTailInAPowerFailureIsIndexedAgain() throws IOException {
+    publish(0, 1, entry("key", "1"), entry("key", "2"));
+    runFor(2);
+    stop();
+    PublishedReplica closed = published.get(id(0));
+    published.put(
+        id(0),
+        new PublishedReplica(
+            closed.replica(), closed.info(), closed.replicaSetAt(), EPOCH, EpochRuns.EMPTY, 0, 0, 0, false, 0, closed.stored().upTo(0)));
+    start();
+    // Catching up restores the same log at other offsets.
+    publish(0, 1, entry("cut", "0"), entry("key", "1"), entry("key", "2"));
+    runFor(2);
+    assertThat(get("key")).containsExactly("1", "2");
+  }
+
+  @Test
+  void entriesThatMovedUnderAnOlderBuildAreIndexedAgainAfterAFailedRead() throws IOException {
+    publish(0, 1, entry("a", "first"));
+    runFor(2);
+    stop();
+    publish(0, 1, entry("cut", "0"), entry("a", "first"));
+    start();
+    runFor(2);
+    assertThatThrownBy(() -> get("a")).isInstanceOf(DamagedEntryException.class);
+    runFor(2);
+    assertThat(get("a")).containsExactly("first");
+  }
+
+  @Test
+  void aDroppedReplicaWhoseFileHadNoReadableIdLeavesTheFiles() throws IOException {
+    publish(0, 0, entry(SECRET, "old"));
+    runFor(2);
+    assertThat(indexFilesWith(SECRET)).hasSize(1);
+    unpublish(0);
+    Files.delete(pathOf(id(0)));
+    runFor(4);
+    assertThat(indexFilesWith(SECRET)).isEmpty();
+  }
+
+  @Test
   void indexingWaitsWhileTheDiskIsFull() throws IOException {
     hasSpace = false;
     publish(0, 1, entry("a", "first"));

@@ -17,6 +17,9 @@ public final class IndexReader {
   /** Limits how often the search for one result moves to a newer snapshot. */
   private static final int MAX_RETRIES = 16;
 
+  /** A listing reports its current segment each time it has skipped this many records in a row. */
+  private static final int SKIPS_PER_REPORT = 1024;
+
   /** The sources that a reader speaks for. */
   public interface Scope {
     boolean includes(Posting posting);
@@ -70,7 +73,10 @@ public final class IndexReader {
       @Override
       Optional<byte[]> advance(MergingCursor cursor, boolean isAtLastResult) {
         cursor.skipTo(bound);
-        while (cursor.isValid() && cursor.record().domain() == domain) {
+        for (long skips = 1; cursor.isValid() && cursor.record().domain() == domain; skips++) {
+          if (skips % SKIPS_PER_REPORT == 0) {
+            index.onSkipped(cursor.segment());
+          }
           Posting posting = cursor.record().posting();
           if (!isChunkAccepted.test(posting.chunk())) {
             bound = IndexRecord.prefix(domain, cursor.record().key()).append(posting.chunk() + 1);

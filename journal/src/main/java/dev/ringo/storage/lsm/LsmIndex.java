@@ -96,6 +96,7 @@ public final class LsmIndex {
   private final Map<ChunkId, Source> complete = new ConcurrentHashMap<>();
   private final Map<ChunkId, SourceWriter> incomplete = new HashMap<>();
   private final Set<Segment> suspects = ConcurrentHashMap.newKeySet();
+  private final Set<Segment> skipped = ConcurrentHashMap.newKeySet();
   private final LongAdder probes = new LongAdder();
   private final LongAdder blockReads = new LongAdder();
   private volatile Snapshot snapshot = new Snapshot(List.of(), new BitSet(), 0, 0);
@@ -167,6 +168,10 @@ public final class LsmIndex {
   MergingCursor search(Snapshot state, IndexRecord bound, boolean isAscending) {
     probes.increment();
     return new MergingCursor(files, state.runs(), bound, isAscending, blockReads::increment);
+  }
+
+  void onSkipped(Segment segment) {
+    skipped.add(segment);
   }
 
   void suspect(Segment segment) {
@@ -357,10 +362,27 @@ public final class LsmIndex {
             .filter(segment -> segment.hasDeadRecords)
             .min(Comparator.comparingLong(segment -> segment.number));
     mayHaveDeadRecords = oldest.isPresent();
-    oldest.ifPresent(
-        segment ->
-            discardingDamage(() -> replace(Map.of(segment, rewrite(segment, record -> false)))));
+    oldest.ifPresent(this::removeDeadRecords);
     return oldest.map(segment -> segment.layout.bytes()).orElse(0);
+  }
+
+  /**
+   * Rewrites a segment whose dead records have delayed a listing of keys, like LevelDB's compactions
+   * that reads trigger. Returns false if there is none.
+   */
+  public boolean cleanSkipped() {
+    for (Segment segment : skipped) {
+      skipped.remove(segment);
+      if (segment.hasDeadRecords && segments().anyMatch(segment::equals)) {
+        removeDeadRecords(segment);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void removeDeadRecords(Segment segment) {
+    discardingDamage(() -> replace(Map.of(segment, rewrite(segment, record -> false))));
   }
 
   /** Copies a segment without its dead records, and without the omitted ones. */

@@ -44,6 +44,10 @@ final class MergingCursor {
     return order[0].record();
   }
 
+  Segment segment() {
+    return order[0].segment();
+  }
+
   void next() {
     advance(order[0]);
     sink(0);

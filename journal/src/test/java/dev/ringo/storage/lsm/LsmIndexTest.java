@@ -414,4 +414,22 @@ class LsmIndexTest {
     assertThat(storage.segmentBytesWritten).isEqualTo(index.stats().bytes());
     assertMatchesModel();
   }
+
+  @Test
+  void onlyTheFirstListingPassesOverTheKeysOfExpiredChunks() {
+    start(LsmIndex.Sizes.DEFAULT);
+    add(0, 20_000, () -> "a" + randomKey(), () -> {});
+    addRun(2, 1, () -> "b");
+    index.remove(List.of(id(0)));
+    assertThat(index.cleanSkipped()).isFalse();
+    assertThat(blockReadsOfListing()).isGreaterThan(100);
+    assertThat(index.cleanSkipped()).isTrue();
+    assertThat(blockReadsOfListing()).isOne();
+  }
+
+  private long blockReadsOfListing() {
+    long before = index.stats().blockReads();
+    assertThat(list(reader(DOMAINS[0]).keys(NO_KEY, chunk -> chunk > 0))).containsExactly(bytes("b"));
+    return index.stats().blockReads() - before;
+  }
 }
