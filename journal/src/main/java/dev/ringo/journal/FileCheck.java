@@ -60,6 +60,7 @@ public final class FileCheck {
   public static Part recheck(ClassicActorSystemProvider system, String persistenceId, Span span)
       throws IOException {
     DataFile data = JournalFiles.get(system).of(persistenceId);
+    data.recover();
     return span.to() > data.end()
         ? Part.beyond(span.to())
         : part(data, span.from(), span.to(), span.to() - span.from());

@@ -83,13 +83,14 @@ final class JournalFiles implements Extension, AutoCloseable {
               .filter(info -> info.hasPath("fsync"))
               .map(info -> info.getString("fsync"))
               .orElse("");
-      mayTruncate = !before.equals(nameOf(Fsync.ALWAYS));
+      boolean mayHaveTornWrites = !before.equals(nameOf(Fsync.ALWAYS));
+      mayTruncate = mayHaveTornWrites && settings.fsync() != Fsync.ALWAYS;
       log = openLog(settings);
-      if (mayTruncate && settings.fsync() == Fsync.ALWAYS) {
+      if (mayHaveTornWrites && settings.fsync() == Fsync.ALWAYS) {
         // Recover now, while an incomplete event is known to be a torn write. Later it would look
         // like corruption.
         for (String persistenceId : persistenceIds()) {
-          of(persistenceId).recover();
+          files.computeIfAbsent(persistenceId, id -> new DataFile(root, id, true)).recover();
         }
       }
       InfoFile.write(root, Map.of("fsync", nameOf(settings.fsync())));

@@ -36,6 +36,7 @@ final class IdleReplicas {
 
   private final ActorContext<ReplicaHost.Command> context;
   private final Map<ChunkId, PublishedReplica> published;
+  private final StorageLimit limit;
   private final PassivationPolicy policy;
   private final Map<ChunkId, Usage> active = new HashMap<>();
   private final Set<ChunkId> unclaimed = new HashSet<>();
@@ -49,9 +50,11 @@ final class IdleReplicas {
   IdleReplicas(
       ActorContext<ReplicaHost.Command> context,
       Map<ChunkId, PublishedReplica> published,
+      StorageLimit limit,
       PassivationPolicy policy) {
     this.context = context;
     this.published = published;
+    this.limit = limit;
     this.policy = policy;
   }
 
@@ -117,6 +120,7 @@ final class IdleReplicas {
     isCheckScheduled = false;
     scheduleCheck();
     long now = System.nanoTime();
+    boolean isMemoryScarce = limit.stored() > limit.maxBytes() / 2;
     due.clear();
     for (ChunkId chunk : unclaimed) {
       Usage usage = active.get(chunk);
@@ -124,7 +128,7 @@ final class IdleReplicas {
       if (replica == null || !replica.equals(usage.seen)) {
         usage.seen = replica;
         usage.sinceNanos = now;
-      } else if (policy.isDue(replica, Duration.ofNanos(now - usage.sinceNanos))) {
+      } else if (policy.isDue(replica, Duration.ofNanos(now - usage.sinceNanos), isMemoryScarce)) {
         due.add(chunk);
       }
     }

@@ -90,7 +90,7 @@ final class LocalReplicas {
     health = StoreHealth.get(context.getSystem());
     settings = TableSettings.from(context.getSystem().settings().config().getConfig("ringo.table"));
     Config store = context.getSystem().settings().config().getConfig("ringo.store");
-    idle = new IdleReplicas(context, node.published(), PassivationPolicy.from(store));
+    idle = new IdleReplicas(context, node.published(), node.limit(), PassivationPolicy.from(store));
     onPassivating = Step.onMessage(context, Replica.Passivating.class, this::handlePassivating);
     ActorRef<ReplicaHost.Command> host = context.getSelf();
     passivated =

@@ -31,8 +31,13 @@ record PassivationPolicy(Duration closedAfter, Duration openAfter) {
     return Collections.max(List.of(shortest, MIN_CHECK_INTERVAL));
   }
 
-  boolean isDue(PublishedReplica replica, Duration idle) {
-    return idle.compareTo(replica.isClosed() ? closedAfter : openAfter) >= 0 && allows(replica);
+  /**
+   * If memory is scarce, open replicas wait no longer than closed ones. Their indexes need not fit
+   * into memory together, and a start without an inventory recovers all of them.
+   */
+  boolean isDue(PublishedReplica replica, Duration idle, boolean isMemoryScarce) {
+    boolean isIdle = idle.compareTo(replica.isClosed() ? closedAfter : openAfter) >= 0;
+    return (isIdle || (isMemoryScarce && idle.compareTo(closedAfter) >= 0)) && allows(replica);
   }
 
   /** A row records neither damage nor lag, so such replicas stay active until they are repaired. */

@@ -1,5 +1,7 @@
 package dev.ringo.replica;
 
+import dev.ringo.journal.FileCheck;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.ArrayList;
 import org.awaitility.Awaitility;
 import dev.ringo.replication.Batch;
@@ -43,11 +45,12 @@ final class PassivationTest extends ReplicaOnDisk {
   private static final Epoch LATER = new Epoch(4, 7);
 
   private String idleTime = "0 s";
+  private Optional<String> openIdleTime = Optional.empty();
 
   @Override
   public Map<String, String> settings() {
     return Map.of(
-        "ringo.store.passivate-closed-after", idleTime, "ringo.store.passivate-open-after", idleTime);
+        "ringo.store.passivate-closed-after", idleTime, "ringo.store.passivate-open-after", openIdleTime.orElse(idleTime));
   }
 
   private static void await(Callable<Boolean> condition) {
@@ -264,6 +267,65 @@ final class PassivationTest extends ReplicaOnDisk {
     Files.delete(file("data"));
     assertThat(claim(REPLICA, new Epoch(2, 7)).reply()).isInstanceOf(Protocol.ReplicaGone.class);
     assertThat(published).isEmpty();
+  }
+
+  @Test
+  void aRowIsIgnoredWhileRecordsOfTheCommitLogAreDeferred() throws IOException {
+    passivate(true);
+    PassivatedReplicas rows = new PassivatedReplicas(testKit.system(), chunk -> true, chunk -> {});
+    assertThat(rows.restore()).containsOnlyKeys(CHUNK.id());
+    Files.createFile(directory.resolve("commit." + CHUNK.id().directoryName()));
+    assertThat(rows.restore()).isEmpty();
+  }
+
+  @Test
+  void activationDoesNotMistakeADamagedLastEventForATornWrite() throws IOException {
+    passivate(false);
+    long length = Files.size(file("data"));
+    zero(file("data"), length - 40, length);
+    PublishedReplica before = replica();
+    host.tell(new ReplicaHost.Reload(CHUNK.id()));
+    await(() -> !before.equals(replica()));
+    assertThat(file("data")).hasSize(length);
+    assertThat(published).isEmpty();
+  }
+
+  @Test
+  void damageThatAScrubFoundIsStillFoundAfterPassivation() throws IOException {
+    TestProbe<Replica.ClaimReply> claimant = write(CHUNK, false);
+    String id = CHUNK.id().directoryName();
+    corruptSecondEntry();
+    FileCheck.Span span = FileCheck.part(testKit.system(), id, 0, 100_000).damaged().get(0);
+    claimant.stop();
+    awaitPassivated(1);
+    assertThat(FileCheck.recheck(testKit.system(), id, span).damaged()).containsExactly(span);
+  }
+
+  @Test
+  void aFailedLoadIsNotRepeatedForEveryEntry() throws IOException {
+    passivate(false);
+    FileTime modified = Files.getLastModifiedTime(file("data"));
+    corruptSecondEntry();
+    Files.setLastModifiedTime(file("data"), modified);
+    AtomicInteger failures = new AtomicInteger();
+    new PassivatedReplicas(testKit.system(), chunk -> true, chunk -> failures.incrementAndGet())
+        .restore()
+        .get(CHUNK.id())
+        .stored()
+        .check(1, 3);
+    assertThat(failures).hasValue(1);
+  }
+
+  @Test
+  void anOpenReplicaIsPassivatedEarlyIfMemoryIsScarce() {
+    openIdleTime = Optional.of("1 h");
+    restart();
+    write(CHUNK, false).stop();
+    write(CHUNK.at(1), true).stop();
+    awaitPassivated(1);
+    assertThat(active).containsExactly(CHUNK.id());
+    limit.add(limit.maxBytes() / 2);
+    awaitPassivated(2);
   }
 
   @Test

@@ -37,6 +37,9 @@ final class LazyIndex implements LogIndex, OpenFiles.Reopenable {
   private volatile Loaded loaded;
   private boolean isClosed;
 
+  /** Why the files cannot be used; null if they can. Final, because recovery replaces this index. */
+  private volatile String failure;
+
   /** A hint only, so a thread may see an old value. */
   private boolean wasUsed;
 
@@ -49,6 +52,10 @@ final class LazyIndex implements LogIndex, OpenFiles.Reopenable {
 
   boolean isLoaded() {
     return loaded != null;
+  }
+
+  boolean hasFailed() {
+    return failure != null;
   }
 
   KeyOrder keys() {
@@ -83,6 +90,9 @@ final class LazyIndex implements LogIndex, OpenFiles.Reopenable {
   }
 
   private Loaded read() {
+    if (hasFailed()) {
+      throw new DamagedEntryException(0, failure);
+    }
     try {
       if (data.id() != summary.dataFileId()) {
         throw new IOException("the data file is missing, damaged or replaced");
@@ -97,8 +107,9 @@ final class LazyIndex implements LogIndex, OpenFiles.Reopenable {
       }
       return fresh;
     } catch (IOException | UncheckedIOException | DamagedEntryException e) {
+      failure = "cannot load " + directory() + ": " + e.getMessage();
       onFailure.run();
-      throw new DamagedEntryException(0, "cannot load " + directory() + ": " + e.getMessage());
+      throw new DamagedEntryException(0, failure);
     }
   }
 
@@ -114,10 +125,11 @@ final class LazyIndex implements LogIndex, OpenFiles.Reopenable {
 
   /** Deletes the file so that recovery rebuilds it, unless an actor has taken over the files. */
   private synchronized void onIndexDamaged() {
-    if (!isClosed) {
+    if (!isClosed && !hasFailed()) {
       SealedIndexStore.discard(data);
       onFailure.run();
     }
+    failure = "the index file in " + directory() + " is damaged";
   }
 
   /** Leaves all damage to the journal's recovery, which can correct or locate it. */

@@ -199,6 +199,11 @@ public final class StoredLog implements LocalLog {
     return index instanceof LazyIndex;
   }
 
+  /** Whether this passivated log is unreadable, and a recovery will replace or unpublish it. */
+  public boolean awaitsRecovery() {
+    return index instanceof LazyIndex lazy && lazy.hasFailed();
+  }
+
   /** Whether entries can be read without loading the index first. */
   public boolean isLoaded() {
     return !(index instanceof LazyIndex lazy) || lazy.isLoaded();

@@ -152,6 +152,8 @@ final class ReplicaScrub {
     Duration delay = STEP;
     if (!isFileRead) {
       readFile(latest, share);
+    } else if (latest.stored().awaitsRecovery()) {
+      LOG.debug("Waiting for the recovery of {}", this);
     } else if (leaves.next() <= last) {
       resources.bytes().add(leaves.read(latest.stored(), last, share, this::collectBlobs));
     } else if (!values.isEmpty() && resources.values().isPresent()) {

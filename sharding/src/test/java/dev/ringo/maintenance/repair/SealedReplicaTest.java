@@ -1,5 +1,10 @@
 package dev.ringo.maintenance.repair;
 
+import dev.ringo.journal.EntryFile;
+import dev.ringo.journal.OpenFiles;
+import dev.ringo.ring.ChunkId;
+import java.util.Set;
+import java.util.AbstractMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
@@ -216,10 +221,17 @@ final class SealedReplicaTest extends ReplicaOnDisk {
       index.seek(at);
       index.write(was ^ 0x40);
     }
+    scrub(published);
+    await(() -> publishedReplica() != null && publishedReplica().stored() != before && isInFile());
+    checkContents();
+  }
+
+  /** Scrubs the replica, and returns the number of bytes that were read. */
+  private long scrub(Map<ChunkId, PublishedReplica> replicas) {
     ReplicaScrub.Resources resources =
         new ReplicaScrub.Resources(
             testKit.system(),
-            published,
+            replicas,
             Optional.empty(),
             1_000_000,
             new LongAdder(),
@@ -227,8 +239,34 @@ final class SealedReplicaTest extends ReplicaOnDisk {
             new HashMap<>(),
             checked -> {});
     new ReplicaScrub(publishedReplica(), resources).run();
-    await(() -> publishedReplica() != null && publishedReplica().stored() != before && isInFile());
+    return resources.bytes().sum();
+  }
+
+  @Test
+  void aScrubWaitsForTheRecoveryOfAPassivatedReplicaWithoutAnIndex() throws IOException {
+    seal();
     checkContents();
+    long allBytes = scrub(published);
+    PublishedReplica live = publishedReplica();
+    StoredLog log =
+        StoredLog.passivated(
+            live.stored().summarize(Files.size(file("data"))),
+            EntryFile.of(testKit.system(), CHUNK.id().directoryName()),
+            new OpenFiles(1),
+            () -> {});
+    PublishedReplica passivated =
+        new PublishedReplica(REPLICA, CHUNK, live.replicaSetAt(), EPOCH, live.log(), live.committed(), 0, live.seal(), true, 0, log);
+    Files.delete(file("index"));
+    Map<ChunkId, PublishedReplica> recovering =
+        new AbstractMap<>() {
+          private int lookups;
+
+          @Override
+          public Set<Map.Entry<ChunkId, PublishedReplica>> entrySet() {
+            return Set.of(Map.entry(CHUNK.id(), ++lookups <= 3 ? passivated : live));
+          }
+        };
+    assertThat(scrub(recovering)).isEqualTo(allBytes);
   }
 
   @Test
