@@ -85,6 +85,8 @@ final class BlobPull {
       if (!tryLinkReceived() && pull.alsoIn().stream().noneMatch(this::tryLinkFrom)) {
         download();
       }
+      // The chunk may have been checked just before the file appeared.
+      files.unchecked().add(pull.chunk());
       return Outcome.COMPLETE;
     } catch (IOException | RuntimeException e) {
       LOG.warn("{} of {} could not be pulled: {}", value, pull.chunk(), e.toString());

@@ -66,6 +66,44 @@ final class OrphanBlobCleanerTest extends NodesWithBlobs {
     assertThat(files.unchecked().chunks()).isEmpty();
   }
 
+  @Test
+  void aBlobThatArrivesDuringAnErasureLeavesItsChunkUnchecked() throws IOException {
+    BlobFiles files = start(1);
+    BlobRef needed = receive(files, random(10)).value();
+    BlobRef redirected = receive(files, random(11)).value();
+    assertThat(pull(1, needed)).isEqualTo(Outcome.COMPLETE);
+    files.deleteUnreferenced(
+        CHUNK,
+        directory -> {
+          assertThat(pull(1, redirected)).isEqualTo(Outcome.COMPLETE);
+          return Set.of(needed.name());
+        });
+    assertThat(files.unchecked().chunks()).containsExactly(CHUNK);
+
+    files.deleteUnreferenced(CHUNK, directory -> Set.of(needed.name()));
+    assertThat(BlobFiles.blobsIn(files.directoryOf(CHUNK))).containsExactly(path(files, needed));
+    assertThat(files.unchecked().chunks()).isEmpty();
+  }
+
+  @Test
+  void anOrphanFromBeforeARestartDoesNotWaitForItsTurn() throws IOException {
+    BlobFiles files = start(1);
+    BlobRef orphan = receive(files, random(10)).value();
+    assertThat(pull(1, orphan)).isEqualTo(Outcome.COMPLETE);
+    Path directory = files.directoryOf(CHUNK);
+    for (int i = 0, earlier = 0; earlier < OrphanBlobCleaner.MAX_IDLE_DIRECTORIES_PER_RUN; i++) {
+      Path idle = files.directoryOf(ChunkId.of(i, DomainName.of("idle")));
+      if (idle.compareTo(directory) < 0) {
+        Files.createDirectory(idle);
+        earlier++;
+      }
+    }
+    Instant now = Instant.now();
+    makeOld(path(files, orphan), now);
+    new OrphanBlobCleaner(any -> Set.of()).clean(new BlobFiles(directory.getParent()), now);
+    assertThat(path(files, orphan)).doesNotExist();
+  }
+
   /** Creates a value that no entry refers to, and that is older than an hour. */
   private static Path leftover(BlobFiles files, ChunkId chunk, Instant now) throws IOException {
     Path file = files.fileOf(chunk, "value-1-00000001");

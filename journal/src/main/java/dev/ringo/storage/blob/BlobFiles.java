@@ -1,6 +1,5 @@
 package dev.ringo.storage.blob;
 
-import java.util.Map;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.file.Disk;
@@ -56,6 +55,7 @@ public final class BlobFiles {
 
   private final Path root;
   private final FileAccess access;
+  private final UncheckedBlobs unchecked;
 
   /** Files whose directory entries may not be synced yet. */
   private final Set<Path> unsynced = ConcurrentHashMap.newKeySet();
@@ -69,9 +69,6 @@ public final class BlobFiles {
   /** Directories that this process has synced. The previous one may have left others unsynced. */
   private final Set<Path> syncedDirectories = ConcurrentHashMap.newKeySet();
 
-  /** When the recently written directories last received a blob. */
-  private final Map<Path, Instant> lastWrites = new ConcurrentHashMap<>();
-
   public BlobFiles(Path root) {
     this(root, new FileAccess());
   }
@@ -79,6 +76,7 @@ public final class BlobFiles {
   public BlobFiles(Path root, FileAccess access) {
     this.root = root;
     this.access = access;
+    this.unchecked = new UncheckedBlobs(root);
   }
 
   /** Syncs the node's directory, which the previous process may have left unsynced. */
@@ -94,18 +92,6 @@ public final class BlobFiles {
     syncedDirectories.add(directory);
   }
 
-  private void recordWrite(Path file) {
-    if (lastWrites.size() < MAX_TRACKED_DIRECTORIES) {
-      lastWrites.put(file.getParent(), Instant.now());
-    }
-  }
-
-  /** Returns the directories that received a blob since a time, and forgets the others. */
-  Set<Path> directoriesWrittenSince(Instant since) {
-    lastWrites.values().removeIf(since::isAfter);
-    return Set.copyOf(lastWrites.keySet());
-  }
-
   /** Deletes the blobs that the previous process was receiving, as their clients are gone. */
   public void clearIncoming() throws IOException {
     Files.createDirectories(incoming());
@@ -119,7 +105,7 @@ public final class BlobFiles {
   }
 
   public UncheckedBlobs unchecked() {
-    return new UncheckedBlobs(root);
+    return unchecked;
   }
 
   public Path directoryOf(ChunkId chunk) {
@@ -151,7 +137,6 @@ public final class BlobFiles {
   public PartFile openPart(ChunkId chunk, BlobRef blob) throws IOException {
     Path file = fileOf(chunk, blob.name());
     touch(partOf(file));
-    recordWrite(file);
     return PartFile.open(access, file, blob);
   }
 
@@ -179,7 +164,6 @@ public final class BlobFiles {
    * until its directory is synced.
    */
   public boolean name(Path file, Naming naming) throws IOException {
-    recordWrite(file);
     boolean isNew = unsynced.add(file);
     boolean isNamed = false;
     try {
@@ -353,7 +337,7 @@ public final class BlobFiles {
         Files.deleteIfExists(file);
       }
     }
-    unchecked().remove(directoryOf(chunk));
+    unchecked.removeIfNoOrphans(directoryOf(chunk), needed);
   }
 
   /**
@@ -382,7 +366,7 @@ public final class BlobFiles {
       for (Path file : blobsIn(directoryOf(chunk))) {
         Files.deleteIfExists(file);
       }
-      unchecked().remove(directoryOf(chunk));
+      unchecked.removeIfNoOrphans(directoryOf(chunk), Set.of());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

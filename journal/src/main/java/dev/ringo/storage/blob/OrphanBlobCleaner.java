@@ -26,7 +26,7 @@ public final class OrphanBlobCleaner {
   /** Maximum number of replicas that one cleanup reads: each is a whole chunk of data. */
   public static final int MAX_REPLICAS_PER_RUN = 16;
 
-  /** Maximum number of directories without recent writes that one cleanup lists. */
+  /** Maximum number of directories without unchecked blobs that one cleanup lists. */
   public static final int MAX_IDLE_DIRECTORIES_PER_RUN = 128;
 
   private static final Duration INTERVAL = Duration.ofMinutes(10);
@@ -70,7 +70,8 @@ public final class OrphanBlobCleaner {
       int read = 0;
       List<Path> directories = files.chunkDirectories();
       lastCompared.keySet().retainAll(Set.copyOf(directories));
-      Set<Path> recent = files.directoriesWrittenSince(now.minus(GRACE_PERIOD.multipliedBy(2)));
+      Set<Path> unchecked =
+          Set.copyOf(files.unchecked().chunks().stream().map(files::directoryOf).toList());
       int listed = 0;
       for (Path directory : fromLast(directories)) {
         if (read == MAX_REPLICAS_PER_RUN) {
@@ -84,7 +85,7 @@ public final class OrphanBlobCleaner {
         if (hasTurn) {
           last = directory;
         }
-        if ((hasTurn || isRequested || recent.contains(directory)) && isDue(directory, now)) {
+        if ((hasTurn || isRequested || unchecked.contains(directory)) && isDue(directory, now)) {
           read++;
           cleanOrLog(files, directory, now);
         }
@@ -125,9 +126,7 @@ public final class OrphanBlobCleaner {
     Set<String> needed = names.in(directory);
     deleteOld(files, blobs.stream().filter(file -> !needed.contains(nameIn(file))).toList(), now);
     lastCompared.put(directory, now);
-    if (BlobFiles.blobsIn(directory).stream().allMatch(file -> needed.contains(nameIn(file)))) {
-      files.unchecked().remove(directory);
-    }
+    files.unchecked().removeIfNoOrphans(directory, needed);
   }
 
   /** Returns the name of a file's blob, also for an incomplete file, which may be under repair. */

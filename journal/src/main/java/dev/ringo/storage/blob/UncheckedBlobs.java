@@ -6,13 +6,14 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
  * The chunks that have received a blob since their blobs were last compared with their entries. A
  * put that is redirected from a full chunk leaves a blob there, to which no index leads an erasure.
- * Each chunk is an empty file, which is not synced: {@link OrphanBlobCleaner} does not depend on it.
- * Thread-safe.
+ * Each chunk is an empty file, which is not synced: {@link OrphanBlobCleaner} also visits all other
+ * chunks in turn. Thread-safe.
  */
 public final class UncheckedBlobs {
 
@@ -22,8 +23,8 @@ public final class UncheckedBlobs {
     markers = nodeDirectory.resolve("unchecked-blobs");
   }
 
-  /** Records that a chunk is about to receive a blob. */
-  public void add(ChunkId chunk) throws IOException {
+  /** Records that a chunk is about to receive a blob, or has just received one. */
+  public synchronized void add(ChunkId chunk) throws IOException {
     Path marker = markers.resolve(chunk.directoryName());
     if (!Files.exists(marker)) {
       Files.createDirectories(markers);
@@ -31,9 +32,12 @@ public final class UncheckedBlobs {
     }
   }
 
-  /** Records that a replica's directory has no orphaned blob. */
-  void remove(Path replicaDirectory) throws IOException {
-    Files.deleteIfExists(markers.resolve(replicaDirectory.getFileName()));
+  /** Removes a replica's chunk unless its directory now has a blob that is not needed. */
+  synchronized void removeIfNoOrphans(Path directory, Set<String> needed) throws IOException {
+    List<Path> blobs = BlobFiles.blobsIn(directory);
+    if (blobs.stream().map(OrphanBlobCleaner::nameIn).allMatch(needed::contains)) {
+      Files.deleteIfExists(markers.resolve(directory.getFileName()));
+    }
   }
 
   public List<ChunkId> chunks() throws IOException {

@@ -181,6 +181,7 @@ final class ErasurePass {
     return !isSearched(info)
         || (replica.isClosed()
             && !info.noindex()
+            && domains.get(info.domain()).hasCreation(info.creation())
             && !replica.stored().isDamaged()
             && ruledOut.get(info.domain()).get(Math.toIntExact(info.number())));
   }

@@ -82,6 +82,11 @@ final class KeysToErase {
     }
   }
 
+  /** Whether keys are hashed with a creation id. A replica published later may have another. */
+  boolean hasCreation(long creation) {
+    return creations.contains(creation);
+  }
+
   boolean hasUnknown() {
     return !unknownHashes.isEmpty();
   }
