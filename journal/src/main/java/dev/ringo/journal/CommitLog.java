@@ -39,6 +39,9 @@ final class CommitLog implements AutoCloseable {
     }
   }
 
+  /** Size of each write when a segment is zeroed. */
+  private static final int ZERO_FILL_BYTES = 256 * 1024;
+
   private static final int MAX_RELEASED_FILES = 32;
 
   private final Path root;
@@ -153,7 +156,7 @@ final class CommitLog implements AutoCloseable {
     } else if (full.synced.isCompletedExceptionally()) {
       awaitSynced(full);
     }
-    full.synced = full.synced.thenRunAsync(() -> truncate(full.channel), checkpointer);
+    full.synced = full.synced.thenRunAsync(() -> erase(full.channel), checkpointer);
     return full.synced;
   }
 
@@ -164,9 +167,20 @@ final class CommitLog implements AutoCloseable {
     segment.force(false);
   }
 
-  private static void truncate(FileChannel segment) {
+  /**
+   * Zeroes a segment, so that its freed blocks contain no values, and truncates it, so that the next
+   * erasure zeroes only what was written since.
+   */
+  static void erase(FileChannel segment) {
     try {
       invalidate(segment);
+      long size = segment.size();
+      for (long offset = 0; offset < size; offset += ZERO_FILL_BYTES) {
+        int length = (int) Math.min(ZERO_FILL_BYTES, size - offset);
+        Disk.writeAll(segment, offset, ByteBuffer.allocate(length));
+      }
+      // Truncation would discard zeros that are only in the page cache.
+      segment.force(false);
       segment.truncate(0);
       segment.force(true);
     } catch (IOException e) {

@@ -9,7 +9,7 @@ import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
 
 /** A file on a disk that cannot read one byte. Supports only reads at a given position. */
-final class FaultyChannel extends FileChannel {
+class FaultyChannel extends FileChannel {
 
   private final FileChannel file;
   private final long unreadable;

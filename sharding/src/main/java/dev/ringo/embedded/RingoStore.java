@@ -1,5 +1,7 @@
 package dev.ringo.embedded;
 
+import org.slf4j.LoggerFactory;
+import dev.ringo.cluster.RemovedSettings;
 import static dev.ringo.format.BlobRef.BLOCK_BYTES;
 
 import akka.actor.typed.ActorRef;
@@ -48,6 +50,7 @@ public final class RingoStore {
   public static void start(ActorSystem<?> system) {
     Config ringo = system.settings().config().getConfig("ringo");
     checkFrameSize(system.settings().config());
+    RemovedSettings.warn(system.settings().config(), LoggerFactory.getLogger(RingoStore.class));
     long maxBytes = new ConfigSection(ringo, "ringo").bytesOrShare("memory.max-bytes");
     ActorRef<ReplicaHost.Command> host = LocalReplicaInventory.get(system).start(system, maxBytes);
     RepairService.start(system, host);

@@ -212,6 +212,11 @@ final class ReconcileScheduler {
         (replica.isPresent() ? needOf(chunk, replica.get()) : needOfLost(chunk))
             .filter(any -> rule.membership().stores().containsKey(self));
     need.ifPresentOrElse(it -> queue.offer(chunk, it, now()), () -> queue.remove(chunk, now()));
+    if (!suspects.containsKey(chunk)) {
+      local.clearBehind(chunk);
+    } else if (replica.isEmpty() && !local.behind().contains(chunk)) {
+      local.markBehind(chunk);
+    }
     return need.isPresent();
   }
 

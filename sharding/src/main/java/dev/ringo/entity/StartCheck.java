@@ -213,7 +213,7 @@ final class StartCheck {
     if (local.newer().isMissedBy(replica, other.replicaSet())) {
       local.changed(chunk);
     } else if (isShorter && (!isLagging || replica.isClosed())) {
-      local.suspect().add(chunk);
+      local.markBehind(chunk);
     }
   }
 
@@ -221,7 +221,7 @@ final class StartCheck {
   private void suspectIfBehind(RemoteReplica other, long store) {
     ChunkId chunk = other.info().id();
     if (other.isAheadOf(local.replicaOf(chunk), self, store) && !catalog.isRemoved(other.info())) {
-      local.suspect().add(chunk);
+      local.markBehind(chunk);
     }
   }
 }

@@ -71,6 +71,11 @@ record WakeRule(
     List<ReplicaId> members = replica.replicas().members();
     int factor = replica.info().replicationFactor();
     List<NodeId> placement = membership.ring().placement(replica.info().id(), factor);
+    Role role = isPrimary(replica.replica(), survivors, placement) ? Role.PRIMARY : Role.BACKUP;
+    if (!hasMajority && !replica.isClosed() && !replica.info().isTable()) {
+      // The chunk is unavailable until its forced recovery, which needs no spare node.
+      return Optional.of(new Need(survivors.size(), role, false, replica.entries().entryBytes()));
+    }
     // A forced recovery removes absent replicas without waiting for them any longer.
     Set<ReplicaId> awaited =
         members.stream()
@@ -99,7 +104,6 @@ record WakeRule(
         return Optional.empty();
       }
     }
-    Role role = isPrimary(replica.replica(), survivors, placement) ? Role.PRIMARY : Role.BACKUP;
     return Optional.of(new Need(survivors.size(), role, isMove, replica.entries().entryBytes()));
   }
 

@@ -160,7 +160,7 @@ final class HealthAggregator {
     return new NodeHealth(
         presence.known(),
         count(Flag.REPRESENTATIVE),
-        count(Flag.UNDER_REPLICATED) + count(Flag.INCOMPLETE) + unread.size(),
+        count(Flag.UNDER_REPLICATED) + count(Flag.INCOMPLETE) + unread.size() + awaitingOwners(),
         count(Flag.UNAVAILABLE),
         count(Flag.FORCED),
         targets.isEmpty() ? 0 : targets.lastKey(),
@@ -176,6 +176,16 @@ final class HealthAggregator {
         presence.report(refreshedNanos),
         index,
         rebuild.sample(refreshedNanos));
+  }
+
+  /** Counts the lost and lagging replicas of existing chunks that no other total includes. */
+  private int awaitingOwners() {
+    return (int)
+        source.behind().stream()
+            .filter(chunk -> source.isKnown(chunk) && !unread.contains(chunk))
+            .map(replicas::get)
+            .filter(it -> it == null || !(it.is(Flag.INCOMPLETE) || it.is(Flag.UNDER_REPLICATED)))
+            .count();
   }
 
   private int misplacedOwners() {

@@ -203,6 +203,11 @@ public final class HealthHost {
     }
 
     @Override
+    public Set<ChunkId> behind() {
+      return local.behind();
+    }
+
+    @Override
     public Set<ChunkId> owned() {
       return local.owned().chunks();
     }

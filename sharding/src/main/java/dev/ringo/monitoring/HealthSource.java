@@ -26,6 +26,9 @@ interface HealthSource {
   /** Returns the chunks whose replicas exist but were not read yet, perhaps as the disk fails. */
   Set<ChunkId> unread();
 
+  /** Returns the chunks whose replicas are known to be lost or behind, and await their owners. */
+  Set<ChunkId> behind();
+
   /** Returns the chunks whose owners run on the node. */
   Set<ChunkId> owned();
 }

@@ -1,5 +1,6 @@
 package dev.ringo.replica;
 
+import java.util.Map;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
@@ -41,6 +42,7 @@ public final class LocalReplicaInventory implements Extension, PublishedReplicas
   private final NodeKeyIndex keyIndex = new NodeKeyIndex();
   private final OwnedLogs owned = new OwnedLogs();
   private final Set<ChunkId> suspect = ConcurrentHashMap.newKeySet();
+  private final Map<ChunkId, Boolean> behind = new ConcurrentHashMap<>();
   private final Set<ChunkId> active = ConcurrentHashMap.newKeySet();
   private final NewerReplicaSets newer = new NewerReplicaSets();
   private final LongerReplicas longer = new LongerReplicas(this::replicaOf);
@@ -179,6 +181,26 @@ public final class LocalReplicaInventory implements Extension, PublishedReplicas
    */
   public Set<ChunkId> suspect() {
     return suspect;
+  }
+
+  /** Returns the suspects whose local replica is known to be lost or behind; a live view. */
+  public Set<ChunkId> behind() {
+    return Collections.unmodifiableSet(behind.keySet());
+  }
+
+  /** Adds a chunk to both {@link #suspect} and {@link #behind}. */
+  public void markBehind(ChunkId chunk) {
+    behind.compute(
+        chunk,
+        (key, marked) -> {
+          suspect.add(chunk);
+          return true;
+        });
+  }
+
+  /** Removes a chunk from {@link #behind}, unless it has become a suspect again. */
+  public void clearBehind(ChunkId chunk) {
+    behind.computeIfPresent(chunk, (key, marked) -> suspect.contains(chunk) ? marked : null);
   }
 
   /** Returns the replica sets that are newer than those of the replicas here. */

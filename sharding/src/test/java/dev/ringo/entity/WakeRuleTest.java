@@ -110,4 +110,24 @@ final class WakeRuleTest {
     assertThat(rule(4, 100, true).nextTimeout(replica)).contains(Duration.ofSeconds(200));
     assertThat(rule(4, 301, true).nextTimeout(replica)).isEmpty();
   }
+
+  @Test
+  void onlyAnOpenChunkGetsAForcedRecoveryWithoutASpareNode() {
+    for (List<NodeId> holders : List.of(List.of(node(1), node(2)), List.of(node(1), node(2), node(3)))) {
+      PublishedReplica closed = replica(chunks(1).toList().get(0), node(1), holders, 9);
+
+      assertThat(rule(1, 59, false).needOf(open(closed), false, false)).isEmpty();
+      assertThat(rule(1, 61, false).needOf(open(closed), false, false))
+          .contains(new Need(1, Role.PRIMARY, false, 0));
+      assertThat(rule(1, 61, false).needOf(closed, false, false)).isEmpty();
+    }
+    PublishedReplica recovered = replica(chunks(1).toList().get(0), node(1), List.of(node(1)), 9);
+    assertThat(rule(1, 61, false).needOf(open(recovered), false, false)).isEmpty();
+  }
+
+  private static PublishedReplica open(PublishedReplica closed) {
+    return new PublishedReplica(
+        closed.replica(), closed.info(), closed.replicaSetAt(), closed.promised(), closed.log(),
+        closed.committed(), closed.committed(), 0, false, 0, closed.entries());
+  }
 }

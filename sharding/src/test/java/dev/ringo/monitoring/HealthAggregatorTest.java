@@ -97,6 +97,7 @@ final class HealthAggregatorTest {
   private final class Node implements HealthSource {
     final Map<ChunkId, PublishedReplica> replicas = new HashMap<>();
     final Set<ChunkId> unread = new HashSet<>();
+    final Set<ChunkId> behind = new HashSet<>();
     final Set<ChunkInfo> expired = new HashSet<>();
     final HealthAggregator totals;
     final Ring ring;
@@ -151,6 +152,11 @@ final class HealthAggregatorTest {
     @Override
     public Set<ChunkId> unread() {
       return Set.copyOf(unread);
+    }
+
+    @Override
+    public Set<ChunkId> behind() {
+      return behind;
     }
 
     @Override
@@ -488,5 +494,20 @@ final class HealthAggregatorTest {
     assertThat(AbsentChunks.onAll(List.of(one.report(0), other.report(0)))).isBetween(495, 500);
     AbsentChunks earlierRelease = new AbsentChunks(other.report(0).words(), null);
     assertThat(AbsentChunks.onAll(List.of(one.report(0), earlierRelease))).isBetween(200, 300);
+  }
+
+  @Test
+  void replicasThatAwaitTheirOwnersAreIncompleteWhileTheirChunksExist() {
+    known.addAll(List.of(chunk("lost").id(), chunk("short").id()));
+    Node node = new Node(ring(3), 2);
+    node.put(replica(chunk("short"), 2, List.of(1, 2, 3), 10, 10, false));
+    node.behind.addAll(known);
+    assertThat(node.health().incomplete()).isEqualTo(2);
+
+    known.remove(chunk("lost").id());
+    assertThat(node.health().incomplete()).isEqualTo(1);
+
+    node.behind.remove(chunk("short").id());
+    assertThat(node.health().incomplete()).isZero();
   }
 }

@@ -1,6 +1,5 @@
 package dev.ringo.maintenance.proof;
 
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,7 +16,6 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -35,15 +33,6 @@ public final class RootRecorder {
   private static final Logger LOG = LoggerFactory.getLogger(RootRecorder.class);
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
-
-  /** The chunk up to which a domain's roots have to be recorded. */
-  private record Pending(ChunkInfo chunk, long dueNanos, Duration backoff) {
-    Pending postponed() {
-      Duration next = Collections.min(List.of(backoff.multipliedBy(2), MAX_BACKOFF));
-      return new Pending(chunk, System.nanoTime() + backoff.toNanos(), next);
-    }
-  }
 
   private final ActorSystem<?> system;
   private final LocalReplicaInventory replicas;
@@ -55,10 +44,7 @@ public final class RootRecorder {
   /** The chunks whose replicas have changed since the last check. */
   private final Set<ChunkId> changed = ConcurrentHashMap.newKeySet();
 
-  /** The closed chunks that this node owns or has owned, as long as it has a replica. */
-  private final Map<ChunkId, ChunkInfo> owned = new HashMap<>();
-
-  private final Map<DomainName, Pending> pending = new HashMap<>();
+  private final PendingRoots pending = new PendingRoots();
 
   /** The table of roots and the ring's nodes at the last check. */
   private DomainName table = BuiltInTables.ROOTS;
@@ -88,7 +74,7 @@ public final class RootRecorder {
     DomainName currentTable = catalog.current(BuiltInTables.ROOTS);
     if (!currentTable.equals(table)) {
       table = currentTable;
-      owned.values().forEach(this::schedule);
+      pending.scheduleAll(System.nanoTime());
     }
     if (!ring.hosts().equals(hosts)) {
       hosts = ring.hosts();
@@ -100,41 +86,28 @@ public final class RootRecorder {
           .replicaOf(chunk)
           .ifPresentOrElse(replica -> onPublished(chunk, replica, ring), () -> onRemoved(chunk));
     }
-    for (Pending next : List.copyOf(pending.values())) {
-      if (System.nanoTime() - next.dueNanos() >= 0) {
-        if (catalog.isRemoved(next.chunk()) || tryRecord(next.chunk())) {
-          pending.remove(next.chunk().domain());
-        } else {
-          pending.put(next.chunk().domain(), next.postponed());
-        }
+    for (ChunkInfo chunk : pending.due(System.nanoTime())) {
+      if (catalog.isRemoved(chunk) || tryRecord(chunk)) {
+        pending.complete(chunk.domain());
+      } else {
+        pending.postpone(chunk.domain(), System.nanoTime());
       }
     }
   }
 
   private void onPublished(ChunkId chunk, PublishedReplica replica, Ring ring) {
-    if (replica.isClosed()
-        && !replica.info().isTable()
-        && !ring.isEmpty()
-        && ring.ownerOf(chunk.shard()).equals(self)
-        && owned.putIfAbsent(chunk, replica.info()) == null) {
-      schedule(replica.info());
-    }
-  }
-
-  private void schedule(ChunkInfo chunk) {
-    pending.merge(
-        chunk.domain(),
-        new Pending(chunk, System.nanoTime(), CHECK_INTERVAL),
-        (known, fresh) -> known.chunk().number() > chunk.number() ? known : fresh);
+    boolean needsRoot =
+        replica.isClosed()
+            && !replica.info().isTable()
+            && !ring.isEmpty()
+            && ring.ownerOf(chunk.shard()).equals(self);
+    pending.onPublished(chunk, replica.info(), needsRoot, System.nanoTime());
   }
 
   private void onRemoved(ChunkId id) {
-    ChunkInfo chunk = owned.get(id);
     try {
-      if (chunk != null && catalog.isRemoved(chunk)) {
-        removeRootsBefore(chunk);
-      }
-      owned.remove(id);
+      pending.find(id).filter(catalog::isRemoved).ifPresent(this::removeRootsBefore);
+      pending.onRemoved(id, System.nanoTime());
     } catch (CompletionException e) {
       LOG.debug("Cannot remove the roots before {} yet: {}", id, e.toString());
       changed.add(id);

@@ -60,6 +60,9 @@ final class ColdChunksTest {
       cluster.join(NodeDirectory.create(root, NodeId.random()));
       cluster.join(third);
       load();
+      // Marks clear even if the replica needs nothing, or the chunk does not exist.
+      LocalReplicaInventory.get(cluster.system(0)).markBehind(ChunkId.of(3, domain));
+      LocalReplicaInventory.get(cluster.system(0)).markBehind(ChunkId.of(0, DomainName.of("gone")));
       List<Epoch> loaded = awaitIdle();
 
       cluster.crash(2);
@@ -116,6 +119,7 @@ final class ColdChunksTest {
   private boolean isCold(int node) {
     LocalReplicaInventory local = LocalReplicaInventory.get(cluster.system(node));
     return local.newer().isComplete()
+        && local.behind().isEmpty()
         && stats(node).queued() == 0
         && closed(node)
                 .filter(replica -> replica.replicas().contains(replica.replica()))

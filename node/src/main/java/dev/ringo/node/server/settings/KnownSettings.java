@@ -1,5 +1,6 @@
 package dev.ringo.node.server.settings;
 
+import dev.ringo.cluster.RemovedSettings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -63,7 +64,7 @@ public record KnownSettings(Config defaults) {
 
   private ConfigValue read(String key, String value) {
     ConfigValue text = ConfigValueFactory.fromAnyRef(value, "--set");
-    return require("--set " + key, key, text) == SettingKind.LIST
+    return !RemovedSettings.KEYS.contains(key) && require("--set " + key, key, text) == SettingKind.LIST
         ? ConfigValueFactory.fromIterable(listOf(value), "--set")
         : text;
   }
@@ -96,7 +97,7 @@ public record KnownSettings(Config defaults) {
     }
     String key = ConfigUtil.joinPath(names);
     ConfigValue defaultValue = find(names);
-    if (value.equals(defaultValue)) {
+    if (value.equals(defaultValue) || RemovedSettings.KEYS.contains(key)) {
       return;
     }
     if (names.get(0).equals(RINGO) || BY_OPTION.containsKey(key)) {
