@@ -1,5 +1,6 @@
 package dev.ringo.replica;
 
+import java.util.function.Supplier;
 import com.typesafe.config.Config;
 import java.util.Map;
 import akka.actor.typed.ActorRef;
@@ -127,13 +128,17 @@ final class LocalReplicas {
 
   /** Starts as many waiting activations and passivations as their limits allow. */
   void advance() {
-    Optional<ChunkId> next;
-    while ((next = activations.poll(inventory.replayingCount())).isPresent()) {
-      startActivation(next.get());
-    }
-    while (inventory.beingPassivatedCount() < PASSIVATION_PARALLELISM
-        && (next = idle.poll()).isPresent()) {
-      startPassivation(next.get());
+    drain(() -> activations.poll(inventory.replayingCount()), this::startActivation);
+    drain(this::nextToPassivate, this::startPassivation);
+  }
+
+  private Optional<ChunkId> nextToPassivate() {
+    return inventory.beingPassivatedCount() < PASSIVATION_PARALLELISM ? idle.poll() : Optional.empty();
+  }
+
+  private static void drain(Supplier<Optional<ChunkId>> queue, Consumer<ChunkId> action) {
+    for (Optional<ChunkId> next = queue.get(); next.isPresent(); next = queue.get()) {
+      action.accept(next.get());
     }
   }
 

@@ -100,7 +100,7 @@ final class NodeReplicas extends ConcurrentSkipListMap<ChunkId, PublishedReplica
         chunk,
         (same, before) -> {
           PublishedReplica replica = get(chunk);
-          return replica != null && replica.entries().damageCount() > 0 ? true : null;
+          return (replica != null && replica.entries().damageCount() > 0) ? true : null;
         });
   }
 

@@ -371,7 +371,7 @@ public final class LsmIndex {
    * that reads trigger. Returns false if there is none.
    */
   public boolean cleanSkipped() {
-    for (Segment segment : skipped) {
+    for (Segment segment : List.copyOf(skipped)) {
       skipped.remove(segment);
       if (segment.hasDeadRecords && segments().anyMatch(segment::equals)) {
         removeDeadRecords(segment);
