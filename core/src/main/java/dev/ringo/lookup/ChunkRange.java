@@ -1,6 +1,5 @@
 package dev.ringo.lookup;
 
-
 /**
  * A part of a domain's log: consecutive whole chunks, or a part of one chunk.
  *

@@ -38,7 +38,9 @@ public final class Coverage {
    */
   public record Update(long version, Optional<Sets> sets) {
 
-    /** Returns the coverage; empty if the sets were omitted and {@code known} is another version. */
+    /**
+     * Returns the coverage; empty if the sets were omitted and {@code known} is another version.
+     */
     public Optional<Coverage> applyTo(Coverage known) {
       return version == known.version
           ? Optional.of(known)

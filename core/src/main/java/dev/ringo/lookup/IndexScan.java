@@ -1,5 +1,7 @@
 package dev.ringo.lookup;
 
+import static dev.ringo.lookup.ChunkSet.NONE;
+
 import dev.ringo.format.DamagedEntryException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -7,7 +9,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import static dev.ringo.lookup.ChunkSet.NONE;
 
 /**
  * A node's side of a {@link ValueSearch}: reads a key's entries until the reply is full, and
@@ -18,9 +19,9 @@ import static dev.ringo.lookup.ChunkSet.NONE;
 public final class IndexScan<V> {
 
   /**
-   * Limits the entries and chunks that are examined but filtered out. A reply ends with the chunk in
-   * which it reaches the limit. A chunk that reaches it alone is left to a direct read, which can
-   * seek by time.
+   * Limits the entries and chunks that are examined but filtered out. A reply ends with the chunk
+   * in which it reaches the limit. A chunk that reaches it alone is left to a direct read, which
+   * can seek by time.
    */
   static final int MAX_SKIPPED = 1024;
 

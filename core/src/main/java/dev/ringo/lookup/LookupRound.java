@@ -1,5 +1,7 @@
 package dev.ringo.lookup;
 
+import static java.util.function.Predicate.not;
+
 import dev.ringo.ring.NodeId;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -7,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import static java.util.function.Predicate.not;
 
 /**
  * Decides which nodes one lookup asks, and when it has enough replies. It asks the planned nodes

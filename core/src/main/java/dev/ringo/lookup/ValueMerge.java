@@ -1,5 +1,7 @@
 package dev.ringo.lookup;
 
+import static dev.ringo.lookup.ChunkSet.NONE;
+
 import dev.ringo.ring.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +11,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
-import static dev.ringo.lookup.ChunkSet.NONE;
 
 /**
  * Merges the nodes' replies and direct reads of uncovered chunks into one page of values. The page
@@ -93,7 +94,9 @@ public final class ValueMerge<V> {
         endBefore(chunk);
       } else if (needsRead(chunk)) {
         return LongStream.iterate(
-                chunk, next -> next != NONE && next != horizon, last -> nextFrom(search.after(last)))
+                chunk,
+                next -> next != NONE && next != horizon,
+                last -> nextFrom(search.after(last)))
             .takeWhile(next -> search.mode() == ValueSearch.Mode.ALL || needsRead(next))
             .filter(this::needsRead)
             .limit(PARALLELISM)

@@ -11,7 +11,10 @@ import java.util.List;
  * @param mayBeIncomplete whether a forgotten replica may have more values
  */
 public record ValuePage<V>(
-    List<ChunkRange> searched, List<V> values, List<ChunkRange> remaining, boolean mayBeIncomplete) {
+    List<ChunkRange> searched,
+    List<V> values,
+    List<ChunkRange> remaining,
+    boolean mayBeIncomplete) {
 
   /** Returns a page for ranges that have not been read yet. */
   public static <V> ValuePage<V> unread(List<ChunkRange> ranges, boolean mayBeIncomplete) {

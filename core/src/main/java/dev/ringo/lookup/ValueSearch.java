@@ -1,7 +1,8 @@
 package dev.ringo.lookup;
 
-import dev.ringo.format.CodecTag;
 import static dev.ringo.lookup.ChunkSet.NONE;
+
+import dev.ringo.format.CodecTag;
 
 /**
  * A search for one page of a key's values in sealed chunks. It runs backward for the newest value,

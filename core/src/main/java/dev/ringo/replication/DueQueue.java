@@ -9,8 +9,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * A set of keys ordered by due time, in the caller's unit. Times must not wrap around. Keys with the
- * same time keep their order of insertion.
+ * A set of keys ordered by due time, in the caller's unit. Times must not wrap around. Keys with
+ * the same time keep their order of insertion.
  *
  * <p>Pure; not thread-safe.
  */

@@ -120,8 +120,8 @@ public final class ReplicaReconciler {
   }
 
   /**
-   * Whether only the return or the replacement of absent nodes is outstanding: the other replicas are
-   * a majority, in place and up to date.
+   * Whether only the return or the replacement of absent nodes is outstanding: the other replicas
+   * are a majority, in place and up to date.
    */
   public boolean awaitsOnlyAbsentNodes() {
     Set<ReplicaId> present = new TreeSet<>(ownership.replicas().members());
@@ -133,7 +133,9 @@ public final class ReplicaReconciler {
         && plan().next().isEmpty();
   }
 
-  /** Whether the last step has completed, so that the next {@link #tick} need not wait its period. */
+  /**
+   * Whether the last step has completed, so that the next {@link #tick} need not wait its period.
+   */
   public boolean hasCompletedStep() {
     if (ownership.phase() != Ownership.Phase.SERVING || !ownership.isReplicaSetCommitted()) {
       return false;

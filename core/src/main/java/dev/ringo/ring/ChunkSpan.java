@@ -1,6 +1,8 @@
 package dev.ringo.ring;
 
-/** The chunks of a domain, or partitions of a table, from {@code first} to {@code last} inclusive. */
+/**
+ * The chunks of a domain, or partitions of a table, from {@code first} to {@code last} inclusive.
+ */
 public record ChunkSpan(long first, long last) {
 
   public static final ChunkSpan ALL = new ChunkSpan(0, Long.MAX_VALUE);

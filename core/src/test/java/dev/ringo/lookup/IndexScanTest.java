@@ -1,11 +1,12 @@
 package dev.ringo.lookup;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.ringo.lookup.ValueSearch.Mode;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** One key with 2,000 entries of 10 bytes in each of three chunks. */
 final class IndexScanTest {
@@ -20,7 +21,10 @@ final class IndexScanTest {
         new ValueSearch(mode, ALL, maxBytes),
         (chunk, index) ->
             LongStream.range(chunk * ENTRIES + index - 1, 3 * ENTRIES)
-                .mapToObj(i -> new IndexScan.Hit<>(i / ENTRIES, i % ENTRIES + 1, 10, () -> read(i, areErased)))
+                .mapToObj(
+                    i ->
+                        new IndexScan.Hit<>(
+                            i / ENTRIES, i % ENTRIES + 1, 10, () -> read(i, areErased)))
                 .iterator());
   }
 
@@ -38,7 +42,8 @@ final class IndexScanTest {
 
   @Test
   void theFirstValueTakesOneRead() {
-    assertThat(scan(Mode.FIRST, 25, false).chunks()).containsExactly(ChunkHits.complete(0, List.of(0L)));
+    assertThat(scan(Mode.FIRST, 25, false).chunks())
+        .containsExactly(ChunkHits.complete(0, List.of(0L)));
     assertThat(reads).isEqualTo(1);
   }
 
@@ -56,7 +61,8 @@ final class IndexScanTest {
             new ValueSearch(Mode.NEWEST, ChunkRange.sealed(0, 0), 128 * 1024),
             (chunk, index) ->
                 LongStream.range(0, ENTRIES)
-                    .mapToObj(i -> new IndexScan.Hit<>(0, ENTRIES - i, 100_000, () -> read(i, true)))
+                    .mapToObj(
+                        i -> new IndexScan.Hit<>(0, ENTRIES - i, 100_000, () -> read(i, true)))
                     .iterator());
     assertThat(reads).isLessThan(50);
     assertThat(found.chunks()).containsExactly(ChunkHits.unreadable(0));

@@ -1,5 +1,7 @@
 package dev.ringo.lookup;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.ringo.format.codec.BinaryCodec;
 import dev.ringo.ring.NodeId;
 import java.util.ArrayList;
@@ -16,7 +18,6 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Five nodes, with each chunk on a random three of them. */
 final class LookupRoundTest {
@@ -55,7 +56,9 @@ final class LookupRoundTest {
     List<NodeId> asked = new ArrayList<>();
     for (List<NodeId> next = round.advance(); !next.isEmpty(); next = round.advance()) {
       asked.addAll(next);
-      next.stream().filter(node -> !silent.contains(node)).forEach(node -> round.onReply(node, coverages.get(node), ""));
+      next.stream()
+          .filter(node -> !silent.contains(node))
+          .forEach(node -> round.onReply(node, coverages.get(node), ""));
       next.forEach(round::onOverdue);
     }
     return asked;
@@ -75,7 +78,9 @@ final class LookupRoundTest {
       assertThat(uncovered(round)).isZero();
       assignments.add(round.outcome().orElseThrow().assignment());
     }
-    assertThat(NODES).map(node -> Collections.frequency(asked, node)).containsExactly(100, 50, 50, 50, 50);
+    assertThat(NODES)
+        .map(node -> Collections.frequency(asked, node))
+        .containsExactly(100, 50, 50, 50, 50);
     assertThat(assignments).hasSize(4);
   }
 
@@ -123,7 +128,8 @@ final class LookupRoundTest {
     ChunkSet live = ChunkSet.of(LongStream.range(0, CHUNKS).filter(chunk -> chunk % 7 > 0));
     ChunkAssignment assignment = new ChunkAssignment(live, coverages);
     for (long chunk : LongStream.range(0, CHUNKS).toArray()) {
-      List<NodeId> sources = NODES.stream().filter(node -> assignment.isAssigned(chunk, node)).toList();
+      List<NodeId> sources =
+          NODES.stream().filter(node -> assignment.isAssigned(chunk, node)).toList();
       assertThat(sources).allMatch(node -> coverages.get(node).contains(chunk));
       assertThat(sources.size() + (assignment.uncovered().contains(chunk) ? 1 : 0))
           .isEqualTo(chunk % 7 > 0 ? 1 : 0);

@@ -168,8 +168,8 @@ final class CommitLog implements AutoCloseable {
   }
 
   /**
-   * Zeroes a segment, so that its freed blocks contain no values, and truncates it, so that the next
-   * erasure zeroes only what was written since.
+   * Zeroes a segment, so that its freed blocks contain no values, and truncates it, so that the
+   * next erasure zeroes only what was written since.
    */
   static void erase(FileChannel segment) {
     try {

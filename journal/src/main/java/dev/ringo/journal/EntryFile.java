@@ -36,7 +36,8 @@ public final class EntryFile implements AutoCloseable, OpenFiles.Reopenable {
 
   public static EntryFile of(ClassicActorSystemProvider system, String persistenceId) {
     JournalFiles files = JournalFiles.get(system);
-    return new EntryFile(files.directoryOf(persistenceId).resolve(DataFile.NAME), files.openToRead());
+    return new EntryFile(
+        files.directoryOf(persistenceId).resolve(DataFile.NAME), files.openToRead());
   }
 
   /** Makes reads fail rather than open a file with another id, which has replaced this one. */

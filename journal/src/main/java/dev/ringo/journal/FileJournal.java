@@ -68,8 +68,9 @@ public final class FileJournal extends AsyncWriteJournal {
   }
 
   /**
-   * Deletes the temporary files that an earlier process left in the directory of a domain's replica,
-   * and syncs its renames. Opening the journal skips these directories. Blocks, and logs failures.
+   * Deletes the temporary files that an earlier process left in the directory of a domain's
+   * replica, and syncs its renames. Opening the journal skips these directories. Blocks, and logs
+   * failures.
    */
   public static void recoverDirectory(ClassicActorSystemProvider system, String persistenceId) {
     JournalFiles.get(system).recoverDirectory(persistenceId);

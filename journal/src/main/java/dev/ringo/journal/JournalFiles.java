@@ -1,8 +1,5 @@
 package dev.ringo.journal;
 
-import dev.ringo.ring.ChunkId;
-import java.util.concurrent.CompletableFuture;
-import java.util.Set;
 import akka.actor.AbstractExtensionId;
 import akka.actor.ClassicActorSystemProvider;
 import akka.actor.ExtendedActorSystem;
@@ -12,6 +9,7 @@ import dev.ringo.format.file.Disk;
 import dev.ringo.format.file.EventReader;
 import dev.ringo.format.file.InfoFile;
 import dev.ringo.journal.JournalSettings.Fsync;
+import dev.ringo.ring.ChunkId;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -21,6 +19,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -211,7 +211,12 @@ final class JournalFiles implements Extension, AutoCloseable {
 
   List<String> persistenceIds(Set<String> skippedDirectories) {
     try (Stream<Path> found = Files.list(root)) {
-      List<Path> directories = found.filter(path -> !skippedDirectories.contains(path.getFileName().toString())).filter(JournalFiles::hasEvents).sorted().toList();
+      List<Path> directories =
+          found
+              .filter(path -> !skippedDirectories.contains(path.getFileName().toString()))
+              .filter(JournalFiles::hasEvents)
+              .sorted()
+              .toList();
       return directories.stream().flatMap(directory -> idOf(directory).stream()).toList();
     } catch (IOException e) {
       throw new JournalException(e.getMessage(), e);

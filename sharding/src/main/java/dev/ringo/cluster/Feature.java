@@ -14,7 +14,6 @@ public enum Feature {
   /** Transfers of closed chunks to new replicas as files. */
   CHUNK_TRANSFER(1),
 
-
   /** Batched requests for the time spans and the ends of a node's replicas. */
   REPLICA_BOUNDS(1),
 

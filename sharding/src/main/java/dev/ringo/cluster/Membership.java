@@ -84,7 +84,11 @@ public record Membership(
 
   public static Set<String> roles(NodeId id, long store, String host) {
     return Set.of(
-        STORE_ROLE, ID_ROLE + id, HOST_ROLE + host, STORE_ID_ROLE + Long.toHexString(store), FEATURE_LEVEL_ROLE + Feature.CURRENT_LEVEL);
+        STORE_ROLE,
+        ID_ROLE + id,
+        HOST_ROLE + host,
+        STORE_ID_ROLE + Long.toHexString(store),
+        FEATURE_LEVEL_ROLE + Feature.CURRENT_LEVEL);
   }
 
   public static Optional<NodeId> nodeOf(Set<String> roles) {

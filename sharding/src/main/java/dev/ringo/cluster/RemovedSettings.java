@@ -4,7 +4,9 @@ import com.typesafe.config.Config;
 import java.util.List;
 import org.slf4j.Logger;
 
-/** Settings of the previous release that are ignored, so that an upgrade needs no change to them. */
+/**
+ * Settings of the previous release that are ignored, so that an upgrade needs no change to them.
+ */
 public final class RemovedSettings {
 
   /** The full paths of the settings. */

@@ -1,7 +1,5 @@
 package dev.ringo.embedded;
 
-import org.slf4j.LoggerFactory;
-import dev.ringo.cluster.RemovedSettings;
 import static dev.ringo.format.BlobRef.BLOCK_BYTES;
 
 import akka.actor.typed.ActorRef;
@@ -14,6 +12,7 @@ import com.typesafe.config.ConfigException;
 import dev.ringo.client.ValueLimits;
 import dev.ringo.cluster.Connectivity;
 import dev.ringo.cluster.LeaveRequests;
+import dev.ringo.cluster.RemovedSettings;
 import dev.ringo.entity.HandOver;
 import dev.ringo.entity.Owners;
 import dev.ringo.extension.PermanentActor;
@@ -28,6 +27,7 @@ import dev.ringo.replica.ReplicaHost;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.slf4j.LoggerFactory;
 import scala.jdk.javaapi.FutureConverters;
 
 /** Starts a storage node in the actor system of a cluster member. */

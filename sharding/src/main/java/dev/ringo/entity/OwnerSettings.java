@@ -48,8 +48,8 @@ public record OwnerSettings(
       boolean onDisk) {
 
     /**
-     * Whether a replica's node may rejoin, in which case it keeps its replicas although it is not on
-     * the ring yet.
+     * Whether a replica's node may rejoin, in which case it keeps its replicas although it is not
+     * on the ring yet.
      */
     boolean mayComeBack(ReplicaId replica, Membership membership, Duration absence) {
       Long store = membership.stores().get(replica.node());

@@ -35,18 +35,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Wakes the owners of chunks whose replicas are missing, misplaced or stale according to the replica
- * on this node, because clients may never access these chunks. A replica is examined only when it,
- * its domain or the cluster changes. The {@link WakeRule} decides whether to wake its owner, and the
- * {@link ReconcileQueue} when. The local replica shows when the owner is done.
+ * Wakes the owners of chunks whose replicas are missing, misplaced or stale according to the
+ * replica on this node, because clients may never access these chunks. A replica is examined only
+ * when it, its domain or the cluster changes. The {@link WakeRule} decides whether to wake its
+ * owner, and the {@link ReconcileQueue} when. The local replica shows when the owner is done.
  *
  * <p>Runs on its own thread, and does no I/O.
  */
 final class ReconcileScheduler {
 
   /**
-   * Interval at which events are handled. Most states that need an owner pass within it, because the
-   * owner is at work already. Events of chunks in the window are handled immediately.
+   * Interval at which events are handled. Most states that need an owner pass within it, because
+   * the owner is at work already. Events of chunks in the window are handled immediately.
    */
   private static final long BATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -234,7 +234,8 @@ final class ReconcileScheduler {
     catalog.publish(info, info.minChunkCount());
     rule.nextTimeout(replica)
         .ifPresent(
-            timeout -> nextPass = Math.min(nextPass, now() + TimeUnit.NANOSECONDS.convert(timeout)));
+            timeout ->
+                nextPass = Math.min(nextPass, now() + TimeUnit.NANOSECONDS.convert(timeout)));
     boolean isStale =
         isSuspect(chunk, replica.promised(), SUSPECT_NANOS)
             || local.newer().isMissedBy(replica)

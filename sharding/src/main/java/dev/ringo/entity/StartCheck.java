@@ -160,7 +160,9 @@ final class StartCheck {
     Optional<ChunkId> after = Optional.empty();
     do {
       Optional<Differences> page =
-          view.supports(node, Feature.INVENTORY_DIFF) ? diff(node, store, after) : list(node, after);
+          view.supports(node, Feature.INVENTORY_DIFF)
+              ? diff(node, store, after)
+              : list(node, after);
       if (page.isEmpty()) {
         return false;
       }

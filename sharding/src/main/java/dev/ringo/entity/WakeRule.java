@@ -108,8 +108,9 @@ record WakeRule(
   }
 
   /**
-   * Whether an owner could only remove lost replicas from the set, which would then have to be copied
-   * again if their nodes return. A table needs the smaller majority, as it has no forced recovery.
+   * Whether an owner could only remove lost replicas from the set, which would then have to be
+   * copied again if their nodes return. A table needs the smaller majority, as it has no forced
+   * recovery.
    */
   private boolean lacksSpareNode(
       ChunkInfo chunk, List<ReplicaId> survivors, List<NodeId> placement) {
@@ -145,8 +146,8 @@ record WakeRule(
   }
 
   /**
-   * Whether a replica may never learn that its last entries are committed, because the owner was lost
-   * with its node, or because it is a table's replica and has restarted.
+   * Whether a replica may never learn that its last entries are committed, because the owner was
+   * lost with its node, or because it is a table's replica and has restarted.
    */
   boolean mayMissCommit(PublishedReplica replica) {
     return !replica.isClosed()
@@ -170,7 +171,9 @@ record WakeRule(
         && !membership.ring().hosts().containsKey(replica.node());
   }
 
-  /** Whether a claim need not wait for a replica. A node with a new store answers for its old one. */
+  /**
+   * Whether a claim need not wait for a replica. A node with a new store answers for its old one.
+   */
   private boolean isReachableOrGone(ReplicaId replica) {
     return membership.reachable().contains(replica.node())
         || (!settings.onDisk() && isDead.test(replica))

@@ -28,8 +28,9 @@ final class ChunkPresence {
           .toList();
 
   /**
-   * Chunks that are no longer held, but count as held in one more report. Otherwise a single replica
-   * that moves between the reports of two nodes could be absent in both, on the recheck as well.
+   * Chunks that are no longer held, but count as held in one more report. Otherwise a single
+   * replica that moves between the reports of two nodes could be absent in both, on the recheck as
+   * well.
    */
   private final Set<ChunkId> released = new HashSet<>();
 

@@ -45,7 +45,11 @@ public final class BackgroundTask {
    * @param delay before the first run, and after a failed one
    */
   public static void repeatWhenDue(
-      ActorSystem<?> system, String name, Duration delay, Semaphore wakeUps, Supplier<Duration> task) {
+      ActorSystem<?> system,
+      String name,
+      Duration delay,
+      Semaphore wakeUps,
+      Supplier<Duration> task) {
     start(
         name,
         () -> {

@@ -153,7 +153,8 @@ final class ChunkReceiver {
 
   private void logFailure(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    LOG.info("Could not receive {} as a file, falling back to appends: {}", chunk, cause.toString());
+    LOG.info(
+        "Could not receive {} as a file, falling back to appends: {}", chunk, cause.toString());
   }
 
   /** Ends the transfer, if there is one, and deletes its file in the background. */

@@ -1,9 +1,5 @@
 package dev.ringo.replica;
 
-import java.util.concurrent.atomic.LongAdder;
-import dev.ringo.ring.DomainName;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
@@ -16,12 +12,16 @@ import dev.ringo.format.file.ErasureList;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.ring.DomainName;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;

@@ -1,7 +1,7 @@
 package dev.ringo.replica;
 
-import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.ActorContext;
 import dev.ringo.ring.ChunkId;
 import java.time.Duration;
 import java.util.HashMap;
@@ -14,9 +14,9 @@ import java.util.Set;
 
 /**
  * Finds the active replicas that are due for passivation. A replica is in use as long as an actor
- * that claimed it is alive: that actor sends its appends directly, and would claim the replica again
- * as soon as it stopped. No timer runs while there is no active replica. Confined to the host's
- * actor.
+ * that claimed it is alive: that actor sends its appends directly, and would claim the replica
+ * again as soon as it stopped. No timer runs while there is no active replica. Confined to the
+ * host's actor.
  */
 final class IdleReplicas {
 

@@ -145,7 +145,10 @@ final class IndexCoverage {
 
   private void onMoved(Source source) {
     synchronized (this) {
-      if (sources.apply(source.chunk()).filter(current -> current.id() == source.id()).isPresent()) {
+      if (sources
+          .apply(source.chunk())
+          .filter(current -> current.id() == source.id())
+          .isPresent()) {
         stale.add(source.chunk());
       }
     }
@@ -161,7 +164,11 @@ final class IndexCoverage {
     }
     withdraw(source.chunk());
     Row row =
-        new Row(replica.info(), source, replica.mayBeIncomplete(), new IndexedReplica(node, source, () -> onMoved(source)));
+        new Row(
+            replica.info(),
+            source,
+            replica.mayBeIncomplete(),
+            new IndexedReplica(node, source, () -> onMoved(source)));
     Domain domain = domains.computeIfAbsent(replica.info().domain(), name -> new Domain());
     domain.rows.put(replica.info().number(), row);
     domain.snapshot = null;

@@ -32,7 +32,9 @@ public record IndexedDomain(
           @Override
           public Iterator<IndexScan.Hit<byte[]>> from(long chunk, long index) {
             return readable(
-                search.isBackward() ? view.findNewestFirst(key, chunk) : view.find(key, chunk, index),
+                search.isBackward()
+                    ? view.findNewestFirst(key, chunk)
+                    : view.find(key, chunk, index),
                 hit -> read(key, times, hit));
           }
 
@@ -46,8 +48,7 @@ public record IndexedDomain(
   }
 
   private static boolean mayOverlap(PublishedReplica replica, TimeSpan times) {
-    return times.equals(TimeSpan.ALWAYS)
-        || replica.times().map(times::overlaps).orElse(true);
+    return times.equals(TimeSpan.ALWAYS) || replica.times().map(times::overlaps).orElse(true);
   }
 
   private static Iterator<IndexScan.Hit<byte[]>> readable(

@@ -25,7 +25,8 @@ interface IndexedNode {
   /** Reports that a replica or its source has new damage. The node then announces a change. */
   void onDamage(ChunkId chunk);
 
-  static IndexedNode of(ActorSystem<?> system, NodeReplicas replicas, NodeStore store, StorageLimit limit) {
+  static IndexedNode of(
+      ActorSystem<?> system, NodeReplicas replicas, NodeStore store, StorageLimit limit) {
     Catalog catalog = Catalog.get(system);
     return new IndexedNode() {
       @Override

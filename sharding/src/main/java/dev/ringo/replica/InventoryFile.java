@@ -1,21 +1,21 @@
 package dev.ringo.replica;
 
-import java.util.Arrays;
-import dev.ringo.format.codec.BinaryCodec;
-import java.io.ByteArrayOutputStream;
-import dev.ringo.ring.ChunkId;
-import dev.ringo.format.file.Disk;
 import dev.ringo.format.EntryId;
-import java.nio.file.Files;
 import dev.ringo.format.Frame;
-import java.util.HashMap;
+import dev.ringo.format.codec.BinaryCodec;
+import dev.ringo.format.file.Disk;
+import dev.ringo.ring.ChunkId;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.Map;
-import java.nio.file.Path;
-import java.util.function.Predicate;
-import java.nio.file.StandardOpenOption;
 
 /**
  * The file with the rows of a node's passivated replicas: a log of checksummed frames in which a
@@ -65,7 +65,11 @@ final class InventoryFile {
       }
       appendsUntilCompaction = 2 * rows.size() + MIN_OBSOLETE_ROWS - frames;
     } catch (IOException | RuntimeException e) {
-      LOG.warn("{} is readable only up to row {} and will be rebuilt: {}", file, rows.size(), e.toString());
+      LOG.warn(
+          "{} is readable only up to row {} and will be rebuilt: {}",
+          file,
+          rows.size(),
+          e.toString());
     }
     return rows;
   }

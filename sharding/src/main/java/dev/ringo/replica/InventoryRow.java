@@ -1,17 +1,17 @@
 package dev.ringo.replica;
 
-import java.nio.file.attribute.BasicFileAttributes;
+import dev.ringo.format.file.EventReader;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
-import dev.ringo.format.file.EventReader;
-import java.nio.file.Files;
-import java.io.IOException;
-import dev.ringo.storage.log.LogSummary;
-import java.util.Objects;
-import java.nio.file.Path;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaSetAt;
+import dev.ringo.storage.log.LogSummary;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Schedules all changes to a node's key index as short steps, between which a purge can run. It has no
- * thread and no clock: times are milliseconds since it was created. {@link #onChange}, {@link #open}
- * and {@link #stats} are thread-safe; the other methods are for one thread, and block.
+ * Schedules all changes to a node's key index as short steps, between which a purge can run. It has
+ * no thread and no clock: times are milliseconds since it was created. {@link #onChange}, {@link
+ * #open} and {@link #stats} are thread-safe; the other methods are for one thread, and block.
  */
 final class KeyIndexWriter implements ReplicaListener, LsmIndex.Listener {
   private static final int MAX_BUFFER_BYTES = 8 * 1024 * 1024;
@@ -211,7 +211,8 @@ final class KeyIndexWriter implements ReplicaListener, LsmIndex.Listener {
           key,
           (source, posting) ->
               stateOf(
-                  replicas.computeIfAbsent(source, any -> new IndexedReplica(node, source, () -> {})),
+                  replicas.computeIfAbsent(
+                      source, any -> new IndexedReplica(node, source, () -> {})),
                   key,
                   posting));
     } finally {

@@ -1,6 +1,5 @@
 package dev.ringo.replica;
 
-import java.util.Map;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
@@ -22,6 +21,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
@@ -176,8 +176,8 @@ public final class LocalReplicaInventory implements Extension, PublishedReplicas
   }
 
   /**
-   * Returns the chunks whose local replica may be stale, lagging or lost, so that their owners
-   * have to be woken.
+   * Returns the chunks whose local replica may be stale, lagging or lost, so that their owners have
+   * to be woken.
    */
   public Set<ChunkId> suspect() {
     return suspect;

@@ -1,14 +1,12 @@
 package dev.ringo.replica;
 
-import java.util.function.Supplier;
-import com.typesafe.config.Config;
-import java.util.Map;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.ActorContext;
+import com.typesafe.config.Config;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.replica.ReplicaHost.Step;
 import dev.ringo.replica.memory.Promises;
@@ -19,12 +17,14 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.storage.log.SealedIndexStore;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Runs a node's replicas as children of its {@link ReplicaHost}, and performs the side effects of
@@ -133,7 +133,9 @@ final class LocalReplicas {
   }
 
   private Optional<ChunkId> nextToPassivate() {
-    return inventory.beingPassivatedCount() < PASSIVATION_PARALLELISM ? idle.poll() : Optional.empty();
+    return inventory.beingPassivatedCount() < PASSIVATION_PARALLELISM
+        ? idle.poll()
+        : Optional.empty();
   }
 
   private static void drain(Supplier<Optional<ChunkId>> queue, Consumer<ChunkId> action) {

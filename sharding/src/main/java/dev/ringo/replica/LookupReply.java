@@ -45,7 +45,9 @@ public record LookupReply(long request, Coverage.Update coverage, List<Result> r
     public <V> NodeHits<V> decode(Function<Part, List<V>> values) {
       return new NodeHits<>(
           chunks.stream()
-              .map(part -> new ChunkHits<>(part.chunk, values.apply(part), part.next, part.nextBytes))
+              .map(
+                  part ->
+                      new ChunkHits<>(part.chunk, values.apply(part), part.next, part.nextBytes))
               .toList(),
           nextChunk);
     }

@@ -1,7 +1,5 @@
 package dev.ringo.replica;
 
-import dev.ringo.replica.LookupReply.Result;
-import dev.ringo.replica.LookupRequest.Query;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Extension;
@@ -10,6 +8,8 @@ import dev.ringo.catalog.Catalog;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.lookup.Coverage;
+import dev.ringo.replica.LookupReply.Result;
+import dev.ringo.replica.LookupRequest.Query;
 import dev.ringo.ring.DomainName;
 import dev.ringo.rpc.DataTransport;
 import java.util.ArrayList;

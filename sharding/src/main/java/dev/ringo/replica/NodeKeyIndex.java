@@ -149,7 +149,8 @@ final class NodeKeyIndex implements SealedKeyIndex {
   }
 
   @Override
-  public CompletionStage<List<byte[]>> findStoredKeys(DomainName domain, Predicate<byte[]> matches) {
+  public CompletionStage<List<byte[]>> findStoredKeys(
+      DomainName domain, Predicate<byte[]> matches) {
     return ask(index -> index.storedKeys(domain))
         .thenApplyAsync(
             keys -> filter(keys, matches), walk -> BackgroundTask.start(THREAD + "-search", walk))

@@ -25,10 +25,7 @@ record NodeResources(
     Set<ChunkId> active) {
 
   NodeResources(
-      NodeStore store,
-      NodeReplicas published,
-      StorageLimit limit,
-      Optional<LocalBlobs> blobs) {
+      NodeStore store, NodeReplicas published, StorageLimit limit, Optional<LocalBlobs> blobs) {
     this(store, published, limit, blobs, ConcurrentHashMap.newKeySet());
   }
 

@@ -1,8 +1,5 @@
 package dev.ringo.replica;
 
-import dev.ringo.ring.ChunkId;
-import java.util.stream.Collectors;
-import java.util.Set;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import dev.ringo.journal.EntryFile;
@@ -11,6 +8,7 @@ import dev.ringo.journal.FileSnapshots;
 import dev.ringo.replica.memory.MemoryJournal;
 import dev.ringo.replica.memory.MemorySnapshots;
 import dev.ringo.replica.memory.NodeMemory;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.storage.log.EntryStore;
 import dev.ringo.storage.log.FileEntries;
@@ -19,8 +17,10 @@ import dev.ringo.storage.log.SealedIndexStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 
 /**
  * The store of a node's replicas. A store that loses its contents gets a new id.
@@ -48,8 +48,11 @@ record NodeStore(NodeId node, long id, boolean onDisk) {
 
   /** Returns the ids that have events, except those of the given passivated replicas. */
   public List<String> persistenceIds(ActorSystem<?> system, Set<ChunkId> passivated) {
-    Set<String> skipped = passivated.stream().map(ChunkId::directoryName).collect(Collectors.toSet());
-    return onDisk ? FileJournal.persistenceIdsExcept(system, skipped) : NodeMemory.get(system).persistenceIds();
+    Set<String> skipped =
+        passivated.stream().map(ChunkId::directoryName).collect(Collectors.toSet());
+    return onDisk
+        ? FileJournal.persistenceIdsExcept(system, skipped)
+        : NodeMemory.get(system).persistenceIds();
   }
 
   /**

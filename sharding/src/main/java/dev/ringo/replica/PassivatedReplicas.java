@@ -1,26 +1,26 @@
 package dev.ringo.replica;
 
 import akka.actor.typed.ActorSystem;
-import dev.ringo.ring.ChunkId;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import akka.actor.typed.DispatcherSelector;
 import dev.ringo.journal.EntryFile;
 import dev.ringo.journal.FileJournal;
-import java.util.HashMap;
+import dev.ringo.journal.OpenFiles;
+import dev.ringo.replication.ReplicaSetAt;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.storage.log.StoredLog;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.Map;
-import dev.ringo.journal.OpenFiles;
-import java.nio.file.Path;
-import java.util.function.Predicate;
-import dev.ringo.replication.ReplicaSetAt;
-import java.util.Set;
-import dev.ringo.storage.log.StoredLog;
-import java.io.UncheckedIOException;
 
 /** Converts the replicas of a node on disk to inventory rows and back. Thread-safe. */
 final class PassivatedReplicas {
@@ -96,9 +96,11 @@ final class PassivatedReplicas {
 
   private InventoryRow.Fingerprint fingerprint(ChunkId chunk, long dataBytes) {
     try {
-      InventoryRow.Fingerprint found = InventoryRow.Fingerprint.of(root.resolve(chunk.directoryName()));
+      InventoryRow.Fingerprint found =
+          InventoryRow.Fingerprint.of(root.resolve(chunk.directoryName()));
       if (found.dataBytes() != dataBytes) {
-        throw new IOException("the data file has " + found.dataBytes() + " bytes, not " + dataBytes);
+        throw new IOException(
+            "the data file has " + found.dataBytes() + " bytes, not " + dataBytes);
       }
       return found;
     } catch (IOException e) {

@@ -1,10 +1,10 @@
 package dev.ringo.replica;
 
-import java.util.Collections;
 import com.typesafe.config.Config;
-import java.time.Duration;
-import java.util.List;
 import dev.ringo.storage.log.StoredLog;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * Decides when an unclaimed replica of a domain on disk is passivated.

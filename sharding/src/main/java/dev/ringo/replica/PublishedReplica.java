@@ -1,6 +1,5 @@
 package dev.ringo.replica;
 
-import java.util.Optional;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
@@ -12,6 +11,7 @@ import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.storage.log.LocalLog;
 import dev.ringo.storage.log.StoredLog;
 import dev.ringo.storage.log.TableLog;
+import java.util.Optional;
 
 /**
  * The published state of a replica, which any thread may read without the replica's mailbox. Only

@@ -1,7 +1,5 @@
 package dev.ringo.replica;
 
-import dev.ringo.journal.FileJournal;
-import dev.ringo.storage.log.FileEntries;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -16,6 +14,7 @@ import akka.persistence.typed.javadsl.Effect;
 import akka.persistence.typed.javadsl.Recovery;
 import akka.persistence.typed.javadsl.SignalHandler;
 import dev.ringo.journal.EntryFile;
+import dev.ringo.journal.FileJournal;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
@@ -28,6 +27,7 @@ import dev.ringo.rpc.ControlMessage;
 import dev.ringo.rpc.DataMessage;
 import dev.ringo.storage.index.IndexFile;
 import dev.ringo.storage.log.EntryStore;
+import dev.ringo.storage.log.FileEntries;
 import dev.ringo.storage.log.PersistedEvent;
 import dev.ringo.storage.log.ReplicaSnapshot;
 import dev.ringo.storage.log.SealedIndexStore;

@@ -74,7 +74,10 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
    * @param after the chunk of the last replica in the previous reply; empty for the first replicas
    */
   public record ListReplicas(
-      Optional<DomainName> of, ChunkSpan chunks, Optional<ChunkId> after, ActorRef<ReplicaList> replyTo)
+      Optional<DomainName> of,
+      ChunkSpan chunks,
+      Optional<ChunkId> after,
+      ActorRef<ReplicaList> replyTo)
       implements Command {
 
     public ListReplicas {

@@ -1,6 +1,5 @@
 package dev.ringo.replica;
 
-import java.util.HashSet;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.storage.log.KeyScan;
 import dev.ringo.storage.log.StoredLog;
@@ -9,6 +8,7 @@ import dev.ringo.storage.lsm.Source;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -136,9 +136,10 @@ final class ReplicaIndexer {
     }
     try {
       // A missing file has the id 0, as has one whose first frame is damaged.
-      return source.identity().dataFile() == 0 || node.dataFile(source.chunk())
-          .filter(file -> file.id() == source.identity().dataFile())
-          .isEmpty();
+      return source.identity().dataFile() == 0
+          || node.dataFile(source.chunk())
+              .filter(file -> file.id() == source.identity().dataFile())
+              .isEmpty();
     } catch (UncheckedIOException e) {
       return false;
     }
@@ -178,7 +179,8 @@ final class ReplicaIndexer {
   private boolean advance(Build current, long now) {
     ChunkId chunk = current.chunk();
     Optional<PublishedReplica> replica =
-        readable(chunk).filter(found -> IndexedReplica.identityOf(found).equals(current.identity()));
+        readable(chunk)
+            .filter(found -> IndexedReplica.identityOf(found).equals(current.identity()));
     if (replica.isEmpty() || !index.isIncomplete(chunk)) {
       abandon(chunk, now);
       return false;

@@ -34,12 +34,17 @@ record ReplicaReport(NodeResources node, Set<ChunkId> owned, StoreHealth health)
   }
 
   /**
-   * Returns the selected replicas if they fit into a page. Otherwise returns all replicas, which are
-   * sorted already, so that the pages together take one pass over them.
+   * Returns the selected replicas if they fit into a page. Otherwise returns all replicas, which
+   * are sorted already, so that the pages together take one pass over them.
    */
   private NavigableMap<ChunkId, PublishedReplica> candidates(DomainName domain, ChunkSpan chunks) {
     NavigableMap<ChunkId, PublishedReplica> byId = new TreeMap<>();
-    node.published().ofDomain(domain).subMap(chunks.first(), true, chunks.last(), true).values().stream()
+    node
+        .published()
+        .ofDomain(domain)
+        .subMap(chunks.first(), true, chunks.last(), true)
+        .values()
+        .stream()
         .limit(MAX_LISTED)
         .forEach(replica -> byId.put(replica.info().id(), replica));
     return byId.size() < MAX_LISTED ? byId : node.published();

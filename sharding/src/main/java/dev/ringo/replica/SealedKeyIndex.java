@@ -1,13 +1,13 @@
 package dev.ringo.replica;
 
-import java.util.List;
-import java.util.function.Predicate;
 import dev.ringo.ring.DomainName;
 import java.util.BitSet;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
 /**
  * A node's sorted index over the keys of its closed replicas. It is derived data, so it may cover
@@ -38,7 +38,9 @@ public interface SealedKeyIndex {
     /** Returns the numbers of the covered chunks, in constant time. Must not be modified. */
     BitSet chunks();
 
-    /** Returns the covered chunks that {@link PublishedReplica#mayBeIncomplete may be incomplete}. */
+    /**
+     * Returns the covered chunks that {@link PublishedReplica#mayBeIncomplete may be incomplete}.
+     */
     BitSet incompleteChunks();
 
     /**
@@ -77,22 +79,24 @@ public interface SealedKeyIndex {
    * @param probes searches for a key or a range of keys
    * @param blockReads index blocks that searches examined, cached or not
    */
-  record Stats(long indexed, long pending, long entries, long bytes, long probes, long blockReads) {}
+  record Stats(
+      long indexed, long pending, long entries, long bytes, long probes, long blockReads) {}
 
   /** Returns the current view of a domain, without I/O; in constant time unless it has changed. */
   View open(DomainName domain);
 
   /**
-   * Removes a key's erased entries, and its entries in replicas that are gone, from all files of the
-   * index. Call it after the entries were overwritten in the replicas. Completes once that is
+   * Removes a key's erased entries, and its entries in replicas that are gone, from all files of
+   * the index. Call it after the entries were overwritten in the replicas. Completes once that is
    * durable, including for files that were being written.
    */
   CompletionStage<Void> purge(DomainName domain, byte[] key);
 
   /**
-   * Returns the matching keys of a domain in all files of the index, including those of replicas that
-   * are gone. Tests every key of the domain, on a background thread. It finds each key that is in a file
-   * both at the call and at completion. If it fails at a damaged file, it can be repeated.
+   * Returns the matching keys of a domain in all files of the index, including those of replicas
+   * that are gone. Tests every key of the domain, on a background thread. It finds each key that is
+   * in a file both at the call and at completion. If it fails at a damaged file, it can be
+   * repeated.
    */
   CompletionStage<List<byte[]>> findStoredKeys(DomainName domain, Predicate<byte[]> matches);
 

@@ -35,7 +35,8 @@ final class ClosedReplicas {
   }
 
   static PublishedReplica replica(ChunkInfo chunk, NodeId node, List<NodeId> members, long last) {
-    ReplicaSet set = new ReplicaSet(members.stream().map(it -> new ReplicaId(it, STORE, 1)).toList());
+    ReplicaSet set =
+        new ReplicaSet(members.stream().map(it -> new ReplicaId(it, STORE, 1)).toList());
     return new PublishedReplica(
         new ReplicaId(node, STORE, 1),
         chunk,

@@ -150,7 +150,9 @@ abstract class OwnerWithFakeReplicas {
         OwnerSettings.from(kit.system().settings().config().getConfig("ringo"));
     shard = kit.createTestProbe();
     owner =
-        kit.spawn(ChunkOwner.create(chunk.id(), shard.ref(), settings, NodeLimits.of(kit.system(), settings)));
+        kit.spawn(
+            ChunkOwner.create(
+                chunk.id(), shard.ref(), settings, NodeLimits.of(kit.system(), settings)));
   }
 
   /** Returns the owner's only replica child. */

@@ -35,7 +35,8 @@ final class WakeRuleTest {
       hosts.put(node(i), "host" + i);
       stores.put(node(i), STORE);
     }
-    return new Membership(Ring.of(hosts, 8), Map.of(), hosts, stores, Set.of(), hosts.keySet(), true);
+    return new Membership(
+        Ring.of(hosts, 8), Map.of(), hosts, stores, Set.of(), hosts.keySet(), true);
   }
 
   private static WakeRule rule(int nodes, int absentSeconds, boolean mayRebalance) {
@@ -58,7 +59,8 @@ final class WakeRuleTest {
               List<NodeId> holders = before.placement(chunk.id(), 3);
               return holders.stream()
                   .filter(rule.membership().reachable()::contains)
-                  .flatMap(node -> rule.needOf(replica(chunk, node, holders, 9), false, false).stream())
+                  .flatMap(
+                      node -> rule.needOf(replica(chunk, node, holders, 9), false, false).stream())
                   .toList();
             })
         .filter(needs -> !needs.isEmpty())
@@ -78,7 +80,8 @@ final class WakeRuleTest {
   @Test
   void oneHolderWakesTheOwnerOfEachChunkOfALostNode() {
     Ring before = membership(5).ring();
-    long affected = chunks(CHUNKS).filter(it -> before.placement(it.id(), 3).contains(node(5))).count();
+    long affected =
+        chunks(CHUNKS).filter(it -> before.placement(it.id(), 3).contains(node(5))).count();
     assertThat(needs(5, rule(4, 301, false)))
         .hasSize((int) affected)
         .allSatisfy(
@@ -113,7 +116,8 @@ final class WakeRuleTest {
 
   @Test
   void onlyAnOpenChunkGetsAForcedRecoveryWithoutASpareNode() {
-    for (List<NodeId> holders : List.of(List.of(node(1), node(2)), List.of(node(1), node(2), node(3)))) {
+    for (List<NodeId> holders :
+        List.of(List.of(node(1), node(2)), List.of(node(1), node(2), node(3)))) {
       PublishedReplica closed = replica(chunks(1).toList().get(0), node(1), holders, 9);
 
       assertThat(rule(1, 59, false).needOf(open(closed), false, false)).isEmpty();
@@ -127,7 +131,16 @@ final class WakeRuleTest {
 
   private static PublishedReplica open(PublishedReplica closed) {
     return new PublishedReplica(
-        closed.replica(), closed.info(), closed.replicaSetAt(), closed.promised(), closed.log(),
-        closed.committed(), closed.committed(), 0, false, 0, closed.entries());
+        closed.replica(),
+        closed.info(),
+        closed.replicaSetAt(),
+        closed.promised(),
+        closed.log(),
+        closed.committed(),
+        closed.committed(),
+        0,
+        false,
+        0,
+        closed.entries());
   }
 }

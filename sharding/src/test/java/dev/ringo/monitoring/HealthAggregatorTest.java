@@ -42,7 +42,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class HealthAggregatorTest {
 
   private static final Epoch EPOCH = new Epoch(1, 1);
-  private static final StoredLog LOG = append(new StoredLog(new MemoryEntries(), true, bytes -> {}));
+  private static final StoredLog LOG =
+      append(new StoredLog(new MemoryEntries(), true, bytes -> {}));
 
   private final Set<ChunkId> known = new HashSet<>();
   private final Set<NodeId> down = new HashSet<>();
@@ -264,8 +265,7 @@ final class HealthAggregatorTest {
 
     Node other = new Node(ring(3), 1);
     other.unread.addAll(Set.of(chunk("other").id()));
-    assertThat(cluster(List.of(other.health())).missing())
-        .isEqualTo(1);
+    assertThat(cluster(List.of(other.health())).missing()).isEqualTo(1);
   }
 
   private static ClusterHealth cluster(List<NodeHealth> sums, MemberReport... more) {

@@ -1,11 +1,11 @@
 package dev.ringo.replica;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.replication.Epoch;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
-import dev.ringo.replication.Epoch;
 import org.junit.jupiter.api.Test;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 final class ActivationQueueTest {
 

@@ -1,5 +1,7 @@
 package dev.ringo.replica;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.ringo.format.TimeSpan;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
@@ -21,7 +23,6 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Pins the layout of an inventory row. A different layout needs a new version byte. */
 final class InventoryFileTest {
@@ -56,7 +57,16 @@ final class InventoryFileTest {
         16,
         15,
         true,
-        new LogSummary(18, 19, runs, 20, 21, new TimeSpan(22, 23), 17, true, Optional.of(new long[] {24, 25})));
+        new LogSummary(
+            18,
+            19,
+            runs,
+            20,
+            21,
+            new TimeSpan(22, 23),
+            17,
+            true,
+            Optional.of(new long[] {24, 25})));
   }
 
   @Test

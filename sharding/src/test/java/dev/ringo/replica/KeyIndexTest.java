@@ -1,8 +1,5 @@
 package dev.ringo.replica;
 
-import java.util.BitSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -39,11 +36,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -158,7 +158,8 @@ class KeyIndexTest {
     try (FileChannel data =
         FileChannel.open(pathOf(id(chunk)), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       data.write(
-          ByteBuffer.wrap(Frame.control(Frame.FILE, FieldWriter.encode(out -> out.int64(replica)))));
+          ByteBuffer.wrap(
+              Frame.control(Frame.FILE, FieldWriter.encode(out -> out.int64(replica)))));
       for (byte[] entry : entries) {
         log.add(new Batch(EPOCH, log.last() + 1, 1, Batch.Kind.DATA, entry), data.position());
         data.write(ByteBuffer.wrap(entry));
@@ -172,7 +173,8 @@ class KeyIndexTest {
     long seal = log.last();
     published.put(
         id(chunk),
-        new PublishedReplica(self, info, set, EPOCH, EpochRuns.EMPTY, seal, seal, seal, true, 0, log));
+        new PublishedReplica(
+            self, info, set, EPOCH, EpochRuns.EMPTY, seal, seal, seal, true, 0, log));
     listener.onChange(id(chunk));
   }
 
@@ -208,7 +210,8 @@ class KeyIndexTest {
 
   private static void overwrite(Path file, String text, String replacement) throws IOException {
     Files.write(
-        file, bytes(Files.readString(file, StandardCharsets.ISO_8859_1).replace(text, replacement)));
+        file,
+        bytes(Files.readString(file, StandardCharsets.ISO_8859_1).replace(text, replacement)));
   }
 
   private void indexTwoChunks() throws IOException {
@@ -261,7 +264,8 @@ class KeyIndexTest {
     SealedKeyIndex.Hit hit = before.find(bytes("a"), 0, 0).next();
     publish(0, 3, entry("a", "other"), entry("b", "new"));
     assertThat(covered()).containsExactly(1);
-    assertThatThrownBy(() -> before.read(bytes("a"), hit)).isInstanceOf(DamagedEntryException.class);
+    assertThatThrownBy(() -> before.read(bytes("a"), hit))
+        .isInstanceOf(DamagedEntryException.class);
     runFor(1);
     assertThat(get("a")).containsExactly("other", "second");
   }
@@ -383,7 +387,17 @@ class KeyIndexTest {
     published.put(
         id(0),
         new PublishedReplica(
-            closed.replica(), closed.info(), closed.replicaSetAt(), EPOCH, EpochRuns.EMPTY, 0, 0, 0, false, 0, closed.stored().upTo(0)));
+            closed.replica(),
+            closed.info(),
+            closed.replicaSetAt(),
+            EPOCH,
+            EpochRuns.EMPTY,
+            0,
+            0,
+            0,
+            false,
+            0,
+            closed.stored().upTo(0)));
     start();
     // Catching up restores the same log at other offsets.
     publish(0, 1, entry("cut", "0"), entry("key", "1"), entry("key", "2"));

@@ -1,43 +1,43 @@
 package dev.ringo.replica;
 
-import dev.ringo.journal.FileCheck;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.ArrayList;
-import org.awaitility.Awaitility;
-import dev.ringo.replication.Batch;
-import java.util.concurrent.Callable;
-import dev.ringo.ring.ChunkId;
-import dev.ringo.replication.ChunkInfo;
-import dev.ringo.format.DamagedEntryException;
-import java.time.Duration;
-import dev.ringo.replication.Epoch;
-import dev.ringo.journal.FileJournal;
-import java.nio.file.attribute.FileTime;
-import java.nio.file.Files;
-import dev.ringo.format.Frame;
-import java.io.IOException;
-import java.util.List;
-import dev.ringo.replication.LogPosition;
-import java.util.Map;
-import java.util.Optional;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import dev.ringo.replication.Protocol;
-import dev.ringo.replica.ReplicaReader.ReadStatus;
-import dev.ringo.replication.ReplicaSet;
-import dev.ringo.replication.ReplicaSetAt;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.StandardOpenOption;
-import dev.ringo.storage.log.StoredLog;
-import org.junit.jupiter.api.Test;
-import akka.actor.testkit.typed.javadsl.TestProbe;
-import dev.ringo.format.TimeSpan;
-import org.junit.jupiter.params.provider.ValueSource;
-import jdk.jfr.Recording;
-import jdk.jfr.consumer.RecordingFile;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.Frame;
+import dev.ringo.format.TimeSpan;
+import dev.ringo.journal.FileCheck;
+import dev.ringo.journal.FileJournal;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.Epoch;
+import dev.ringo.replication.LogPosition;
+import dev.ringo.replication.Protocol;
+import dev.ringo.replication.ReplicaSet;
+import dev.ringo.replication.ReplicaSetAt;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.storage.log.StoredLog;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas without an actor: reads, activation, and the node's start from the inventory file. */
 final class PassivationTest extends ReplicaOnDisk {
@@ -50,7 +50,10 @@ final class PassivationTest extends ReplicaOnDisk {
   @Override
   public Map<String, String> settings() {
     return Map.of(
-        "ringo.store.passivate-closed-after", idleTime, "ringo.store.passivate-open-after", openIdleTime.orElse(idleTime));
+        "ringo.store.passivate-closed-after",
+        idleTime,
+        "ringo.store.passivate-open-after",
+        openIdleTime.orElse(idleTime));
   }
 
   private static void await(Callable<Boolean> condition) {
@@ -74,7 +77,8 @@ final class PassivationTest extends ReplicaOnDisk {
   private TestProbe<Replica.ClaimReply> write(ChunkInfo chunk, boolean close) {
     TestProbe<Replica.ClaimReply> claimant = testKit.createTestProbe();
     Epoch first = new Epoch(1, 7);
-    replicate(claimant, chunk, List.of(new Batch(first, 1, 1, Batch.Kind.DATA, entry("a", "lost"))), 0);
+    replicate(
+        claimant, chunk, List.of(new Batch(first, 1, 1, Batch.Kind.DATA, entry("a", "lost"))), 0);
     List<Batch> batches = new ArrayList<>();
     batches.add(new Batch(EPOCH, 1, 1, Batch.Kind.DATA, entry("a", "1")));
     batches.add(new Batch(EPOCH, 2, 1, Batch.Kind.DATA, entry("b", "the second")));
@@ -88,7 +92,10 @@ final class PassivationTest extends ReplicaOnDisk {
   }
 
   private void replicate(
-      TestProbe<Replica.ClaimReply> claimant, ChunkInfo chunk, List<Batch> batches, long committed) {
+      TestProbe<Replica.ClaimReply> claimant,
+      ChunkInfo chunk,
+      List<Batch> batches,
+      long committed) {
     ask(Optional.empty());
     Epoch epoch = batches.get(0).epoch();
     host.tell(new ReplicaHost.ClaimReplica(claimOf(chunk, epoch), claimant.ref()));
@@ -99,7 +106,10 @@ final class PassivationTest extends ReplicaOnDisk {
   }
 
   private void awaitPassivated(int count) {
-    await(() -> published.values().stream().filter(one -> one.stored().isPassivated()).count() == count);
+    await(
+        () ->
+            published.values().stream().filter(one -> one.stored().isPassivated()).count()
+                == count);
   }
 
   private void passivate(boolean close) {
@@ -217,7 +227,8 @@ final class PassivationTest extends ReplicaOnDisk {
         assertThat(valuesOf("a")).containsExactly("1", "3");
       }
       assertThat(active).isEmpty();
-      host.tell(new ReplicaHost.ClaimReplica(claimOf(CHUNK, new Epoch(4 + round, 7)), claimant.ref()));
+      host.tell(
+          new ReplicaHost.ClaimReplica(claimOf(CHUNK, new Epoch(4 + round, 7)), claimant.ref()));
       assertThat(valuesOf("a")).containsExactly("1", "3");
       assertThat(claimant.receiveMessage(LIMIT).reply()).isInstanceOf(Protocol.Granted.class);
       claimant.stop();
@@ -375,7 +386,8 @@ final class PassivationTest extends ReplicaOnDisk {
     for (int i = 0; i < 3 * InventoryFile.MIN_OBSOLETE_ROWS; i++) {
       file.append(row);
     }
-    assertThat(Files.size(path) / rowBytes).isLessThanOrEqualTo(InventoryFile.MIN_OBSOLETE_ROWS + 2);
+    assertThat(Files.size(path) / rowBytes)
+        .isLessThanOrEqualTo(InventoryFile.MIN_OBSOLETE_ROWS + 2);
     assertThat(file.read()).containsOnlyKeys(CHUNK.id());
   }
 }

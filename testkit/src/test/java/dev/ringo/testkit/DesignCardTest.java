@@ -61,7 +61,8 @@ final class DesignCardTest {
     cluster =
         RingoCluster.start(
             NODES,
-            "ringo.domain.chunk-size=64KiB", "ringo.domain.rollover-timeout=20s",
+            "ringo.domain.chunk-size=64KiB",
+            "ringo.domain.rollover-timeout=20s",
             "ringo.ring.rebalance-delay=100ms",
             "ringo.http.timeout.create=60s",
             "ringo.http.timeout.put=60s");

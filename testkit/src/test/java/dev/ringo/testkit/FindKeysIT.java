@@ -41,7 +41,9 @@ final class FindKeysIT {
 
   @Test
   void noKeyIsOmittedOrRepeatedWhileOthersArePutAndANodeCrashes() throws Exception {
-    try (RingoCluster cluster = RingoCluster.startOnDisk(3, "ringo.domain.chunk-size=40000", "ringo.domain.rollover-timeout=20s")) {
+    try (RingoCluster cluster =
+        RingoCluster.startOnDisk(
+            3, "ringo.domain.chunk-size=40000", "ringo.domain.rollover-timeout=20s")) {
       Domain<String, String> domain =
           cluster
               .client(0)

@@ -60,7 +60,9 @@ record ReplicaRequests(RingoClient client) {
     ChunkSpan chunks = parameters.chunks();
     return list(
         () ->
-            client.replicasOf(domain.get(), chunks, timeout).thenApply(replicas -> rows(replicas, detail)),
+            client
+                .replicasOf(domain.get(), chunks, timeout)
+                .thenApply(replicas -> rows(replicas, detail)),
         timeout);
   }
 

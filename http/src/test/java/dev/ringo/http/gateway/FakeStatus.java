@@ -135,7 +135,11 @@ abstract class FakeStatus extends AbstractRingoClient {
   @Override
   public CompletionStage<List<ChunkStatus>> replicasOf(
       DomainName domain, ChunkSpan chunks, Duration timeout) {
-    return done(replicas.stream().filter(replica -> replica.domain().equals(domain)).filter(replica -> chunks.contains(replica.state().info().number())).toList());
+    return done(
+        replicas.stream()
+            .filter(replica -> replica.domain().equals(domain))
+            .filter(replica -> chunks.contains(replica.state().info().number()))
+            .toList());
   }
 
   @Override

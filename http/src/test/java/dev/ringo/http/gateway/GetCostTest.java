@@ -1,5 +1,7 @@
 package dev.ringo.http.gateway;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Value;
@@ -17,7 +19,6 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Counts the work of gets, in Java and over HTTP, in domains with few and with many chunks. */
 final class GetCostTest {
@@ -31,8 +32,10 @@ final class GetCostTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aGetReadsTheOpenChunkAndProbesTheIndexOnce(boolean isOnDisk) {
-    String onDisk = "include \"ringo-disk.conf\"\nringo.journal.directory = \"" + directory + "\"\n";
-    try (RealNode node = RealNode.with((isOnDisk ? onDisk : "") + "ringo.domain.chunk-size = 1024")) {
+    String onDisk =
+        "include \"ringo-disk.conf\"\nringo.journal.directory = \"" + directory + "\"\n";
+    try (RealNode node =
+        RealNode.with((isOnDisk ? onDisk : "") + "ringo.domain.chunk-size = 1024")) {
       assertThat(LocalReplicaInventory.get(node.system).areInMemory()).isEqualTo(!isOnDisk);
       for (int chunks : List.of(4, 40)) {
         String path = "/mon/data/d" + chunks;

@@ -57,7 +57,8 @@ final class MonitoringTest {
                         2,
                         15_744_200,
                         StoreHealth.Report.NONE,
-                        Optional.empty(), 2))),
+                        Optional.empty(),
+                        2))),
             node(B, false, A, Optional.empty()));
   }
 
@@ -276,7 +277,8 @@ final class MonitoringTest {
                         2,
                         1_000,
                         disk,
-                        Optional.of(new DiskForecast(7, Optional.of(2L))), 2))));
+                        Optional.of(new DiskForecast(7, Optional.of(2L))),
+                        2))));
     assertThat(gateway.get("/mon/ring/nodes?detail").text())
         .contains("\"disk\":[\"50%\",\"0%\",\"10\",1000]")
         .contains("\"disk_free\":10,\"disk_size\":20,\"damaged\":2,\"repaired\":3")

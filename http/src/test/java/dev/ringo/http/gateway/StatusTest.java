@@ -132,7 +132,9 @@ final class StatusTest {
                 + "'index':{'indexed':7,'pending':2,'entries':900,'bytes':4096},"
                 + "'rebuild':{'replicas_left':3,'bytes_left':1000,'bytes_per_second':40,'seconds_left':25}}");
     assertThat(gateway.get("/metrics").text())
-        .contains("ringo_cluster_index_pending_replicas 2.0", "ringo_cluster_rebuild_remaining_seconds 25.0");
+        .contains(
+            "ringo_cluster_index_pending_replicas 2.0",
+            "ringo_cluster_rebuild_remaining_seconds 25.0");
     assertThat(gateway.post("/mon/ring/health", "").status()).isEqualTo(405);
   }
 

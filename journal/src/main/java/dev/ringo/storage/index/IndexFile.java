@@ -1,9 +1,9 @@
 package dev.ringo.storage.index;
 
-import dev.ringo.format.TimeSpan;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
+import dev.ringo.format.TimeSpan;
 import dev.ringo.format.file.BinarySearch;
 import dev.ringo.format.file.IndexHeader;
 import dev.ringo.format.file.TimeIndex;

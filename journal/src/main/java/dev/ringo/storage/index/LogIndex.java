@@ -1,7 +1,7 @@
 package dev.ringo.storage.index;
 
-import dev.ringo.format.TimeSpan;
 import dev.ringo.format.EntryScan;
+import dev.ringo.format.TimeSpan;
 import java.util.function.IntSupplier;
 
 /**

@@ -5,8 +5,8 @@ import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
 
 /**
- * Reads the keys and locations of a log's user entries, in parts. No bytes are kept between parts, so
- * each part sees the erasures that preceded it. Not thread-safe.
+ * Reads the keys and locations of a log's user entries, in parts. No bytes are kept between parts,
+ * so each part sees the erasures that preceded it. Not thread-safe.
  */
 public final class KeyScan {
   /** Receives an entry's key, its index in the log, and its offset and size in bytes. */

@@ -1,21 +1,21 @@
 package dev.ringo.storage.log;
 
-import dev.ringo.replication.Batch;
 import dev.ringo.format.DamagedEntryException;
-import dev.ringo.journal.EntryFile;
 import dev.ringo.format.EntryScan;
+import dev.ringo.format.TimeSpan;
 import dev.ringo.format.file.EventCodec;
 import dev.ringo.format.file.EventReader;
-import java.io.IOException;
-import dev.ringo.storage.index.IndexFile;
-import java.util.function.IntSupplier;
-import dev.ringo.storage.index.LogIndex;
+import dev.ringo.journal.EntryFile;
 import dev.ringo.journal.OpenFiles;
-import java.util.Optional;
-import java.nio.file.Path;
+import dev.ringo.replication.Batch;
 import dev.ringo.replication.ReplicaLog;
-import dev.ringo.format.TimeSpan;
+import dev.ringo.storage.index.IndexFile;
+import dev.ringo.storage.index.LogIndex;
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.IntSupplier;
 
 /**
  * The read-only index of a passivated log. The first read loads it, from the index file of a closed
@@ -37,7 +37,9 @@ final class LazyIndex implements LogIndex, OpenFiles.Reopenable {
   private volatile Loaded loaded;
   private boolean isClosed;
 
-  /** Why the files cannot be used; null if they can. Final, because recovery replaces this index. */
+  /**
+   * Why the files cannot be used; null if they can. Final, because recovery replaces this index.
+   */
   private volatile String failure;
 
   /** A hint only, so a thread may see an old value. */

@@ -1,7 +1,7 @@
 package dev.ringo.storage.log;
 
-import java.util.Optional;
 import dev.ringo.format.TimeSpan;
+import java.util.Optional;
 
 /**
  * What a passivated log keeps in memory. Its size does not depend on the number of user entries.

@@ -1,7 +1,5 @@
 package dev.ringo.storage.log;
 
-import dev.ringo.journal.OpenFiles;
-import dev.ringo.journal.EntryFile;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
@@ -9,7 +7,9 @@ import dev.ringo.format.Frame;
 import dev.ringo.format.IdempotencyKey;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.format.file.IntactSuffix;
+import dev.ringo.journal.EntryFile;
 import dev.ringo.journal.FileCheck;
+import dev.ringo.journal.OpenFiles;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ReplicaLog;
 import dev.ringo.storage.index.IndexFile;
@@ -108,16 +108,17 @@ public final class StoredLog implements LocalLog {
 
   /** Returns the log of the chunk after its seal, with the index in a file. */
   public StoredLog sealed(IndexFile file, ReplicaSnapshot snapshot) {
-    StoredLog sealed = new StoredLog(
-        store,
-        !snapshot.log().info().noindex(),
-        file.with(snapshot.offsetsAfterSeal()),
-        snapshot.runs(),
-        snapshot.entries(),
-        snapshot.bytes(),
-        keys.sealed(store.journalFile()),
-        damage,
-        arrivals);
+    StoredLog sealed =
+        new StoredLog(
+            store,
+            !snapshot.log().info().noindex(),
+            file.with(snapshot.offsetsAfterSeal()),
+            snapshot.runs(),
+            snapshot.entries(),
+            snapshot.bytes(),
+            keys.sealed(store.journalFile()),
+            damage,
+            arrivals);
     // A log that is restored from a snapshot has not seen the entries.
     sealed.knownTimes = index.size() == 0 ? null : times().orElse(null);
     return sealed;

@@ -5,8 +5,8 @@ import java.nio.ByteOrder;
 import java.util.function.IntPredicate;
 
 /**
- * A position in a block of prefix-compressed records. As in LevelDB's tables, every 16th record is a
- * restart point: it is stored whole, which permits a binary search. Not thread-safe.
+ * A position in a block of prefix-compressed records. As in LevelDB's tables, every 16th record is
+ * a restart point: it is stored whole, which permits a binary search. Not thread-safe.
  */
 final class Block {
   static final int RESTART_INTERVAL = 16;

@@ -8,10 +8,10 @@ import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 
 /**
- * Searches one domain in a snapshot of an index. A reader pins no file, since a purge must be able to
- * delete it. If a segment is gone, the search continues from its position in the current snapshot.
- * Iterators are lazy, block on disk reads, and throw {@link DamagedEntryException} rather than omit
- * a result. Thread-safe, but its iterators are not.
+ * Searches one domain in a snapshot of an index. A reader pins no file, since a purge must be able
+ * to delete it. If a segment is gone, the search continues from its position in the current
+ * snapshot. Iterators are lazy, block on disk reads, and throw {@link DamagedEntryException} rather
+ * than omit a result. Thread-safe, but its iterators are not.
  */
 public final class IndexReader {
   /** Limits how often the search for one result moves to a newer snapshot. */

@@ -26,13 +26,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A log-structured merge index (O'Neil et al., 1996) from the keys of closed replicas to their
- * entries. It has no thread and no clock: its user calls the maintenance steps, each of which handles
- * about one segment. Changes are visible at once, and durable after {@link #commit}.
+ * entries. It has no thread and no clock: its user calls the maintenance steps, each of which
+ * handles about one segment. Changes are visible at once, and durable after {@link #commit}.
  *
  * <p>Any thread may call {@link #reader}, {@link #source} and {@link #stats}. All other methods are
- * for one writer at a time, after {@link #load}. They block, and throw an unchecked exception if the
- * storage fails; the index then remains consistent, and the call can be repeated. A damaged segment
- * is discarded together with the sources that it may have records of.
+ * for one writer at a time, after {@link #load}. They block, and throw an unchecked exception if
+ * the storage fails; the index then remains consistent, and the call can be repeated. A damaged
+ * segment is discarded together with the sources that it may have records of.
  */
 public final class LsmIndex {
   /**
@@ -49,8 +49,8 @@ public final class LsmIndex {
   /** Observes an index. Must neither block nor throw. */
   public interface Listener {
     /**
-     * Called when {@link LsmIndex#source} changes for a chunk: after new readers have all records of
-     * an added source, and before they lack any of a removed one.
+     * Called when {@link LsmIndex#source} changes for a chunk: after new readers have all records
+     * of an added source, and before they lack any of a removed one.
      */
     void onSourceChanged(ChunkId chunk);
 
@@ -194,7 +194,8 @@ public final class LsmIndex {
 
     /** Adds an entry; see {@link Posting}. */
     public void add(byte[] key, long index, long offset, int length) {
-      record.set(source.domain(), key, new Posting(chunkNumber, index, source.id(), offset, length));
+      record.set(
+          source.domain(), key, new Posting(chunkNumber, index, source.id(), offset, length));
       buffer.add(record);
       buffered++;
     }
@@ -367,8 +368,8 @@ public final class LsmIndex {
   }
 
   /**
-   * Rewrites a segment whose dead records have delayed a listing of keys, like LevelDB's compactions
-   * that reads trigger. Returns false if there is none.
+   * Rewrites a segment whose dead records have delayed a listing of keys, like LevelDB's
+   * compactions that reads trigger. Returns false if there is none.
    */
   public boolean cleanSkipped() {
     for (Segment segment : List.copyOf(skipped)) {

@@ -20,8 +20,8 @@ import java.util.stream.IntStream;
 
 /**
  * The durable list of an index's segments and sources, which contains no key and no domain name. So
- * that a commit does not write all sources, most are in a checkpoint file, and the manifest has only
- * the changes since. Writer only.
+ * that a commit does not write all sources, most are in a checkpoint file, and the manifest has
+ * only the changes since. Writer only.
  */
 final class Manifest {
   static final String NAME = "manifest";
@@ -79,7 +79,9 @@ final class Manifest {
     return "sources-" + number;
   }
 
-  /** Loads the files; empty, and without effect, if one is missing, damaged or of another format. */
+  /**
+   * Loads the files; empty, and without effect, if one is missing, damaged or of another format.
+   */
   Optional<Contents> load() {
     return read(NAME)
         .flatMap(

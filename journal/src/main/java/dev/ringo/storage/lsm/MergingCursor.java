@@ -14,7 +14,9 @@ final class MergingCursor {
   /** The cursors in the order of their records, which are distinct; invalid ones are last. */
   private final RunCursor[] order;
 
-  /** Starts at the first record at or after a bound or, if descending, at the last one before it. */
+  /**
+   * Starts at the first record at or after a bound or, if descending, at the last one before it.
+   */
   MergingCursor(
       SegmentFiles files,
       List<List<Segment>> runs,
@@ -62,8 +64,8 @@ final class MergingCursor {
   }
 
   /**
-   * Moves an ascending cursor past a segment that begins here, if it has a minimum size and no other
-   * run has a record in its range.
+   * Moves an ascending cursor past a segment that begins here, if it has a minimum size and no
+   * other run has a record in its range.
    */
   Optional<Segment> skipWholeSegment(int minBytes) {
     RunCursor first = order[0];

@@ -10,8 +10,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Creates, reads and deletes the files of segments. Any thread may read. Block indexes are cached in
- * the heap; blocks are left to the operating system's page cache.
+ * Creates, reads and deletes the files of segments. Any thread may read. Block indexes are cached
+ * in the heap; blocks are left to the operating system's page cache.
  */
 final class SegmentFiles {
   /** Thrown when a segment is damaged, was deleted, or cannot be read now. */

@@ -12,7 +12,13 @@ import dev.ringo.ring.ChunkId;
  * @param records the number of its entries in the index
  * @param hasUnindexedEntries whether the replica may also store entries that are not in its log
  */
-public record Source(int id, ChunkId chunk, long domain, Identity identity, long records, boolean hasUnindexedEntries) {
+public record Source(
+    int id,
+    ChunkId chunk,
+    long domain,
+    Identity identity,
+    long records,
+    boolean hasUnindexedEntries) {
   /**
    * What determines the keys and offsets of a closed replica, apart from erasures.
    *

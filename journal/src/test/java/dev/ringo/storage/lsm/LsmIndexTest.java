@@ -381,7 +381,8 @@ class LsmIndexTest {
     assertThat(storage.reads).isEqualTo(2);
 
     IndexReader reader = reader(DOMAINS[0]);
-    replicas.forEach(all -> assertThat(list(reader.find(bytes(all.get(0).key()), 0, 0))).hasSize(1));
+    replicas.forEach(
+        all -> assertThat(list(reader.find(bytes(all.get(0).key()), 0, 0))).hasSize(1));
     assertThat(storage.reads).isLessThan(replicas.size() * 31L / 10);
 
     storage.segmentBytesWritten = 0;
@@ -429,7 +430,8 @@ class LsmIndexTest {
 
   private long blockReadsOfListing() {
     long before = index.stats().blockReads();
-    assertThat(list(reader(DOMAINS[0]).keys(NO_KEY, chunk -> chunk > 0))).containsExactly(bytes("b"));
+    assertThat(list(reader(DOMAINS[0]).keys(NO_KEY, chunk -> chunk > 0)))
+        .containsExactly(bytes("b"));
     return index.stats().blockReads() - before;
   }
 }

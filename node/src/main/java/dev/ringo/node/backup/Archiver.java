@@ -63,7 +63,6 @@ final class Archiver {
       this(pieces, failure, Optional.empty());
     }
 
-
     /**
      * Appends the pieces to a list, then throws the failure, if any, so that nothing is appended
      * after a gap.
@@ -248,11 +247,12 @@ final class Archiver {
     String limited = unavailable < MAX_AWAITED ? query : query + "&timeout=5000";
     List<Piece> pieces = new ArrayList<>();
     try {
-      DomainPosition end = collect(
-          part,
-          begin,
-          from -> new DomainEntries(gateway, path, from, false, limited, retries()),
-          pieces);
+      DomainPosition end =
+          collect(
+              part,
+              begin,
+              from -> new DomainEntries(gateway, path, from, false, limited, retries()),
+              pieces);
       return new Read(pieces, Optional.empty(), Optional.of(end).filter(any -> query.isEmpty()));
     } catch (CommandFailure e) {
       return new Read(pieces, Optional.of(e));
@@ -264,7 +264,10 @@ final class Archiver {
     return new Retries(limit, limit);
   }
 
-  /** Reads entries, adds their pieces to a list, and returns the position after them. Restarts a table after an interruption. */
+  /**
+   * Reads entries, adds their pieces to a list, and returns the position after them. Restarts a
+   * table after an interruption.
+   */
   private DomainPosition collect(
       Part part,
       DomainPosition begin,

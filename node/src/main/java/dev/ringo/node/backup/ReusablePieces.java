@@ -27,7 +27,6 @@ record ReusablePieces(
     return parts.stream().collect(Collectors.groupingBy(part -> Part.identityOf(part.options())));
   }
 
-
   static ReusablePieces none(Instant now) {
     return new ReusablePieces(now, List.of(), List.of());
   }

@@ -66,7 +66,8 @@ final class IncrementalBackupTest {
 
   private int requestsOfBackup() {
     int before = gateway.requests().size();
-    assertThat(CommandRun.of("backup", directory.toString(), "--url", gateway.url()).err()).isEmpty();
+    assertThat(CommandRun.of("backup", directory.toString(), "--url", gateway.url()).err())
+        .isEmpty();
     return gateway.requests().size() - before;
   }
 

@@ -1,14 +1,14 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.client.ReadException;
-import dev.ringo.lookup.ChunkHits;
 import dev.ringo.client.Failure;
+import dev.ringo.client.ReadException;
 import dev.ringo.client.ScanCursor;
 import dev.ringo.client.ScanResult;
 import dev.ringo.client.Value;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
+import dev.ringo.lookup.ChunkHits;
 import dev.ringo.replica.KeyPage;
 import dev.ringo.replica.ReplicaReader.ReadReply;
 import java.util.ArrayList;
@@ -80,7 +80,9 @@ sealed interface ChunkRead {
 
   record Failed(Failure failure) implements ChunkRead {}
 
-  /** Returns the result of a get or key search, or throws its failure as a {@link ReadException}. */
+  /**
+   * Returns the result of a get or key search, or throws its failure as a {@link ReadException}.
+   */
   default Result orThrow() {
     if (this instanceof Failed failed) {
       throw new ReadException(failed.failure());

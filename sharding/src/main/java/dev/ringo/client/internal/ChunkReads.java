@@ -1,22 +1,22 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.cluster.Feature;
-import dev.ringo.ring.ChunkId;
-import java.util.concurrent.atomic.LongAdder;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import dev.ringo.client.GetOptions;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.Feature;
 import dev.ringo.replica.ErasedKeys;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.ReplicaReader;
 import dev.ringo.replica.ReplicaReader.ReadReply;
 import dev.ringo.replica.ReplicaReader.ReadStatus;
+import dev.ringo.ring.ChunkId;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Reads individual chunks. A sealed chunk is read from a closed replica, preferably the local one,
@@ -61,7 +61,8 @@ final class ChunkReads {
         () ->
             local
                 .replicaOf(chunk)
-                .filter(replica -> replica.isClosed() && System.nanoTime() - budget.deadlineNanos() < 0)
+                .filter(
+                    replica -> replica.isClosed() && System.nanoTime() - budget.deadlineNanos() < 0)
                 .flatMap(replica -> answer(replica, request)),
         readers);
   }
@@ -72,7 +73,8 @@ final class ChunkReads {
    */
   CompletionStage<ChunkRead> newest(ReadRequest request, boolean isSealed, ReplyBudget budget) {
     ReadRequest sent = view.allSupport(Feature.KEY_INDEX) ? request.forNewest() : request;
-    return read(sent, isSealed, budget).thenCompose(first -> skipToLast(first, sent, isSealed, budget));
+    return read(sent, isSealed, budget)
+        .thenCompose(first -> skipToLast(first, sent, isSealed, budget));
   }
 
   /** Pages through a key's values, as nodes of earlier releases return all of them. */

@@ -1,7 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.lookup.ChunkRange;
-import dev.ringo.lookup.ValueSearch.Mode;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.NotUsed;
@@ -42,6 +40,8 @@ import dev.ringo.entity.CreateChunk.CreateStatus;
 import dev.ringo.entity.OwnerSettings;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.format.Frame;
+import dev.ringo.lookup.ChunkRange;
+import dev.ringo.lookup.ValueSearch.Mode;
 import dev.ringo.replica.BlobNodes;
 import dev.ringo.replica.BlobReader;
 import dev.ringo.replica.LocalReplicaInventory;

@@ -1,8 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.cluster.Feature;
-import dev.ringo.ring.NodeId;
-import java.util.ArrayList;
 import akka.stream.javadsl.Sink;
 import dev.ringo.client.EraseResult;
 import dev.ringo.client.EraseResult.Erased;
@@ -22,14 +19,17 @@ import dev.ringo.client.UpdateResult;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.cluster.ClusterClock;
+import dev.ringo.cluster.Feature;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.maintenance.erasure.ErasedKey;
 import dev.ringo.maintenance.erasure.Eraser;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
 import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;

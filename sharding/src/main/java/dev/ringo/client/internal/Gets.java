@@ -1,5 +1,7 @@
 package dev.ringo.client.internal;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import dev.ringo.client.Failure;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.KeysResult;
@@ -20,7 +22,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 
 /**
  * Reads a key's values, or a page of keys, from a whole domain: the open chunk through its owner,
@@ -47,7 +48,8 @@ record Gets(
 
   private static final Failure KEYS_MAY_BE_INCOMPLETE =
       new Failure(
-          Failure.Reason.UNAVAILABLE, "nodes that are missing or have just rejoined may have more keys");
+          Failure.Reason.UNAVAILABLE,
+          "nodes that are missing or have just rejoined may have more keys");
 
   /** How a forward search reads the parts of a domain, and joins their results in order. */
   private record Parts<T>(
@@ -66,9 +68,13 @@ record Gets(
         new ReadRequest(domain, 0, selection, 1, 0, max, FIRST_BYTES, isOnlyChunk, options);
     Parts<ValuePage<Value>> parts =
         new Parts<>(
-            range -> sealed.values(template, mode, range, budget), Gets::pageOf, ValuePage::followedBy);
+            range -> sealed.values(template, mode, range, budget),
+            Gets::pageOf,
+            ValuePage::followedBy);
     long from = chunks.isUnindexed(domain) ? end - 1 : 0;
-    return (mode == Mode.NEWEST ? newest(template, budget) : readFrom(from, end, template, parts, budget))
+    return (mode == Mode.NEWEST
+            ? newest(template, budget)
+            : readFrom(from, end, template, parts, budget))
         .thenCompose(page -> answer(page, template, mode, budget))
         .exceptionally(thrown -> new ValuesResult.Failed<>(failureOf(thrown)));
   }
@@ -93,7 +99,12 @@ record Gets(
                   chunks.learn(open.domain(), read.chunks());
                   return read.chunks() <= end
                       ? completedFuture(result)
-                      : readFrom(end, read.chunks(), template.asProbe(template.maxBytes()), parts, budget)
+                      : readFrom(
+                              end,
+                              read.chunks(),
+                              template.asProbe(template.maxBytes()),
+                              parts,
+                              budget)
                           .thenApply(later -> parts.join().apply(result, later));
                 });
     // Both stages are awaited even if one fails, because they use the budget until they complete.
@@ -117,10 +128,13 @@ record Gets(
                 return newest(template, budget);
               }
               ValuePage<Value> page = pageOf(open, read);
-              return open.number() == 0 || !page.values().isEmpty() || chunks.isUnindexed(open.domain())
+              return open.number() == 0
+                      || !page.values().isEmpty()
+                      || chunks.isUnindexed(open.domain())
                   ? completedFuture(page)
                   : sealed
-                      .values(template, Mode.NEWEST, ChunkRange.sealed(0, open.number() - 1), budget)
+                      .values(
+                          template, Mode.NEWEST, ChunkRange.sealed(0, open.number() - 1), budget)
                       .thenApply(page::followedBy);
             });
   }
@@ -169,7 +183,9 @@ record Gets(
       return sealed.values(request, mode, range, budget);
     }
     boolean isSealedNow = request.number() < chunks.of(request.domain()) - 1;
-    return reads.read(request, isSealedNow, budget).thenApply(read -> pageOf(request, read.orThrow()));
+    return reads
+        .read(request, isSealedNow, budget)
+        .thenApply(read -> pageOf(request, read.orThrow()));
   }
 
   /** Returns the first keys of a selection, at most {@code max}. */
@@ -208,7 +224,9 @@ record Gets(
       return completedFuture(result);
     }
     return unmergedNodes
-        .of(request.domain(), Duration.ofNanos(Math.max(1, budget.deadlineNanos() - System.nanoTime())))
+        .of(
+            request.domain(),
+            Duration.ofNanos(Math.max(1, budget.deadlineNanos() - System.nanoTime())))
         .thenApply(
             missing -> {
               if (!missing.isEmpty()) {

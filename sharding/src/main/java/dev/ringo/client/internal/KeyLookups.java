@@ -1,13 +1,14 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.client.ReadException;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import akka.actor.typed.ActorSystem;
+import dev.ringo.client.ReadException;
 import dev.ringo.lookup.ChunkRange;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 
 /** Access to a member's index lookups for other parts of Ringo. Thread-safe. */
 public final class KeyLookups {
@@ -26,8 +27,8 @@ public final class KeyLookups {
   /**
    * Returns the live sealed chunks that may have a key, in ascending order: those in which an index
    * has it, and those that no responding index covers. If chunks had a forced recovery, at least
-   * one of them is included, so that the caller learns of it. Fails with a {@link ReadException} at the
-   * timeout.
+   * one of them is included, so that the caller learns of it. Fails with a {@link ReadException} at
+   * the timeout.
    *
    * @param end the number of the open chunk, which is not searched
    */

@@ -71,7 +71,8 @@ final class LookupBatcher extends Batcher<LookupBatcher.Answer, LookupBatcher.Lo
     messenger()
         .toReplicas(
             key.node(),
-            new LookupRequest(key.domain(), known.version(), queries, request, messenger().replyTo()));
+            new LookupRequest(
+                key.domain(), known.version(), queries, request, messenger().replyTo()));
   }
 
   @Override

@@ -14,9 +14,9 @@ import dev.ringo.lookup.ChunkSet;
 import dev.ringo.lookup.CoverageCache;
 import dev.ringo.lookup.LookupRound;
 import dev.ringo.lookup.LookupRound.Replies;
-import dev.ringo.replica.LookupServer;
 import dev.ringo.replica.LookupReply;
 import dev.ringo.replica.LookupRequest;
+import dev.ringo.replica.LookupServer;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -162,7 +162,8 @@ final class NodeLookups {
               .execute(domain, List.of(query))
               .thenApply(answers -> new Answer(answers.coverage(), answers.results().get(0)))
               .toCompletableFuture();
-      unlessDone(answer, Duration.ofNanos(waitNanos), () -> answer.complete(LookupBatcher.NO_ANSWER));
+      unlessDone(
+          answer, Duration.ofNanos(waitNanos), () -> answer.complete(LookupBatcher.NO_ANSWER));
       return answer;
     }
     sent.increment();

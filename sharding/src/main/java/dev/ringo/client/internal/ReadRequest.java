@@ -78,7 +78,8 @@ record ReadRequest(
   }
 
   ReadRequest allowingOversized() {
-    return new ReadRequest(domain, number, selection, from, upTo, maxEntries, maxBytes, true, options);
+    return new ReadRequest(
+        domain, number, selection, from, upTo, maxEntries, maxBytes, true, options);
   }
 
   /** Returns a request whose reply may omit all of the key's values except the last. */

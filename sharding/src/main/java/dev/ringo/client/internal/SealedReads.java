@@ -1,7 +1,7 @@
 package dev.ringo.client.internal;
 
-import java.util.Set;
-import java.util.TreeSet;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import dev.ringo.client.Failure;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.Value;
@@ -21,9 +21,10 @@ import dev.ringo.storage.log.Selection;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 
 /**
  * Searches a range of sealed chunks: through the nodes' indexes, and directly in the chunks that no
@@ -52,11 +53,16 @@ record SealedReads(NodeLookups nodes, ChunkReads reads, Executor executor) {
             live -> new LookupRequest.Values(selection.key(), selection.times(), search),
             result ->
                 ((LookupReply.Hits) result)
-                    .decode(part -> ChunkRead.valuesOf(template.ofChunk(part.chunk()), part.entries())),
+                    .decode(
+                        part -> ChunkRead.valuesOf(template.ofChunk(part.chunk()), part.entries())),
             budget.deadlineNanos())
         .thenCompose(
             replies ->
-                complete(new ValueMerge<>(search, replies, SealedReads::sizeOf), template, search, budget));
+                complete(
+                    new ValueMerge<>(search, replies, SealedReads::sizeOf),
+                    template,
+                    search,
+                    budget));
   }
 
   private static long sizeOf(Value value) {
@@ -95,7 +101,8 @@ record SealedReads(NodeLookups nodes, ChunkReads reads, Executor executor) {
     return RequestSender.all(
         chunks.stream()
             .map(template::ofChunk)
-            .map(one -> onlyNewest ? reads.newest(one, true, budget) : reads.read(one, true, budget))
+            .map(
+                one -> onlyNewest ? reads.newest(one, true, budget) : reads.read(one, true, budget))
             .toList());
   }
 
@@ -112,7 +119,9 @@ record SealedReads(NodeLookups nodes, ChunkReads reads, Executor executor) {
         .ask(
             template.domain(),
             range,
-            live -> new LookupRequest.Keys(template.selection(), live.bounds(), max, template.maxBytes()),
+            live ->
+                new LookupRequest.Keys(
+                    template.selection(), live.bounds(), max, template.maxBytes()),
             result -> pageOf((LookupReply.Keys) result),
             budget.deadlineNanos())
         .thenCompose(
@@ -166,9 +175,11 @@ record SealedReads(NodeLookups nodes, ChunkReads reads, Executor executor) {
             replies -> {
               checkDeadline(deadlineNanos);
               ValueMerge<Long> merge =
-                  new ValueMerge<>(new ValueSearch(Mode.ALL, range, Integer.MAX_VALUE), replies, chunk -> 0);
+                  new ValueMerge<>(
+                      new ValueSearch(Mode.ALL, range, Integer.MAX_VALUE), replies, chunk -> 0);
               for (List<Long> next = merge.advance(); !next.isEmpty(); next = merge.advance()) {
-                next.forEach(chunk -> merge.onRead(ChunkHits.complete(chunk, List.of(chunk)), false));
+                next.forEach(
+                    chunk -> merge.onRead(ChunkHits.complete(chunk, List.of(chunk)), false));
               }
               ValuePage<Long> page = merge.page();
               Set<Long> found = new TreeSet<>(page.values());

@@ -221,9 +221,16 @@ abstract class StatusClient extends AbstractRingoClient {
   }
 
   private CompletionStage<Optional<List<ChunkStatus>>> replicasOn(
-      NodeId node, Optional<DomainName> of, ChunkSpan chunks, Optional<ChunkId> after, Duration timeout) {
+      NodeId node,
+      Optional<DomainName> of,
+      ChunkSpan chunks,
+      Optional<ChunkId> after,
+      Duration timeout) {
     return view.<ReplicaHost.Command, ReplicaList>ask(
-            node, ReplicaHost.NAME, to -> new ReplicaHost.ListReplicas(of, chunks, after, to), timeout)
+            node,
+            ReplicaHost.NAME,
+            to -> new ReplicaHost.ListReplicas(of, chunks, after, to),
+            timeout)
         .thenCompose(
             list -> {
               List<ChunkStatus> replicas = replicasIn(list, node);

@@ -1,11 +1,5 @@
 package dev.ringo.maintenance.erasure;
 
-import dev.ringo.replica.SealedKeyIndex;
-import dev.ringo.replica.StoreHealth;
-import java.util.BitSet;
-import java.util.HashMap;
-import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -24,6 +18,8 @@ import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.ReplicaHost;
+import dev.ringo.replica.SealedKeyIndex;
+import dev.ringo.replica.StoreHealth;
 import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.ChunkId;
@@ -37,14 +33,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -94,7 +94,10 @@ final class ErasurePass {
 
   /** Creates a pass for all erasures that are known now. */
   ErasurePass(
-      ActorSystem<?> system, ActorRef<ReplicaHost.Command> host, ErasedKeys erased, KeyHints hints) {
+      ActorSystem<?> system,
+      ActorRef<ReplicaHost.Command> host,
+      ErasedKeys erased,
+      KeyHints hints) {
     this.system = system;
     this.erased = erased;
     this.known = erased.all().toList();

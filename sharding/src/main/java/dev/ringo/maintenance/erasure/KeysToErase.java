@@ -1,9 +1,5 @@
 package dev.ringo.maintenance.erasure;
 
-import java.util.Optional;
-import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.replica.SealedKeyIndex;
@@ -13,7 +9,11 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The keys of one domain's unfinished erasures. An erasure has only a hash, so its key comes from a
@@ -43,8 +43,8 @@ final class KeysToErase {
 
   /**
    * Returns the chunks whose replicas certainly contain none of the keys. A view fails if the index
-   * is damaged or loses a chunk. The search then resumes in a new view, and its result holds for the
-   * chunks that all views covered. Call it once.
+   * is damaged or loses a chunk. The search then resumes in a new view, and its result holds for
+   * the chunks that all views covered. Call it once.
    */
   BitSet chunksWithoutKeys(Supplier<SealedKeyIndex.View> views) {
     Optional<BitSet> coveredBefore = Optional.empty();

@@ -12,7 +12,8 @@ import java.util.Optional;
 
 /**
  * The closed chunks that a node owns or has owned, as long as it has their replicas, and for each
- * domain the one up to which roots have to be recorded. Times are nanoseconds. Pure; not thread-safe.
+ * domain the one up to which roots have to be recorded. Times are nanoseconds. Pure; not
+ * thread-safe.
  */
 final class PendingRoots {
 

@@ -1,7 +1,5 @@
 package dev.ringo.maintenance.proof;
 
-import dev.ringo.client.internal.KeyLookups;
-import java.util.concurrent.atomic.LongAdder;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
@@ -12,6 +10,7 @@ import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.ReadException;
+import dev.ringo.client.internal.KeyLookups;
 import dev.ringo.client.internal.RequestSender;
 import dev.ringo.client.internal.UnmergedNodes;
 import dev.ringo.cluster.ClusterView;
@@ -42,6 +41,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 

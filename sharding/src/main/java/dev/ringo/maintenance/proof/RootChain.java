@@ -21,8 +21,9 @@ import java.util.stream.LongStream;
 
 /**
  * Reads and extends the chain of one domain's roots on behalf of one request. Any member may extend
- * the chain: a root is written only if it is absent, and only after the root to which it is chained.
- * Stages fail with a {@link dev.ringo.client.ReadException} if the table of roots is unavailable.
+ * the chain: a root is written only if it is absent, and only after the root to which it is
+ * chained. Stages fail with a {@link dev.ringo.client.ReadException} if the table of roots is
+ * unavailable.
  */
 final class RootChain {
 

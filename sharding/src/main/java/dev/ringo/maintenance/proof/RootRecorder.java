@@ -1,8 +1,5 @@
 package dev.ringo.maintenance.proof;
 
-import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
@@ -16,9 +13,12 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

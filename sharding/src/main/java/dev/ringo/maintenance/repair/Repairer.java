@@ -76,10 +76,7 @@ final class Repairer {
   /** Replicas in which an erasure may have skipped a damaged entry that is repaired now. */
   private final Set<ChunkId> erasedByRepair = new HashSet<>();
 
-  Repairer(
-      ActorSystem<?> system,
-      LocalReplicaInventory local,
-      ActorRef<ReplicaHost.Command> host) {
+  Repairer(ActorSystem<?> system, LocalReplicaInventory local, ActorRef<ReplicaHost.Command> host) {
     this.system = system;
     this.view = ClusterView.get(system);
     this.health = StoreHealth.get(system);

@@ -22,7 +22,9 @@ final class ScrubHashes {
 
   private record Root(long upTo, HashTree.Node top, List<byte[]> hash) {}
 
-  /** The roots are those over the whole log, and over the {@code covered} entries of full leaves. */
+  /**
+   * The roots are those over the whole log, and over the {@code covered} entries of full leaves.
+   */
   private record Summary(ReplicaId replica, long covered, List<Root> roots) {}
 
   private final long maxLeaves;

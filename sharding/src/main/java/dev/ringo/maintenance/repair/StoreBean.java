@@ -27,7 +27,8 @@ public record StoreBean(Supplier<StoreHealth.Report> report, Supplier<List<Strin
     try {
       ObjectName name = new ObjectName("dev.ringo:type=Store,node=" + node);
       StoreBean bean =
-          new StoreBean(() -> health.report(replicas), () -> StoreHealth.blocked(replicas.damaged()));
+          new StoreBean(
+              () -> health.report(replicas), () -> StoreHealth.blocked(replicas.damaged()));
       server.registerMBean(bean, name);
       Adapter.toClassic(system).registerOnTermination(() -> unregister(server, name));
     } catch (JMException e) {

@@ -37,8 +37,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@link Expiry} of one domain on this node. Looks only at the replicas of expired chunks, of the
- * oldest live chunk and of the newest chunk. Whatever is not due yet sets a timer.
+ * The {@link Expiry} of one domain on this node. Looks only at the replicas of expired chunks, of
+ * the oldest live chunk and of the newest chunk. Whatever is not due yet sets a timer.
  *
  * <p>Not thread-safe, except for {@link #mustClose}. May block.
  */
@@ -81,7 +81,9 @@ final class DomainExpiry {
   /** Page size of the search for the first user entry. */
   private static final int PAGE_SIZE = 64;
 
-  /** The limit for {@link #RECHECK_INTERVAL}, which doubles while a domain's size does not change. */
+  /**
+   * The limit for {@link #RECHECK_INTERVAL}, which doubles while a domain's size does not change.
+   */
   private static final Duration MAX_RECHECK_INTERVAL = Duration.ofMinutes(1);
 
   /** Maximum number of replicas that are dropped in one examination. Each drop activates one. */
@@ -318,7 +320,10 @@ final class DomainExpiry {
    */
   private long newestSecond(PublishedReplica replica) {
     long newest =
-        replica.times().map(span -> Math.max(1, span.until()) - 1).orElseGet(() -> newest(replica).getEpochSecond());
+        replica
+            .times()
+            .map(span -> Math.max(1, span.until()) - 1)
+            .orElseGet(() -> newest(replica).getEpochSecond());
     long now = clock.reached().map(Instant::getEpochSecond).orElse(newest);
     return newest <= now ? newest : ahead.computeIfAbsent(replica.info().id(), chunk -> now);
   }

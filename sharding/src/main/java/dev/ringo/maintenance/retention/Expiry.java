@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
  *                                                                     └──held or not due──> stays
  * </pre>
  *
- * <p>Also drops the replicas of deleted domains and tables. A domain is examined when its replicas or
- * its catalog entry change, and when one of its timers is due. Runs on its own thread.
+ * <p>Also drops the replicas of deleted domains and tables. A domain is examined when its replicas
+ * or its catalog entry change, and when one of its timers is due. Runs on its own thread.
  */
 public final class Expiry {
 
@@ -108,7 +108,8 @@ public final class Expiry {
     BackgroundTask.drain(changedDomains, this::schedule);
     clock
         .reached()
-        .ifPresent(time -> byClock.poll(time.getEpochSecond(), MAX_DOMAINS).forEach(this::schedule));
+        .ifPresent(
+            time -> byClock.poll(time.getEpochSecond(), MAX_DOMAINS).forEach(this::schedule));
     byDelay.poll(now(), MAX_DOMAINS).forEach(this::examine);
   }
 

@@ -1,7 +1,5 @@
 package dev.ringo.rpc.serialization;
 
-import dev.ringo.replica.LookupReply;
-import dev.ringo.replica.LookupRequest;
 import static java.util.stream.Collectors.toUnmodifiableMap;
 
 import akka.actor.ExtendedActorSystem;
@@ -17,6 +15,8 @@ import dev.ringo.format.codec.WireReader;
 import dev.ringo.format.codec.WireWriter;
 import dev.ringo.replica.BlobHost;
 import dev.ringo.replica.IdentitiesRequest;
+import dev.ringo.replica.LookupReply;
+import dev.ringo.replica.LookupRequest;
 import dev.ringo.replica.OwnedReadRequest;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.ReplicaReader;

@@ -99,7 +99,9 @@ final class ColdChunksTest {
     }
   }
 
-  /** Waits until all is replicated and no replica is examined. Returns the closed chunks' epochs. */
+  /**
+   * Waits until all is replicated and no replica is examined. Returns the closed chunks' epochs.
+   */
   private List<Epoch> awaitIdle() {
     Awaitility.await("closed replicas on all nodes, and no owners")
         .atMost(AWAIT_TIMEOUT)

@@ -1,7 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.format.Frame;
-import dev.ringo.replica.SealedKeyIndex;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -26,12 +24,14 @@ import dev.ringo.client.ValuesResult;
 import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.ReplicaHost.DropReplica;
+import dev.ringo.replica.SealedKeyIndex;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.RetentionPolicy;
@@ -148,7 +148,10 @@ final class ExpiryTest {
   private static boolean isInFiles(String text) {
     try (Stream<Path> files = Files.walk(root)) {
       return files
-          .filter(file -> file.toString().matches(".*/(rdomain-|keys.index/).*") && Files.isRegularFile(file))
+          .filter(
+              file ->
+                  file.toString().matches(".*/(rdomain-|keys.index/).*")
+                      && Files.isRegularFile(file))
           .anyMatch(file -> read(file).contains(text));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -174,7 +177,8 @@ final class ExpiryTest {
   @Test
   @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
   void aSealedKeyEntersTheKeyIndexAndLeavesItsFilesWhenItExpires() throws Exception {
-    DomainName domain = cluster.create("indexed", CreateOptions.within(AWAIT_TIMEOUT).withReplicas(3));
+    DomainName domain =
+        cluster.create("indexed", CreateOptions.within(AWAIT_TIMEOUT).withReplicas(3));
     String key = "key-in-the-index";
     put(0, domain, key, "value");
     for (int i = 0; i < 3; i++) {

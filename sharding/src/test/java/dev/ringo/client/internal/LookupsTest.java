@@ -1,5 +1,10 @@
 package dev.ringo.client.internal;
 
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static dev.ringo.client.internal.LocalCluster.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.FailedResult;
 import dev.ringo.client.GetOptions;
@@ -25,10 +30,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
-import static dev.ringo.client.internal.LocalCluster.await;
-import static dev.ringo.client.internal.LocalCluster.bytes;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Gets from a member without replicas, through the indexes of three nodes. */
 final class LookupsTest {
@@ -53,7 +54,13 @@ final class LookupsTest {
     int replyBytes = CONCURRENT_GETS * (Gets.FIRST_BYTES + 2 * CHUNK_BYTES);
     cluster =
         LocalCluster.start(
-            NODES, 1, Map.of("ringo.domain.chunk-size", CHUNK_BYTES, "ringo.client.max-reply-bytes", replyBytes));
+            NODES,
+            1,
+            Map.of(
+                "ringo.domain.chunk-size",
+                CHUNK_BYTES,
+                "ringo.client.max-reply-bytes",
+                replyBytes));
     client = cluster.client(NODES);
     small = fill(cluster.create("small", CREATE), 4);
     large = fill(cluster.create("large", CREATE), 40);
@@ -68,8 +75,10 @@ final class LookupsTest {
     return domain;
   }
 
-  private static void put(DomainName domain, byte[] key, int length, PutOptions options) throws Exception {
-    assertThat(await(client.put(domain, key, new byte[length], options))).isInstanceOf(PutResult.Stored.class);
+  private static void put(DomainName domain, byte[] key, int length, PutOptions options)
+      throws Exception {
+    assertThat(await(client.put(domain, key, new byte[length], options)))
+        .isInstanceOf(PutResult.Stored.class);
   }
 
   private static void awaitIndexed(DomainName domain) {
@@ -82,7 +91,8 @@ final class LookupsTest {
 
   private static long probes() {
     return IntStream.range(0, NODES)
-        .mapToLong(node -> LocalReplicaInventory.get(cluster.system(node)).keyIndex().stats().probes())
+        .mapToLong(
+            node -> LocalReplicaInventory.get(cluster.system(node)).keyIndex().stats().probes())
         .sum();
   }
 
@@ -156,7 +166,10 @@ final class LookupsTest {
               () -> {
                 long overdue = stats().overdueLookups();
                 // Uncovered chunks would be listed too.
-                assertThat(await(KeyLookups.chunksWith(cluster.system(NODES), large, KEY, 40, AWAIT_TIMEOUT)))
+                assertThat(
+                        await(
+                            KeyLookups.chunksWith(
+                                cluster.system(NODES), large, KEY, 40, AWAIT_TIMEOUT)))
                     .containsExactly(1L);
                 assertThat(stats().overdueLookups()).isGreaterThan(overdue);
               });
@@ -214,7 +227,8 @@ final class LookupsTest {
             });
 
     assertThat(lengths(client.get(domain, KEY, GET))).isEmpty();
-    assertThat(((KeysResult.Keys) await(client.keys(domain, bytes("k"), EMPTY, 9, GET))).page().keys())
+    assertThat(
+            ((KeysResult.Keys) await(client.keys(domain, bytes("k"), EMPTY, 9, GET))).page().keys())
         .containsExactly(bytes("k0"), KEY, bytes("k2"));
   }
 }

@@ -33,7 +33,8 @@ final class ReplicaBoundsTest {
   private static final int NODES = 5;
 
   /** Chunk N has the second N, and three replicas. */
-  private static CompletionStage<Optional<TimeReply>> reply(int node, TimeQuery query, long unknown) {
+  private static CompletionStage<Optional<TimeReply>> reply(
+      int node, TimeQuery query, long unknown) {
     NavigableMap<Long, Long> replicas = new TreeMap<>();
     LongStream.range(0, query.to())
         .filter(chunk -> (chunk + node) % NODES < 3)
@@ -42,7 +43,8 @@ final class ReplicaBoundsTest {
         Optional.of(
             query.answer(
                 replicas,
-                chunk -> Optional.of(new TimeSpan(chunk, chunk + 1)).filter(any -> chunk != unknown))));
+                chunk ->
+                    Optional.of(new TimeSpan(chunk, chunk + 1)).filter(any -> chunk != unknown))));
   }
 
   /** Seeks with the replies of all nodes but one. */
@@ -64,7 +66,8 @@ final class ReplicaBoundsTest {
   @Test
   void aChunkThatNoNodeRulesOutIsRead() {
     CompletableFuture<Optional<TimeReply>> paused = new CompletableFuture<>();
-    CompletableFuture<Long> first = seek(new TimeQuery(DOMAIN, new TimeSpan(8, 9), 1, 10), 4, paused);
+    CompletableFuture<Long> first =
+        seek(new TimeQuery(DOMAIN, new TimeSpan(8, 9), 1, 10), 4, paused);
 
     assertThat(first).isNotDone();
     paused.complete(Optional.empty());

@@ -97,7 +97,8 @@ final class SizeRetentionTest {
         put(client, domain, i, VALUE_BYTES);
       }
       cluster.crash(cluster.indexOf(first.node()));
-      Awaitility.await().atMost(AWAIT_TIMEOUT)
+      Awaitility.await()
+          .atMost(AWAIT_TIMEOUT)
           .until(
               () -> {
                 wakeOwners(cluster.system(1), domain);

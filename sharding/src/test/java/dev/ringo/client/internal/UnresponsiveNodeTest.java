@@ -41,9 +41,12 @@ final class UnresponsiveNodeTest {
             NODES,
             0,
             Map.of(
-                "ringo.domain.chunk-size", CHUNK_BYTES,
-                "ringo.domain.max-chunk-overflow", 5 * CHUNK_BYTES,
-                "ringo.domain.rollover-timeout", "500 ms"));
+                "ringo.domain.chunk-size",
+                CHUNK_BYTES,
+                "ringo.domain.max-chunk-overflow",
+                5 * CHUNK_BYTES,
+                "ringo.domain.rollover-timeout",
+                "500 ms"));
   }
 
   private static Stored put(DomainName domain, int number) throws Exception {

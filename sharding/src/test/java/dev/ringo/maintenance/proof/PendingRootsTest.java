@@ -1,9 +1,10 @@
 package dev.ringo.maintenance.proof;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 final class PendingRootsTest {
 

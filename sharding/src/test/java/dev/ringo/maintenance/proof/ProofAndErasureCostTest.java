@@ -1,7 +1,5 @@
 package dev.ringo.maintenance.proof;
 
-import dev.ringo.storage.lsm.DiskStorage;
-import dev.ringo.client.FailedResult;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -9,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.EraseResult.Erased;
+import dev.ringo.client.FailedResult;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.RingoClient;
@@ -24,6 +23,7 @@ import dev.ringo.replica.SealedKeyIndex;
 import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
+import dev.ringo.storage.lsm.DiskStorage;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,18 +1,15 @@
 package dev.ringo.maintenance.repair;
 
-import dev.ringo.journal.EntryFile;
-import dev.ringo.journal.OpenFiles;
-import dev.ringo.ring.ChunkId;
-import java.util.Set;
-import java.util.AbstractMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.IndexHeader;
+import dev.ringo.journal.EntryFile;
 import dev.ringo.journal.ErasedRange;
 import dev.ringo.journal.FileJournal;
+import dev.ringo.journal.OpenFiles;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.Replica.AppendReply;
@@ -26,15 +23,18 @@ import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.Protocol.Accepted;
 import dev.ringo.replication.Protocol.Append;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.storage.log.StoredLog;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.AbstractMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Order;
@@ -255,7 +255,18 @@ final class SealedReplicaTest extends ReplicaOnDisk {
             new OpenFiles(1),
             () -> {});
     PublishedReplica passivated =
-        new PublishedReplica(REPLICA, CHUNK, live.replicaSetAt(), EPOCH, live.log(), live.committed(), 0, live.seal(), true, 0, log);
+        new PublishedReplica(
+            REPLICA,
+            CHUNK,
+            live.replicaSetAt(),
+            EPOCH,
+            live.log(),
+            live.committed(),
+            0,
+            live.seal(),
+            true,
+            0,
+            log);
     Files.delete(file("index"));
     Map<ChunkId, PublishedReplica> recovering =
         new AbstractMap<>() {

@@ -1,15 +1,15 @@
 package dev.ringo.rpc.serialization;
 
-import dev.ringo.lookup.ChunkRange;
-import dev.ringo.lookup.Coverage;
-import dev.ringo.replica.LookupReply;
-import dev.ringo.replica.LookupRequest;
 import dev.ringo.entity.PutReply;
 import dev.ringo.entity.TableWritten;
 import dev.ringo.format.IdempotencyKey;
 import dev.ringo.format.TimeSpan;
+import dev.ringo.lookup.ChunkRange;
+import dev.ringo.lookup.Coverage;
 import dev.ringo.replica.BlobHost;
 import dev.ringo.replica.IdentitiesRequest;
+import dev.ringo.replica.LookupReply;
+import dev.ringo.replica.LookupRequest;
 import dev.ringo.replica.OwnedReadRequest;
 import dev.ringo.replica.ReplicaReader;
 import dev.ringo.replica.TablePage;
@@ -84,11 +84,33 @@ final class ComponentOrder {
         ReplicaReader.ReadReply::upTo,
         ReplicaReader.ReadReply::chunks,
         ReplicaReader.ReadReply::mayBeIncomplete);
-    pin(ChunkRange.class, ChunkRange::first, ChunkRange::last, ChunkRange::from, ChunkRange::upTo, ChunkRange::entryBytes);
+    pin(
+        ChunkRange.class,
+        ChunkRange::first,
+        ChunkRange::last,
+        ChunkRange::from,
+        ChunkRange::upTo,
+        ChunkRange::entryBytes);
     pin(Coverage.Sets.class, Coverage.Sets::chunks, Coverage.Sets::incomplete);
-    pin(LookupRequest.class, LookupRequest::domain, LookupRequest::knownVersion, LookupRequest::queries, LookupRequest::request, LookupRequest::replyTo);
-    pin(LookupRequest.Keys.class, LookupRequest.Keys::selection, LookupRequest.Keys::live, LookupRequest.Keys::maxKeys, LookupRequest.Keys::maxBytes);
-    pin(LookupReply.Part.class, LookupReply.Part::chunk, LookupReply.Part::entries, LookupReply.Part::next, LookupReply.Part::nextBytes);
+    pin(
+        LookupRequest.class,
+        LookupRequest::domain,
+        LookupRequest::knownVersion,
+        LookupRequest::queries,
+        LookupRequest::request,
+        LookupRequest::replyTo);
+    pin(
+        LookupRequest.Keys.class,
+        LookupRequest.Keys::selection,
+        LookupRequest.Keys::live,
+        LookupRequest.Keys::maxKeys,
+        LookupRequest.Keys::maxBytes);
+    pin(
+        LookupReply.Part.class,
+        LookupReply.Part::chunk,
+        LookupReply.Part::entries,
+        LookupReply.Part::next,
+        LookupReply.Part::nextBytes);
     pin(Epoch.class, Epoch::number, Epoch::claimant);
     pin(IdempotencyKey.class, IdempotencyKey::high, IdempotencyKey::low);
     pin(

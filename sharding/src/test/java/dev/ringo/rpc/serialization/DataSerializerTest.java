@@ -311,7 +311,8 @@ final class DataSerializerTest {
             4,
             5,
             new StoreHealth.Report(Optional.of("full"), 6, 7, 8, 9, 10, 11),
-            Optional.of(new DiskForecast(12, Optional.of(13L))), 2));
+            Optional.of(new DiskForecast(12, Optional.of(13L))),
+            2));
   }
 
   private static BlobRef external() {

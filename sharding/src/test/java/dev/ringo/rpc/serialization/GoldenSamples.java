@@ -1,10 +1,5 @@
 package dev.ringo.rpc.serialization;
 
-import dev.ringo.lookup.ChunkRange;
-import dev.ringo.lookup.Coverage;
-import dev.ringo.lookup.ValueSearch;
-import dev.ringo.replica.LookupReply;
-import dev.ringo.replica.LookupRequest;
 import akka.actor.typed.ActorRef;
 import dev.ringo.entity.PutBatch;
 import dev.ringo.entity.PutReply;
@@ -17,8 +12,13 @@ import dev.ringo.format.Frame;
 import dev.ringo.format.IdempotencyKey;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.format.ValueDigest;
+import dev.ringo.lookup.ChunkRange;
+import dev.ringo.lookup.Coverage;
+import dev.ringo.lookup.ValueSearch;
 import dev.ringo.replica.BlobHost;
 import dev.ringo.replica.IdentitiesRequest;
+import dev.ringo.replica.LookupReply;
+import dev.ringo.replica.LookupRequest;
 import dev.ringo.replica.OwnedReadRequest;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.ReplicaReader;
@@ -268,18 +268,21 @@ final class GoldenSamples {
         List.of(
             new LookupRequest.Values(KEY, times, new ValueSearch(ValueSearch.Mode.ALL, range, 6)),
             new LookupRequest.Values(KEY, times, new ValueSearch(ValueSearch.Mode.FIRST, range, 6)),
-            new LookupRequest.Values(KEY, times, new ValueSearch(ValueSearch.Mode.NEWEST, range, 6)),
+            new LookupRequest.Values(
+                KEY, times, new ValueSearch(ValueSearch.Mode.NEWEST, range, 6)),
             new LookupRequest.Keys(Selection.keys(KEY, new byte[] {9}), new long[] {1, 2}, 3, 4),
             new LookupRequest.Chunks(KEY, range));
     samples.put("lookup", new LookupRequest(new DomainName("d"), 9, queries, 10, ref.narrow()));
     Coverage.Sets sets =
-        new Coverage.Sets(new Coverage.Bitmap(1, new long[] {2}), new Coverage.Bitmap(3, new long[] {4}));
+        new Coverage.Sets(
+            new Coverage.Bitmap(1, new long[] {2}), new Coverage.Bitmap(3, new long[] {4}));
     List<LookupReply.Result> results =
         List.of(
             new LookupReply.Refused(),
             new LookupReply.Hits(List.of(new LookupReply.Part(5, List.of(FRAME), 6, 7)), 8),
             new LookupReply.Keys(List.of(FRAME), true));
-    samples.put("lookup-reply", new LookupReply(10, new Coverage.Update(9, Optional.of(sets)), results));
+    samples.put(
+        "lookup-reply", new LookupReply(10, new Coverage.Update(9, Optional.of(sets)), results));
   }
 
   private static ReplicaReader.ReadReply readReply(ReplicaReader.ReadStatus status) {

@@ -9,7 +9,14 @@ import picocli.CommandLine.Option;
 @Command(
     name = "ringo bench",
     description = "Measures a running cluster, or one that it starts.",
-    subcommands = {PeersBench.class, GrowthBench.class, VolumeBench.class, FailoverBench.class, ScaleBench.class, YcsbBench.class},
+    subcommands = {
+      PeersBench.class,
+      GrowthBench.class,
+      VolumeBench.class,
+      FailoverBench.class,
+      ScaleBench.class,
+      YcsbBench.class
+    },
     footer = {"  ringo bench put --help", "  ringo bench put --connections 32"})
 public final class BenchCommand {
 

@@ -32,10 +32,12 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
 import org.awaitility.Awaitility;
+
 /**
  * One domain of pseudo-random keys on a cluster of processes on disk. Keys and values are computed
  * from their numbers, so every reply is checked, and a later run can reuse the directory. Requests
- * are thread-safe, and throw an {@link IllegalStateException} if they fail or return a wrong result.
+ * are thread-safe, and throw an {@link IllegalStateException} if they fail or return a wrong
+ * result.
  */
 final class Dataset implements AutoCloseable {
 
@@ -53,7 +55,8 @@ final class Dataset implements AutoCloseable {
   private final NodeSpec spec;
   private final Path keyCountFile;
   private final byte[] filler;
-  private final GatewayTransport transport = new GatewayTransport(Optional.empty(), REQUEST_TIMEOUT);
+  private final GatewayTransport transport =
+      new GatewayTransport(Optional.empty(), REQUEST_TIMEOUT);
 
   /** The gateways that receive requests, and a client for each. */
   private volatile List<URI> gateways;
@@ -206,7 +209,8 @@ final class Dataset implements AutoCloseable {
   /** Lists a full page of keys, from a random point in the lower half of the key space. */
   void listPage() {
     String after = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong() >>> 1);
-    String page = send(GatewayRequest.of("GET", DATA + "?keys&limit=" + PAGE_KEYS + "&after=" + after));
+    String page =
+        send(GatewayRequest.of("GET", DATA + "?keys&limit=" + PAGE_KEYS + "&after=" + after));
     if (page.lines().count() != PAGE_KEYS + 1) {
       throw new IllegalStateException("incomplete page");
     }

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
+
 /** The options of benchmarks that run nodes on a {@link Dataset}. */
 final class DatasetOptions {
 

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+
 /**
  * Measures how costs depend on the number of chunks. Small chunks stand in for full ones. Each size
  * has a cluster of its own, whose JVMs use only C1: five of them would spend minutes in C2, which
@@ -92,7 +93,8 @@ final class GrowthBench implements Callable<Void> {
       }
     }
     TextTable table = new TextTable(titles.toArray(String[]::new));
-    rows.forEach((title, cells) -> table.add(Stream.concat(Stream.of(title), cells.stream()).toArray()));
+    rows.forEach(
+        (title, cells) -> table.add(Stream.concat(Stream.of(title), cells.stream()).toArray()));
     System.out.print(table);
     return null;
   }
@@ -128,7 +130,9 @@ final class GrowthBench implements Callable<Void> {
     report("get of an absent key, median", latency(repeat(1, warmUp, data::getAbsent), 50));
     report("page of 100 keys, median", latency(repeat(1, warmUp, data::listPage), 50));
     report("64 clients: gets per second", String.format(Locale.ROOT, "%,.0f", concurrent.rate()));
-    report("64 clients: errors", concurrent.failures() == 0 ? "0" : percent(concurrent.failureRatio()));
+    report(
+        "64 clients: errors",
+        concurrent.failures() == 0 ? "0" : percent(concurrent.failureRatio()));
   }
 
   private Measurement repeat(int clients, Duration warmUp, Runnable request) {

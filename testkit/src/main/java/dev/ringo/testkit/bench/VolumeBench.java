@@ -1,11 +1,11 @@
 package dev.ringo.testkit.bench;
 
-import dev.ringo.testkit.harness.SystemCommand;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.TextTable;
 import dev.ringo.testkit.harness.NodeSpec;
 import dev.ringo.testkit.harness.ProcessNode;
+import dev.ringo.testkit.harness.SystemCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+
 /** Measures one node with far more keys than fit into its heap. Needs Linux and GNU dd. */
 @Command(
     name = "volume",
@@ -116,7 +117,9 @@ final class VolumeBench implements Callable<Void> {
       }
     }
     double reads = (completedReads(deviceStatistics) - before) / (double) count;
-    return new Object[] {title, gets.at(50), gets.at(99), String.format(Locale.ROOT, "%.1f", reads)};
+    return new Object[] {
+      title, gets.at(50), gets.at(99), String.format(Locale.ROOT, "%.1f", reads)
+    };
   }
 
   /** Returns the kernel's I/O statistics of a directory's block device, for all processes. */

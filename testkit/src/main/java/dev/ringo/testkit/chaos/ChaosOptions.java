@@ -66,7 +66,8 @@ final class ChaosOptions {
 
   @Option(
       names = "--removals",
-      description = "Also checks gets and key listings in domains whose values are erased or expire.")
+      description =
+          "Also checks gets and key listings in domains whose values are erased or expire.")
   boolean removals;
 
   @Option(

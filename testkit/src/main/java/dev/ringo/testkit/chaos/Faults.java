@@ -1,9 +1,9 @@
 package dev.ringo.testkit.chaos;
 
-import java.nio.file.Path;
 import dev.ringo.testkit.harness.ProcessHarness;
 import dev.ringo.testkit.harness.ProcessNode;
 import dev.ringo.testkit.harness.RunLog;
+import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;

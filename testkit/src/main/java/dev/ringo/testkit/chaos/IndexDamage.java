@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
+
 /** Ways to damage the key index of a node that is not running. */
 enum IndexDamage {
   /** One byte changes in each file but the smallest, which is usually the manifest. */

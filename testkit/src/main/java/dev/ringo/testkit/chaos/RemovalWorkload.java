@@ -3,6 +3,7 @@ package dev.ringo.testkit.chaos;
 import dev.ringo.httpclient.GatewayRequest;
 import dev.ringo.httpclient.GatewayResponse;
 import dev.ringo.httpclient.GatewayTransport;
+import dev.ringo.httpclient.RequestBody;
 import dev.ringo.testkit.harness.GatewayClient;
 import dev.ringo.testkit.harness.ProcessHarness;
 import dev.ringo.testkit.harness.ProcessNode;
@@ -26,7 +27,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
-import dev.ringo.httpclient.RequestBody;
 
 /**
  * Checks gets and key listings while values are erased or expire. One client puts keys in ascending
@@ -118,7 +118,8 @@ final class RemovalWorkload extends Workload {
   private void erase(int key) {
     if (stored.remove(key) != null
         && send(request("DELETE", "/" + text(key)))
-            .filter(reply -> reply.contains("\"working\":[]") && reply.contains("\"unreachable\":[]"))
+            .filter(
+                reply -> reply.contains("\"working\":[]") && reply.contains("\"unreachable\":[]"))
             .isPresent()) {
       erased.add(key);
     }

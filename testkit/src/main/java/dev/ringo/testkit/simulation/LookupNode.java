@@ -74,7 +74,8 @@ final class LookupNode {
 
   void damageReplica(long chunk) {
     world.trace.log(() -> this + " has damage in chunk " + chunk);
-    replicas.computeIfPresent(chunk, (same, old) -> new Replica(old.entries, old.isRecovered, true));
+    replicas.computeIfPresent(
+        chunk, (same, old) -> new Replica(old.entries, old.isRecovered, true));
   }
 
   void damageIndex() {
@@ -83,7 +84,8 @@ final class LookupNode {
   }
 
   void purge() {
-    index.replaceAll((chunk, all) -> all.stream().filter(one -> !world.erased.contains(one)).toList());
+    index.replaceAll(
+        (chunk, all) -> all.stream().filter(one -> !world.erased.contains(one)).toList());
   }
 
   /** Discards a damaged index, publishes the file that is being written, and begins the next. */
@@ -97,7 +99,10 @@ final class LookupNode {
       version++;
     }
     publish(Integer.MAX_VALUE);
-    replicas.keySet().stream().filter(chunk -> !index.containsKey(chunk)).limit(3).forEach(writing::add);
+    replicas.keySet().stream()
+        .filter(chunk -> !index.containsKey(chunk))
+        .limit(3)
+        .forEach(writing::add);
   }
 
   private void publish(int maxEntries) {
@@ -153,12 +158,15 @@ final class LookupNode {
             world.rule.scan(search, (chunk, from) -> hits(key, search.isBackward(), chunk, from))));
   }
 
-  private Iterator<IndexScan.Hit<LogEntry>> hits(int key, boolean isBackward, long chunk, long from) {
+  private Iterator<IndexScan.Hit<LogEntry>> hits(
+      int key, boolean isBackward, long chunk, long from) {
     Deque<IndexScan.Hit<LogEntry>> hits = new ArrayDeque<>();
-    for (List<LogEntry> log : (isBackward ? index.headMap(chunk, true) : index.tailMap(chunk)).values()) {
+    for (List<LogEntry> log :
+        (isBackward ? index.headMap(chunk, true) : index.tailMap(chunk)).values()) {
       for (LogEntry entry : log) {
         if (entry.key() == key && (entry.chunk() != chunk || entry.index() >= from)) {
-          hits.add(new IndexScan.Hit<>(entry.chunk(), entry.index(), entry.bytes(), () -> read(entry)));
+          hits.add(
+              new IndexScan.Hit<>(entry.chunk(), entry.index(), entry.bytes(), () -> read(entry)));
         }
       }
     }

@@ -82,7 +82,8 @@ final class LookupWorld {
     this.trace = trace;
     this.timeline = new Timeline(trace);
     int size = random.nextInt(1, MAX_NODES + 1);
-    this.network = new Network(random, size, Network.FaultRates.draw(random), timeline, new Counters());
+    this.network =
+        new Network(random, size, Network.FaultRates.draw(random), timeline, new Counters());
     this.clients = List.of(rule.newCache(), rule.newCache());
     for (int node = 0; node < size; node++) {
       nodes.add(new LookupNode(this, node));
@@ -236,7 +237,9 @@ final class LookupWorld {
     later(
         "the divergent log of chunk " + chunk + " is merged",
         () -> {
-          divergent.stream().filter(entry -> !erased.contains(entry)).forEach(entry -> put(entry.key()));
+          divergent.stream()
+              .filter(entry -> !erased.contains(entry))
+              .forEach(entry -> put(entry.key()));
           nodes.forEach(node -> node.drop(chunk));
           pick(nodes).store(chunk, sealed.get(chunk));
         });

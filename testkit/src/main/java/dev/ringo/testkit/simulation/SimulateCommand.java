@@ -73,7 +73,10 @@ public final class SimulateCommand implements Callable<Integer> {
     long startNanos = System.nanoTime();
     while (run < seeds && broken < MAX_FAILURES) {
       long seed = first + run++;
-      Optional<String> failure = membership ? runMembership(seed, out) : lookups ? runLookups(seed, out) : run(seed, out, all);
+      Optional<String> failure =
+          membership
+              ? runMembership(seed, out)
+              : lookups ? runLookups(seed, out) : run(seed, out, all);
       if (failure.isPresent()) {
         broken++;
         out.println(failure.get());

@@ -26,8 +26,8 @@ import java.util.stream.LongStream;
 
 /**
  * One get in a {@link LookupWorld}, through all its pages. It carries the messages and timers of
- * the classes in {@code dev.ringo.lookup}, and checks their answer against the acknowledged entries.
- * A get that cannot read a chunk fails, and has no answer.
+ * the classes in {@code dev.ringo.lookup}, and checks their answer against the acknowledged
+ * entries. A get that cannot read a chunk fails, and has no answer.
  */
 final class SimulatedGet {
 
@@ -115,7 +115,9 @@ final class SimulatedGet {
   /** Reads one replica, whose replies hold two values. */
   private ChunkHits<LogEntry> read(long chunk, List<LogEntry> log, long from) {
     List<LogEntry> found =
-        log.stream().filter(one -> one.key() == key && one.index() >= from && !isRemoved(one)).toList();
+        log.stream()
+            .filter(one -> one.key() == key && one.index() >= from && !isRemoved(one))
+            .toList();
     if (mode == Mode.NEWEST) {
       return ChunkHits.complete(chunk, found.subList(Math.max(0, found.size() - 1), found.size()));
     }
@@ -128,7 +130,8 @@ final class SimulatedGet {
     if (range.last() < range.first()) {
       done.accept(ValuePage.unread(List.of(), false));
     } else {
-      new Search(new ValueSearch(mode, range, Math.max(replyBytes, range.entryBytes())), done).advance();
+      new Search(new ValueSearch(mode, range, Math.max(replyBytes, range.entryBytes())), done)
+          .advance();
     }
   }
 
@@ -161,10 +164,14 @@ final class SimulatedGet {
         this,
         values);
     Violation.unless(
-        Collections.disjoint(values, removedBefore), "erased and expired values stay removed", this, values);
+        Collections.disjoint(values, removedBefore),
+        "erased and expired values stay removed",
+        this,
+        values);
     Comparator<LogEntry> order = mode == Mode.NEWEST ? LOG_ORDER.reversed() : LOG_ORDER;
     for (LogEntry entry : acknowledgedBefore) {
-      boolean isWanted = mode == Mode.ALL || values.isEmpty() || order.compare(entry, values.get(0)) < 0;
+      boolean isWanted =
+          mode == Mode.ALL || values.isEmpty() || order.compare(entry, values.get(0)) < 0;
       boolean isExcused = isRemoved(entry) || (mayBeIncomplete && world.lost.contains(entry));
       Violation.unless(
           !isWanted || isExcused || values.contains(entry),
@@ -190,7 +197,9 @@ final class SimulatedGet {
       this.search = search;
       this.done = done;
       ChunkSet live =
-          ChunkSet.of(LongStream.range(0, world.chunks.size() - 1L).filter(chunk -> !world.expired.contains(chunk)));
+          ChunkSet.of(
+              LongStream.range(0, world.chunks.size() - 1L)
+                  .filter(chunk -> !world.expired.contains(chunk)));
       this.round = new LookupRound<>(cache, live, search.range(), world.candidates());
     }
 
@@ -198,16 +207,23 @@ final class SimulatedGet {
       if (round.outcome().isEmpty()) {
         List<NodeId> next = round.advance();
         world.nodes.stream().filter(node -> next.contains(node.id())).forEach(this::ask);
-        round.outcome().ifPresent(replies -> merge(new ValueMerge<>(search, replies, LogEntry::bytes)));
+        round
+            .outcome()
+            .ifPresent(replies -> merge(new ValueMerge<>(search, replies, LogEntry::bytes)));
       }
     }
 
     private void ask(LookupNode node) {
       Coverage known = cache.of(node.id());
       world.network.send(
-          Network.OUTSIDE, node.number(), () -> node + " receives " + search, () -> serve(node, known));
-      world.timeline.schedule(HEDGE_MILLIS, () -> "hedge timer", step(() -> round.onOverdue(node.id())));
-      world.timeline.schedule(MAX_WAIT_MILLIS, () -> "timeout", step(() -> round.onFailure(node.id())));
+          Network.OUTSIDE,
+          node.number(),
+          () -> node + " receives " + search,
+          () -> serve(node, known));
+      world.timeline.schedule(
+          HEDGE_MILLIS, () -> "hedge timer", step(() -> round.onOverdue(node.id())));
+      world.timeline.schedule(
+          MAX_WAIT_MILLIS, () -> "timeout", step(() -> round.onFailure(node.id())));
     }
 
     private Runnable step(Runnable event) {
@@ -223,7 +239,9 @@ final class SimulatedGet {
         Runnable receive =
             () ->
                 answer.ifPresentOrElse(
-                    one -> round.onReply(node.id(), one.coverage().applyTo(known).orElseThrow(), one.hits()),
+                    one ->
+                        round.onReply(
+                            node.id(), one.coverage().applyTo(known).orElseThrow(), one.hits()),
                     () -> round.onFailure(node.id()));
         world.network.send(node.number(), Network.OUTSIDE, () -> node + " replies", step(receive));
       }

@@ -174,8 +174,7 @@ final class SimulatedOwner extends Replicators {
     chunk.isClaimed = true;
     if (isCreation) {
       Violation.unless(
-          !chunk.isSuccessor()
-              || world.chunks.get((int) chunk.info.number() - 1).ledger.isSealed(),
+          !chunk.isSuccessor() || world.chunks.get((int) chunk.info.number() - 1).ledger.isSealed(),
           "a chunk is created only after the seal before it is committed");
       world.counters.count(Counter.CREATIONS);
     }

@@ -69,7 +69,9 @@ final class DomainReaderIT {
 
   @BeforeAll
   static void write() throws Exception {
-    cluster = RingoCluster.startOnDisk(3, "ringo.domain.chunk-size=200KiB", "ringo.domain.rollover-timeout=20s");
+    cluster =
+        RingoCluster.startOnDisk(
+            3, "ringo.domain.chunk-size=200KiB", "ringo.domain.rollover-timeout=20s");
     written = cluster.node(0).directory().orElseThrow().getParent();
     put("events", SECRET);
     put("deleted");

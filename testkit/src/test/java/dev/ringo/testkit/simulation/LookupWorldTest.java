@@ -1,5 +1,7 @@
 package dev.ringo.testkit.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.ringo.lookup.ChunkAssignment;
 import dev.ringo.lookup.ChunkRange;
 import dev.ringo.lookup.ChunkSet;
@@ -15,7 +17,6 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 final class LookupWorldTest {
 
@@ -115,7 +116,8 @@ final class LookupWorldTest {
         COMPLETE,
         new LookupWorld.Rule() {
           @Override
-          public NodeHits<LookupWorld.LogEntry> scan(ValueSearch search, IndexScan.KeyEntries<LookupWorld.LogEntry> entries) {
+          public NodeHits<LookupWorld.LogEntry> scan(
+              ValueSearch search, IndexScan.KeyEntries<LookupWorld.LogEntry> entries) {
             return new NodeHits<>(IndexScan.run(search, entries).chunks(), ChunkSet.NONE);
           }
         });

@@ -23,12 +23,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The list of the domains that a caller may read, optionally with their sizes and ends. The last line has
- * the number of domains.
+ * The list of the domains that a caller may read, optionally with their sizes and ends. The last
+ * line has the number of domains.
  *
  * @param only the one name to list; empty for all
  */
-record DomainList(RingoClient client, Caller caller, Optional<DomainName> only, boolean withSizes, boolean withEnds, Duration timeout) {
+record DomainList(
+    RingoClient client,
+    Caller caller,
+    Optional<DomainName> only,
+    boolean withSizes,
+    boolean withEnds,
+    Duration timeout) {
 
   private static final int PAGE = 500;
 
@@ -58,7 +64,10 @@ record DomainList(RingoClient client, Caller caller, Optional<DomainName> only, 
         .domains(after, only.isPresent() ? 1 : PAGE, timeout)
         .thenApply(domains -> domains.stream().filter(this::isSelected).toList())
         .thenCompose(
-            domains -> sizes(after, domains).thenCombine(ends(domains), (sizes, ends) -> page(domains, sizes, ends, listed)));
+            domains ->
+                sizes(after, domains)
+                    .thenCombine(
+                        ends(domains), (sizes, ends) -> page(domains, sizes, ends, listed)));
   }
 
   private CompletionStage<Map<DomainName, DomainSize>> sizes(
@@ -74,7 +83,11 @@ record DomainList(RingoClient client, Caller caller, Optional<DomainName> only, 
         : CompletableFuture.completedFuture(Map.of());
   }
 
-  private Page page(List<CatalogEntry> domains, Map<DomainName, DomainSize> sizes, Map<DomainName, DomainEnd> ends, long listed) {
+  private Page page(
+      List<CatalogEntry> domains,
+      Map<DomainName, DomainSize> sizes,
+      Map<DomainName, DomainEnd> ends,
+      long listed) {
     if (domains.isEmpty()) {
       ByteString end = Replies.line(Replies.object("end", true, "domains", listed));
       return Page.last(StreamedReply.pieces(end));

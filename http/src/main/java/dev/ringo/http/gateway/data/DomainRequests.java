@@ -71,7 +71,8 @@ public final class DomainRequests {
       Optional<DomainName> only =
           call.parameters().latin1("name").flatMap(name -> call.named("domain", name));
       DomainList list =
-          new DomainList(client, call.caller(), only, withSizes, withEnds, call.timeout(Timeouts::monitoring));
+          new DomainList(
+              client, call.caller(), only, withSizes, withEnds, call.timeout(Timeouts::monitoring));
       return () -> CompletableFuture.completedFuture(list.reply());
     }
     String[] parts = call.partsAfter(Call.DOMAINS + "/");
@@ -227,7 +228,8 @@ public final class DomainRequests {
   private Operation get(Call call, DomainName domain, byte[] key) {
     GetOptions options = call.getOptions();
     if (call.parameters().flag("latest")) {
-      return () -> client.getLatest(domain, key, options).thenApply(found -> gets.first(call, found));
+      return () ->
+          client.getLatest(domain, key, options).thenApply(found -> gets.first(call, found));
     }
     return call.parameters().flag("single")
         ? () -> client.getOne(domain, key, options).thenApply(found -> gets.first(call, found))

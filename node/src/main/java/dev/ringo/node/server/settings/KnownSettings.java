@@ -1,6 +1,5 @@
 package dev.ringo.node.server.settings;
 
-import dev.ringo.cluster.RemovedSettings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -9,6 +8,7 @@ import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
+import dev.ringo.cluster.RemovedSettings;
 import dev.ringo.node.cli.CommandFailure;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -64,7 +64,8 @@ public record KnownSettings(Config defaults) {
 
   private ConfigValue read(String key, String value) {
     ConfigValue text = ConfigValueFactory.fromAnyRef(value, "--set");
-    return !RemovedSettings.KEYS.contains(key) && require("--set " + key, key, text) == SettingKind.LIST
+    return !RemovedSettings.KEYS.contains(key)
+            && require("--set " + key, key, text) == SettingKind.LIST
         ? ConfigValueFactory.fromIterable(listOf(value), "--set")
         : text;
   }
