@@ -27,7 +27,7 @@ public final class FrameReader {
   private final long to;
 
   /** Some bytes of the file, from {@code windowOffset} on. */
-  private byte[] window = new byte[WINDOW_BYTES];
+  private byte[] window;
 
   private long windowOffset;
   private int windowLength;
@@ -42,6 +42,7 @@ public final class FrameReader {
     this.channel = channel;
     this.to = to;
     end = from;
+    window = new byte[(int) Math.max(0, Math.min(WINDOW_BYTES, to - from))];
     windowOffset = from;
   }
 

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -35,7 +35,7 @@ final class LookupNode {
   private final NavigableMap<Long, List<LogEntry>> index = new TreeMap<>();
 
   /** The chunks whose index file is being written. */
-  private final SortedSet<Long> writing = new TreeSet<>();
+  private final NavigableSet<Long> writing = new TreeSet<>();
 
   private long version = 1;
   private boolean isIndexDamaged;
