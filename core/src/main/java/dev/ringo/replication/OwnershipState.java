@@ -10,7 +10,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -263,7 +262,7 @@ abstract class OwnershipState {
     if (sources.isEmpty()) {
       return Optional.empty();
     }
-    Collections.shuffle(sources, new Random(replica.number()));
+    Collections.rotate(sources, Math.floorMod(replica.number(), sources.size()));
     sources.sort(Comparator.comparing(source -> !quorum.isInSync(source)));
     Protocol.Transfer transfer = new Protocol.Transfer(epoch, log().upTo(committed));
     return Optional.of(new ChildProtocol.TransferChunk(transfer, List.copyOf(sources)));

@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -58,16 +57,17 @@ public final class ReconcileQueue {
    */
   public record Limits(int window, int moves, long bytesPerSecond) {}
 
-  static final long BACKUP_DELAY = TimeUnit.SECONDS.toNanos(5);
-  static final long MIN_LEASE = TimeUnit.SECONDS.toNanos(5);
-  private static final long MAX_LEASE = TimeUnit.MINUTES.toNanos(10);
-  private static final long MIN_BACKOFF = TimeUnit.SECONDS.toNanos(2);
-  private static final long MAX_BACKOFF = TimeUnit.MINUTES.toNanos(1);
+  private static final long SECOND = 1_000_000_000;
+  static final long BACKUP_DELAY = 5 * SECOND;
+  static final long MIN_LEASE = 5 * SECOND;
+  private static final long MAX_LEASE = 600 * SECOND;
+  private static final long MIN_BACKOFF = 2 * SECOND;
+  private static final long MAX_BACKOFF = 60 * SECOND;
 
   /** The first report only wakes the owner, which acts on later ones. */
-  private static final long MIN_RESEND = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long MIN_RESEND = SECOND / 10;
 
-  private static final long MAX_RESEND = TimeUnit.SECONDS.toNanos(1);
+  private static final long MAX_RESEND = SECOND;
 
   /** A lease is at least this multiple of the average time to completion. */
   private static final int LEASE_FACTOR = 3;
@@ -234,7 +234,7 @@ public final class ReconcileQueue {
    */
   private long leaseOf(Task task) {
     long copySeconds = task.need.bytes() * limits.window() / Math.max(1, limits.bytesPerSecond());
-    long expected = Math.max(TimeUnit.SECONDS.toNanos(copySeconds), LEASE_FACTOR * averageDuration);
+    long expected = Math.max(copySeconds * SECOND, LEASE_FACTOR * averageDuration);
     return MIN_LEASE + Math.min(expected, MAX_LEASE);
   }
 
