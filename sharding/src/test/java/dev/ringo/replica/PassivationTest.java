@@ -187,7 +187,7 @@ final class PassivationTest extends ReplicaOnDisk {
     }
     List<String> accessed =
         RecordingFile.readAllEvents(events).stream()
-            // Recordings of concurrent tests enable further kinds of events.
+            // A recording also contains the events that are enabled by default.
             .filter(event -> event.getEventType().getName().matches("jdk.File(Read|Force)"))
             .map(event -> String.valueOf(event.getString("path")))
             .filter(path -> path.startsWith(directory.toString()))
