@@ -157,8 +157,9 @@ final class BulkCountIT {
   }
 
   private static List<Path> dataOf(Path node) throws IOException {
-    try (Stream<Path> files = Files.walk(node)) {
-      return files.filter(file -> file.endsWith("data")).toList();
+    // A recursive walk would fail on index files that the node deletes meanwhile.
+    try (Stream<Path> children = Files.list(node)) {
+      return children.map(child -> child.resolve("data")).filter(Files::isRegularFile).toList();
     }
   }
 

@@ -49,6 +49,8 @@ final class LocalNodes implements AutoCloseable {
     List<String> command = new ArrayList<>(List.of("start-nodes", data.toString()));
     command.addAll(List.of("--nodes", "" + count, "--port", "" + freePorts(count)));
     command.addAll(List.of("--http-port", "" + freePorts(count)));
+    // Chunks end at their size even on a busy machine.
+    command.addAll(List.of("--set", "ringo.domain.rollover-timeout=20s"));
     for (String setting : settings) {
       command.addAll(List.of("--set", setting));
     }

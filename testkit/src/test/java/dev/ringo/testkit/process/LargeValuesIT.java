@@ -86,7 +86,8 @@ final class LargeValuesIT {
 
   @Test
   void smallNodesTakeAndServeLargeValues() throws Exception {
-    NodeSpec spec = NodeSpec.SMALL.withData(directory);
+    NodeSpec spec =
+        NodeSpec.SMALL.withData(directory).withSettings("ringo.domain.rollover-timeout=20s");
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "large"))) {
       List<ProcessNode> nodes = cluster.start(3, spec);
       ProcessNode gateway = nodes.get(0);
