@@ -138,7 +138,7 @@ final class Faults {
     }
   }
 
-  /** Applies the kinds of damage in turn, so that a short run has them all. */
+  /** Applies the kinds of damage in turn, so that four faults cover them all. */
   private void damageIndex(ProcessNode node) {
     IndexDamage[] all = IndexDamage.values();
     IndexDamage damage = all[(done.get(FaultKind.INDEX) - 1) % all.length];
