@@ -25,7 +25,7 @@ public enum Feature {
   ;
 
   /** The feature level of this release. */
-  static final int CURRENT_LEVEL = 1;
+  static final int CURRENT_LEVEL = 2;
 
   private final int level;
 
