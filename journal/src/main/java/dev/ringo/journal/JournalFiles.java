@@ -98,7 +98,7 @@ final class JournalFiles implements Extension, AutoCloseable {
       lock.close();
       throw new JournalException(e.getMessage(), e);
     }
-    openToRead = new OpenFiles(settings.openFiles());
+    openToRead = new OpenFiles(Math.max(settings.openFiles(), OpenFiles.descriptorBudget()));
     committer = new Committer(log, settings.openFiles(), writeFailures);
     long millis = settings.fsyncInterval().toMillis();
     syncTask =

@@ -1,5 +1,7 @@
 package dev.ringo.journal;
 
+import com.sun.management.UnixOperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -21,11 +23,23 @@ public final class OpenFiles {
     void release();
   }
 
+  private static final int MAX_DESCRIPTOR_BUDGET = 65_536;
+
   private final int max;
   private final Queue<WeakReference<Reopenable>> open = new ArrayDeque<>();
 
   public OpenFiles(int max) {
     this.max = max;
+  }
+
+  /**
+   * Returns the number of file descriptors that cached data files may take: a third of the process's
+   * limit, up to 65,536. Returns 0 if the limit is unknown.
+   */
+  public static int descriptorBudget() {
+    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+        ? (int) Math.min(unix.getMaxFileDescriptorCount() / 3, MAX_DESCRIPTOR_BUDGET)
+        : 0;
   }
 
   /** Adds an opened file. The caller must hold no lock that {@link Reopenable#release} takes. */

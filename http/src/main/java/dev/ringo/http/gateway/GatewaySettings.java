@@ -1,5 +1,6 @@
 package dev.ringo.http.gateway;
 
+import dev.ringo.journal.OpenFiles;
 import akka.http.javadsl.settings.ServerSettings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
@@ -141,7 +142,7 @@ public record GatewaySettings(
     if (ManagementFactory.getOperatingSystemMXBean()
         instanceof com.sun.management.UnixOperatingSystemMXBean unix) {
       long spare =
-          unix.getMaxFileDescriptorCount() - MAX_REFUSED_CONNECTIONS - RESERVED_DESCRIPTORS;
+          unix.getMaxFileDescriptorCount() - OpenFiles.descriptorBudget() - MAX_REFUSED_CONNECTIONS - RESERVED_DESCRIPTORS;
       limit = Math.min(limit, spare);
     }
     return (int) Math.max(limit, 1);
