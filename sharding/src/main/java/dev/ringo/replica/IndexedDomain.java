@@ -41,7 +41,8 @@ public record IndexedDomain(
           @Override
           public boolean mayMatch(long chunk) {
             PublishedReplica replica = replicas.get(chunk);
-            return replica == null || mayOverlap(replica, times);
+            // As in the original Ringo, gets find nothing in a noindex domain.
+            return replica == null || (!replica.info().noindex() && mayOverlap(replica, times));
           }
         };
     return LookupReply.Hits.of(IndexScan.run(search, entries));

@@ -28,7 +28,7 @@ final class IndexedReplica implements AutoCloseable {
   }
 
   static boolean isIndexable(PublishedReplica replica) {
-    return replica.isClosed() && !replica.info().isTable() && !replica.info().noindex();
+    return replica.isClosed() && !replica.info().isTable();
   }
 
   static Source.Identity identityOf(PublishedReplica replica) {

@@ -297,31 +297,28 @@ final class ClusterClient extends StatusClient implements Extension {
   @Override
   public CompletionStage<ValuesResult<Value>> get(
       DomainName domain, byte[] key, GetOptions options) {
-    return byName.send(
-        domain,
-        options.timeout(),
-        ValuesResult.Failed::new,
-        internalName -> get(internalName, key, Mode.ALL, options));
+    return getByName(domain, key, Mode.ALL, options);
   }
 
   @Override
   public CompletionStage<ValuesResult<Value>> getOne(
       DomainName domain, byte[] key, GetOptions options) {
-    return byName.send(
-        domain,
-        options.timeout(),
-        ValuesResult.Failed::new,
-        internalName -> get(internalName, key, Mode.FIRST, options));
+    return getByName(domain, key, Mode.FIRST, options);
   }
 
   @Override
   public CompletionStage<ValuesResult<Value>> getLatest(
       DomainName domain, byte[] key, GetOptions options) {
+    return getByName(domain, key, Mode.NEWEST, options);
+  }
+
+  private CompletionStage<ValuesResult<Value>> getByName(
+      DomainName domain, byte[] key, Mode mode, GetOptions options) {
     return byName.send(
         domain,
         options.timeout(),
         ValuesResult.Failed::new,
-        internalName -> get(internalName, key, Mode.NEWEST, options));
+        internalName -> get(internalName, key, mode, options));
   }
 
   SealedReads sealedReads() {

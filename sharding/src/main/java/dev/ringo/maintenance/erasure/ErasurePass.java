@@ -183,7 +183,6 @@ final class ErasurePass {
     ChunkInfo info = replica.info();
     return !isSearched(info)
         || (replica.isClosed()
-            && !info.noindex()
             && domains.get(info.domain()).hasCreation(info.creation())
             && !replica.stored().isDamaged()
             && ruledOut.get(info.domain()).get(Math.toIntExact(info.number())));
