@@ -20,6 +20,12 @@ final class ChaosOptions {
   double minutes;
 
   @Option(
+      names = "--min-faults",
+      paramLabel = "N",
+      description = "Extends the run, by ten minutes at most, until this many faults have begun.")
+  int minFaults;
+
+  @Option(
       names = "--seed",
       paramLabel = "S",
       description = {

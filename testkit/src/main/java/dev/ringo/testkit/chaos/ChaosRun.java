@@ -19,6 +19,8 @@ final class ChaosRun {
   private static final long TICK = TimeUnit.MILLISECONDS.toNanos(200);
   private static final long PROGRESS_SECONDS = 10;
 
+  private static final long MAX_EXTENSION = TimeUnit.MINUTES.toNanos(10);
+
   /** Options with enough memory for ten minutes of puts, even with only three nodes. */
   private static final NodeSpec SPEC = NodeSpec.small("768m");
 
@@ -114,9 +116,12 @@ final class ChaosRun {
   private void injectFaults(Faults faults, Random random, List<Workload> workloads) {
     long end = System.nanoTime() + (long) (options.minutes * TimeUnit.MINUTES.toNanos(1));
     long next = System.nanoTime() + nextDelay(random);
-    while (System.nanoTime() < end && workloads.stream().noneMatch(Workload::isHistoryFull)) {
+    int injected = 0;
+    while (System.nanoTime() < (injected < options.minFaults ? end + MAX_EXTENSION : end)
+        && workloads.stream().noneMatch(Workload::isHistoryFull)) {
       faults.tick();
       if (System.nanoTime() >= next && faults.inject()) {
+        injected++;
         next = System.nanoTime() + nextDelay(random);
       }
       LockSupport.parkNanos(TICK);

@@ -26,7 +26,8 @@ final class ChaosIT {
   void answersAreCompleteWhileKeyIndexesAreDamaged(@TempDir Path data) {
     assertGuaranteesHold(
         "chaos-on-disk",
-        "--removals --faults INDEX --nodes 4 --domains 1 --minutes 1 --every 5 --settle 0",
+        "--removals --faults INDEX --nodes 4 --domains 1 --minutes 0.5 --every 5 --settle 0",
+        "--min-faults=4",
         "--data",
         data.toString());
   }
