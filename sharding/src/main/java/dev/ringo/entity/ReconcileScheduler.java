@@ -209,8 +209,7 @@ final class ReconcileScheduler {
     examined++;
     Optional<PublishedReplica> replica = local.replicaOf(chunk);
     Optional<Need> need =
-        (replica.isPresent() ? needOf(chunk, replica.get()) : needOfLost(chunk))
-            .filter(any -> rule.membership().stores().containsKey(self));
+        replica.isPresent() ? needOf(chunk, replica.get()) : needOfLost(chunk).filter(any -> isMember());
     need.ifPresentOrElse(it -> queue.offer(chunk, it, now()), () -> queue.remove(chunk, now()));
     if (!suspects.containsKey(chunk)) {
       local.clearBehind(chunk);
@@ -218,6 +217,10 @@ final class ReconcileScheduler {
       local.markBehind(chunk);
     }
     return need.isPresent();
+  }
+
+  private boolean isMember() {
+    return rule.membership().stores().containsKey(self);
   }
 
   private Optional<Need> needOf(ChunkId chunk, PublishedReplica replica) {
@@ -232,6 +235,9 @@ final class ReconcileScheduler {
     }
     // The catalog is rebuilt from the replicas that the nodes have.
     catalog.publish(info, info.minChunkCount());
+    if (!isMember()) {
+      return Optional.empty();
+    }
     rule.nextTimeout(replica)
         .ifPresent(
             timeout ->

@@ -71,6 +71,10 @@ record WakeRule(
     List<ReplicaId> members = replica.replicas().members();
     int factor = replica.info().replicationFactor();
     List<NodeId> placement = membership.ring().placement(replica.info().id(), factor);
+    if (survivors.size() == members.size() && areOn(survivors, placement)) {
+      // True of nearly all replicas, each time that the cluster changes.
+      return Optional.empty();
+    }
     Role role = isPrimary(replica.replica(), survivors, placement) ? Role.PRIMARY : Role.BACKUP;
     if (!hasMajority && !replica.isClosed() && !replica.info().isTable()) {
       // The chunk is unavailable until its forced recovery, which needs no spare node.
@@ -117,10 +121,13 @@ record WakeRule(
     return settings.onDisk()
         && !chunk.isTable()
         && placement.size() < chunk.replicationFactor()
-        && survivors.stream()
-            .map(ReplicaId::node)
-            .collect(Collectors.toSet())
-            .equals(Set.copyOf(placement));
+        && areOn(survivors, placement);
+  }
+
+  /** Whether there is one replica on each of the nodes, and no other. */
+  private static boolean areOn(List<ReplicaId> replicas, List<NodeId> nodes) {
+    return replicas.size() == nodes.size()
+        && replicas.stream().map(ReplicaId::node).toList().containsAll(nodes);
   }
 
   /** Whether a replica is the survivor that the ring prefers, usually on the owner's node. */

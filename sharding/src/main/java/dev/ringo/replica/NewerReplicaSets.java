@@ -40,6 +40,10 @@ public final class NewerReplicaSets {
 
   /** Whether a local replica has missed a known replica set. */
   public boolean isMissedBy(PublishedReplica replica) {
+    if (replicaSets.isEmpty()) {
+      // Saves computing the chunk's id, which is a hash.
+      return false;
+    }
     ReplicaSetAt newest = replicaSets.get(replica.info().id());
     if (newest != null && newest.compareTo(replica.replicaSetAt()) <= 0) {
       replicaSets.remove(replica.info().id(), newest);
