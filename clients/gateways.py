@@ -87,6 +87,12 @@ class Node:
         reply = self.ask("POST", f"/mon/tokens/{unique}?{permissions}", "admin")
         self.tokens[name] = json.load(reply)["token"]
 
+    def expire(self, domain: str) -> None:
+        """Expires all entries of a domain, and keeps later ones."""
+        self.ask("POST", f"/mon/retention/{domain}?keep=1s", "admin")
+        wait_until("the entries expire", lambda: b'"keys":0' in self.ask("GET", f"/mon/data/{domain}?keys", "admin").read())
+        self.ask("POST", f"/mon/retention/{domain}?keep=1d", "admin")
+
     def status_with(self, token: str) -> int:
         try:
             return int(self.ask("GET", "/mon/data", token).status)
@@ -125,6 +131,8 @@ class Gateway(GatewayStub):
         if fault == "unknown":
             failure = {"code": "outcome-unknown", "message": "The write may be done, now or later."}
             return response(json.dumps(failure).encode(), "504 Gateway Timeout", "Ringo-Result: unknown")
+        if fault == "unresolved":
+            return self.forward(request) if "partial" in request.target else unresolved(request)
         if fault == "redirect":
             location = f"Location: http://{self.scenario.address(other)}{request.target}"
             return response(b"", "307 Temporary Redirect", location)
@@ -174,6 +182,19 @@ class Gateway(GatewayStub):
         self.is_stopped = True
         self.shutdown()
         self.server_close()
+
+
+def unresolved(request: Request) -> bytes:
+    """The reply to a get or a scan that finds the value ``v`` while missing nodes may have more."""
+    reason = "missing nodes may have more"
+    header = f"Ringo-Incomplete: {reason}"
+    if "json" not in request.headers.get("accept", ""):
+        return response(b"1 ok v", "200 OK", header)
+    entry = {"path": "k", "id": "1", "time": 1, "size": 1, "value": "dg==", "next": "0:3"}
+    end: Dict[str, Any] = {"end": False, "code": "incomplete", "message": reason, "next": "0:3"}
+    if request.target.count("/") > 3:
+        end = {"end": True, "values": 1, "incomplete": reason}
+    return response(f"{json.dumps(entry)}\n{json.dumps(end)}\n".encode(), "200 OK")
 
 
 def half(reply: Iterator[bytes]) -> Iterator[bytes]:

@@ -130,6 +130,9 @@ class Run:
         if "end" in step:
             self.gateways.all[step["end"]].end()
             return
+        if "expire" in step:
+            self.gateways.node.expire(self.names["domain"])
+            return
         expected = ("call", "is", "in_any_order", "error", "stored", "found", "save", "next", "again", "takes")
         plain = ("idempotency_key", "from")
         arguments = {

@@ -4,6 +4,7 @@ import { RingoError } from './errors.js';
 /** Parses an NDJSON response and verifies its end marker. */
 export async function* lines(reply, idleTimeout) {
   let isComplete = false;
+  let incomplete;
   for await (const text of split(reply.parts(idleTimeout))) {
     const line = parse(text);
     if (!('end' in line)) {
@@ -11,12 +12,16 @@ export async function* lines(reply, idleTimeout) {
     } else if (line.end) {
       // Keep reading to the end, so that the connection can be reused.
       isComplete = true;
+      incomplete = line.incomplete;
     } else {
       throw new RingoError(line.code, line.message, { next: line.next });
     }
   }
   if (!isComplete) {
     throw new RingoError('cut-off', 'The list was truncated before its end marker.');
+  }
+  if (incomplete) {
+    throw new RingoError('incomplete', incomplete);
   }
 }
 

@@ -17,6 +17,11 @@ export interface ReadOptions extends Timeout {
   anyReplica?: boolean;
 }
 
+export interface PartialRead {
+  /** Ignores entries that only missing nodes may have, instead of failing with `incomplete` or `unavailable`. */
+  partial?: boolean;
+}
+
 export interface TimeRange {
   /** Only values that were put at this time or later. */
   since?: Time;
@@ -111,30 +116,33 @@ export class Ringo {
   ): Promise<number>;
 
   /** Returns all values of a key in the order of their puts. */
-  get(domain: Name, key: Name, options?: ReadOptions & TimeRange): Promise<Uint8Array[]>;
+  get(domain: Name, key: Name, options?: ReadOptions & TimeRange & PartialRead): Promise<Uint8Array[]>;
 
   /** Returns the first value of a key, which never changes, or undefined if there is none. */
-  getOne(domain: Name, key: Name, options?: ReadOptions & TimeRange): Promise<Uint8Array | undefined>;
+  getOne(domain: Name, key: Name, options?: ReadOptions & TimeRange & PartialRead): Promise<Uint8Array | undefined>;
 
   /** Streams the first value of a key, for large values. Resumes after a lost connection. */
-  getStream(domain: Name, key: Name, options?: Timeout): AsyncGenerator<Uint8Array, void>;
+  getStream(domain: Name, key: Name, options?: Timeout & PartialRead): AsyncGenerator<Uint8Array, void>;
 
   /** Irreversibly erases all values of a key from the files of all nodes. */
   erase(domain: Name, key: Name, options?: Timeout): Promise<{ values: number; [nodes: string]: unknown }>;
 
   /** Lists keys in the order of their bytes. */
-  keys(domain: Name, options?: KeySearch): AsyncGenerator<Uint8Array, void>;
+  keys(domain: Name, options?: KeySearch & PartialRead): AsyncGenerator<Uint8Array, void>;
 
   /** Lists the entries of a domain in the order of their puts. */
   entries(
     domain: Name,
     options?: Timeout &
+      PartialRead &
       TimeRange & {
         /** The cursor to resume from: the `next` of an entry. */
         from?: string;
         limit?: number;
         /** Waits for new entries instead of ending. */
         follow?: boolean;
+        /** Continues after entries that expired before they were read, instead of failing with `expired`. */
+        skipExpired?: boolean;
       },
   ): AsyncGenerator<Entry, void>;
 
@@ -224,6 +232,8 @@ export class RingoError extends Error {
   readonly idempotencyKey?: string;
   /** The version that the key of a table has instead of the expected one. */
   readonly version?: number;
+  /** For a get that is `incomplete`: the values that were found. */
+  readonly values?: Uint8Array[];
   /** The index of the item that failed. */
   readonly item?: number;
   /** The cursor from which a scan or watch can resume. */

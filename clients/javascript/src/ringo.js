@@ -78,13 +78,17 @@ export class Ringo {
     return stored;
   }
 
-  async get(domain, key, { since, until, anyReplica, timeout } = {}) {
-    const query = { ...times(since, until), read: anyReplica ? 'any' : undefined };
+  async get(domain, key, { since, until, anyReplica, partial, timeout } = {}) {
+    const query = { ...times(since, until), read: anyReplica ? 'any' : undefined, partial };
     const headers = { Accept: 'application/json' };
     const read = async (reply) => {
       const found = [];
-      for await (const { value } of lines(reply)) {
-        found.push(fromBase64(value));
+      try {
+        for await (const { value } of lines(reply)) {
+          found.push(fromBase64(value));
+        }
+      } catch (error) {
+        throw error.code === 'incomplete' ? Object.assign(error, { values: found }) : error;
       }
       return found;
     };
@@ -93,12 +97,12 @@ export class Ringo {
     );
   }
 
-  async getOne(domain, key, { since, until, anyReplica, timeout } = {}) {
-    const query = { single: true, ...times(since, until), read: anyReplica ? 'any' : undefined };
+  async getOne(domain, key, { since, until, anyReplica, partial, timeout } = {}) {
+    const query = { single: true, ...times(since, until), read: anyReplica ? 'any' : undefined, partial };
     return this.call('GET', pathOfKey(domain, key), query, { timeout }, (reply) => reply.bytes()).catch(undefinedIfMissing);
   }
 
-  async *getStream(domain, key, { timeout } = {}) {
+  async *getStream(domain, key, { partial, timeout } = {}) {
     let offset = 0;
     let tag;
     for (;;) {
@@ -107,7 +111,7 @@ export class Ringo {
       const reply = await this.call(
         'GET',
         pathOfKey(domain, key),
-        { single: true },
+        { single: true, partial },
         { timeout, headers },
         (opened) => opened,
       );
@@ -140,8 +144,8 @@ export class Ringo {
     yield* this.keysAt(data(domain), options);
   }
 
-  async *entries(domain, { from, limit, since, until, follow = false, timeout } = {}) {
-    const query = { follow, ...times(since, until), from, limit };
+  async *entries(domain, { from, limit, since, until, follow = false, skipExpired, partial, timeout } = {}) {
+    const query = { follow, ...times(since, until), from, limit, 'skip-expired': skipExpired, partial };
     const advance = (line) => {
       query.from = line.next;
       query.limit = limit === undefined || !line.path ? query.limit : query.limit - 1;
@@ -177,8 +181,8 @@ export class Ringo {
   }
 
   /** @internal The keys of a domain or table. */
-  async *keysAt(path, { prefix = '', after, limit, timeout } = {}) {
-    const query = { keys: true, prefix, after: after === undefined ? undefined : toBytes(after), limit };
+  async *keysAt(path, { prefix = '', after, limit, partial, timeout } = {}) {
+    const query = { keys: true, prefix, after: after === undefined ? undefined : toBytes(after), limit, partial };
     const advance = (line) => {
       query.after = unquote(line.path);
       query.limit = limit === undefined ? undefined : query.limit - 1;

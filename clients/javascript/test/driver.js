@@ -44,8 +44,8 @@ const calls = {
 };
 
 /** The scenarios have seconds, JavaScript has milliseconds. */
-function reads({ since, until, any_replica: anyReplica }) {
-  return { since: since && since * 1000, until: until && until * 1000, anyReplica };
+function reads({ since, until, any_replica: anyReplica, skip_expired: skipExpired, partial }) {
+  return { since: since && since * 1000, until: until && until * 1000, anyReplica, skipExpired, partial };
 }
 
 async function all(source, limit = Infinity) {
@@ -85,7 +85,7 @@ async function answer({ call, ...parameters }) {
       console.error(failed);
     }
     const { code = 'exception', message, stored, version: found, idempotencyKey: again } = failed;
-    return { error: code, message, stored, found, again };
+    return { error: code, message, stored, found, again, result: encode(failed.values) };
   }
 }
 

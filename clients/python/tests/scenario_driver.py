@@ -11,7 +11,7 @@ import sys
 from itertools import islice
 from typing import Any, Callable, Dict, List, Optional
 
-from ringo import Change, NotFound, Ringo, RingoError
+from ringo import Change, Incomplete, NotFound, Ringo, RingoError
 from ringo.aio import AsyncRingo
 
 LOOP = asyncio.new_event_loop()
@@ -130,6 +130,8 @@ class Driver:
         try:
             result = getattr(self, call)(**parameters)
             return result if isinstance(result, dict) else {"result": result}
+        except Incomplete as failed:
+            return {"error": failed.code, "message": failed.message, "result": failed.values}
         except RingoError as failed:
             found = getattr(failed, "version", None)
             again = failed.idempotency_key

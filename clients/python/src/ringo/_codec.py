@@ -8,7 +8,7 @@ from typing import Any, Dict, Iterable, Iterator, List, Tuple, Union
 
 from ._connection import Reply
 from ._request import name_bytes
-from .errors import CutOff, Fault, RingoError, Unavailable, error_from_code
+from .errors import CutOff, Fault, Incomplete, RingoError, Unavailable, error_from_code
 from .models import Name, Stored
 
 _MAX_LINE_BYTES = 512 * 1024 * 1024
@@ -29,6 +29,8 @@ def decode_values(reply: Reply) -> Iterator[bytes]:
     while True:
         length = reply.read_until(b" ", 20)
         if length is None:
+            if reason := reply.headers.get("Ringo-Incomplete"):
+                raise Incomplete("incomplete", reason, reply.status)
             return
         what = reply.read_until(b" ", 20)
         if what == b"timeout":

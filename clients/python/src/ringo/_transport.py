@@ -16,7 +16,18 @@ from typing import Any, Callable, Dict, Iterator, List, Mapping, Optional, Seque
 from ._codec import decode_lines, parse_json
 from ._connection import BLOCK_SIZE, ConnectionPool, Reply, parse_host
 from ._request import Body, BodyReadError, path_segment, send_request, with_query
-from .errors import ConnectionLost, Damaged, NotFound, Refused, RingoError, TimedOut, Unavailable, error_from_response
+from .errors import (
+    ConnectionLost,
+    Damaged,
+    Expired,
+    Incomplete,
+    NotFound,
+    Refused,
+    RingoError,
+    TimedOut,
+    Unavailable,
+    error_from_response,
+)
 from .models import Name
 
 T = TypeVar("T")
@@ -136,13 +147,14 @@ class Transport:
         after: Optional[Name],
         limit: Optional[int],
         timeout: Optional[float],
+        *more_flags: str,
     ) -> Iterator[bytes]:
         begin = urllib.parse.quote(prefix, safe="")
         last = None if after is None else path_segment(after, "key")
         seconds = self.timeout(timeout, READ_TIMEOUT)
         remaining, retry_deadline = limit, Deadline(seconds)
         while remaining is None or remaining > 0:
-            flags = ["keys", f"prefix={begin}"] + ([] if last is None else [f"after={last}"])
+            flags = ["keys", f"prefix={begin}", *more_flags] + ([] if last is None else [f"after={last}"])
             try:
                 with self.stream(path, {"limit": remaining}, Deadline(seconds), seconds, *flags) as reply:
                     for line in decode_lines(reply, "keys"):
@@ -181,7 +193,7 @@ class Transport:
                             remaining = None if remaining is None else remaining - 1
                             yield line
                 return
-            except Damaged as error:
+            except (Damaged, Expired, Incomplete) as error:
                 error.next = error.next or cursor
                 raise
             except Unavailable as error:

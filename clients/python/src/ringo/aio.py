@@ -102,12 +102,13 @@ def _get(
     key: Name,
     *,
     any_replica: bool = False,
+    partial: bool = False,
     since: Optional[Time] = None,
     until: Optional[Time] = None,
     timeout: Optional[float] = None,
 ) -> List[bytes]:
     """The values of a key, in the order of their acknowledgement."""
-    return ringo.get(domain, key, any_replica=any_replica, since=since, until=until, timeout=timeout)
+    return ringo.get(domain, key, any_replica=any_replica, partial=partial, since=since, until=until, timeout=timeout)
 
 
 def _get_one(
@@ -116,6 +117,7 @@ def _get_one(
     key: Name,
     *,
     any_replica: bool = False,
+    partial: bool = False,
     since: Optional[Time] = None,
     until: Optional[Time] = None,
     timeout: Optional[float] = None,
@@ -124,7 +126,9 @@ def _get_one(
 
     :raises NotFound: there is no such domain or key
     """
-    return ringo.get(domain, key, single=True, any_replica=any_replica, since=since, until=until, timeout=timeout)
+    return ringo.get(
+        domain, key, single=True, any_replica=any_replica, partial=partial, since=since, until=until, timeout=timeout
+    )
 
 
 class AsyncRingo(_AsyncAdapter):

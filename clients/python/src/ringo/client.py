@@ -21,12 +21,17 @@ from ._transport import (
     Transport,
     WriteOutcome,
 )
-from .errors import Fault, RingoError, Unavailable, error_from_code
+from .errors import Fault, Incomplete, RingoError, Unavailable, error_from_code
 from .models import Created, Domain, Name, Stored, StreamedEntry, Time, Value
 from .table import Table
 
 _MIN_UPLOAD_RATE = 1024 * 1024
 """The timeout of a put grows by one second per this many bytes."""
+
+
+def _flags(**flags: bool) -> List[str]:
+    """Returns the query parameters for the flags that are set."""
+    return [name.replace("_", "-") for name, is_set in flags.items() if is_set]
 
 
 class Ringo:
@@ -314,6 +319,7 @@ class Ringo:
         key: Name,
         *,
         any_replica: bool = ...,
+        partial: bool = ...,
         since: Optional[Time] = ...,
         until: Optional[Time] = ...,
         timeout: Optional[float] = ...,
@@ -327,6 +333,7 @@ class Ringo:
         *,
         single: Literal[True],
         any_replica: bool = ...,
+        partial: bool = ...,
         since: Optional[Time] = ...,
         until: Optional[Time] = ...,
         timeout: Optional[float] = ...,
@@ -340,6 +347,7 @@ class Ringo:
         *,
         stream: Literal[True],
         any_replica: bool = ...,
+        partial: bool = ...,
         since: Optional[Time] = ...,
         until: Optional[Time] = ...,
         timeout: Optional[float] = ...,
@@ -353,6 +361,7 @@ class Ringo:
         *,
         callback: Callable[[bytes], object],
         any_replica: bool = ...,
+        partial: bool = ...,
         since: Optional[Time] = ...,
         until: Optional[Time] = ...,
         timeout: Optional[float] = ...,
@@ -367,6 +376,7 @@ class Ringo:
         stream: bool = False,
         callback: Optional[Callable[[bytes], object]] = None,
         any_replica: bool = False,
+        partial: bool = False,
         since: Optional[Time] = None,
         until: Optional[Time] = None,
         timeout: Optional[float] = None,
@@ -379,9 +389,11 @@ class Ringo:
         :param stream: return an iterator that holds one value in memory at a time
         :param callback: call this with each value, and return the number of values
         :param any_replica: read from the nearest replica, which is faster but may be stale
+        :param partial: ignore entries that only missing nodes may have
         :param since: only values put at or after this time
         :param until: only values put before this time
         :raises NotFound: the domain does not exist or, with ``single``, the key does not
+        :raises Incomplete: missing nodes may have more values than the error's ``values``
         :raises CutOff: the response is incomplete
         """
         if single + stream + (callback is not None) > 1:
@@ -389,37 +401,44 @@ class Ringo:
         seconds = self._transport.timeout(timeout, READ_TIMEOUT)
         path = key_path(domain, key)
         read = "any" if any_replica else None
-        times = time_range(since, until)
+        flags = [*time_range(since, until), *_flags(partial=partial)]
         if single:
-            return self._get_first(path, read, None, Deadline(seconds), *times)
+            return self._get_first(path, read, None, Deadline(seconds), *flags)
         if stream:
-            return self._stream_values(path, read, seconds, *times)
+            return self._stream_values(path, read, seconds, *flags)
         if callback is not None:
             count = 0
-            for value in self._stream_values(path, read, seconds, *times):
+            for value in self._stream_values(path, read, seconds, *flags):
                 callback(value)
                 count += 1
             return count
         deadline = Deadline(seconds)
 
         def attempt() -> List[bytes]:
-            target = with_query(path, *times, read=read, timeout=deadline.server_timeout_ms())
+            target = with_query(path, *flags, read=read, timeout=deadline.server_timeout_ms())
             with self._transport.open("GET", target, deadline.socket_timeout) as reply:
-                return list(decode_values(reply))
+                values: List[bytes] = []
+                try:
+                    for each in decode_values(reply):
+                        values.append(each)
+                except Incomplete as error:
+                    error.values = values
+                    raise
+                return values
 
         return self._transport.retry(deadline, attempt)
 
-    def _stream_values(self, path: str, read: Optional[str], seconds: float, *times: str) -> Iterator[bytes]:
-        with self._transport.stream(path, {"read": read}, Deadline(seconds), seconds, *times, is_get=True) as reply:
+    def _stream_values(self, path: str, read: Optional[str], seconds: float, *flags: str) -> Iterator[bytes]:
+        with self._transport.stream(path, {"read": read}, Deadline(seconds), seconds, *flags, is_get=True) as reply:
             yield from decode_values(reply)
 
     def _get_first(
-        self, path: str, read: Optional[str], byte_range: Optional[str], deadline: Deadline, *times: str
+        self, path: str, read: Optional[str], byte_range: Optional[str], deadline: Deadline, *flags: str
     ) -> bytes:
         headers = {"Range": byte_range} if byte_range else {}
 
         def attempt() -> bytes:
-            target = with_query(path, "single", *times, read=read, timeout=deadline.server_timeout_ms())
+            target = with_query(path, "single", *flags, read=read, timeout=deadline.server_timeout_ms())
             with self._transport.open("GET", target, deadline.socket_timeout, headers) as reply:
                 if byte_range and reply.status != 206:
                     raise Fault("unexpected-reply", "the gateway sent the whole value, not a part", reply.status)
@@ -518,6 +537,7 @@ class Ringo:
         *,
         after: Optional[Name] = None,
         limit: Optional[int] = None,
+        partial: bool = False,
         timeout: Optional[float] = None,
     ) -> Iterator[bytes]:
         """Lists the distinct keys of a domain in byte order. Resumes after a lost connection.
@@ -525,9 +545,10 @@ class Ringo:
         :param prefix: only keys with this prefix
         :param after: only keys greater than this one
         :param limit: maximum number of keys
+        :param partial: ignore entries that only missing nodes may have
         :raises NotFound: there is no such domain
         """
-        return self._transport.list_keys(domain_path(domain), prefix, after, limit, timeout)
+        return self._transport.list_keys(domain_path(domain), prefix, after, limit, timeout, *_flags(partial=partial))
 
     def entries(
         self,
@@ -538,6 +559,8 @@ class Ringo:
         since: Optional[Time] = None,
         until: Optional[Time] = None,
         follow: bool = False,
+        skip_expired: bool = False,
+        partial: bool = False,
         timeout: Optional[float] = None,
     ) -> Iterator[StreamedEntry]:
         """Scans the entries of a domain in acknowledgement order. Resumes after a lost connection.
@@ -547,10 +570,14 @@ class Ringo:
         :param since: only entries put at or after this time
         :param until: only entries put before this time
         :param follow: keep waiting for new entries until the iterator is closed
+        :param skip_expired: continue after entries that expired before they were read
+        :param partial: ignore entries that only missing nodes may have
+        :raises Expired: the next entries have expired; with ``next``
+        :raises Incomplete: missing nodes may have the next entries; with ``next``
         :raises NotFound: there is no such domain
         :raises Unavailable: the scan could not resume within ``timeout`` seconds; with ``next``
         """
-        flags = ["follow"] if follow else []
+        flags = _flags(follow=follow, skip_expired=skip_expired, partial=partial)
         flags += time_range(since, until)
         accept = "application/x-ndjson"
         for line in self._transport.resumable(
@@ -563,7 +590,14 @@ class Ringo:
             yield StreamedEntry(key, value, line["id"], line["time"], line["next"])
 
     def open_entries(
-        self, domain: Name, *, start: Optional[str] = None, follow: bool = False, timeout: Optional[float] = None
+        self,
+        domain: Name,
+        *,
+        start: Optional[str] = None,
+        follow: bool = False,
+        skip_expired: bool = False,
+        partial: bool = False,
+        timeout: Optional[float] = None,
     ) -> Reply:
         """Opens a stream of a domain's entries in the on-disk format, for :func:`ringo_reader`.
 
@@ -572,7 +606,7 @@ class Ringo:
         :raises NotFound: there is no such domain
         """
         seconds = self._transport.timeout(timeout, READ_TIMEOUT)
-        flags = ["follow"] if follow else []
+        flags = _flags(follow=follow, skip_expired=skip_expired, partial=partial)
         read_timeout = max(seconds, FOLLOW_TIMEOUT) if follow else seconds
         headers = {"Accept": "application/octet-stream"}
         return self._transport.stream(

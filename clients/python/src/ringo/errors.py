@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import http.client
 import json
-from typing import Any, List, Optional, Tuple
+from typing import Any, List, Optional, Sequence, Tuple
 
 
 class RingoError(Exception):
@@ -89,6 +89,19 @@ class Damaged(RingoError):
         self.locations = locations
 
 
+class Expired(RingoError):
+    """Entries expired before a scan read them. Pass ``skip_expired=True`` to continue after them."""
+
+
+class Incomplete(RingoError):
+    """Missing nodes may have more entries. Start or forget them, or pass ``partial=True`` to ignore those entries.
+
+    For a get that returns a list, ``values`` has the values that were found. Iterators have delivered them.
+    """
+
+    values: Sequence[bytes] = ()
+
+
 _NOT_FOUND = {"no-such-domain", "no-such-table", "no-such-key", "no-such-path"}
 
 # The original Erlang gateway reports errors as plain strings without a code.
@@ -123,6 +136,10 @@ def error_from_code(code: str, message: str, status: int = 0) -> RingoError:
         return DomainExists(code, message, status)
     if code == "version-conflict":
         return Conflict(code, message, status)
+    if code == "expired":
+        return Expired(code, message, status)
+    if code == "incomplete":
+        return Incomplete(code, message, status)
     if code == "damaged":
         return Damaged([message])
     if status == 408 or code in ("timeout", "outcome-unknown"):

@@ -14,7 +14,7 @@ from typing import Any, Callable, Dict, Iterator, List, NamedTuple, Optional, Tu
 from ._codec import parse_json
 from ._connection import BLOCK_SIZE
 from ._request import name_bytes
-from .errors import CutOff, Damaged, RingoError
+from .errors import CutOff, Damaged, RingoError, error_from_code
 from .models import Entry, Name, Readable
 
 _MAGIC = struct.pack("<I", 0x47DA66B5)
@@ -268,7 +268,7 @@ def _read_stream(source: Readable) -> Iterator[Entry]:
     position: Dict[str, Any] = {}
 
     def cut_off(code: str, message: str) -> RingoError:
-        error = CutOff(code, message)
+        error = error_from_code(code, message) if code in ("expired", "incomplete") else CutOff(code, message)
         error.next = position.get("next")
         return error
 

@@ -92,12 +92,14 @@ paths:
         - $ref: '#/components/parameters/to'
         - $ref: '#/components/parameters/limit'
         - $ref: '#/components/parameters/follow'
+        - $ref: '#/components/parameters/skipExpired'
         - $ref: '#/components/parameters/keys'
         - $ref: '#/components/parameters/prefix'
         - $ref: '#/components/parameters/after'
         - $ref: '#/components/parameters/read'
         - $ref: '#/components/parameters/since'
         - $ref: '#/components/parameters/until'
+        - $ref: '#/components/parameters/partial'
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
@@ -189,10 +191,16 @@ paths:
         - $ref: '#/components/parameters/read'
         - $ref: '#/components/parameters/since'
         - $ref: '#/components/parameters/until'
+        - $ref: '#/components/parameters/partial'
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
           description: Each value as `<decimal length> ok <bytes>`, the raw bytes with `single` or `latest`, or JSON
+          headers:
+            Ringo-Incomplete:
+              description: Present if missing nodes may have more values, like `incomplete` in the JSON end marker
+              schema:
+                type: string
           content:
             application/octet-stream: {}
             application/json: {}
@@ -841,6 +849,20 @@ components:
       allowEmptyValue: true
       schema:
         type: string
+    partial:
+      in: query
+      name: partial
+      description: Ignores entries that only missing nodes may have
+      allowEmptyValue: true
+      schema:
+        type: string
+    skipExpired:
+      in: query
+      name: skip-expired
+      description: Continues after entries that expired before they were read
+      allowEmptyValue: true
+      schema:
+        type: string
     watch:
       in: query
       name: watch
@@ -1210,9 +1232,11 @@ components:
             - cross-site
             - damaged
             - domain-too-long
+            - expired
             - forbidden
             - full
             - idempotency-key-reused
+            - incomplete
             - internal
             - invalid
             - is-a-domain

@@ -46,6 +46,13 @@ public class ChunkAssignment {
     return incomplete.intersects(range);
   }
 
+  /** Returns the outermost such chunks in a range. */
+  public UnresolvedTails unresolved(ChunkRange range) {
+    return mayBeIncomplete(range)
+        ? new UnresolvedTails(incomplete.ceiling(range.first()), incomplete.floor(range.last()))
+        : UnresolvedTails.NONE;
+  }
+
   /**
    * Whether a chunk's values are taken from this node. A replica that continued after a forced
    * recovery takes precedence over one that it left behind.

@@ -43,7 +43,8 @@ public final class ValueMerge<V> {
   private long position;
 
   private long bytes;
-  private boolean mayBeIncomplete;
+  private long hit = NONE;
+  private UnresolvedTails unresolved;
 
   /** Creates a merge. {@code sizeOf} returns the bytes of memory that a value takes. */
   public ValueMerge(
@@ -55,7 +56,7 @@ public final class ValueMerge<V> {
     this.uncovered = assignment.uncovered();
     this.parts = search.isBackward() ? ascending.descendingMap() : ascending;
     this.position = search.start();
-    this.mayBeIncomplete = assignment.mayBeIncomplete(search.range());
+    this.unresolved = assignment.unresolved(search.range());
     for (Map.Entry<NodeId, NodeHits<V>> reply : replies.results().entrySet()) {
       horizon = search.earlier(horizon, reply.getValue().nextChunk());
       for (ChunkHits<V> part : reply.getValue().chunks()) {
@@ -76,7 +77,7 @@ public final class ValueMerge<V> {
   /** Adds the result of a direct read, and whether a forgotten replica may have more. */
   public void onRead(ChunkHits<V> part, boolean isReplicaIncomplete) {
     add(part);
-    mayBeIncomplete |= isReplicaIncomplete;
+    unresolved = unresolved.plus(UnresolvedTails.of(part.chunk(), isReplicaIncomplete));
   }
 
   /** Returns the size of all values that the merge holds. */
@@ -128,6 +129,9 @@ public final class ValueMerge<V> {
   }
 
   private void take(ChunkHits<V> part) {
+    if (values.isEmpty() && !part.values().isEmpty()) {
+      hit = part.chunk();
+    }
     values.addAll(part.values());
     position = search.after(part.chunk());
     if (search.mode() != ValueSearch.Mode.ALL && !values.isEmpty()) {
@@ -148,6 +152,6 @@ public final class ValueMerge<V> {
   }
 
   public ValuePage<V> page() {
-    return new ValuePage<>(List.of(search.range()), values, remaining, mayBeIncomplete);
+    return new ValuePage<>(List.of(search.range()), values, remaining, hit, unresolved);
   }
 }

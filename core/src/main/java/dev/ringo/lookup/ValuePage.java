@@ -8,17 +8,18 @@ import java.util.List;
  *
  * @param searched the ranges in which a repeated search finds these and the remaining values
  * @param remaining the ranges that may have further values, in order
- * @param mayBeIncomplete whether a forgotten replica may have more values
+ * @param hit the chunk of the first value; {@link ChunkSet#NONE} if there are no values
  */
 public record ValuePage<V>(
     List<ChunkRange> searched,
     List<V> values,
     List<ChunkRange> remaining,
-    boolean mayBeIncomplete) {
+    long hit,
+    UnresolvedTails unresolved) {
 
   /** Returns a page for ranges that have not been read yet. */
-  public static <V> ValuePage<V> unread(List<ChunkRange> ranges, boolean mayBeIncomplete) {
-    return new ValuePage<>(ranges, List.of(), ranges, mayBeIncomplete);
+  public static <V> ValuePage<V> unread(List<ChunkRange> ranges, UnresolvedTails unresolved) {
+    return new ValuePage<>(ranges, List.of(), ranges, ChunkSet.NONE, unresolved);
   }
 
   /** Returns the page for a read of the indexes {@code from} to {@code upTo} of an open chunk. */
@@ -29,7 +30,13 @@ public record ValuePage<V>(
         hits.isEmpty() ? List.of() : List.of(new ChunkRange(chunk, chunk, from, upTo, 0)),
         hits.values(),
         hits.next() == 0 ? List.of() : List.of(new ChunkRange(chunk, chunk, hits.next(), upTo, 0)),
-        mayBeIncomplete);
+        hits.values().isEmpty() ? ChunkSet.NONE : chunk,
+        UnresolvedTails.of(chunk, mayBeIncomplete));
+  }
+
+  /** Whether missing replicas may have values that change the answer to a search. */
+  public boolean mayBeIncomplete(ValueSearch.Mode mode) {
+    return unresolved.affect(mode, hit);
   }
 
   /** Appends the next part's page. If this page is truncated, that part is read again later. */
@@ -39,12 +46,13 @@ public record ValuePage<V>(
         concat(searched, next.searched),
         isContiguous ? concat(values, next.values) : values,
         concat(remaining, isContiguous ? next.remaining : next.searched),
-        mayBeIncomplete || next.mayBeIncomplete);
+        values.isEmpty() && isContiguous ? next.hit : hit,
+        unresolved.plus(next.unresolved));
   }
 
   /** Returns the page that follows this one, given the page of its first remaining range. */
   public ValuePage<V> continuedWith(ValuePage<V> next) {
-    return next.followedBy(unread(remaining.subList(1, remaining.size()), mayBeIncomplete));
+    return next.followedBy(unread(remaining.subList(1, remaining.size()), unresolved));
   }
 
   private static <T> List<T> concat(List<T> first, List<T> second) {

@@ -24,6 +24,9 @@ public record PolicyChange(String rule, long value) {
 
   static final String SEEN_BEFORE = "seen before";
 
+  /** The chunk (high 32 bits) and the index after the last entry that has expired. */
+  static final String EXPIRED_END = "expired end";
+
   /**
    * Prefix of a per-chunk register: the epoch second of the newest entry in the replicas that
    * reinstated the chunk.
@@ -63,6 +66,11 @@ public record PolicyChange(String rule, long value) {
     return new PolicyChange(FIRST, chunk);
   }
 
+  /** Records that an expiring chunk has no user entries from an index on. */
+  public static PolicyChange expiredEnd(long chunk, long index) {
+    return new PolicyChange(EXPIRED_END, (chunk << Integer.SIZE) + index);
+  }
+
   /** Toggles whether an expired chunk is retained; see {@link RetentionPolicy#decisions}. */
   static PolicyChange chunk(long chunk, long decisions) {
     return new PolicyChange(CHUNK + chunk, decisions);
@@ -70,7 +78,7 @@ public record PolicyChange(String rule, long value) {
 
   /** Whether no change can lower the value of the rule. */
   boolean onlyGrows() {
-    return List.of(COMPLIANCE, FIRST, SEEN_SECOND, SEEN_BEFORE).contains(rule)
+    return List.of(COMPLIANCE, FIRST, SEEN_SECOND, SEEN_BEFORE, EXPIRED_END).contains(rule)
         || rule.startsWith(CHUNK)
         || rule.startsWith(NEWEST);
   }

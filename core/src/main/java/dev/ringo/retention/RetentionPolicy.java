@@ -238,6 +238,17 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
   }
 
   /**
+   * Whether a position in an expired chunk is known to be after all expired entries, so that a
+   * reader there has missed nothing.
+   */
+  public boolean isAfterExpiredEntries(long chunk, long index) {
+    long end = value(PolicyChange.EXPIRED_END);
+    return chunk == first() - 1
+        && end > PolicyChange.expiredEnd(chunk, 0).value()
+        && end <= PolicyChange.expiredEnd(chunk, index).value();
+  }
+
+  /**
    * Whether this policy forbids the expiry of a chunk, which one side of a network partition may
    * have decided with a stale policy or different entries. Rules set after the chunk expired are
    * ignored.

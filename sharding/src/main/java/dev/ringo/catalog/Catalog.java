@@ -406,7 +406,11 @@ public final class Catalog extends CatalogView implements Extension {
    */
   public void expire(
       DomainName internalName, long chunk, boolean isHeld, Instant newest, RetentionPolicy seen) {
-    List<PolicyChange> changes = seen.expire(chunk, isHeld, newest);
+    expire(internalName, seen.expire(chunk, isHeld, newest), seen);
+  }
+
+  /** Applies the changes of an expiry, unless the policy on which they are based is stale. */
+  public void expire(DomainName internalName, List<PolicyChange> changes, RetentionPolicy seen) {
     if (!changes.isEmpty() && expiring.add(internalName)) {
       shared
           .orElseThrow()

@@ -42,19 +42,21 @@ public record Failure(Reason reason, String message) {
   public boolean isError() {
     return reason != Reason.NO_SUCH_DOMAIN
         && reason != Reason.OTHER_KIND
+        && reason != Reason.EXPIRED
         && reason != Reason.INVALID;
   }
 
   /** Adds the names of missing nodes to the failure of a read, if they may be its cause. */
   public Failure withMissing(List<String> missing) {
-    boolean mayBeCause = reason == Reason.TIMEOUT || reason == Reason.UNAVAILABLE;
+    boolean mayBeCause =
+        reason == Reason.TIMEOUT || reason == Reason.UNAVAILABLE || reason == Reason.INCOMPLETE;
     if (missing.isEmpty() || !mayBeCause) {
       return this;
     }
     int more = missing.size() - MAX_NAMES;
     String names = String.join(", ", missing.subList(0, Math.min(missing.size(), MAX_NAMES)));
     return new Failure(
-        Reason.UNAVAILABLE,
+        reason == Reason.TIMEOUT ? Reason.UNAVAILABLE : reason,
         message + "; missing nodes: " + names + (more > 0 ? " and " + more + " more" : ""));
   }
 
@@ -76,6 +78,10 @@ public record Failure(Reason reason, String message) {
     UNAVAILABLE,
     /** No reachable replica can read the next entry of a scan; later entries can be read. */
     DAMAGED,
+    /** Entries at a scan's position expired before it read them. Retrying does not help. */
+    EXPIRED,
+    /** A stream has reached a position at which missing nodes may have more entries. */
+    INCOMPLETE,
     NO_NODES,
     /** The idempotency key was used for another key or value: the entry is not stored. */
     IDEMPOTENCY_KEY_REUSED,

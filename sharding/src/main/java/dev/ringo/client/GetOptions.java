@@ -9,8 +9,11 @@ import java.time.Instant;
  *
  * @param timeout request timeout, including retries
  * @param times selects values by the time when a node received them, on that node's clock
+ * @param skipsExpired see {@link #skippingExpired}
+ * @param allowsPartial see {@link #allowingPartial}
  */
-public record GetOptions(Read read, Duration timeout, TimeSpan times) {
+public record GetOptions(
+    Read read, Duration timeout, TimeSpan times, boolean skipsExpired, boolean allowsPartial) {
 
   /** The consistency level of a read. */
   public enum Read {
@@ -21,25 +24,41 @@ public record GetOptions(Read read, Duration timeout, TimeSpan times) {
   }
 
   public static GetOptions within(Duration timeout) {
-    return new GetOptions(Read.CONFIRMED, timeout, TimeSpan.ALWAYS);
+    return new GetOptions(Read.CONFIRMED, timeout, TimeSpan.ALWAYS, false, false);
   }
 
   public GetOptions withTimeout(Duration newTimeout) {
-    return new GetOptions(read, newTimeout, times);
+    return new GetOptions(read, newTimeout, times, skipsExpired, allowsPartial);
   }
 
   public GetOptions withRead(Read newRead) {
-    return new GetOptions(newRead, timeout, times);
+    return new GetOptions(newRead, timeout, times, skipsExpired, allowsPartial);
   }
 
   /** Returns options that select values put at or after this time, rounded up to whole seconds. */
   public GetOptions since(Instant time) {
-    return new GetOptions(read, timeout, new TimeSpan(secondOf(time), times.until()));
+    return new GetOptions(read, timeout, new TimeSpan(secondOf(time), times.until()), skipsExpired, allowsPartial);
   }
 
   /** Returns options that select values put before this time, rounded up to whole seconds. */
   public GetOptions until(Instant time) {
-    return new GetOptions(read, timeout, new TimeSpan(times.since(), secondOf(time)));
+    return new GetOptions(read, timeout, new TimeSpan(times.since(), secondOf(time)), skipsExpired, allowsPartial);
+  }
+
+  /**
+   * Returns options with which scans and subscriptions continue after entries that expired before
+   * they were read, instead of failing with {@link Failure.Reason#EXPIRED}.
+   */
+  public GetOptions skippingExpired() {
+    return new GetOptions(read, timeout, times, true, allowsPartial);
+  }
+
+  /**
+   * Returns options that ignore entries which only missing nodes may have. A key's first or newest
+   * value may then be wrong, and a scan passes such entries for good.
+   */
+  public GetOptions allowingPartial() {
+    return new GetOptions(read, timeout, times, skipsExpired, true);
   }
 
   /** Rounds an instant up to whole seconds. */

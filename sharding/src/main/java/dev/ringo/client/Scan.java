@@ -1,5 +1,6 @@
 package dev.ringo.client;
 
+import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
 import java.util.Optional;
 
@@ -11,8 +12,18 @@ import java.util.Optional;
  *     end of all entries that are acknowledged when the scan begins
  * @param domain internal name of the domain to which the position belongs: the scan fails if that
  *     was deleted. Empty for the domain that has the name now
+ * @param atStart the retention policy when the scan left {@link ScanCursor#START}. What had expired
+ *     by then is no gap
  */
-public record Scan(ScanCursor from, Optional<ScanCursor> end, Optional<DomainName> domain) {
+public record Scan(
+    ScanCursor from,
+    Optional<ScanCursor> end,
+    Optional<DomainName> domain,
+    RetentionPolicy atStart) {
+
+  public Scan(ScanCursor from, Optional<ScanCursor> end, Optional<DomainName> domain) {
+    this(from, end, domain, RetentionPolicy.NONE);
+  }
 
   public Scan(ScanCursor from, Optional<ScanCursor> end) {
     this(from, end, Optional.empty());
@@ -20,5 +31,10 @@ public record Scan(ScanCursor from, Optional<ScanCursor> end, Optional<DomainNam
 
   public static Scan of(ScanCursor from) {
     return new Scan(from, Optional.empty());
+  }
+
+  /** Returns the same scan at another position. */
+  public Scan at(ScanCursor position) {
+    return new Scan(position, end, domain, atStart);
   }
 }

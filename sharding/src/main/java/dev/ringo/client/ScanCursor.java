@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 /** A position in a domain, before an existing or a future entry. */
 public record ScanCursor(long chunk, long index) implements Comparable<ScanCursor> {
 
-  /** The position before the first entry of a domain. */
+  /** The position before the oldest entry of a domain that has not expired. */
   public static final ScanCursor START = new ScanCursor(0, 1);
 
   private static final Pattern TEXT = Pattern.compile("(\\d{1,9}):(\\d{1,9})");

@@ -14,6 +14,11 @@ import java.util.function.BiFunction;
  * <p>The streams never complete. They fail with a {@link ReadException} if the domain or the table
  * is unavailable, or if another stream with the same name has saved an offset. Restart them in that
  * case, for example with {@link akka.stream.javadsl.RestartSource}.
+ *
+ * <p>They never skip entries silently. They fail with {@link Failure.Reason#INCOMPLETE} while
+ * missing nodes may have the next entries, and with {@link Failure.Reason#EXPIRED} if those have
+ * expired. To continue anyway, give the domain {@link GetOptions#allowingPartial} or {@link
+ * GetOptions#skippingExpired}.
  */
 public interface Subscription<K, V> {
 
@@ -22,8 +27,8 @@ public interface Subscription<K, V> {
    * failure, up to a few thousand entries are redelivered.
    *
    * @param work fails the stream if it fails, or if it emits a failed result such as {@link
-   *     PutResult.NotStored}. Must keep the order, and emit at most one result for each entry: the
-   *     offset after an entry may be saved as soon as its first result is emitted
+   *     PutResult.NotStored}. It is materialized for each batch of up to 1,000 entries, whose
+   *     offset is saved when it completes, so it may emit any number of results per entry
    * @return the offsets that were saved
    */
   <T, M> Source<ScanCursor, NotUsed> atLeastOnce(

@@ -16,11 +16,18 @@ public sealed interface ValuesResult<V> {
    *
    * @param more the cursor for {@link Domain#next} or {@link RingoClient#next}; empty if there are
    *     no more values
+   * @param incomplete present if missing nodes may have further values, and names them. Once a page
+   *     has it, so does the last one
    */
-  record Found<V>(List<V> values, Optional<Cursor> more) implements ValuesResult<V> {
+  record Found<V>(List<V> values, Optional<Cursor> more, Optional<Failure> incomplete)
+      implements ValuesResult<V> {
 
     public Found {
       values = List.copyOf(values);
+    }
+
+    public Found(List<V> values, Optional<Cursor> more) {
+      this(values, more, Optional.empty());
     }
   }
 

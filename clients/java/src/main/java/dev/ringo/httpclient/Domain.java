@@ -86,6 +86,22 @@ public final class Domain<K, V> {
     return withReads("read", "any");
   }
 
+  /**
+   * Returns a view whose scans continue after entries that expired before they were read, instead
+   * of failing with the code {@code expired}.
+   */
+  public Domain<K, V> skippingExpired() {
+    return withReads("skip-expired", "");
+  }
+
+  /**
+   * Returns a view that ignores entries which only missing nodes may have. A key's first value may
+   * then be wrong, and a scan passes such entries for good.
+   */
+  public Domain<K, V> allowingPartial() {
+    return withReads("partial", "");
+  }
+
   private static String seconds(Instant time) {
     return Long.toString(time.plusNanos(999_999_999).getEpochSecond());
   }
@@ -231,16 +247,17 @@ public final class Domain<K, V> {
   public ValuesResult<V> get(K key) {
     try {
       GatewayRequest request = read(pathOf(key));
-      return new ValuesResult.Found<>(
-          gateways.call(request, settings.readTimeout(), this::valuesIn));
+      return gateways.call(request, settings.readTimeout(), this::valuesIn);
     } catch (ReadException failed) {
       return new ValuesResult.Failed<>(failed.failure());
     }
   }
 
-  private List<V> valuesIn(GatewayResponse reply) throws IOException {
+  private ValuesResult<V> valuesIn(GatewayResponse reply) throws IOException {
     try {
-      return new ValueListDecoder(reply).readAll().stream().map(values::decode).toList();
+      return new ValuesResult.Found<>(
+          new ValueListDecoder(reply).readAll().stream().map(values::decode).toList(),
+          reply.header("Ringo-Incomplete").map(reason -> new Failure("incomplete", reason)));
     } catch (EOFException e) {
       throw ReadException.truncated();
     }
@@ -279,25 +296,24 @@ public final class Domain<K, V> {
 
   /** All keys in the order of their bytes. Close the stream if you do not read it to its end. */
   public Stream<K> keys() throws ReadException {
-    return keys(gateways, settings, path, "", "", keys);
+    return keys(gateways, settings, read(path), "", "", keys);
   }
 
   /** The keys that begin with a prefix. */
   public Stream<K> keys(K prefix) throws ReadException {
-    return keys(gateways, settings, path, GatewayRequest.quote(keys.encode(prefix)), "", keys);
+    return keys(gateways, settings, read(path), GatewayRequest.quote(keys.encode(prefix)), "", keys);
   }
 
   /** The keys that begin with a prefix and come after a key. */
   public Stream<K> keys(K prefix, K after) throws ReadException {
     String last = "after=" + GatewayRequest.quote(keys.encode(after));
-    return keys(gateways, settings, path, GatewayRequest.quote(keys.encode(prefix)), last, keys);
+    return keys(gateways, settings, read(path), GatewayRequest.quote(keys.encode(prefix)), last, keys);
   }
 
   static <K> Stream<K> keys(
-      Gateways gateways, Settings settings, String path, String prefix, String after, Codec<K> keys)
+      Gateways gateways, Settings settings, GatewayRequest read, String prefix, String after, Codec<K> keys)
       throws ReadException {
-    GatewayRequest request =
-        GatewayRequest.of("GET", path).with("keys", "").withQuoted("prefix=" + prefix);
+    GatewayRequest request = read.with("keys", "").withQuoted("prefix=" + prefix);
     Duration timeout = settings.readTimeout();
     Listing.Cursor cursor = line -> "after=" + line.get("path");
     return Listing.open(
@@ -328,6 +344,8 @@ public final class Domain<K, V> {
         GatewayRequest.of("GET", path)
             .withQuoted("from=" + from)
             .with("since", AFTER_ALL)
+            .with("skip-expired", "")
+            .with("partial", "")
             .withHeader("Accept", "application/x-ndjson");
     return gateways.call(
         request,

@@ -163,7 +163,7 @@ public final class Table<K, V> {
   /** The keys that begin with a prefix, in the order of their bytes. */
   public Stream<K> keys(K prefix) throws ReadException {
     String quoted = GatewayRequest.quote(keys.encode(prefix));
-    return Domain.keys(gateways, settings, path, quoted, "", keys);
+    return Domain.keys(gateways, settings, GatewayRequest.of("GET", path), quoted, "", keys);
   }
 
   /**

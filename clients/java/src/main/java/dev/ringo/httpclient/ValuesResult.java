@@ -1,11 +1,20 @@
 package dev.ringo.httpclient;
 
 import java.util.List;
+import java.util.Optional;
 
 public sealed interface ValuesResult<V> {
 
-  /** The values in the order of their puts; none if the key has no value. */
-  record Found<V>(List<V> values) implements ValuesResult<V> {}
+  /**
+   * The values in the order of their puts; none if the key has no value.
+   *
+   * @param incomplete present if missing nodes may have further values, and names them
+   */
+  record Found<V>(List<V> values, Optional<Failure> incomplete) implements ValuesResult<V> {
+    public Found(List<V> values) {
+      this(values, Optional.empty());
+    }
+  }
 
   record Failed<V>(Failure failure) implements ValuesResult<V> {}
 }

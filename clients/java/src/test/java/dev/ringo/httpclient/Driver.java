@@ -99,6 +99,8 @@ final class Driver {
   private Domain<byte[], byte[]> chosen(Domain<byte[], byte[]> domain) {
     Domain<byte[], byte[]> chosen =
         call.containsKey("any_replica") ? domain.fromAnyReplica() : domain;
+    chosen = call.containsKey("partial") ? chosen.allowingPartial() : chosen;
+    chosen = call.containsKey("skip_expired") ? chosen.skippingExpired() : chosen;
     if (call.get("since") instanceof Long since) {
       chosen = chosen.since(Instant.ofEpochSecond(since));
     }
@@ -145,6 +147,7 @@ final class Driver {
         ValuesResult<byte[]> result = domain.get(key);
         if (result instanceof ValuesResult.Found<byte[]> found) {
           answer.put("result", found.values());
+          found.incomplete().ifPresent(reason -> fail(reason, null));
         } else if (result instanceof ValuesResult.Failed<byte[]> failed) {
           fail(failed.failure(), null);
         }

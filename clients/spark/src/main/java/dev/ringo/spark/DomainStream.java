@@ -5,6 +5,7 @@ import dev.ringo.httpclient.ReadException;
 import dev.ringo.spark.DomainScan.PartOfDomain;
 import java.io.UncheckedIOException;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.spark.sql.connector.read.InputPartition;
 import org.apache.spark.sql.connector.read.PartitionReaderFactory;
 import org.apache.spark.sql.connector.read.streaming.MicroBatchStream;
@@ -14,8 +15,9 @@ import org.apache.spark.sql.connector.read.streaming.Offset;
 final class DomainStream implements MicroBatchStream {
 
   private final Gateways gateways;
+  private final AllowedGaps gaps;
   private final PartitionReaderFactory readers;
-  private final Position first;
+  private Position first;
   private final Domain<byte[], byte[]> domain;
   private Position newest;
 
@@ -24,17 +26,38 @@ final class DomainStream implements MicroBatchStream {
    *
    * @param readers convert entries to rows
    */
-  DomainStream(Gateways gateways, PartitionReaderFactory readers, Position first) {
+  DomainStream(Gateways gateways, AllowedGaps gaps, PartitionReaderFactory readers, Position first) {
     this.gateways = gateways;
+    this.gaps = gaps;
     this.readers = readers;
     this.first = first;
-    this.domain = gateways.open();
+    this.domain = gaps.applyTo(gateways.open());
     this.newest = first;
   }
 
   @Override
   public Offset initialOffset() {
+    if (first.equals(new Position(0, 1))) {
+      first = oldest();
+    }
     return first.offset();
+  }
+
+  /** Returns the position of the oldest entry, so that what has expired so far is not a gap. */
+  private Position oldest() {
+    if (newest.equals(first)) {
+      latestOffset();
+    }
+    try (Stream<Domain.Entry<byte[], byte[]>> entries = domain.entries()) {
+      return entries
+          .findFirst()
+          .map(entry -> Position.parse(entry.next()))
+          .map(next -> new Position(next.chunk(), next.index() - 1))
+          .filter(position -> position.compareTo(newest) < 0)
+          .orElse(newest);
+    } catch (ReadException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Override
@@ -68,6 +91,7 @@ final class DomainStream implements MicroBatchStream {
             chunk ->
                 new EntriesBetween(
                     gateways,
+                    gaps,
                     chunk == from.chunk() ? from : new Position(chunk, 1),
                     chunk == to.chunk() ? to : new Position(chunk + 1, 1)))
         .filter(part -> part.from().compareTo(part.end()) < 0)

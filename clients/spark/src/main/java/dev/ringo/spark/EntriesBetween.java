@@ -10,13 +10,12 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The acknowledged entries between two positions of a domain, read over HTTP. */
-record EntriesBetween(Gateways gateways, Position from, Position end) implements Part {
+record EntriesBetween(Gateways gateways, AllowedGaps gaps, Position from, Position end) implements Part {
 
   @Override
   public Stream<Entry> entries(Consumer<String> missing) {
     try {
-      return gateways
-          .open()
+      return gaps.applyTo(gateways.open())
           .entries(from.toString())
           .takeWhile(entry -> Position.parse(entry.next()).compareTo(end) <= 0)
           .map(ReadEntry::new);

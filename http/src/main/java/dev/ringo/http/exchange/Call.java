@@ -122,6 +122,8 @@ public record Call(
 
   public GetOptions getOptions() {
     GetOptions options = GetOptions.within(timeout(Timeouts::get)).withRead(parameters.read());
+    options = parameters.flag("partial") ? options.allowingPartial() : options;
+    options = parameters.flag("skip-expired") ? options.skippingExpired() : options;
     GetOptions since = parameters.time("since").map(options::since).orElse(options);
     return parameters.time("until").map(since::until).orElse(since);
   }

@@ -71,6 +71,8 @@ public final class Failures {
       case TIMEOUT -> ErrorCode.TIMEOUT;
       case UNAVAILABLE -> ErrorCode.UNAVAILABLE;
       case DAMAGED -> ErrorCode.DAMAGED;
+      case EXPIRED -> ErrorCode.EXPIRED;
+      case INCOMPLETE -> ErrorCode.INCOMPLETE;
       case NO_NODES -> ErrorCode.NO_NODES;
       case IDEMPOTENCY_KEY_REUSED -> ErrorCode.IDEMPOTENCY_KEY_REUSED;
       case INVALID -> ErrorCode.INVALID;

@@ -72,6 +72,10 @@ public final class EntryStream implements Closeable {
       cursor = Optional.of(String.valueOf(next));
     }
     if (Boolean.FALSE.equals(position.get("end"))) {
+      String code = String.valueOf(position.get("code"));
+      if (code.equals("expired") || code.equals("incomplete")) {
+        throw Reply.failure(code, String.valueOf(position.get("message")), false);
+      }
       throw CommandFailure.temporary(
           "the gateway could not continue: " + position.get("message") + " It was at " + next);
     }

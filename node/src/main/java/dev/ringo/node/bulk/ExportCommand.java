@@ -91,6 +91,7 @@ public final class ExportCommand implements Callable<Integer> {
       description = "For Parquet: writes keys and values as bytes instead of UTF-8 text.")
   private boolean isBinary;
 
+  @Mixin private GapOptions gaps;
   @Mixin private GatewayClient gateway;
   @Mixin private JsonOption json;
 
@@ -145,7 +146,7 @@ public final class ExportCommand implements Callable<Integer> {
   private EntrySource open(DomainPosition begin) {
     return tableSize.isPresent()
         ? new TableEntries(gateway, Paths.table(domain))
-        : new DomainEntries(gateway, Paths.domain(domain), begin, false, "");
+        : new DomainEntries(gateway, Paths.domain(domain), begin, false, gaps.query());
   }
 
   private void exportToOutput(DomainPosition begin) throws IOException {

@@ -34,7 +34,8 @@ public final class ReadCommands {
       name = "cat",
       customSynopsis = {
         "ringo cat [-h] [--raw] [--from=CURSOR] [--limit=N] [--since=TIME]",
-        "                 [--until=TIME] [--url=http://HOST:PORT] DOMAIN",
+        "                 [--until=TIME] [--partial] [--skip-expired]",
+        "                 [--url=http://HOST:PORT] DOMAIN",
         "       ringo cat [-h] [--raw] NODE_DIR DOMAIN"
       },
       description =
@@ -67,13 +68,14 @@ public final class ReadCommands {
       @Option(names = "--limit", paramLabel = "N", description = "Stops after N entries.")
           Long limit,
       @Mixin TimeOptions times,
+      @Mixin GapOptions gaps,
       @Mixin GatewayClient gateway)
       throws IOException {
     if (source.size() == 1) {
       DomainPosition begin =
           from == null ? DomainPosition.FIRST : DomainPosition.at(Paths.cursor(from));
       print(
-          new DomainEntries(gateway, Paths.domain(source.get(0)), begin, false, times.query()),
+          new DomainEntries(gateway, Paths.domain(source.get(0)), begin, false, times.query() + gaps.query()),
           raw,
           limit);
     } else if (from != null || limit != null || times.isGiven()) {
@@ -113,6 +115,7 @@ public final class ReadCommands {
           Long limit,
       @Option(names = "--raw", description = "Prints the raw entries in Ringo's binary format.")
           boolean raw,
+      @Mixin GapOptions gaps,
       @Mixin GatewayClient gateway)
       throws IOException {
     if (lines < 0) {
@@ -120,7 +123,7 @@ public final class ReadCommands {
     }
     String begin = from == null ? lastEntries(gateway, domain, lines) : Paths.cursor(from);
     print(
-        new DomainEntries(gateway, Paths.domain(domain), DomainPosition.at(begin), true, ""),
+        new DomainEntries(gateway, Paths.domain(domain), DomainPosition.at(begin), true, gaps.query()),
         raw,
         limit);
   }

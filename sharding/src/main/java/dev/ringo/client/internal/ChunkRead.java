@@ -75,8 +75,12 @@ sealed interface ChunkRead {
    * @param upTo the last index that was searched
    * @param chunks lower bound on the domain's chunk count
    */
-  record Scanned(List<ScanResult.Entry> entries, long next, long upTo, long chunks)
+  record Scanned(
+      List<ScanResult.Entry> entries, long next, long upTo, long chunks, boolean mayBeIncomplete)
       implements ChunkRead {}
+
+  /** The result of a scan of a chunk that has expired. */
+  record Expired() implements ChunkRead {}
 
   record Failed(Failure failure) implements ChunkRead {}
 
@@ -99,7 +103,7 @@ sealed interface ChunkRead {
     long upTo = read.from() - 1;
     return switch (read.selection().kind()) {
       case KEY, NEWEST -> new Values(List.of(), 0, upTo, chunks, false);
-      case ALL -> new Scanned(List.of(), 0, upTo, chunks);
+      case ALL -> new Expired();
       case KEYS -> new Keys(new KeyPage(List.of(), false), chunks, false);
     };
   }
@@ -148,7 +152,7 @@ sealed interface ChunkRead {
                 scan.frame().key(), valueOf(read, scan), new ScanCursor(read.number(), index)));
       }
     }
-    return new Scanned(entries, reply.next(), reply.upTo(), reply.chunks());
+    return new Scanned(entries, reply.next(), reply.upTo(), reply.chunks(), reply.mayBeIncomplete());
   }
 
   private static EntryScan scanOf(byte[] bytes) {

@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.lookup.ChunkRange;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.NotUsed;
@@ -40,7 +41,6 @@ import dev.ringo.entity.CreateChunk.CreateStatus;
 import dev.ringo.entity.OwnerSettings;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.format.Frame;
-import dev.ringo.lookup.ChunkRange;
 import dev.ringo.lookup.ValueSearch.Mode;
 import dev.ringo.replica.BlobNodes;
 import dev.ringo.replica.BlobReader;
@@ -111,8 +111,9 @@ final class ClusterClient extends StatusClient implements Extension {
     ChunkReads reads = new ChunkReads(system, chunks);
     SealedReads sealed =
         new SealedReads(new NodeLookups(system, chunks), reads, system.executionContext());
-    gets = new Gets(chunks, reads, sealed, new UnmergedNodes(view), this);
-    scans = new Scans(chunks, reads, view);
+    CompletenessCheck completeness = new CompletenessCheck(view);
+    gets = new Gets(chunks, reads, sealed, completeness, this);
+    scans = new Scans(chunks, reads, view, completeness);
     valueReader = new BlobReader(system, BlobNodes.of(view));
     tables = TableClient.get(system);
     erasures = new Erasures(this);
@@ -337,13 +338,13 @@ final class ClusterClient extends StatusClient implements Extension {
   }
 
   /** Gets the next values of an earlier get. */
-  CompletionStage<ValuesResult<Value>> next(ReadRequest template, List<ChunkRange> remaining) {
+  CompletionStage<ValuesResult<Value>> next(ReadRequest template, List<ChunkRange> remaining, Optional<Failure> incomplete) {
     return read(
         Optional.empty(),
         LocalLog.MAX_READ_BYTES,
         template.options(),
         ValuesResult.Failed::new,
-        budget -> gets.next(template, remaining, budget),
+        budget -> gets.next(template, remaining, incomplete, budget),
         requests.getRecorder(false, ClusterClient::bytesOf));
   }
 

@@ -1,5 +1,7 @@
 package dev.ringo.client.internal;
 
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import akka.NotUsed;
 import akka.japi.Pair;
 import akka.stream.Materializer;
@@ -30,9 +32,6 @@ import java.util.function.BiFunction;
 
 /** The implementation of {@link Subscription} for members of the cluster. */
 final class ClusterSubscription<K, V> implements Subscription<K, V> {
-
-  /** Maximum number of entries processed before the offset is saved. */
-  private static final int MAX_UNSAVED = 1000;
 
   private final DomainReader<K, V> reader;
   private final String name;
@@ -107,21 +106,46 @@ final class ClusterSubscription<K, V> implements Subscription<K, V> {
         .flatMapConcat(
             start ->
                 reader
-                    .entries(start.toScan(), true)
-                    .asSourceWithContext(DomainEntry::next)
-                    .via(work)
-                    .asSource()
-                    .map(ClusterSubscription::offsetAfter)
-                    .batch(MAX_UNSAVED, offset -> offset, (before, offset) -> offset)
+                    .pages(start.toScan())
+                    .flatMapConcat(page -> process(page.entries(), work))
                     .scanAsync(start, (before, offset) -> save(before, offset, Optional.empty()))
                     .mapError(CompletionException.class, Throwable::getCause)
                     .drop(1)
                     .map(Checkpoint::next));
   }
 
-  private static ScanCursor offsetAfter(Pair<?, ScanCursor> done) {
-    FailedResult.orThrow(done.first());
-    return done.second();
+  /**
+   * Runs a batch through the flow, and emits the offset after it. Only the flow's completion shows
+   * that an entry has no further results.
+   */
+  private <T, M> Source<ScanCursor, NotUsed> process(
+      List<ScanResult.Entry> batch,
+      FlowWithContext<DomainEntry<K, V>, ScanCursor, T, ScanCursor, M> work) {
+    AtomicBoolean isConsumed = new AtomicBoolean();
+    return reader
+        .decoded(Source.from(batch))
+        .concatLazy(
+            Source.lazySource(
+                () -> {
+                  isConsumed.set(true);
+                  return Source.<DomainEntry<K, V>>empty();
+                }))
+        .asSourceWithContext(DomainEntry::next)
+        .via(work)
+        .asSource()
+        .fold(
+            batch.get(batch.size() - 1).next(),
+            (offset, result) -> {
+              FailedResult.orThrow(result.first());
+              return offset;
+            })
+        .map(
+            offset -> {
+              if (!isConsumed.get()) {
+                throw failure(Reason.INVALID, "has a flow that completed before its input");
+              }
+              return offset;
+            });
   }
 
   @Override

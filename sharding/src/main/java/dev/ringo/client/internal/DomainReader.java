@@ -103,18 +103,19 @@ record DomainReader<K, V>(
     }
     List<Value> found = ((Found<Value>) result).values();
     Optional<Cursor> more = ((Found<Value>) result).more();
+    Optional<Failure> incomplete = ((Found<Value>) result).incomplete();
     int first = indexOfBlob(found, 0);
     int end = first == found.size() ? first : indexOfBlob(found, first + 1);
     List<Value> remaining = found.subList(end, found.size());
     Optional<Cursor> continuation =
         remaining.isEmpty()
             ? more
-            : Optional.of(() -> completedFuture(new Found<>(remaining, more)));
+            : Optional.of(() -> completedFuture(new Found<>(remaining, more, incomplete)));
     CompletionStage<ValueResult<byte[]>> blobBytes =
         first < found.size()
             ? bytes(found.get(first), options.timeout())
             : completedFuture(new ValueResult.Missing<>());
-    return blobBytes.thenApply(bytes -> values(found.subList(0, end), bytes, continuation));
+    return blobBytes.thenApply(bytes -> values(found.subList(0, end), bytes, continuation, incomplete));
   }
 
   /** Returns the position of the next blob, or the end of the list. */
@@ -127,7 +128,7 @@ record DomainReader<K, V>(
   }
 
   private ValuesResult<V> values(
-      List<Value> some, ValueResult<byte[]> blobBytes, Optional<Cursor> more) {
+      List<Value> some, ValueResult<byte[]> blobBytes, Optional<Cursor> more, Optional<Failure> incomplete) {
     List<V> decoded = new ArrayList<>(some.size());
     for (Value value : some) {
       ValueResult<V> one =
@@ -137,7 +138,7 @@ record DomainReader<K, V>(
       }
       decoded.add(((ValueResult.Found<V>) one).value());
     }
-    return new Found<>(decoded, more);
+    return new Found<>(decoded, more, incomplete);
   }
 
   private CompletionStage<ValueResult<V>> first(ValuesResult<Value> result) {
@@ -192,6 +193,10 @@ record DomainReader<K, V>(
     return Paged.all(() -> valuePage(remaining -> get(key, remaining))).mapConcat(page -> page);
   }
 
+  private static <T> PageRequest<T> failing(Failure failure) {
+    return () -> CompletableFuture.failedFuture(new ReadException(failure));
+  }
+
   private CompletionStage<Paged<List<V>>> valuePage(
       Function<Duration, CompletionStage<ValuesResult<V>>> request) {
     return retry(request)
@@ -200,7 +205,9 @@ record DomainReader<K, V>(
               Found<V> found = (Found<V>) FailedResult.orThrow(result);
               Optional<PageRequest<List<V>>> continuation =
                   found.more().map(more -> () -> valuePage(remaining -> next(more)));
-              return new Paged<>(found.values(), continuation);
+              return new Paged<>(
+                  found.values(),
+                  continuation.or(() -> found.incomplete().map(DomainReader::failing)));
             });
   }
 
@@ -299,7 +306,7 @@ record DomainReader<K, V>(
                           return completedFuture(result);
                         }
                         skip(new ReadException(failed.failure()));
-                        return page(new Scan(resumeAt.get(), scan.end(), scan.domain()));
+                        return page(scan.at(resumeAt.get()));
                       });
             });
   }

@@ -152,7 +152,7 @@ record Erasures(StatusClient client) {
       DomainName internalName, byte[] key, Scan scan, long min, long deadline) {
     GetOptions later = GetOptions.within(remaining(deadline)).since(Instant.ofEpochSecond(min + 1));
     return client
-        .entries(internalName, scan, PAGE_SIZE, later)
+        .entries(internalName, scan, PAGE_SIZE, later.skippingExpired().allowingPartial())
         .thenComposeAsync(
             result -> {
               if (result instanceof ScanResult.ScanFailed failed

@@ -1,5 +1,9 @@
 package dev.ringo.client.internal;
 
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import dev.ringo.client.internal.CompletenessCheck.Checked;
+import dev.ringo.lookup.UnresolvedTails;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.ringo.client.Failure;
@@ -14,7 +18,6 @@ import dev.ringo.lookup.ValueSearch.Mode;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.log.LocalLog;
 import dev.ringo.storage.log.Selection;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -31,7 +34,7 @@ record Gets(
     KnownChunks chunks,
     ChunkReads reads,
     SealedReads sealed,
-    UnmergedNodes unmergedNodes,
+    CompletenessCheck completeness,
     ClusterClient client) {
 
   /**
@@ -50,6 +53,17 @@ record Gets(
       new Failure(
           Failure.Reason.UNAVAILABLE,
           "nodes that are missing or have just rejoined may have more keys");
+
+  private static final Failure VALUES_MAY_BE_INCOMPLETE =
+      new Failure(
+          Failure.Reason.INCOMPLETE,
+          "nodes that are missing or have just rejoined may have more values of the key");
+
+  private static final Failure VALUE_IS_UNCERTAIN =
+      new Failure(
+          Failure.Reason.UNAVAILABLE,
+          "nodes that are missing or have just rejoined may have an earlier or a newer value:"
+              + " start or forget them, get all known values, or allow a partial result");
 
   /** How a forward search reads the parts of a domain, and joins their results in order. */
   private record Parts<T>(
@@ -72,10 +86,14 @@ record Gets(
             Gets::pageOf,
             ValuePage::followedBy);
     long from = chunks.isUnindexed(domain) ? end - 1 : 0;
-    return (mode == Mode.NEWEST
-            ? newest(template, budget)
-            : readFrom(from, end, template, parts, budget))
-        .thenCompose(page -> answer(page, template, mode, budget))
+    Supplier<CompletionStage<ValuePage<Value>>> search =
+        () ->
+            (mode == Mode.NEWEST
+                    ? newest(template, budget)
+                    : readFrom(from, end, template, parts, budget))
+                .thenCompose(page -> fill(page, template, mode, budget));
+    return checked(template, budget, search, page -> page.mayBeIncomplete(mode))
+        .thenApply(page -> answer(page, template, mode))
         .exceptionally(thrown -> new ValuesResult.Failed<>(failureOf(thrown)));
   }
 
@@ -141,32 +159,55 @@ record Gets(
 
   /** Returns the next values of an earlier get. */
   CompletionStage<ValuesResult<Value>> next(
-      ReadRequest template, List<ChunkRange> remaining, ReplyBudget budget) {
-    return answer(ValuePage.unread(remaining, false), template, Mode.ALL, budget)
+      ReadRequest template, List<ChunkRange> remaining, Optional<Failure> incomplete, ReplyBudget budget) {
+    ValuePage<Value> unread = ValuePage.unread(remaining, UnresolvedTails.NONE);
+    return checked(
+            template,
+            budget,
+            () -> fill(unread, template, Mode.ALL, budget),
+            page -> incomplete.isEmpty() && page.mayBeIncomplete(Mode.ALL))
+        .thenApply(page -> all(page, template, incomplete))
         .exceptionally(thrown -> new ValuesResult.Failed<>(failureOf(thrown)));
   }
 
-  /** Returns a page's values. If it has none, the search continues in the remaining ranges. */
-  private CompletionStage<ValuesResult<Value>> answer(
+  /** Continues a search in the remaining ranges until it has values or reaches its end. */
+  private CompletionStage<ValuePage<Value>> fill(
       ValuePage<Value> page, ReadRequest template, Mode mode, ReplyBudget budget) {
-    List<ChunkRange> remaining = page.remaining();
-    if (!page.values().isEmpty()) {
-      return completedFuture(
-          new ValuesResult.Found<>(
-              mode == Mode.ALL ? page.values() : page.values().subList(0, 1),
-              mode == Mode.ALL && !remaining.isEmpty()
-                  ? Optional.of(() -> client.next(template, remaining))
-                  : Optional.empty()));
-    } else if (remaining.isEmpty()) {
-      ValuesResult<Value> none = new ValuesResult.Found<>(List.of(), Optional.empty());
-      return page.mayBeIncomplete()
-          ? unlessMissing(template, budget, none, UnmergedNodes.MAY_BE_INCOMPLETE)
-          : completedFuture(none);
+    if (!page.values().isEmpty() || page.remaining().isEmpty()) {
+      return completedFuture(page);
     }
-    return completedFuture(remaining.get(0))
+    return completedFuture(page.remaining().get(0))
         .thenComposeAsync(range -> resume(range, template, mode, budget), sealed.executor())
         .thenComposeAsync(
-            next -> answer(page.continuedWith(next), template, mode, budget), sealed.executor());
+            next -> fill(page.continuedWith(next), template, mode, budget), sealed.executor());
+  }
+
+  /** Returns a page of all values, and says if missing nodes may have more. */
+  private ValuesResult<Value> all(
+      Checked<ValuePage<Value>> page, ReadRequest template, Optional<Failure> ofEarlierPages) {
+    List<ChunkRange> remaining = page.result().remaining();
+    Optional<Failure> incomplete =
+        ofEarlierPages.or(() -> page.ifIncomplete(VALUES_MAY_BE_INCOMPLETE));
+    return new ValuesResult.Found<>(
+        page.result().values(),
+        remaining.isEmpty()
+            ? Optional.empty()
+            : Optional.of(() -> client.next(template, remaining, incomplete)),
+        incomplete);
+  }
+
+  /** Answers a get. One value, or the absence of values, is certain or else a failure. */
+  private ValuesResult<Value> answer(
+      Checked<ValuePage<Value>> page, ReadRequest template, Mode mode) {
+    List<Value> values = page.result().values();
+    if (mode == Mode.ALL && !values.isEmpty()) {
+      return all(page, template, Optional.empty());
+    }
+    Optional<Failure> uncertain =
+        page.ifIncomplete(values.isEmpty() ? UnmergedNodes.MAY_BE_INCOMPLETE : VALUE_IS_UNCERTAIN);
+    return uncertain.isPresent()
+        ? new ValuesResult.Failed<>(uncertain.get())
+        : new ValuesResult.Found<>(values.subList(0, Math.min(1, values.size())), Optional.empty());
   }
 
   private CompletionStage<ValuePage<Value>> resume(
@@ -199,14 +240,17 @@ record Gets(
             range -> sealed.keys(template.asProbe(KEY_BYTES_PER_REPLY), range, budget),
             (request, read) -> keysOfDomain(read),
             (earlier, later) -> earlier.merge(later, max));
-    return readFrom(0, end, template, parts, budget)
-        .thenCompose(
-            found -> {
-              KeysResult keys = new KeysResult.Keys(found.page());
-              return found.mayBeIncomplete()
-                  ? unlessMissing(template, budget, keys, KEYS_MAY_BE_INCOMPLETE)
-                  : completedFuture(keys);
-            })
+    return checked(
+            template,
+            budget,
+            () -> readFrom(0, end, template, parts, budget),
+            ChunkRead.Keys::mayBeIncomplete)
+        .thenApply(
+            found ->
+                found
+                    .ifIncomplete(KEYS_MAY_BE_INCOMPLETE)
+                    .<KeysResult>map(KeysResult.SearchFailed::new)
+                    .orElseGet(() -> new KeysResult.Keys(found.result().page())))
         .exceptionally(thrown -> new KeysResult.SearchFailed(failureOf(thrown)));
   }
 
@@ -217,23 +261,19 @@ record Gets(
     return (ChunkRead.Keys) read;
   }
 
-  /** Returns the result, or fails with the names of the nodes that may have more. */
-  private <T> CompletionStage<T> unlessMissing(
-      ReadRequest request, ReplyBudget budget, T result, Failure failure) {
-    if (request.options().read() == GetOptions.Read.ANY) {
-      return completedFuture(result);
-    }
-    return unmergedNodes
-        .of(
-            request.domain(),
-            Duration.ofNanos(Math.max(1, budget.deadlineNanos() - System.nanoTime())))
-        .thenApply(
-            missing -> {
-              if (!missing.isEmpty()) {
-                throw new ReadException(failure.withMissing(missing));
-              }
-              return result;
-            });
+  /** Runs a search, and checks that it is complete unless the caller accepts less. */
+  private <T> CompletionStage<Checked<T>> checked(
+      ReadRequest request,
+      ReplyBudget budget,
+      Supplier<CompletionStage<T>> search,
+      Predicate<T> mayBeIncomplete) {
+    GetOptions options = request.options();
+    boolean acceptsLess = options.allowsPartial() || options.read() == GetOptions.Read.ANY;
+    return completeness.read(
+        request.domain(),
+        budget.deadlineNanos(),
+        search,
+        acceptsLess ? result -> false : mayBeIncomplete);
   }
 
   /** Returns the failure that ended a search. Other exceptions are passed on to the caller. */

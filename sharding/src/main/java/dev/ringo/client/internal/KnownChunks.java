@@ -60,7 +60,10 @@ final class KnownChunks {
 
   /** Returns the position, or the beginning of the next live chunk if its chunk has expired. */
   ScanCursor live(DomainName domain, ScanCursor from) {
-    RetentionPolicy known = policies.apply(domain);
+    return live(policies.apply(domain), from);
+  }
+
+  static ScanCursor live(RetentionPolicy known, ScanCursor from) {
     return known.isExpired(from.chunk())
         ? new ScanCursor(known.live(from.chunk(), known.first() + 1).findFirst().orElseThrow(), 1)
         : from;

@@ -1,5 +1,7 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.retention.RetentionPolicy;
+import java.util.function.Supplier;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.ringo.client.Failure;
@@ -26,8 +28,11 @@ import java.util.concurrent.CompletionStage;
  * Scans domains chunk by chunk. A scan first asks the owner where the last chunk ends, and returns
  * the entries that were acknowledged by then. Sealed chunks are read from closed replicas, and the
  * last one through its owner. A scan by time skips the sealed chunks outside its span.
+ *
+ * <p>Unless its options allow it, a scan does not pass a gap: it fails at entries that expired
+ * before it read them, and at the end of a chunk of which missing nodes may have more.
  */
-record Scans(KnownChunks chunks, ChunkReads reads, ClusterView view) {
+record Scans(KnownChunks chunks, ChunkReads reads, ClusterView view, CompletenessCheck completeness) {
 
   private record ScanContext(
       DomainName domain, Scan scan, int max, GetOptions options, ReplyBudget budget) {
@@ -38,25 +43,23 @@ record Scans(KnownChunks chunks, ChunkReads reads, ClusterView view) {
           domain, chunk, selection, from, upTo, max, LocalLog.MAX_READ_BYTES, true, options);
     }
 
-    ScanContext atStartOf(long chunk) {
-      return new ScanContext(
-          domain, new Scan(new ScanCursor(chunk, 1), scan.end()), max, options, budget);
+    ScanContext with(Scan other) {
+      return new ScanContext(domain, other, max, options, budget);
     }
 
     Page page(List<ScanResult.Entry> entries, ScanCursor next, Optional<ScanCursor> scanEnd) {
       Optional<DomainName> internalName = Optional.of(domain);
       return new Page(
           entries,
-          new Scan(next, Optional.empty(), internalName),
-          scanEnd.map(end -> new Scan(next, Optional.of(end), internalName)));
+          new Scan(next, Optional.empty(), internalName, scan.atStart()),
+          scanEnd.map(end -> new Scan(next, Optional.of(end), internalName, scan.atStart())));
     }
   }
 
   /** Returns the next page, with at most {@code max} entries. */
   CompletionStage<ScanResult> page(
       DomainName domain, Scan scan, int max, GetOptions options, ReplyBudget budget) {
-    ScanCursor from = chunks.live(domain, scan.from());
-    ScanContext context = new ScanContext(domain, new Scan(from, scan.end()), max, options, budget);
+    ScanContext context = new ScanContext(domain, scan, max, options, budget);
     return scan.end()
         .map(end -> seekAndRead(context, end))
         .orElseGet(() -> readToEndOf(context, chunks.of(domain) - 1));
@@ -70,27 +73,70 @@ record Scans(KnownChunks chunks, ChunkReads reads, ClusterView view) {
             outcome -> {
               if (outcome instanceof Failed failed) {
                 return completedFuture(new ScanFailed(failed.failure()));
+              } else if (outcome instanceof ChunkRead.Expired) {
+                return readToEndOf(context, chunks.of(context.domain()) - 1);
               }
               Scanned last = (Scanned) outcome;
               chunks.learn(context.domain(), last.chunks());
-              return last.chunks() > chunk + 1
-                  ? readToEndOf(context, last.chunks() - 1)
-                  : seekAndRead(context, new ScanCursor(chunk, last.upTo() + 1));
+              if (last.chunks() > chunk + 1) {
+                return readToEndOf(context, last.chunks() - 1);
+              }
+              // A scan must reach an unresolved tail in order to report it.
+              return seekAndRead(
+                  context,
+                  last.mayBeIncomplete()
+                      ? new ScanCursor(chunk + 1, 1)
+                      : new ScanCursor(chunk, last.upTo() + 1));
             });
   }
 
-  private CompletionStage<ScanResult> seekAndRead(ScanContext context, ScanCursor end) {
+  private CompletionStage<ScanResult> seekAndRead(ScanContext requested, ScanCursor end) {
+    Scan scan = requested.scan();
+    RetentionPolicy policy = chunks.policy(requested.domain());
+    ScanCursor from = KnownChunks.live(policy, scan.from());
+    if (!requested.options().skipsExpired() && isOvertaken(scan, policy)) {
+      String message =
+          ("entries from %s on expired before they were read: resume from %s, or skip expired"
+                  + " entries")
+              .formatted(scan.from(), from);
+      return completedFuture(new ScanFailed(new Failure(Reason.EXPIRED, message)));
+    }
+    boolean isNew = scan.from().equals(ScanCursor.START);
+    Scan live = new Scan(from, scan.end(), scan.domain(), isNew ? policy : scan.atStart());
+    return seek(requested.with(live), end)
+        .thenApply(position -> requested.with(live.at(position)))
+        .thenCompose(
+            context ->
+                read(
+                    context,
+                    end,
+                    () -> seekAndRead(context.scan().equals(live) ? requested : context, end)));
+  }
+
+  /** Whether entries that a scan has yet to read may have expired. */
+  static boolean isOvertaken(Scan scan, RetentionPolicy policy) {
+    ScanCursor from = scan.from();
+    return !from.equals(ScanCursor.START)
+        && policy.isExpired(from.chunk())
+        && scan.end().filter(end -> end.compareTo(from) <= 0).isEmpty()
+        && !policy.isAfterExpiredEntries(from.chunk(), from.index())
+        && KnownChunks.live(policy, from).compareTo(KnownChunks.live(scan.atStart(), from)) > 0;
+  }
+
+  /** Returns the first position that may have an entry in the scan's time span. */
+  private CompletionStage<ScanCursor> seek(ScanContext context, ScanCursor end) {
     ScanCursor from = context.scan().from();
     TimeSpan span = context.options().times();
     if (span.equals(TimeSpan.ALWAYS) || from.index() > 1 || from.chunk() >= end.chunk()) {
-      return read(context, end);
+      return completedFuture(from);
     }
     TimeQuery query = new TimeQuery(context.domain(), span, from.chunk(), end.chunk());
     return TimeSeek.firstToRead(view, query, context.budget().deadlineNanos())
-        .thenCompose(first -> read(context.atStartOf(first), end));
+        .thenApply(first -> new ScanCursor(first, 1));
   }
 
-  private CompletionStage<ScanResult> read(ScanContext context, ScanCursor end) {
+  private CompletionStage<ScanResult> read(
+      ScanContext context, ScanCursor end, Supplier<CompletionStage<ScanResult>> ifExpired) {
     ScanCursor from = context.scan().from();
     boolean isEndLive = !chunks.isExpired(context.domain(), end.chunk());
     if (isEndLive
@@ -104,16 +150,41 @@ record Scans(KnownChunks chunks, ChunkReads reads, ClusterView view) {
     }
     boolean isLast = from.chunk() == end.chunk();
     boolean isSealed = from.chunk() < chunks.of(context.domain()) - 1;
-    return reads
+    ReadRequest request = context.of(from.chunk(), from.index(), isLast ? end.index() - 1 : 0);
+    return completeness
         .read(
-            context.of(from.chunk(), from.index(), isLast ? end.index() - 1 : 0),
-            isSealed,
-            context.budget())
-        .thenApply(
-            outcome ->
-                outcome instanceof Failed failed
-                    ? new ScanFailed(failed.failure())
-                    : page(context, (Scanned) outcome, end));
+            context.domain(),
+            context.budget().deadlineNanos(),
+            () -> reads.read(request, isSealed, context.budget()),
+            outcome -> endsAtDoubtfulTail(outcome) && !context.options().allowsPartial())
+        .thenCompose(
+            checked -> {
+              if (checked.result() instanceof Scanned scanned) {
+                return completedFuture(
+                    checked.nodes().isEmpty()
+                        ? page(context, scanned, end)
+                        : stopAtTail(context, scanned.entries(), end, checked.nodes()));
+              }
+              return checked.result() instanceof Failed failed
+                  ? completedFuture(new ScanFailed(failed.failure()))
+                  : ifExpired.get();
+            });
+  }
+
+  private static boolean endsAtDoubtfulTail(ChunkRead outcome) {
+    return outcome instanceof Scanned scanned && scanned.mayBeIncomplete() && scanned.next() == 0;
+  }
+
+  /** Returns the last entries before an unresolved tail, and fails once there are none. */
+  private static ScanResult stopAtTail(
+      ScanContext context, List<ScanResult.Entry> entries, ScanCursor end, List<String> nodes) {
+    if (!entries.isEmpty()) {
+      return context.page(entries, entries.get(entries.size() - 1).next(), Optional.of(end));
+    }
+    String message =
+        "missing nodes may have more entries at %s: start or forget them, or allow a partial result"
+            .formatted(context.scan().from());
+    return new ScanFailed(new Failure(Reason.INCOMPLETE, message).withMissing(nodes));
   }
 
   private static ScanResult page(ScanContext context, Scanned scanned, ScanCursor end) {
@@ -123,7 +194,7 @@ record Scans(KnownChunks chunks, ChunkReads reads, ClusterView view) {
     // The requested end may be after the domain's end.
     boolean isOpen = scanned.chunks() <= from.chunk() + 1;
     boolean isLast = isOpen || from.chunk() == end.chunk();
-    if (!isLast && from.index() > scanned.upTo() + 1 && isConfirmed) {
+    if (!isLast && from.index() > scanned.upTo() + 1 && isConfirmed && !scanned.mayBeIncomplete()) {
       String message = "its chunk ends at " + scanned.upTo() + ", before " + from;
       return new ScanFailed(new Failure(Reason.INVALID, message));
     }

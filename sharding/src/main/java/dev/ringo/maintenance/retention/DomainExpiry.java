@@ -1,5 +1,8 @@
 package dev.ringo.maintenance.retention;
 
+import dev.ringo.retention.PolicyChange;
+import java.util.ArrayList;
+import dev.ringo.storage.log.StoredLog.Identities;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
@@ -80,6 +83,9 @@ final class DomainExpiry {
 
   /** Page size of the search for the first user entry. */
   private static final int PAGE_SIZE = 64;
+
+  /** Number of indexes at the end of a log that are searched for the last user entry. */
+  private static final int TAIL_ENTRIES = 1024;
 
   /**
    * The limit for {@link #RECHECK_INTERVAL}, which doubles while a domain's size does not change.
@@ -369,9 +375,23 @@ final class DomainExpiry {
       PublishedReplica replica, long chunk, boolean isRetained, RetentionPolicy policy) {
     Instant latest = clock.reached().orElseGet(Instant::now).plus(MAX_CLOCK_SKEW);
     Instant newest = Collections.min(List.of(newest(replica), latest));
-    catalog.expire(replica.info().domain(), chunk, isRetained, newest, policy);
+    List<PolicyChange> changes = new ArrayList<>(policy.expire(chunk, isRetained, newest));
+    if (chunk >= policy.first() && chunk == replica.info().number()) {
+      endOfEntries(replica).ifPresent(end -> changes.add(PolicyChange.expiredEnd(chunk, end)));
+    }
+    catalog.expire(domain, changes, policy);
     // The change may fail.
     effects.examineAfter(Duration.ZERO);
+  }
+
+  /** Returns an index from which a closed replica has no user entries; empty if that is unknown. */
+  private static Optional<Long> endOfEntries(PublishedReplica replica) {
+    long last = replica.log().last();
+    long from = Math.max(1, last - TAIL_ENTRIES + 1);
+    Identities tail = replica.stored().identities(from, from, last, TAIL_ENTRIES);
+    return tail.isComplete() && tail.through() >= last && !replica.mayBeIncomplete()
+        ? Optional.of(tail.list().stream().mapToLong(one -> one.index() + 1).max().orElse(from))
+        : Optional.empty();
   }
 
   /** Whether no node is missing, and each one answers that it has no replica of a chunk. */

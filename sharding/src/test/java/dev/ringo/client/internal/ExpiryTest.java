@@ -1,5 +1,11 @@
 package dev.ringo.client.internal;
 
+import akka.stream.javadsl.Source;
+import dev.ringo.client.Codec;
+import dev.ringo.client.Domain;
+import dev.ringo.client.DomainEntry;
+import dev.ringo.client.ReadException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -133,6 +139,7 @@ final class ExpiryTest {
         cluster
             .client(member)
             .domain(domain)
+            .withGets(GetOptions.within(AWAIT_TIMEOUT).skippingExpired())
             .entries(from)
             .map(entry -> new String(entry.key(), StandardCharsets.UTF_8))
             .runWith(Sink.seq(), cluster.system(member)));
@@ -258,6 +265,33 @@ final class ExpiryTest {
         .isInstanceOf(EraseResult.Erased.class);
     change(domain, PolicyChange.retentionTime(SHORT));
     awaitExpired(domain, "last");
+  }
+
+  @Test
+  @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
+  void aReaderThatIsOvertakenByExpiryIsTold() throws Exception {
+    DomainName domain = create("overtaken");
+    put(1, domain, "read", "v");
+    put(1, domain, "missed", "v");
+    Domain<String, String> reader = cluster.client(1).domain(domain, Codec.utf8(), Codec.utf8());
+    List<ScanCursor> cursors = all(reader.entries().map(DomainEntry::next));
+    change(domain, PolicyChange.retentionTime(Duration.ofSeconds(1)));
+    awaitExpired(domain, "missed");
+    change(domain, PolicyChange.retentionTime(Duration.ofDays(1)));
+    put(1, domain, "last", "v");
+
+    assertThatThrownBy(() -> all(reader.follow(cursors.get(0))))
+        .cause()
+        .hasMessageContaining("resume from 1:1")
+        .isInstanceOfSatisfying(
+            ReadException.class, e -> assertThat(e.failure().reason()).isEqualTo(Reason.EXPIRED));
+    assertThat(keys(1, domain, cursors.get(0))).containsExactly("last");
+    assertThat(all(reader.entries(cursors.get(1)).map(DomainEntry::key))).containsExactly("last");
+    assertThat(all(reader.entries().map(DomainEntry::key))).containsExactly("last");
+  }
+
+  private static <T> List<T> all(Source<T, ?> source) throws Exception {
+    return await(source.runWith(Sink.seq(), cluster.system(1)));
   }
 
   @Test

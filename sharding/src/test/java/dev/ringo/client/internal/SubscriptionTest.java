@@ -1,5 +1,7 @@
 package dev.ringo.client.internal;
 
+import java.util.concurrent.CompletableFuture;
+import org.awaitility.Awaitility;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -239,6 +241,28 @@ final class SubscriptionTest {
                     }));
     assertThatThrownBy(() -> await(broken.runWith(Sink.ignore(), system())))
         .hasRootCauseMessage("no paper");
+  }
+
+  @Test
+  void anEntryIsNotDoneBeforeItsLastResult() throws Exception {
+    Domain<String, String> split = domain("split");
+    ScanCursor last = putAll(split, 1);
+    Subscription<String, String> subscription = split.subscription("split", offsets);
+    CompletableFuture<Integer> second = new CompletableFuture<>();
+    CompletionStage<ScanCursor> saved =
+        subscription
+            .atLeastOnce(
+                FlowWithContext.<DomainEntry<String, String>, ScanCursor>create()
+                    .mapConcat(entry -> List.of(CompletableFuture.completedFuture(1), second))
+                    .mapAsync(1, result -> result))
+            .runWith(Sink.head(), system());
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> second.getNumberOfDependents() > 0);
+    // Another stream has time to save its offset meanwhile.
+    await(until(last, split.subscription("whole", offsets).atLeastOnce(each(entry -> {}))));
+    second.completeExceptionally(new IllegalStateException("no paper"));
+
+    assertThatThrownBy(() -> await(saved)).hasRootCauseMessage("no paper");
+    await(until(last, subscription.atLeastOnce(each(entry -> {}))));
   }
 
   @Test

@@ -1,5 +1,8 @@
 package dev.ringo.testkit.simulation;
 
+import dev.ringo.lookup.ValuePage;
+import java.util.HashMap;
+import java.util.Map;
 import dev.ringo.lookup.Candidates;
 import dev.ringo.lookup.CoverageCache;
 import dev.ringo.lookup.IndexScan;
@@ -17,7 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * A simulated domain of tiny chunks, whose clients get keys through the nodes' indexes. Meanwhile
- * chunks are sealed, moved, expired, damaged, repaired, recovered by force and merged; keys are
+ * chunks are sealed, moved, expired, damaged, repaired, left unresolved, recovered by force and merged; keys are
  * erased; indexes lag, break and are killed in mid-write; and nodes and messages fail.
  *
  * <p>{@link SimulatedGet} checks each answer. At the end all faults are healed, and gets have to
@@ -35,6 +38,10 @@ final class LookupWorld {
 
     default NodeHits<LogEntry> scan(ValueSearch search, IndexScan.KeyEntries<LogEntry> entries) {
       return IndexScan.run(search, entries);
+    }
+
+    default boolean mayBeIncomplete(ValuePage<LogEntry> page, Mode mode) {
+      return page.mayBeIncomplete(mode);
     }
 
     default long versionAfterRestart(long lastVersion) {
@@ -69,6 +76,12 @@ final class LookupWorld {
 
   /** Entries that a forced recovery removed from their chunk. A merge appends them again. */
   final Set<LogEntry> lost = new HashSet<>();
+
+  /** The readable length of each chunk with an unresolved tail. Only its owner serves it. */
+  final Map<Long, Integer> unresolved = new HashMap<>();
+
+  /** The chunks that have ever had an unresolved tail or a forced recovery. */
+  final Set<Long> doubted = new HashSet<>();
 
   /** The intact contents of each sealed chunk. */
   private final List<LookupNode.Replica> sealed = new ArrayList<>();
@@ -179,9 +192,21 @@ final class LookupWorld {
       trace.log(() -> "chunk " + number + " is sealed");
       sealed.add(new LookupNode.Replica(List.copyOf(open), false, false));
       chunks.add(new ArrayList<>());
-      for (int replica = 0; replica < 3; replica++) {
-        pick(nodes).store(number, sealed.get(number));
+      if (random.nextInt(8) == 0) {
+        trace.log(() -> "chunk " + number + " has an unresolved tail");
+        unresolved.put((long) number, random.nextInt(open.size() + 1));
+        doubted.add((long) number);
+        later("the replicas of chunk " + number + " return", () -> close(number));
+      } else {
+        close(number);
       }
+    }
+  }
+
+  private void close(int chunk) {
+    unresolved.remove((long) chunk);
+    for (int replica = 0; replica < 3; replica++) {
+      pick(nodes).store(chunk, sealed.get(chunk));
     }
   }
 
@@ -190,6 +215,9 @@ final class LookupWorld {
       return;
     }
     int chunk = random.nextInt(sealed.size());
+    if (unresolved.containsKey((long) chunk)) {
+      return;
+    }
     switch (random.nextInt(12)) {
       case 0 -> {
         trace.log(() -> "chunk " + chunk + " expires");
@@ -231,6 +259,7 @@ final class LookupWorld {
     int kept = random.nextInt(log.size() + 1);
     trace.log(() -> "chunk " + chunk + " is recovered with " + kept + " entries");
     List<LogEntry> divergent = log.subList(kept, log.size());
+    doubted.add((long) chunk);
     lost.addAll(divergent);
     sealed.set(chunk, new LookupNode.Replica(log.subList(0, kept), true, false));
     pick(nodes).store(chunk, sealed.get(chunk));

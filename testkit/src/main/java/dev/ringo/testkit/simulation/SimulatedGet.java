@@ -1,5 +1,6 @@
 package dev.ringo.testkit.simulation;
 
+import dev.ringo.lookup.UnresolvedTails;
 import dev.ringo.lookup.ChunkHits;
 import dev.ringo.lookup.ChunkRange;
 import dev.ringo.lookup.ChunkSet;
@@ -45,6 +46,10 @@ final class SimulatedGet {
   private final List<LogEntry> acknowledgedBefore;
   private final List<LogEntry> removedBefore;
   private final List<LogEntry> values = new ArrayList<>();
+
+  /** The entries in the unresolved tails that this get has met. */
+  private final List<LogEntry> withheld = new ArrayList<>();
+
   private int pages;
   private int directReads;
   private boolean isAnswered;
@@ -108,8 +113,16 @@ final class SimulatedGet {
   }
 
   private ValuePage<LogEntry> readThroughOwner(long chunk, long from, long upTo) {
-    List<LogEntry> log = world.chunks.get((int) chunk).stream().limit(upTo).toList();
-    return ValuePage.ofOpenChunk(read(chunk, log, from), from, log.size(), false);
+    List<LogEntry> log = ownersLog(chunk).stream().limit(upTo).toList();
+    return ValuePage.ofOpenChunk(
+        read(chunk, log, from), from, log.size(), world.unresolved.containsKey(chunk));
+  }
+
+  private List<LogEntry> ownersLog(long chunk) {
+    List<LogEntry> log = world.chunks.get((int) chunk);
+    int readable = world.unresolved.getOrDefault(chunk, log.size());
+    withheld.addAll(log.subList(readable, log.size()));
+    return log.subList(0, readable);
   }
 
   /** Reads one replica, whose replies hold two values. */
@@ -128,7 +141,7 @@ final class SimulatedGet {
 
   private void search(ChunkRange range, Consumer<ValuePage<LogEntry>> done) {
     if (range.last() < range.first()) {
-      done.accept(ValuePage.unread(List.of(), false));
+      done.accept(ValuePage.unread(List.of(), UnresolvedTails.NONE));
     } else {
       new Search(new ValueSearch(mode, range, Math.max(replyBytes, range.entryBytes())), done)
           .advance();
@@ -139,7 +152,7 @@ final class SimulatedGet {
     Violation.unless(++pages < MAX_PAGES, "each page of a get makes progress", this);
     page.values().stream().limit(mode == Mode.ALL ? Long.MAX_VALUE : 1).forEach(values::add);
     if (page.remaining().isEmpty() || (mode != Mode.ALL && !values.isEmpty())) {
-      check(page.mayBeIncomplete());
+      check(world.rule.mayBeIncomplete(page, mode));
       return;
     }
     ChunkRange range = page.remaining().get(0);
@@ -168,17 +181,28 @@ final class SimulatedGet {
         "erased and expired values stay removed",
         this,
         values);
-    Comparator<LogEntry> order = mode == Mode.NEWEST ? LOG_ORDER.reversed() : LOG_ORDER;
+    Violation.unless(
+        !mayBeIncomplete
+            || world.doubted.stream()
+                .anyMatch(chunk -> isWanted(new LogEntry(chunk, Long.MAX_VALUE, key, 0))),
+        "an answer that no tail can change is certain",
+        this,
+        values);
     for (LogEntry entry : acknowledgedBefore) {
-      boolean isWanted =
-          mode == Mode.ALL || values.isEmpty() || order.compare(entry, values.get(0)) < 0;
-      boolean isExcused = isRemoved(entry) || (mayBeIncomplete && world.lost.contains(entry));
+      boolean isAway = world.lost.contains(entry) || withheld.contains(entry);
+      boolean isExcused = isRemoved(entry) || (mayBeIncomplete && isAway);
       Violation.unless(
-          !isWanted || isExcused || values.contains(entry),
+          !isWanted(entry) || isExcused || values.contains(entry),
           "a get is complete or says that it is not",
           this,
           entry);
     }
+  }
+
+  /** Whether an entry of the key belongs in the answer. */
+  private boolean isWanted(LogEntry entry) {
+    Comparator<LogEntry> order = mode == Mode.NEWEST ? LOG_ORDER.reversed() : LOG_ORDER;
+    return mode == Mode.ALL || values.isEmpty() || order.compare(entry, values.get(0)) < 0;
   }
 
   @Override
@@ -263,6 +287,8 @@ final class SimulatedGet {
           world.nodes.stream().flatMap(node -> node.readable(chunk).stream()).toList();
       if (world.expired.contains(chunk)) {
         merge.onRead(ChunkHits.complete(chunk, List.of()), false);
+      } else if (world.unresolved.containsKey(chunk)) {
+        merge.onRead(read(chunk, ownersLog(chunk), search.range().from()), true);
       } else if (replicas.isEmpty()) {
         world.trace.log(() -> SimulatedGet.this + " fails at chunk " + chunk);
         return;

@@ -1,5 +1,8 @@
 package dev.ringo.testkit.simulation;
 
+import dev.ringo.lookup.ValuePage;
+import dev.ringo.lookup.ValueSearch.Mode;
+import java.util.function.BiPredicate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.lookup.ChunkAssignment;
@@ -108,6 +111,31 @@ final class LookupWorldTest {
                     return false;
                   }
                 }));
+  }
+
+  private static LookupWorld.Rule doubting(BiPredicate<ValuePage<?>, Mode> isDoubtful) {
+    return new LookupWorld.Rule() {
+      @Override
+      public boolean mayBeIncomplete(ValuePage<LookupWorld.LogEntry> page, Mode mode) {
+        return isDoubtful.test(page, mode);
+      }
+    };
+  }
+
+  @Test
+  void trustingWhateverValueIsFoundIsCaught() {
+    for (Mode trusting : Mode.values()) {
+      assertCaught(
+          COMPLETE,
+          doubting(
+              (page, mode) ->
+                  page.mayBeIncomplete(mode) && (mode != trusting || page.values().isEmpty())));
+    }
+  }
+
+  @Test
+  void refusingAnAnswerThatNoTailCanChangeIsCaught() {
+    assertCaught("is certain", doubting((page, mode) -> page.mayBeIncomplete(Mode.ALL)));
   }
 
   @Test

@@ -99,7 +99,14 @@ final class Gets {
         ? Replies.withResult(
             none.orElseGet(() -> ErrorCode.NO_SUCH_KEY.reply("The key has no values.")),
             "no-such-key")
-        : withValues.apply(found);
+        : withCaveat(withValues.apply(found), found);
+  }
+
+  private static HttpResponse withCaveat(HttpResponse reply, Found<Value> found) {
+    return found
+        .incomplete()
+        .map(reason -> reply.addHeader(RawHeader.create("Ringo-Incomplete", reason.message())))
+        .orElse(reply);
   }
 
   /** Returns the memory for sending values. At most one blob is in memory at a time. */
@@ -203,7 +210,7 @@ final class Gets {
     }
     return StreamedReply.chunked(
         Replies.BYTES,
-        page(first).withFollowingPages().takeWhile(piece -> !isUnreadable(piece), true));
+        page(first, first.incomplete().isPresent()).withFollowingPages().takeWhile(piece -> !isUnreadable(piece), true));
   }
 
   /** Whether a piece is the error sentinel itself, rather than a value with the same bytes. */
@@ -212,16 +219,19 @@ final class Gets {
     return piece == UNREADABLE;
   }
 
-  private Page page(ValuesResult<Value> result) {
+  /** Writes a page. Ends with an error if values may be missing and the header did not say so. */
+  private Page page(ValuesResult<Value> result, boolean hasCaveat) {
     if (result instanceof Failed<Value> failed) {
       return Page.last(Source.single(ByteString.fromString(Failures.lastItem(failed.failure()))));
     }
     Found<Value> page = (Found<Value>) result;
     ValueWriter writer = new ValueWriter(this::framed, false, StreamedReply.PIECE);
+    boolean endsWithError = page.more().isEmpty() && page.incomplete().isPresent() && !hasCaveat;
+    ByteString end = endsWithError ? UNREADABLE : ByteString.emptyByteString();
     return new Page(
         replies.holdDuring(
-            writer.write(frames(page), ByteString.emptyByteString()), bytesOf(page.values())),
-        page.more().map(more -> () -> next(more).thenApply(this::page)));
+            writer.write(frames(page), end), bytesOf(page.values())),
+        page.more().map(more -> () -> next(more).thenApply(next -> page(next, hasCaveat))));
   }
 
   private static List<Item> frames(Found<Value> page) {
@@ -268,7 +278,7 @@ final class Gets {
   private HttpResponse lines(Found<Value> first) {
     if (fitsInOnePiece(first)) {
       return SingleChunkReplies.reply(
-          Replies.JSON_LINES, json.join(lineItems(first), end(first.values().size())));
+          Replies.JSON_LINES, json.join(lineItems(first), end(first, first.values().size())));
     }
     long charge = DomainRead.chargeOf(client.limits());
     return replies.hasCapacity(Math.max(charge, bytesOf(first.values())))
@@ -285,7 +295,7 @@ final class Gets {
     long sent = before + page.values().size();
     return new Page(
         json.write(
-            lineItems(page), page.more().isPresent() ? ByteString.emptyByteString() : end(sent)),
+            lineItems(page), page.more().isPresent() ? ByteString.emptyByteString() : end(page, sent)),
         page.more().map(more -> () -> next(more).thenApply(next -> lines(next, sent))));
   }
 
@@ -293,7 +303,9 @@ final class Gets {
     return page.values().stream().map(value -> itemOf(value, "\"}\n")).toList();
   }
 
-  private static ByteString end(long values) {
-    return Replies.line(Replies.object("end", true, "values", values));
+  private static ByteString end(Found<Value> last, long values) {
+    Map<String, Object> end = Replies.object("end", true, "values", values);
+    last.incomplete().ifPresent(reason -> end.put("incomplete", reason.message()));
+    return Replies.line(end);
   }
 }

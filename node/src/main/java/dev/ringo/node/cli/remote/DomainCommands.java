@@ -210,6 +210,7 @@ public final class DomainCommands {
       @Parameters(paramLabel = "KEY", description = "The key.") String key,
       @ArgGroup OutputFormat format,
       @Mixin TimeOptions times,
+      @Mixin PartialOption partial,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json)
       throws IOException {
@@ -218,7 +219,7 @@ public final class DomainCommands {
     if (json.isEnabled() && raw) {
       throw CommandFailure.usage("--json and --raw cannot be combined");
     }
-    String query = (single ? "&single" : "") + times.query();
+    String query = (single ? "&single" : "") + times.query() + partial.query();
     Request request = gateway.get(Paths.item(domain, key) + query.replaceFirst("&", "?"));
     if (json.isEnabled()) {
       request.with("Accept", "application/json");
@@ -238,6 +239,10 @@ public final class DomainCommands {
         }
       } else {
         Values.copy(body, out);
+      }
+      String incomplete = request.header("Ringo-Incomplete");
+      if (incomplete != null) {
+        throw Reply.failure("incomplete", incomplete, false);
       }
     }
   }
@@ -322,10 +327,11 @@ public final class DomainCommands {
       @Parameters(arity = "0..1", paramLabel = "PREFIX", description = KeyOptions.PREFIX)
           String prefix,
       @Mixin KeyOptions keys,
+      @Mixin PartialOption partial,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json)
       throws IOException {
-    printKeys(gateway.get(Paths.domain(domain) + keys.query(prefix)), json);
+    printKeys(gateway.get(Paths.domain(domain) + keys.query(prefix) + partial.query()), json);
   }
 
   public static void printKeys(Request request, JsonOption json) throws IOException {

@@ -66,6 +66,8 @@ public final class Reply {
       case "bad-parameter" -> CommandFailure.usage(message);
       // The gateway has looked for an intact replica until its timeout.
       case "damaged" -> CommandFailure.failed(message);
+      case "expired" -> CommandFailure.failed(message + " (--skip-expired)");
+      case "incomplete" -> CommandFailure.failed(message + " (--partial continues without them)");
       case "busy", "too-many-requests" -> CommandFailure.busy(message);
       case "unauthorized" ->
           CommandFailure.failed(message + " Set RINGO_TOKEN, or --token-file with a file.");
@@ -81,6 +83,8 @@ public final class Reply {
       String reason = end.isEmpty() ? "" : end.get("message") + (next == null ? ": " : " ");
       String hint = next == null ? "try again" : "Resume with --from " + next;
       throw CommandFailure.temporary("the " + label + " ended prematurely: " + reason + hint);
+    } else if (end.get("incomplete") instanceof String reason) {
+      throw failure("incomplete", reason, false);
     }
     return end;
   }

@@ -1,0 +1,56 @@
+package dev.ringo.client.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.client.Scan;
+import dev.ringo.client.ScanCursor;
+import dev.ringo.retention.PolicyChange;
+import dev.ringo.retention.RetentionPolicy;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+final class OvertakenScansTest {
+
+  private RetentionPolicy policy = RetentionPolicy.NONE;
+  private RetentionPolicy atStart = RetentionPolicy.NONE;
+
+  private void expire(long chunk, boolean isHeld) {
+    policy = policy.with(policy.expire(chunk, isHeld, Instant.EPOCH));
+  }
+
+  private boolean isOvertaken(long chunk, long index) {
+    Scan scan = new Scan(new ScanCursor(chunk, index), Optional.empty(), Optional.empty(), atStart);
+    return Scans.isOvertaken(scan, policy);
+  }
+
+  @Test
+  void onlyAReaderBeforeTheLastExpiredEntryIsOvertaken() {
+    expire(0, false);
+    policy = policy.with(List.of(PolicyChange.expiredEnd(0, 5)));
+    assertThat(isOvertaken(0, 1)).isFalse();
+    assertThat(isOvertaken(0, 4)).isTrue();
+    assertThat(isOvertaken(0, 5)).isFalse();
+
+    // An earlier release records no end.
+    expire(1, false);
+    assertThat(isOvertaken(0, 5)).isTrue();
+    assertThat(isOvertaken(1, 99)).isTrue();
+    assertThat(isOvertaken(2, 1)).isFalse();
+  }
+
+  @Test
+  void betweenHeldChunksOnlyWhatExpiredDuringTheScanIsAGap() {
+    expire(0, true);
+    expire(1, false);
+    expire(2, true);
+    assertThat(isOvertaken(1, 1)).isTrue();
+
+    atStart = policy;
+    assertThat(isOvertaken(1, 1)).isFalse();
+
+    expire(2, false);
+    assertThat(isOvertaken(1, 1)).isTrue();
+  }
+}
