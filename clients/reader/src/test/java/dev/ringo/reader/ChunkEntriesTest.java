@@ -42,4 +42,16 @@ final class ChunkEntriesTest {
           .allMatch(what -> what.startsWith("d chunk 0: may be missing entries from 2 on"));
     }
   }
+
+  @Test
+  void aChunkThatExpiresAfterTheReaderWasOpenedIsReported(@TempDir Path node) throws IOException {
+    Path replica = Files.createDirectory(ChunkFile.of(node, DomainName.of("d"), 0));
+    Path data = Files.write(replica.resolve("data"), Base64.getMimeDecoder().decode(UNSEALED));
+    Part part = new ChunkPart(List.of(node.toString()), "d", 0, false);
+    Files.delete(data);
+
+    List<String> missing = new ArrayList<>();
+    assertThat(part.entries(missing::add)).isEmpty();
+    assertThat(missing).singleElement().asString().startsWith("d chunk 0: has no replica");
+  }
 }

@@ -1,5 +1,8 @@
 package dev.ringo.spark;
 
+import dev.ringo.httpclient.ValueResult;
+import org.apache.spark.sql.connector.read.streaming.Offset;
+import org.awaitility.Awaitility;
 import static org.apache.spark.sql.functions.col;
 import static org.apache.spark.sql.functions.udf;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -186,5 +189,37 @@ final class StreamAndWriteIT {
     assertThatThrownBy(
             () -> rows(1).write().format("ringo").option("domain", "d").mode("append").save())
         .hasMessageContaining("the option url is missing");
+  }
+
+  @Test
+  void aStreamThatIsOvertakenByExpiryFailsUnlessItMaySkip() throws Exception {
+    Domain<String, String> domain = domain("expiring");
+    domain.create();
+    domain.put("missed", "v");
+    Offset checkpoint = expiringStream(false).initialOffset();
+    nodes.run(LocalNodes.GENEROUS, "retention", "expiring", "--keep", "1s");
+    Awaitility.await()
+        .atMost(LocalNodes.GENEROUS)
+        .until(() -> domain.getOne("missed") instanceof ValueResult.Missing);
+    nodes.run(LocalNodes.GENEROUS, "retention", "expiring", "--keep", "1d");
+    domain.put("last", "v");
+
+    DomainStream strict = expiringStream(false);
+    assertThatThrownBy(() -> batch(strict, checkpoint)).hasMessageContaining("(expired)");
+    assertThat(batch(expiringStream(true), checkpoint)).containsExactly("last");
+    assertThat(batch(strict, strict.initialOffset())).containsExactly("last");
+  }
+
+  private static DomainStream expiringStream(boolean skipsExpired) {
+    Gateways gateways = new Gateways("expiring", nodes.urls(), "", "");
+    return new DomainStream(
+        gateways, new AllowedGaps(skipsExpired, false), null, new Position(0, 1));
+  }
+
+  private static List<String> batch(DomainStream stream, Offset from) {
+    return Stream.of(stream.planInputPartitions(from, stream.latestOffset()))
+        .flatMap(partition -> ((DomainScan.PartOfDomain) partition).part().entries())
+        .map(entry -> entry.keyText())
+        .toList();
   }
 }

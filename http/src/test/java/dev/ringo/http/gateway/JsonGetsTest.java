@@ -1,5 +1,9 @@
 package dev.ringo.http.gateway;
 
+import com.fasterxml.jackson.jr.ob.JSON;
+import dev.ringo.client.Value;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -181,5 +185,26 @@ final class JsonGetsTest {
     }
     String json = header.replace(TAG, TAG.replaceAll("\"$", "-json\""));
     assertThat(get(TARGET + "?single", json, JSON).status()).isEqualTo(status);
+  }
+
+  @Test
+  void valuesThatMayBeIncompleteSaySo() {
+    List<Value> values = List.of(new Value(FakeRingo.ENTRY, new byte[] {'v'}));
+    Optional<Failure> reason = Optional.of(new Failure(Failure.Reason.INCOMPLETE, "node 7"));
+    CompletionStage<ValuesResult<Value>> incomplete =
+        CompletableFuture.completedFuture(
+            new ValuesResult.Found<>(values, Optional.empty(), reason));
+    gateway.ringo.getAnswer = Optional.of(incomplete);
+    assertThat(get(TARGET).text()).isEqualTo("1 ok v");
+    assertThat(get(TARGET).header("Ringo-Incomplete")).contains("node 7");
+    assertThat(getJson(TARGET).text()).endsWith("\"values\":1,\"incomplete\":\"node 7\"}\n");
+
+    // The second page reveals it, after the headers were sent.
+    gateway.ringo.getAnswer =
+        Optional.of(
+            CompletableFuture.completedFuture(
+                new ValuesResult.Found<>(values, Optional.of(() -> incomplete))));
+    assertThat(get(TARGET).text()).isEqualTo("1 ok v1 ok v0 error ");
+    assertThat(getJson(TARGET).text()).endsWith("\"values\":2,\"incomplete\":\"node 7\"}\n");
   }
 }

@@ -1,5 +1,6 @@
 package dev.ringo.node.bulk;
 
+import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.node.CommandRun;
@@ -183,5 +184,22 @@ final class CatCommandTest {
     CommandRun cat = run("cat directory d --from 0:1");
     assertThat(cat.code()).isEqualTo(ExitCode.USAGE);
     assertThat(cat.err()).contains("--since and --until are for a domain read through a gateway");
+  }
+
+  @Test
+  void anIncompleteGetPrintsItsValuesAndFails() {
+    gateway.on(
+        "GET /mon/data/d/k",
+        exchange -> {
+          exchange.getResponseHeaders().add("Ringo-Incomplete", "node 7 is missing");
+          FakeGateway.answer(exchange, 200, "1 ok v".getBytes(StandardCharsets.US_ASCII));
+        });
+    gateway.on("GET /mon/data/d/k?partial", 200, "1 ok v");
+
+    CommandRun get = run("get d k");
+    assertThat(get.out()).isEqualTo("v\n");
+    assertThat(get.err()).contains("node 7 is missing", "--partial");
+    assertThat(get.code()).isOne();
+    assertThat(run("get d k --partial").code()).isZero();
   }
 }

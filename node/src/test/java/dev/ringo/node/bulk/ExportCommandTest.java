@@ -386,4 +386,21 @@ final class ExportCommandTest {
     assertThat(export(Files.move(moved.resolve("d.jsonl"), directory.resolve("e.jsonl"))).out())
         .isEqualTo("exported: 0 entries, 1 in total\n");
   }
+
+  @ParameterizedTest
+  @CsvSource({"expired,skip-expired", "incomplete,partial"})
+  void anExportPassesAGapOnlyWhenAskedTo(String code, String flag) throws IOException {
+    Path file = directory.resolve("d.jsonl");
+    stream("0:1", new Entries().entry("a", "1").end("0:3"));
+    assertThat(export(file).code()).isZero();
+    String gap = "{\"end\":false,\"code\":\"%s\",\"message\":\"a gap\",\"next\":\"0:3\"}";
+    stream("0:3", new Entries().position(gap.formatted(code)));
+    stream("0:3&" + flag, new Entries().entry("b", "2").end("1:3"));
+
+    CommandRun stopped = export(file);
+    assertThat(stopped.code()).isOne();
+    assertThat(stopped.err()).contains("a gap", "--" + flag);
+    assertThat(export(file, "--" + flag).code()).isZero();
+    assertThat(Files.readString(file)).hasLineCount(2);
+  }
 }
