@@ -196,7 +196,7 @@ final class JsonGetsTest {
             new ValuesResult.Found<>(values, Optional.empty(), reason));
     gateway.ringo.getAnswer = Optional.of(incomplete);
     assertThat(get(TARGET).text()).isEqualTo("1 ok v");
-    assertThat(get(TARGET).header("Ringo-Incomplete")).contains("node 7");
+    assertThat(get(TARGET).header("ringo-incomplete")).contains("node 7");
     assertThat(getJson(TARGET).text()).endsWith("\"values\":1,\"incomplete\":\"node 7\"}\n");
 
     // The second page reveals it, after the headers were sent.

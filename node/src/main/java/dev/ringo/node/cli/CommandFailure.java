@@ -22,9 +22,15 @@ public final class CommandFailure extends RuntimeException {
   }
 
   private final Kind kind;
+  private final String code;
 
   private CommandFailure(int exitCode, String message, Kind kind) {
+    this(exitCode, message, kind, "");
+  }
+
+  private CommandFailure(int exitCode, String message, Kind kind, String code) {
     super(message);
+    this.code = code;
     this.exitCode = exitCode;
     this.kind = kind;
   }
@@ -84,12 +90,22 @@ public final class CommandFailure extends RuntimeException {
 
   /** Returns the failure with advice at the end of its message. */
   public CommandFailure withHint(String hint) {
-    return new CommandFailure(exitCode, getMessage() + hint, kind);
+    return new CommandFailure(exitCode, getMessage() + hint, kind, code);
   }
 
   /** Returns the failure with the affected item at the beginning of its message. */
   public CommandFailure withSubject(String subject) {
-    return new CommandFailure(exitCode, subject + ": " + getMessage(), kind);
+    return new CommandFailure(exitCode, subject + ": " + getMessage(), kind, code);
+  }
+
+  /** Returns the failure with the error code of the gateway's reply. */
+  public CommandFailure withCode(String errorCode) {
+    return new CommandFailure(exitCode, getMessage(), kind, errorCode);
+  }
+
+  /** Returns the error code of the gateway's reply; empty if there was none. */
+  public String code() {
+    return code;
   }
 
   public boolean isTemporary() {

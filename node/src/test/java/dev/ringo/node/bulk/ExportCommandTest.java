@@ -1,5 +1,6 @@
 package dev.ringo.node.bulk;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.journal.JournalLock;

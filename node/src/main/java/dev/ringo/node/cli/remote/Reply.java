@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /** A reader of the gateway's JSON. Fails if a reply has an unexpected shape. */
@@ -52,6 +53,10 @@ public final class Reply {
    * @param isTransient whether a failure with an unlisted code is temporary
    */
   public static CommandFailure failure(String code, String message, boolean isTransient) {
+    return classify(code, message, isTransient).withCode(code);
+  }
+
+  private static CommandFailure classify(String code, String message, boolean isTransient) {
     return switch (code) {
       case "no-such-domain" ->
           CommandFailure.notFound(
@@ -105,6 +110,11 @@ public final class Reply {
 
   public static Map<?, ?> map(String json) {
     return map(parse(json));
+  }
+
+  /** Returns a field as text, which is empty if the field is missing. */
+  public static String text(Map<?, ?> fields, String name) {
+    return Objects.toString(fields.get(name), "");
   }
 
   /** Returns an integer field. Fails if the field is missing or has another type. */
