@@ -35,6 +35,7 @@ final class Election {
   private Set<ReplicaId> found = Set.of();
 
   private boolean mayForce;
+  private boolean isTableRecoveryAuthorized;
 
   /**
    * Creates an election without grants.
@@ -49,8 +50,11 @@ final class Election {
   /** See {@link Ownership#start}. */
   void begin(Set<ReplicaId> others, boolean allowUncleanElection) {
     found = Set.copyOf(others);
-    // Two sides of a table that both continued independently could not be merged.
-    mayForce = allowUncleanElection && !info.isTable();
+    mayForce = allowUncleanElection;
+  }
+
+  void authorizeTableRecovery(boolean isAuthorized) {
+    isTableRecoveryAuthorized = isAuthorized;
   }
 
   void add(ReplicaId replica, Granted granted) {
@@ -105,12 +109,14 @@ final class Election {
 
   /**
    * Whether a log has the last forced recovery, or a committed entry of a later epoch. Uncommitted
-   * later entries, of replicas that had been forgotten, were never acknowledged.
+   * later entries, of replicas that had been forgotten, were never acknowledged. A table never
+   * returns to a log without its last recovery.
    */
   private boolean isNotBeforeForced(Grant grant) {
     EpochRuns log = grant.granted().log();
     long committed = Math.min(grant.granted().committed(), log.last());
-    return holdsForced(grant) || log.epochAt(committed).compareTo(forced.epoch()) > 0;
+    return holdsForced(grant)
+        || (!info.isTable() && log.epochAt(committed).compareTo(forced.epoch()) > 0);
   }
 
   /**
@@ -141,8 +147,7 @@ final class Election {
 
   /** Whether only a forced recovery can help, and this claim may not do one. */
   boolean needsForce(Set<ReplicaId> claimed, Set<ReplicaId> gone) {
-    return !info.isTable()
-        && !mayForce(gone)
+    return !mayForce(gone)
         && reference().isEmpty()
         && survivor(claimed, gone).isPresent();
   }
@@ -172,10 +177,23 @@ final class Election {
    */
   private Optional<Grant> survivor(Set<ReplicaId> claimed, Set<ReplicaId> gone) {
     return newest()
+        .filter(newest -> !info.isTable() || mayRecoverTableFrom(newest))
         .filter(
             newest ->
                 allGrantedOrGone(claimed, gone)
                     && allGrantedOrGone(newest.replicaSet().members(), gone));
+  }
+
+  /**
+   * Whether an operator wants a recovery, or wanted one that a member missed before it continued
+   * the old log. A learner alone is not enough, as it may have only some of the keys.
+   */
+  private boolean mayRecoverTableFrom(Grant survivor) {
+    List<ReplicaId> members = survivor.replicaSet().members();
+    boolean wasInterrupted =
+        members.stream().allMatch(this::has)
+            && members.stream().anyMatch(member -> haveDiverged(member, survivor));
+    return wasInterrupted || (isTableRecoveryAuthorized && members.stream().anyMatch(this::has));
   }
 
   private boolean allGrantedOrGone(Collection<ReplicaId> replicaSet, Set<ReplicaId> gone) {

@@ -142,6 +142,8 @@ public class Ownership extends OwnershipState {
         ReplicaSetAt newest = election.newestReplicaSet();
         open(newest.replicas().members(), newest);
       }
+    } else if (isSupersededBy(grant.forced())) {
+      resign();
     } else if (phase != Phase.LOST && quorum.isRequiredOrLearner(replica)) {
       election.add(replica, grant);
       if (hasDiverged(replica)) {
@@ -149,6 +151,19 @@ public class Ownership extends OwnershipState {
       } else {
         effects.begin(replica, log());
       }
+    }
+  }
+
+  /** Whether this is a table's log, and another log has a later {@link TableRecovery}. */
+  private boolean isSupersededBy(LogPosition forced) {
+    return info.isTable() && hasLog() && forced.compareTo(replicaSetAt().forced()) > 0;
+  }
+
+  /** Lets the claim of a table's partition continue without a majority if an operator wants it. */
+  void authorizeTableRecovery(ReplicaReconciler.Nodes nodes) {
+    if (info.isTable() && phase == Phase.CLAIMING) {
+      election.authorizeTableRecovery(TableRecovery.isAuthorized(quorum.tracked, nodes));
+      elect();
     }
   }
 
@@ -209,6 +224,10 @@ public class Ownership extends OwnershipState {
       }
     }
     offer(Batch.barrier(replicaSetAt()));
+    if (info.isTable()) {
+      TableRecovery.gap(replicaSetAt().forced(), nextPosition()).ifPresent(this::offer);
+      extendBarrier();
+    }
   }
 
   private void close(ReplicaId replica) {
@@ -232,6 +251,9 @@ public class Ownership extends OwnershipState {
       EpochRuns log,
       LogPosition forced,
       BooleanSupplier isMerged) {
+    if (isSupersededBy(forced)) {
+      resign();
+    }
     if (tracked().contains(returned)) {
       return false;
     }

@@ -52,6 +52,11 @@ abstract class OwnershipState {
     barrier = reference.last() + 1;
   }
 
+  /** Makes the ownership serve only once all entries so far are committed. */
+  final void extendBarrier() {
+    barrier = log.last();
+  }
+
   final LogPosition nextPosition() {
     return new LogPosition(epoch, log.last() + 1);
   }
@@ -293,6 +298,13 @@ abstract class OwnershipState {
     // A log without a common entry comes from another creation, which went unnoticed.
     return common == other.last()
         || (common > 0 && common >= replicaSetAt().forced().index() && log.holds(forced));
+  }
+
+  /** Whether the owner serves, and a replica in no replica set has entries that this log lacks. */
+  public boolean isDivergent(ReplicaId replica, EpochRuns other, LogPosition forced) {
+    return phase == Phase.SERVING
+        && !quorum.tracked.contains(replica)
+        && !isContained(other, forced);
   }
 
   /**

@@ -36,6 +36,11 @@ public final class ReplicaReconciler {
      */
     boolean isForgotten(ReplicaId replica);
 
+    /** Whether an operator has forgotten a replica's store. Implies {@link #isForgotten}. */
+    default boolean isDeclaredLost(ReplicaId replica) {
+      return false;
+    }
+
     boolean isUnreachable(ReplicaId replica);
 
     /**
@@ -100,6 +105,7 @@ public final class ReplicaReconciler {
 
   /** Takes the next step. Must be called at a fixed period until {@link #isSettled}. */
   public void tick() {
+    ownership.authorizeTableRecovery(nodes);
     markLostReplicas();
     rounds.keySet().retainAll(ownership.quorum.learners);
     ownership.learners().forEach(this::awaitIfClose);

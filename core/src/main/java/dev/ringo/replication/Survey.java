@@ -39,6 +39,7 @@ public final class Survey {
   public record Answer(ReplicaId replica, Optional<Found> found, Epoch promised) {}
 
   private final Set<Object> awaited;
+  private final Predicate<ReplicaId> wasDeclaredLost;
   private final Map<ReplicaId, Answer> answers = new HashMap<>();
 
   /**
@@ -49,7 +50,13 @@ public final class Survey {
    *     reservation, so its reply belongs to a new survey
    */
   public Survey(Collection<?> members) {
-    awaited = new HashSet<>(members);
+    this(members, replica -> false);
+  }
+
+  /** See {@link Takeover.Nodes#wasDeclaredLost}. */
+  Survey(Collection<?> members, Predicate<ReplicaId> wasDeclaredLost) {
+    this.awaited = new HashSet<>(members);
+    this.wasDeclaredLost = wasDeclaredLost;
   }
 
   public void onReply(Object member, Answer answer) {
@@ -66,24 +73,35 @@ public final class Survey {
     return allFound()
         .max((a, b) -> a.replicaSet().compareTo(b.replicaSet()))
         .map(this::resolveConflict)
-        .filter(newest -> isComplete() || replicaSetOf(newest).hasMajority(holdersOf(any -> true)));
+        .filter(newest -> isComplete() || isConclusive(newest));
+  }
+
+  /** A table may have continued without forgotten replicas, so their replies prove nothing. */
+  private boolean isConclusive(Found newest) {
+    Set<ReplicaId> holders = new HashSet<>(holdersOf(any -> true));
+    holders.removeIf(replica -> newest.info().isTable() && wasDeclaredLost.test(replica));
+    return replicaSetOf(newest).hasMajority(holders);
   }
 
   /**
    * Prefers a replica set of another creation of the table if it is larger, as the larger part of
    * the cluster made it, or if the newest set has lost its majority. An earlier set of the same log
    * never qualifies: each majority of it has a replica that stored the next set. The chosen set is
-   * the newest after the takeover, so it wins again.
+   * the newest after the takeover, so it wins again. A set of forgotten nodes ranks below all
+   * others, and a set from before the last recovery never wins.
    */
   private Found resolveConflict(Found newest) {
-    Comparator<Found> bySize =
-        Comparator.comparingInt(found -> replicaSetOf(found).members().size());
+    Comparator<Found> byRank =
+        Comparator.comparing(
+                (Found found) -> !replicaSetOf(found).members().stream().allMatch(wasDeclaredLost))
+            .thenComparingInt(found -> replicaSetOf(found).members().size());
     boolean isLost = isComplete() && !replicaSetOf(newest).hasMajority(holdersOf(any -> true));
     return allFound()
         .filter(
-            other -> areDisjoint(other, newest) && (isLost || bySize.compare(other, newest) > 0))
+            other -> areDisjoint(other, newest) && (isLost || byRank.compare(other, newest) > 0))
+        .filter(other -> other.replicaSet().forced().equals(newest.replicaSet().forced()))
         .filter(other -> isHeldByMajority(replicaSetOf(other)))
-        .max(bySize.thenComparing(Found::replicaSet))
+        .max(byRank.thenComparing(Found::replicaSet))
         .orElse(newest);
   }
 

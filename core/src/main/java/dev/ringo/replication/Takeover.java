@@ -33,6 +33,11 @@ public final class Takeover {
 
     boolean isReachable(NodeId node);
 
+    /** Whether an operator has ever forgotten a replica's store, even if it has returned since. */
+    default boolean wasDeclaredLost(ReplicaId replica) {
+      return false;
+    }
+
     /**
      * Asks a node for its replica.
      *
@@ -180,7 +185,7 @@ public final class Takeover {
     creation = toCreate;
     promised = above.next(nodes.newNumber());
     members = nodes.members();
-    survey = new Survey(members.keySet());
+    survey = new Survey(members.keySet(), nodes::wasDeclaredLost);
     surveys++;
     timesAsked = 0;
     askAwaited();

@@ -1,5 +1,17 @@
 package dev.ringo.cluster;
 
+import akka.cluster.ClusterEvent.MemberEvent;
+import akka.cluster.ClusterEvent.MemberRemoved;
+import akka.cluster.MemberStatus;
+import java.util.HashSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import dev.ringo.membership.KnownNode;
+import dev.ringo.membership.KnownNodes;
+import dev.ringo.membership.Voter;
+import dev.ringo.membership.KnownNode.State;
+import dev.ringo.cluster.NodeRegistry.Exchange;
+import dev.ringo.cluster.NodeRegistry.Exchanged;
 import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
@@ -54,6 +66,9 @@ public final class ClusterView implements Extension {
 
   private static final String NAME = "ringo-cluster-view";
 
+  /** The {@link #absence} of a forgotten store, which exceeds every timeout. */
+  public static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
+
   private enum Refresh {
     INSTANCE
   }
@@ -91,6 +106,17 @@ public final class ClusterView implements Extension {
   private final Map<String, Long> missingSince = new ConcurrentHashMap<>();
   private final Logger log = LoggerFactory.getLogger(ClusterView.class);
   private final ProcessExits exits;
+  private final NodeRegistry registry;
+  private final boolean isInMemory;
+
+  /** The processes that the registry gossips with. Only the listener uses it. */
+  private Set<UniqueAddress> peers = Set.of();
+
+  /** The addresses of running nodes, while this node waits for enough of them to form a cluster. */
+  private volatile Optional<List<String>> waitingWith = Optional.empty();
+
+  /** The forgotten nodes of which only the address was known. */
+  private final Set<String> forgottenUnidentified = ConcurrentHashMap.newKeySet();
 
   private ClusterView(ActorSystem<?> system) {
     this.cluster = Cluster.get(system);
@@ -102,6 +128,9 @@ public final class ClusterView implements Extension {
         Membership.of(cluster.state(), leaving, hosts -> Ring.of(hosts, tokensPerNode));
     this.featureLevels = readFeatureLevels();
     this.exits = ProcessExits.get(system);
+    this.isInMemory =
+        self().isPresent() && !system.settings().config().getBoolean("ringo.store.on-disk");
+    this.registry = new NodeRegistry(system, () -> localActor(NAME).tell(Refresh.INSTANCE));
     this.listener = PermanentActor.start(system, listener(), NAME, Props.empty());
   }
 
@@ -149,12 +178,22 @@ public final class ClusterView implements Extension {
     if (event instanceof Leaving other) {
       leaving.add(other.store());
     } else if (event instanceof Forget lost) {
-      absences.forget(lost.node());
-      unseen.forget(lost.node());
+      markForgotten(lost.node());
+    } else if (event instanceof MemberEvent change && hasHandedOver(change)) {
+      Voter store = StoreMembers.voterOf(change.member()).orElseThrow();
+      registry.update(known -> known.mark(node -> node.store().equals(store), State.RETIRED));
     } else if (isSelfLeaving) {
       announceLeaving();
     }
     refresh();
+  }
+
+  /** Whether a store has finished its handover: only then does it leave the Akka cluster. */
+  private boolean hasHandedOver(MemberEvent event) {
+    MemberStatus status =
+        event instanceof MemberRemoved removed ? removed.previousStatus() : event.member().status();
+    return (status.equals(MemberStatus.leaving()) || status.equals(MemberStatus.exiting()))
+        && Membership.storeOf(event.member().getRoles()).filter(leaving::contains).isPresent();
   }
 
   private void refresh() {
@@ -165,12 +204,41 @@ public final class ClusterView implements Extension {
     List<Long> sameProcesses = now.storesNotRestartedSince(membership);
     featureLevels = readFeatureLevels();
     membership = now;
-    absences.update(membership, exits::isProvenDead, leaving);
+    absences.update(membership, exits::isProvenDead);
     leaving.retainAll(sameProcesses);
     unseen.update(
         now.addresses().values().stream().map(member -> hostPort(member.address())).toList());
+    updateRegistry(now);
     askForUnseen();
     updateMissing();
+  }
+
+  private void updateRegistry(Membership now) {
+    Predicate<NodeId> speaksFor = node -> isSelf(node) || !supports(node, Feature.KNOWN_NODES);
+    Predicate<Voter> hasLostMemory =
+        store -> isInMemory && absences.isDead(store.node(), store.store());
+    registry.update(known -> new NodeTracker(now).track(known, speaksFor, hasLostMemory));
+    registry.get().addressesOf(State.FORGOTTEN, State.RETIRED).forEach(unseen::forget);
+    // Once this member is up, all others know of it, and include it in their surveys.
+    Set<UniqueAddress> reachable =
+        cluster.selfMember().status().equals(MemberStatus.up())
+            ? otherRegistries(now).map(now.addresses()::get).collect(Collectors.toSet())
+            : Set.of();
+    if (!reachable.equals(peers)) {
+      peers = reachable;
+      Map<UniqueAddress, ActorRef<Object>> actors = new HashMap<>();
+      reachable.forEach(peer -> actors.put(peer, actorAt(peer.address(), NodeRegistry.NAME)));
+      registry.setPeers(actors);
+    }
+  }
+
+  private Stream<NodeId> otherRegistries(Membership now) {
+    return now.reachable().stream()
+        .filter(node -> !isSelf(node) && supports(node, Feature.KNOWN_NODES));
+  }
+
+  private boolean isSelf(NodeId node) {
+    return Membership.nodeOf(cluster.selfMember().getRoles()).filter(node::equals).isPresent();
   }
 
   private Map<UniqueAddress, Integer> readFeatureLevels() {
@@ -191,7 +259,7 @@ public final class ClusterView implements Extension {
     return membership.addresses().keySet().stream().allMatch(node -> supports(node, feature));
   }
 
-  private static String hostPort(Address address) {
+  static String hostPort(Address address) {
     return address.getHost().orElse("") + ":" + address.getPort().orElse(0);
   }
 
@@ -236,9 +304,113 @@ public final class ClusterView implements Extension {
         .toList();
   }
 
-  /** Removes a lost node from the missing nodes of all members. */
-  public void forget(String node) {
+  /**
+   * Declares a node lost, on all members. Completes when the reachable stores have saved that or
+   * timed out, and fails if this node cannot save it.
+   *
+   * @param node its name, or its address if nothing else is known
+   * @param stores stores of the node that replica sets refer to, which may be unknown otherwise
+   */
+  public CompletionStage<Void> forget(String node, List<Voter> stores, Duration timeout) {
+    List<KnownNode> unknown =
+        stores.stream()
+            .filter(store -> registry.get().find(store).isEmpty())
+            .map(store -> KnownNode.joined(store, node, ""))
+            .toList();
+    registry.update(known -> known.merge(unknown));
+    markForgotten(node);
     tellAll(new Forget(node));
+    listener.tell(Refresh.INSTANCE);
+    Function<ActorRef<Exchanged>, Exchange> save = to -> new Exchange(registry.get().all(), to);
+    CompletionStage<Optional<Exchanged>> local = askLocal(NodeRegistry.NAME, save, timeout);
+    for (NodeId other : otherRegistries(membership).toList()) {
+      local = local.thenCombine(ask(other, NodeRegistry.NAME, save, timeout), (own, theirs) -> own);
+    }
+    return local.thenAccept(
+        reply -> {
+          if (reply.filter(Exchanged::saved).isEmpty()) {
+            throw new IllegalStateException(
+                node + " is forgotten, but this node has not saved that yet: check its disk");
+          }
+        });
+  }
+
+  private void markForgotten(String name) {
+    if (unidentified().contains(name)) {
+      forgottenUnidentified.add(name);
+      unseen.forget(name);
+    }
+    Predicate<KnownNode> isLost =
+        node ->
+            (node.name().equals(name) || node.address().equals(name))
+                && !membership.reaches(node.store());
+    registry.update(known -> known.mark(isLost, State.FORGOTTEN));
+  }
+
+  /** Whether an operator has declared a store lost, and it is not a member. */
+  public boolean isForgotten(NodeId node, long store) {
+    Voter voter = new Voter(node, store);
+    return !membership.contains(voter)
+        && registry.get().find(voter).filter(it -> it.state() == State.FORGOTTEN).isPresent();
+  }
+
+  /** Returns the names of the forgotten nodes that have not returned. */
+  public List<String> forgottenNodes() {
+    return registry.get().in(State.FORGOTTEN).map(KnownNode::name).distinct().sorted().toList();
+  }
+
+  /** Returns the addresses of forgotten nodes, as {@code HOST:PORT}, unless they are in use. */
+  public Set<String> forgottenAddresses() {
+    Set<String> addresses = new HashSet<>(forgottenUnidentified);
+    registry.get().in(State.MEMBER).forEach(node -> addresses.remove(node.address()));
+    addresses.addAll(registry.get().addressesOf(State.FORGOTTEN));
+    addresses.remove("");
+    return addresses;
+  }
+
+  /** Returns all stores that this member remembers, including former ones. */
+  public KnownNodes known() {
+    return registry.get();
+  }
+
+  /** Returns the nodes that belong to the cluster, whether they are running or not. */
+  public Set<NodeId> knownNodes() {
+    return known().in(State.MEMBER).map(node -> node.store().node()).collect(Collectors.toSet());
+  }
+
+  /**
+   * Whether more than half of the {@link #knownNodes} are reachable members. At most one side of a
+   * network partition has such a majority, unless an operator forgets the other side.
+   */
+  public boolean reachesMajorityOfKnownNodes() {
+    return known().hasMajority(membership::reaches, unidentified().size());
+  }
+
+  /** Returns the addresses of missing nodes that only an earlier release has seen. */
+  private List<String> unidentified() {
+    return unseen.missing().stream()
+        .filter(address -> known().all().stream().noneMatch(it -> it.address().equals(address)))
+        .toList();
+  }
+
+  /**
+   * Records that this node has restarted, and waits for more of its last members.
+   *
+   * @param running the addresses of those that are running, as {@code HOST:PORT}
+   */
+  public void waitForMajority(List<String> running) {
+    waitingWith = Optional.of(running);
+    listener.tell(Refresh.INSTANCE);
+  }
+
+  /** Ends {@link #waitForMajority}: the node has joined, and can serve requests. */
+  public void endWaitForMajority() {
+    waitingWith = Optional.empty();
+  }
+
+  /** Whether this node serves only the requests that an operator needs to forget lost nodes. */
+  public boolean isWaitingForMajority() {
+    return waitingWith.isPresent();
   }
 
   private void updateMissing() {
@@ -263,9 +435,19 @@ public final class ClusterView implements Extension {
         now.addresses().keySet().stream()
             .filter(node -> !now.reachable().contains(node))
             .map(this::nameOf);
-    return Stream.concat(
-            Stream.concat(unreachable, absences.missing().stream()).map(NodeName::toString),
-            unseen.missing().stream())
+    List<String> running = waitingWith.orElse(List.of());
+    // A node that has not joined yet cannot tell who is missing.
+    boolean canTell = self().isEmpty() || !now.stores().isEmpty() || isWaitingForMajority();
+    Stream<String> absent =
+        new NodeTracker(now)
+            .missing(known(), missingSince::containsKey)
+            .filter(node -> canTell)
+            .filter(node -> !isSelf(node.store().node()) && !running.contains(node.address()))
+            .map(KnownNode::name);
+    return Stream.of(unreachable.map(NodeName::toString), absent, unidentified().stream())
+        .flatMap(names -> names)
+        .filter(name -> !running.contains(name))
+        .distinct()
         .sorted()
         .toList();
   }
@@ -298,9 +480,9 @@ public final class ClusterView implements Extension {
     return System.nanoTime() - joinedNanos > rebalanceDelay.toNanos();
   }
 
-  /** Returns how long a store has been absent; zero if it is present. */
+  /** Returns how long a store has been absent: zero if present, {@link #FOREVER} if forgotten. */
   public Duration absence(NodeId node, long store) {
-    return absences.of(node, store);
+    return isForgotten(node, store) ? FOREVER : absences.of(node, store);
   }
 
   /** Reuses the last ring if possible, as a new one costs a few milliseconds. */
@@ -354,7 +536,21 @@ public final class ClusterView implements Extension {
   /** Asks a well-known actor on a node; empty if it is not there or does not respond in time. */
   public <Q, A> CompletionStage<Optional<A>> ask(
       NodeId node, String name, Function<ActorRef<A>, Q> request, Duration timeout) {
-    Optional<ActorRef<Q>> actor = actorOn(node, name);
+    return ask(this.<Q>actorOn(node, name), request, timeout);
+  }
+
+  /** Like {@link #ask}, for an actor of this process, which need not be a member. */
+  public <Q, A> CompletionStage<Optional<A>> askLocal(
+      String name, Function<ActorRef<A>, Q> request, Duration timeout) {
+    return ask(Optional.of(this.<Q>localActor(name)), request, timeout);
+  }
+
+  private <T> ActorRef<T> localActor(String name) {
+    return actorAt(cluster.selfMember().address(), name);
+  }
+
+  private <Q, A> CompletionStage<Optional<A>> ask(
+      Optional<ActorRef<Q>> actor, Function<ActorRef<A>, Q> request, Duration timeout) {
     return actor.isEmpty()
         ? CompletableFuture.completedFuture(Optional.empty())
         : AskPattern.ask(actor.get(), request::apply, timeout, system.scheduler())

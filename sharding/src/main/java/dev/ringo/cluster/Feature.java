@@ -22,6 +22,9 @@ public enum Feature {
 
   /** The announcement of a key that is about to be erased. */
   ERASURE_HINTS(1),
+
+  /** Gossip about the known and the forgotten nodes. */
+  KNOWN_NODES(2),
   ;
 
   /** The feature level of this release. */

@@ -1,5 +1,6 @@
 package dev.ringo.cluster;
 
+import dev.ringo.membership.Voter;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
@@ -64,6 +65,16 @@ public record Membership(
    */
   public boolean isFirstNodeReachable(ChunkId chunk) {
     return !ring.isEmpty() && reachable.contains(ring.ownerOf(chunk.shard()));
+  }
+
+  /** Whether a store is a member. */
+  public boolean contains(Voter store) {
+    return Long.valueOf(store.store()).equals(stores.get(store.node()));
+  }
+
+  /** Whether a store is a member that the failure detector reaches. */
+  public boolean reaches(Voter store) {
+    return contains(store) && reachable.contains(store.node());
   }
 
   /** Returns the stores whose process has not changed since an earlier membership. */

@@ -1,5 +1,9 @@
 package dev.ringo.cluster;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import dev.ringo.membership.KnownNode;
+import dev.ringo.membership.KnownNodes;
 import akka.actor.ActorSystem;
 import akka.actor.Address;
 import akka.actor.setup.Setup;
@@ -29,6 +33,7 @@ import org.slf4j.LoggerFactory;
  * Persists a store's votes, in the file {@code votes} or, without a disk, in this object, which all
  * actor systems of a process share. It also holds the addresses of other stores, to find them again
  * after a network partition, and the former voters, on disk in the file {@code former-voters}.
+ * The {@link KnownNodes} are kept likewise, in the file {@code known-nodes}.
  */
 public final class VoteStorage extends Setup {
 
@@ -36,6 +41,7 @@ public final class VoteStorage extends Setup {
 
   private static final String VOTES = "votes";
   private static final String FORMER_VOTERS = "former-voters";
+  private static final String KNOWN_NODES = "known-nodes";
 
   /**
    * Maximum size of each set, which is cleared when it is exceeded. Current members are soon
@@ -44,6 +50,7 @@ public final class VoteStorage extends Setup {
   private static final int MAX_KNOWN = 1_000;
 
   private volatile State state = State.NEW;
+  private volatile KnownNodes knownNodes = KnownNodes.NONE;
 
   /** Present and former addresses of stores. */
   private final Set<Address> addresses = ConcurrentHashMap.newKeySet();
@@ -179,6 +186,56 @@ public final class VoteStorage extends Setup {
     all.removeAll(leaving);
     all.addAll(leaving);
     return List.copyOf(all.subList(Math.max(0, all.size() - MAX_KNOWN), all.size()));
+  }
+
+  /** Reads the known nodes. Other stores will send those whose lines are damaged. */
+  KnownNodes readKnownNodes(ActorSystem system) {
+    Optional<Path> file = file(system, KNOWN_NODES).filter(Files::exists);
+    try {
+      String text =
+          file.isEmpty() ? "" : new String(Files.readAllBytes(file.get()), StandardCharsets.UTF_8);
+      return knownNodes.merge(text.lines().flatMap(VoteStorage::parse).toList());
+    } catch (IOException e) {
+      LOG.warn("{} cannot be read and will be rewritten: {}", file.get(), e.toString());
+      return knownNodes;
+    }
+  }
+
+  private static Stream<KnownNode> parse(String line) {
+    String[] fields = line.split("[ /]", 7);
+    try {
+      return Stream.of(
+          new KnownNode(
+              new Voter(NodeId.parse(fields[0]), Long.parseUnsignedLong(fields[1], 16)),
+              fields[6],
+              fields[5],
+              KnownNode.State.valueOf(fields[2]),
+              Long.parseLong(fields[3]),
+              Long.parseLong(fields[4])));
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      LOG.warn("Ignoring a damaged line in the file {}: {}", KNOWN_NODES, e.toString());
+      return Stream.empty();
+    }
+  }
+
+  private static String format(KnownNode node) {
+    return Stream.<Object>of(
+            node.store(),
+            node.state(),
+            node.version(),
+            node.forgottenAt(),
+            node.address(),
+            node.name())
+        .map(Object::toString)
+        .collect(Collectors.joining(" ", "", "\n"));
+  }
+
+  /** Writes the known nodes, durably if the node has a disk. Throws an UncheckedIOException. */
+  void writeKnownNodes(ActorSystem system, KnownNodes known) {
+    knownNodes = known;
+    String text = known.all().stream().map(VoteStorage::format).collect(Collectors.joining());
+    file(system, KNOWN_NODES)
+        .ifPresent(file -> replace(file, text.getBytes(StandardCharsets.UTF_8)));
   }
 
   private static void replace(Path file, byte[] contents) {

@@ -184,7 +184,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   }
 
   private Behavior<OwnerMessage> onRequest(Request request) {
-    closeIfRemoved();
+    closeIfObsolete();
     if (owned != null && owned.isServing()) {
       serve(request);
     } else if (request instanceof CreateChunk create) {
@@ -200,7 +200,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   }
 
   private Behavior<OwnerMessage> onReconcile(Reconcile request) {
-    closeIfRemoved();
+    closeIfObsolete();
     if (owned != null && owned.isServing()) {
       owned.reconcile(request);
     }
@@ -413,16 +413,19 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     }
   }
 
-  private void closeIfRemoved() {
+  private void closeIfObsolete() {
     if (owned != null && catalog.isRemoved(owned.info())) {
       owned.close();
       owned = null;
       waiting.refuseAll(ReadStatus.NO_SUCH_DOMAIN);
+    } else if (owned != null && owned.mayBeSuperseded()) {
+      waiting.requestReconcile();
+      stepDown();
     }
   }
 
   private Behavior<OwnerMessage> onTick() {
-    closeIfRemoved();
+    closeIfObsolete();
     waiting.refuseTimedOut();
     if (owned != null) {
       owned.tick();

@@ -65,6 +65,7 @@ final class OwnedChunk extends Replicators {
 
   private final long startedNanos = System.nanoTime();
   private final Duration takeoverTimeout;
+  private final long forgetVersion;
 
   /** The last time when entries were committed, or none were waiting for that. */
   private long progressNanos = System.nanoTime();
@@ -101,6 +102,7 @@ final class OwnedChunk extends Replicators {
     this.id = info.id();
     this.ownership = new Ownership(found.epoch(), info, found.replicaSet(), this);
     this.chunk = new ChunkContext(context, info, ownership, settings, limits);
+    this.forgetVersion = chunk.view().known().forgetVersion();
     this.placement = new ReplicaPlacement(chunk);
     this.service = info.isTable() ? new OwnedTable(chunk) : new OwnedDomain(chunk);
     // Two entities that compete for a chunk need different timeouts.
@@ -124,6 +126,14 @@ final class OwnedChunk extends Replicators {
   boolean isServing() {
     return ownership.phase() == Ownership.Phase.SERVING
         && (chunk.deduplication().isLoaded() || ownership.isSealed());
+  }
+
+  /**
+   * Whether this node has learned of a forgotten node since it claimed a table's partition. The
+   * forgotten node may be this one, and the table may have continued elsewhere.
+   */
+  boolean mayBeSuperseded() {
+    return info.isTable() && forgetVersion != chunk.view().known().forgetVersion();
   }
 
   /** Whether puts can be accepted or refused now, rather than wait. */

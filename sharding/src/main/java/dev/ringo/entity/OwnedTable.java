@@ -102,7 +102,11 @@ final class OwnedTable implements ChunkService {
     ReplicaId replica = ask.replica();
     boolean mayDrop =
         ownership.mayDrop(replica, ask.promised(), ask.log(), ask.forced(), () -> false);
-    if (ownership.isConflictingCreation(replica, ask.log())) {
+    if (ownership.isDivergent(replica, ask.log(), ask.forced())) {
+      if (!chunk.settings().reconciliation().onDisk()) {
+        // Memory has no quarantine. An operator has given up the writes of a forgotten replica.
+        return !ownership.isConflictingCreation(replica, ask.log());
+      }
       QuarantineReplica.Conflict conflict =
           new QuarantineReplica.Conflict(replica, chunk.info(), ownership.epoch());
       chunk

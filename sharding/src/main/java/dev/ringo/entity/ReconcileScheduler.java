@@ -60,7 +60,7 @@ final class ReconcileScheduler {
   private static final int MOVES_AHEAD = 3;
 
   /** The state of the cluster; all replicas are examined when it changes. */
-  private record ClusterState(Membership membership, List<String> missing, boolean mayRebalance) {}
+  private record ClusterState(Membership membership, List<String> missing, long forgetVersion, boolean mayRebalance) {}
 
   /** The first report of a suspect replica, and the epoch that it followed then. */
   private record FirstReport(long time, Epoch promised) {}
@@ -144,7 +144,7 @@ final class ReconcileScheduler {
 
   /** Does what is due, and returns the time until more is. */
   private Duration run() {
-    ClusterState state = new ClusterState(view.membership(), view.missing(), mayRebalance());
+    ClusterState state = new ClusterState(view.membership(), view.missing(), view.known().forgetVersion(), mayRebalance());
     if (!state.equals(examinedState) || now() >= nextPass) {
       examineAll(state);
     }

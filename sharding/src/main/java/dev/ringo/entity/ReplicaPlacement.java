@@ -97,6 +97,11 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
     return absence(replica).compareTo(settings.forcedRecoveryAfter()) > 0;
   }
 
+  @Override
+  public boolean isDeclaredLost(ReplicaId replica) {
+    return view.isForgotten(replica.node(), replica.store());
+  }
+
   private boolean isDead(ReplicaId replica) {
     return view.isDead(replica.node(), replica.store());
   }

@@ -1,5 +1,6 @@
 package dev.ringo.entity;
 
+import dev.ringo.membership.Voter;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import dev.ringo.cluster.ClusterView;
@@ -39,6 +40,14 @@ final class SurveyedNodes implements PreparedCreation.Nodes {
   @Override
   public boolean isReachable(NodeId node) {
     return view.membership().reachable().contains(node);
+  }
+
+  @Override
+  public boolean wasDeclaredLost(ReplicaId replica) {
+    return view.known()
+        .find(new Voter(replica.node(), replica.store()))
+        .filter(node -> node.forgottenAt() > 0)
+        .isPresent();
   }
 
   @Override

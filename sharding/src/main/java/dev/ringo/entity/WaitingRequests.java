@@ -105,6 +105,8 @@ final class WaitingRequests {
     // A new domain would hide the values of an existing one on absent nodes.
     boolean mayExist =
         listed.isEmpty() && view.mayBeMissingDomains(create.info().replicationFactor());
+    // The logs of a table that both sides of a network partition created cannot be merged.
+    mayExist |= listed.isEmpty() && create.info().isTable() && !view.reachesMajorityOfKnownNodes();
     if (!hasQuorum || mayExist) {
       create.refuse(ReadStatus.UNAVAILABLE, self);
       return false;

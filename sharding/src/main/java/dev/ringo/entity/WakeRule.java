@@ -1,5 +1,6 @@
 package dev.ringo.entity;
 
+import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
@@ -76,7 +77,7 @@ record WakeRule(
       return Optional.empty();
     }
     Role role = isPrimary(replica.replica(), survivors, placement) ? Role.PRIMARY : Role.BACKUP;
-    if (!hasMajority && !replica.isClosed() && !replica.info().isTable()) {
+    if (!hasMajority && !replica.isClosed() && mayBeForced(replica)) {
       // The chunk is unavailable until its forced recovery, which needs no spare node.
       return Optional.of(new Need(survivors.size(), role, false, replica.entries().entryBytes()));
     }
@@ -111,10 +112,16 @@ record WakeRule(
     return Optional.of(new Need(survivors.size(), role, isMove, replica.entries().entryBytes()));
   }
 
+  private boolean mayBeForced(PublishedReplica replica) {
+    return !replica.info().isTable()
+        || replica.replicas().members().stream()
+            .allMatch(one -> isPresent(one) || absence.apply(one).equals(ClusterView.FOREVER));
+  }
+
   /**
    * Whether an owner could only remove lost replicas from the set, which would then have to be
-   * copied again if their nodes return. A table needs the smaller majority, as it has no forced
-   * recovery.
+   * copied again if their nodes return. A table needs the smaller majority, as its forced
+   * recovery needs an operator.
    */
   private boolean lacksSpareNode(
       ChunkInfo chunk, List<ReplicaId> survivors, List<NodeId> placement) {

@@ -117,7 +117,9 @@ final class Quarantine extends AbstractBehavior<Quarantine.Command> {
   }
 
   private boolean isLost(ReplicaId replica) {
-    return !isTable && view.absence(replica.node(), replica.store()).compareTo(lostAfter) > 0;
+    return isTable
+        ? view.isForgotten(replica.node(), replica.store())
+        : view.absence(replica.node(), replica.store()).compareTo(lostAfter) > 0;
   }
 
   @Override

@@ -123,7 +123,7 @@ record ReplicaClaims(
   }
 
   /**
-   * Quarantines a replica from a conflicting creation of a table. Keeps an in-memory replica, whose
+   * Quarantines a replica with a divergent log of a table. Keeps an in-memory replica, whose
    * values would be destroyed, and a replica of a domain or of a table with other parameters.
    */
   void quarantineConflicting(ReplicaHost.QuarantineReplica.Conflict conflict) {
@@ -134,8 +134,8 @@ record ReplicaClaims(
         && localReplica.info().equals(conflict.served())
         && promiseStore.promises().createdFor(chunk).equals(Optional.of(conflict.replica()))) {
       String message =
-          "Two parts of the cluster created the table {}: quarantining the local replica of"
-              + " {}";
+          "The table {} was created or recovered without this node: quarantining the local replica"
+              + " of {}, whose writes cannot be merged";
       context.getLog().error(message, localReplica.info().domain(), chunk);
       replicas.quarantineConflicting(chunk, conflict.epoch());
     }

@@ -140,7 +140,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
   public record QuarantineReplica(ChunkId chunk, Optional<Conflict> conflict) implements Command {
 
     /**
-     * A replica from another creation of a table than the one that the owner of an epoch serves.
+     * A replica with another log of a table than the one that the owner of an epoch serves.
      */
     public record Conflict(ReplicaId replica, ChunkInfo served, Epoch epoch) {}
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.Address;
 import akka.cluster.UniqueAddress;
 import dev.ringo.ring.NodeId;
-import dev.ringo.ring.NodeName;
 import dev.ringo.ring.Ring;
 import java.util.Map;
 import java.util.Set;
@@ -17,13 +16,12 @@ final class AbsencesTest {
 
   private static final NodeId A = NodeId.parse("0a".repeat(16));
   private static final NodeId B = NodeId.parse("0b".repeat(16));
-  private static final String NAME_OF_B = new NodeName(B, "host").toString();
 
   private final Absences absences = new Absences();
 
   private void see(Set<NodeId> members, Set<NodeId> reachable) {
     absences.update(
-        membership(members, reachable, AbsencesTest::addressOf), member -> false, Set.of());
+        membership(members, reachable, AbsencesTest::addressOf), member -> false);
   }
 
   private static Membership membership(
@@ -48,30 +46,13 @@ final class AbsencesTest {
   }
 
   @Test
-  void aRemovedNodeIsMissingUntilItIsForgotten() {
+  void aStoreIsAbsentOnlyWhileItIsNoMember() {
+    see(Set.of(A, B), Set.of(A));
+    assertThat(absences.of(B, B.hashCode())).isZero();
+    see(Set.of(A), Set.of(A));
+    assertThat(absences.of(B, B.hashCode())).isPositive();
     see(Set.of(A, B), Set.of(A, B));
-    see(Set.of(A), Set.of(A));
-    assertThat(absences.missing()).extracting(NodeName::id).containsExactly(B);
-    absences.forget(NAME_OF_B);
-    assertThat(absences.missing()).isEmpty();
-  }
-
-  @Test
-  void aForgottenMemberIsNotMissingAfterItsRemoval() {
-    see(Set.of(A, B), Set.of(A));
-    absences.forget(NAME_OF_B);
-    see(Set.of(A, B), Set.of(A));
-    see(Set.of(A), Set.of(A));
-    assertThat(absences.missing()).isEmpty();
-  }
-
-  @Test
-  void aForgottenNodeThatRejoinedCanBeMissingAgain() {
-    see(Set.of(A, B), Set.of(A));
-    absences.forget(NAME_OF_B);
-    see(Set.of(A, B), Set.of(A, B));
-    see(Set.of(A), Set.of(A));
-    assertThat(absences.missing()).extracting(NodeName::id).containsExactly(B);
+    assertThat(absences.of(B, B.hashCode())).isZero();
   }
 
   /** A store that announced it was leaving, crashed and restarted is no longer leaving. */

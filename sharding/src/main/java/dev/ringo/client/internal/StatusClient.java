@@ -337,14 +337,15 @@ abstract class StatusClient extends AbstractRingoClient {
   @Override
   public final CompletionStage<Boolean> forget(String node, Duration timeout) {
     return health(timeout)
-        .thenApply(
+        .thenCompose(
             health -> {
               Set<String> missing =
                   health.missingNodes().stream().map(MissingNode::name).collect(Collectors.toSet());
-              if (missing.contains(node)) {
-                forceRemove(node, missing);
+              if (!missing.contains(node)) {
+                return CompletableFuture.completedFuture(false);
               }
-              return missing.contains(node);
+              forceRemove(node, missing);
+              return view.forget(node, List.of(), timeout).thenApply(saved -> true);
             });
   }
 
@@ -359,7 +360,6 @@ abstract class StatusClient extends AbstractRingoClient {
         .filter(member -> nameOf(member).equals(node))
         .map(ForgetNode::new)
         .forEach(lost -> voter.ifPresent(id -> view.tell(id, VotedDowning.VOTER, lost)));
-    view.forget(node);
   }
 
   private String nameOf(NodeId node) {

@@ -131,6 +131,11 @@ final class UnlistedDomainsTest {
           .isInstanceOf(TableNotCreated.class)
           .asString()
           .contains("missing nodes: 127.0.0.1:1");
+      assertThat(await(table.create(TableOptions.within(BRIEF).onAllNodes())))
+          .as("a minority creates no table")
+          .isInstanceOf(TableNotCreated.class);
+      assertThat(await(client.forget("127.0.0.1:1", AWAIT_TIMEOUT))).isTrue();
+      assertThat(await(client.forget("127.0.0.1:2", AWAIT_TIMEOUT))).isTrue();
       assertThat(await(table.create(TableOptions.within(AWAIT_TIMEOUT).onAllNodes())))
           .isInstanceOf(TableCreated.class);
     }

@@ -1,0 +1,55 @@
+package dev.ringo.membership;
+
+import java.util.Comparator;
+import com.fasterxml.jackson.annotation.JsonProperty;
+
+/**
+ * What the cluster remembers about a present or former store.
+ *
+ * @param name the node's name, as operators see it
+ * @param address its last cluster address, as {@code HOST:PORT}
+ * @param version the Lamport time of the last change; 0 if nothing has changed since it joined
+ * @param forgottenAt the version at which an operator last forgot it; 0 if none ever did
+ */
+public record KnownNode(
+    @JsonProperty("store") Voter store,
+    @JsonProperty("name") String name,
+    @JsonProperty("address") String address,
+    @JsonProperty("state") State state,
+    @JsonProperty("version") long version,
+    @JsonProperty("forgottenAt") long forgottenAt) {
+
+  /** Of two concurrent changes, the later state in this list wins. */
+  public enum State {
+    /** Counts for the majority, and is missing while it is absent. */
+    MEMBER,
+    /** Its process has exited with all its data in memory. It is missing, but cannot return. */
+    DEAD,
+    /** It has handed over its replicas, or a new store has taken its node id or address. */
+    RETIRED,
+    /** An operator has declared it lost. */
+    FORGOTTEN
+  }
+
+  private static final Comparator<KnownNode> BY_AGE =
+      Comparator.comparingLong(KnownNode::version)
+          .thenComparing(KnownNode::state)
+          .thenComparing(KnownNode::address)
+          .thenComparing(KnownNode::name);
+
+  /** Returns the record of a store that has just joined. */
+  public static KnownNode joined(Voter store, String name, String address) {
+    return new KnownNode(store, name, address, State.MEMBER, 0, 0);
+  }
+
+  KnownNode in(State next, long at) {
+    return new KnownNode(
+        store, name, address, next, at, next == State.FORGOTTEN ? at : forgottenAt);
+  }
+
+  KnownNode merge(KnownNode other) {
+    KnownNode newer = BY_AGE.compare(this, other) >= 0 ? this : other;
+    long forgotten = Math.max(forgottenAt, other.forgottenAt);
+    return new KnownNode(store, newer.name, newer.address, newer.state, newer.version, forgotten);
+  }
+}

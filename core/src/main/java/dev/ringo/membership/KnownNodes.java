@@ -1,0 +1,132 @@
+package dev.ringo.membership;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import dev.ringo.membership.KnownNode.State;
+
+/**
+ * The stores that belong to the cluster, whether they are running or not. Unlike the {@link
+ * Roster}, the set does not shrink when a store is merely absent, so only one side of a network
+ * partition has a majority of it, unless an operator forgets the other side.
+ *
+ * <p>Nodes exchange and {@link #merge} their sets in any order. A store that was written off and
+ * returns refutes that with a higher version, as in SWIM (Das, Gupta and Motivala 2002).
+ *
+ * <p>Pure and immutable.
+ */
+public record KnownNodes(Map<Voter, KnownNode> byStore) {
+
+  public static final KnownNodes NONE = new KnownNodes(Map.of());
+
+  /** The number of former members to remember. Those that departed first are dropped first. */
+  static final int MAX_FORMER = 256;
+
+  public KnownNodes {
+    byStore = Map.copyOf(byStore);
+  }
+
+  public List<KnownNode> all() {
+    return List.copyOf(new TreeMap<>(byStore).values());
+  }
+
+  public Stream<KnownNode> in(State... states) {
+    return byStore.values().stream().filter(node -> List.of(states).contains(node.state()));
+  }
+
+  public Optional<KnownNode> find(Voter store) {
+    return Optional.ofNullable(byStore.get(store));
+  }
+
+  /** Returns the set with the newer record of each store. */
+  public KnownNodes merge(Collection<KnownNode> others) {
+    if (others.stream().allMatch(node -> node.equals(byStore.get(node.store())))) {
+      return this;
+    }
+    Map<Voter, KnownNode> merged = new TreeMap<>(byStore);
+    others.forEach(node -> merged.merge(node.store(), node, KnownNode::merge));
+    List.copyOf(merged.values()).stream()
+        .filter(node -> node.state() != State.MEMBER)
+        .sorted(Comparator.comparingLong(KnownNode::version).reversed())
+        .skip(MAX_FORMER)
+        .forEach(node -> merged.remove(node.store()));
+    return new KnownNodes(merged);
+  }
+
+  /** Returns the set with the selected stores in another state. */
+  public KnownNodes mark(Predicate<KnownNode> selected, State state) {
+    return merge(
+        byStore.values().stream()
+            .filter(node -> node.state() != state && selected.test(node))
+            .map(node -> node.in(state, nextVersion()))
+            .toList());
+  }
+
+  private long nextVersion() {
+    return 1 + byStore.values().stream().mapToLong(KnownNode::version).max().orElse(0);
+  }
+
+  /** Records that a store is certainly a member now, under this name and address. */
+  public KnownNodes confirm(KnownNode member) {
+    KnownNode known = byStore.getOrDefault(member.store(), member);
+    boolean isCurrent =
+        known.state() == State.MEMBER
+            && known.name().equals(member.name())
+            && known.address().equals(member.address());
+    return merge(List.of(isCurrent ? known : member.in(State.MEMBER, nextVersion())));
+  }
+
+  /**
+   * Retires the absent stores whose node id has another store, or whose address a new store has
+   * taken. A known store that only moved to the address replaces nothing.
+   *
+   * @param serving the members that are up
+   */
+  public KnownNodes retireReplaced(Collection<KnownNode> serving, Predicate<Voter> isMember) {
+    return mark(
+        old ->
+            old.state() != State.FORGOTTEN
+                && !isMember.test(old.store())
+                && serving.stream().anyMatch(member -> replaces(member, old)),
+        State.RETIRED);
+  }
+
+  private boolean replaces(KnownNode member, KnownNode old) {
+    return member.store().node().equals(old.store().node())
+        || (member.address().equals(old.address()) && member.equals(byStore.get(member.store())));
+  }
+
+  /**
+   * Whether the reachable stores are more than half of the known members.
+   *
+   * @param unidentified the number of further members, of which only an address is known
+   */
+  public boolean hasMajority(Predicate<Voter> isReachable, int unidentified) {
+    long reachable = in(State.MEMBER).map(KnownNode::store).filter(isReachable).count();
+    return 2 * reachable > in(State.MEMBER).count() + unidentified;
+  }
+
+  /** Returns the addresses of stores in some states, except those that a member has now. */
+  public Set<String> addressesOf(State... states) {
+    Set<String> addresses = new HashSet<>();
+    in(states).forEach(node -> addresses.add(node.address()));
+    in(State.MEMBER).forEach(node -> addresses.remove(node.address()));
+    return addresses;
+  }
+
+  /** Returns a number that changes whenever a store is forgotten. */
+  public long forgetVersion() {
+    long sum = 0;
+    for (KnownNode node : byStore.values()) {
+      sum += node.forgottenAt();
+    }
+    return sum;
+  }
+}

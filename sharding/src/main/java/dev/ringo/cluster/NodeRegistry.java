@@ -1,0 +1,145 @@
+package dev.ringo.cluster;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.UniqueAddress;
+import dev.ringo.extension.PermanentActor;
+import dev.ringo.rpc.ControlMessage;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import dev.ringo.membership.KnownNode;
+import dev.ringo.membership.KnownNodes;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+
+/**
+ * This member's copy of the {@link KnownNodes}. An actor saves each change, and exchanges the set
+ * with other stores by push-pull gossip. Thread-safe.
+ */
+final class NodeRegistry {
+
+  static final String NAME = "ringo-known-nodes";
+
+  private static final Logger LOG = LoggerFactory.getLogger(NodeRegistry.class);
+
+  /** The interval of exchanges with a random peer, which make up for lost messages. */
+  private static final Duration GOSSIP_INTERVAL = Duration.ofSeconds(10);
+
+  /** A member's set. The receiver merges and saves it, and replies with its own. */
+  record Exchange(List<KnownNode> nodes, ActorRef<Exchanged> replyTo) implements ControlMessage {}
+
+  record Exchanged(List<KnownNode> nodes, boolean saved) implements ControlMessage {}
+
+  private record Peers(Map<UniqueAddress, ActorRef<Object>> reachable) {}
+
+  private enum Signal {
+    CHANGED,
+    GOSSIP
+  }
+
+  private final akka.actor.ActorSystem system;
+  private final VoteStorage storage;
+  private final Runnable onLearned;
+  private final ActorRef<Object> actor;
+  private volatile KnownNodes known;
+
+  // Only the actor uses these.
+  private Map<UniqueAddress, ActorRef<Object>> peers = Map.of();
+  private KnownNodes saved;
+
+  /** Reads the saved set. {@code onLearned} is called when another member has changed it. */
+  NodeRegistry(ActorSystem<?> system, Runnable onLearned) {
+    this.system = system.classicSystem();
+    this.storage = VoteStorage.of(this.system);
+    this.onLearned = onLearned;
+    this.known = storage.readKnownNodes(this.system);
+    this.saved = known;
+    this.actor = PermanentActor.start(system, behavior(), NAME, DispatcherSelector.blocking());
+  }
+
+  KnownNodes get() {
+    return known;
+  }
+
+  /** Applies a change at once. It is saved and sent to all peers in the background. */
+  void update(UnaryOperator<KnownNodes> change) {
+    if (apply(change)) {
+      actor.tell(Signal.CHANGED);
+    }
+  }
+
+  private synchronized boolean apply(UnaryOperator<KnownNodes> change) {
+    KnownNodes before = known;
+    known = change.apply(before);
+    return !known.equals(before);
+  }
+
+  /** Sets the registries of the other reachable stores. */
+  void setPeers(Map<UniqueAddress, ActorRef<Object>> reachable) {
+    actor.tell(new Peers(reachable));
+  }
+
+  private Behavior<Object> behavior() {
+    return Behaviors.withTimers(
+        timers -> {
+          timers.startTimerWithFixedDelay(Signal.GOSSIP, GOSSIP_INTERVAL);
+          return Behaviors.receive(
+              (context, message) -> {
+                handle(message, context.getSelf().narrow());
+                return Behaviors.same();
+              });
+        });
+  }
+
+  private void handle(Object message, ActorRef<Exchanged> self) {
+    List<ActorRef<Object>> targets = new ArrayList<>();
+    if (message instanceof Exchange request) {
+      boolean isSaved = learn(request.nodes());
+      request.replyTo().tell(new Exchanged(known.all(), isSaved));
+    } else if (message instanceof Exchanged reply) {
+      learn(reply.nodes());
+    } else if (message instanceof Peers now) {
+      now.reachable().keySet().stream()
+          .filter(process -> !peers.containsKey(process))
+          .forEach(process -> targets.add(now.reachable().get(process)));
+      peers = now.reachable();
+    } else {
+      save();
+      targets.addAll(peers.values());
+      Collections.shuffle(targets);
+    }
+    targets.stream()
+        .limit(message == Signal.GOSSIP ? 1 : targets.size())
+        .forEach(peer -> peer.tell(new Exchange(known.all(), self)));
+  }
+
+  /** Merges another member's set, and returns whether the result is saved. */
+  private boolean learn(List<KnownNode> nodes) {
+    if (apply(current -> current.merge(nodes))) {
+      onLearned.run();
+    }
+    return save();
+  }
+
+  private boolean save() {
+    KnownNodes now = known;
+    try {
+      if (!now.equals(saved)) {
+        storage.writeKnownNodes(system, now);
+        saved = now;
+      }
+      return true;
+    } catch (UncheckedIOException e) {
+      LOG.warn("The known nodes could not be saved, which will be retried: {}", e.getMessage());
+      return false;
+    }
+  }
+}
