@@ -51,6 +51,14 @@ public interface RingoClient {
   /** Whether a majority of the storage nodes responds within the timeout. */
   CompletionStage<Boolean> isReady(Duration timeout);
 
+  /**
+   * Whether this node has restarted and waits for more of its last members. Until it has joined
+   * them, it can only report its health and forget lost nodes.
+   */
+  default boolean isWaitingForMajority() {
+    return false;
+  }
+
   /** Returns a domain with bytes as keys and values, without checking whether it exists. */
   default Domain<byte[], byte[]> domain(DomainName name) {
     return domain(name, Codec.bytes(), Codec.bytes());

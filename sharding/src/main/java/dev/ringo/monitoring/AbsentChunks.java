@@ -49,7 +49,7 @@ public record AbsentChunks(List<Long> words, List<Group> groups) {
 
   /** Counts the chunks that are absent on all of these nodes. Never counts too many. */
   static int onAll(List<AbsentChunks> nodes) {
-    BitSet hashes = intersection(nodes.stream().map(AbsentChunks::words));
+    BitSet hashes = hashesOnAll(nodes);
     Map<Integer, List<Group>> byNumber =
         nodes.stream()
             .flatMap(node -> node.groups.stream())
@@ -64,6 +64,11 @@ public record AbsentChunks(List<Long> words, List<Group> groups) {
       }
     }
     return exact + hashes.cardinality();
+  }
+
+  /** Returns the {@link #bitOf bits} of which none of these nodes has a chunk. */
+  static BitSet hashesOnAll(List<AbsentChunks> nodes) {
+    return intersection(nodes.stream().map(AbsentChunks::words));
   }
 
   private static BitSet intersection(Stream<List<Long>> bitmaps) {

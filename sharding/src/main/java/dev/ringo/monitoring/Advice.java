@@ -1,8 +1,6 @@
 package dev.ringo.monitoring;
 
 import dev.ringo.cluster.MissingNode;
-import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * Advice for an operator while something is wrong.
@@ -16,6 +14,7 @@ public record Advice(String works, String todo, String command, String page) {
 
   private static final String ALL = "Everything can be read and written.";
   private static final String NOTHING = "Nothing can be read or written.";
+  private static final String MOST_LOST = "run/most-nodes-lost";
 
   static final Advice WAIT =
       new Advice(ALL, "Wait: the replicas are being rebuilt.", "./ringo status", "run/monitor");
@@ -80,18 +79,27 @@ public record Advice(String works, String todo, String command, String page) {
 
   static Advice restartOrForget(ClusterHealth health) {
     long working = health.chunks() - health.unavailable();
-    List<String> missing = health.missingNodes().stream().map(MissingNode::name).toList();
-    return new Advice(
+    String works =
         working == 0
             ? "Nothing can be written. A get with read=any returns the data on the reachable"
                 + " nodes."
-            : "All other domains can be read and written.",
+            : "All other domains can be read and written.";
+    if (health.forgettable().isEmpty()) {
+      return health.unavailable() > 0
+          ? new Advice(
+              works, "Wait: the remaining replicas are taking over.", "./ringo status", MOST_LOST)
+          : new Advice(
+              works,
+              "If this persists, restore the affected domains and tables from a backup.",
+              "./ringo domains",
+              MOST_LOST);
+    }
+    return new Advice(
+        health.nodes() == 0 ? NOTHING : works,
         "Restart the missing nodes to recover without data loss. Continue without them"
             + " only if their disks are permanently lost: this command shows what would be"
             + " lost.",
-        missing.isEmpty()
-            ? "./ringo ring"
-            : missing.stream().collect(Collectors.joining(" ", "./ringo forget ", "")),
-        "run/most-nodes-lost");
+        "./ringo forget " + String.join(" ", health.forgettable()),
+        MOST_LOST);
   }
 }

@@ -1,5 +1,8 @@
 package dev.ringo.monitoring;
 
+import dev.ringo.catalog.CatalogEntry;
+import dev.ringo.ring.DomainName;
+import java.util.function.Supplier;
 import dev.ringo.cluster.MissingNode;
 import dev.ringo.monitoring.NodeHealth.CatchUpProgress;
 import dev.ringo.ring.NodeName;
@@ -54,6 +57,7 @@ public record ClusterHealth(
     List<MissingNode> missingNodes,
     boolean onDisk,
     Map<State, Instant> badSince,
+    Outage outage,
     IndexProgress index,
     RebuildProgress rebuild) {
 
@@ -103,6 +107,14 @@ public record ClusterHealth(
 
   /** Combines the members' reports with the nodes that the calling member considers missing. */
   public static ClusterHealth of(List<MemberReport> members, List<MissingNode> missingLocally) {
+    return of(members, missingLocally, List::of);
+  }
+
+  /** Also names the tables that have lost a partition. Reads the catalog only if a chunk is lost. */
+  public static ClusterHealth of(
+      List<MemberReport> members,
+      List<MissingNode> missingLocally,
+      Supplier<List<CatalogEntry>> catalog) {
     List<NodeHealth> reports = members.stream().flatMap(m -> m.health().stream()).toList();
     List<MissingNode> missingNodes = missingNodes(members, reports, missingLocally);
     List<NodeName> unreachable =
@@ -112,6 +124,9 @@ public record ClusterHealth(
             .toList();
     int nodes = (int) members.stream().filter(MemberReport::onRing).count();
     int joining = (int) members.stream().filter(MemberReport::joining).count();
+    long missing = missing(members, reports);
+    List<DomainName> lostTables =
+        missing == 0 ? List.of() : Outage.tablesWithoutReplica(catalog.get(), reports);
     long forceRecovered = missingNodes.isEmpty() ? 0 : sum(reports, NodeHealth::forced);
     return new ClusterHealth(
         reports.stream().mapToInt(NodeHealth::targetReplicas).max().orElse(0),
@@ -120,7 +135,7 @@ public record ClusterHealth(
         joining,
         members.size() - nodes - joining,
         sum(reports, NodeHealth::chunks),
-        missing(members, reports),
+        missing,
         Math.max(incomplete(reports), forceRecovered),
         sum(reports, NodeHealth::unavailable),
         forceRecovered,
@@ -137,8 +152,20 @@ public record ClusterHealth(
         missingNodes,
         reports.stream().anyMatch(report -> report.disk().totalBytes() > 0),
         badSince(reports),
+        reports.stream()
+            .map(NodeHealth::outage)
+            .reduce(new Outage(lostTables, List.of(), List.of(), false), Outage::plus),
         reports.stream().map(NodeHealth::index).reduce(IndexProgress.NONE, IndexProgress::plus),
         RebuildProgress.sum(reports.stream().map(NodeHealth::rebuild).toList()));
+  }
+
+  /** Returns the names that {@code ringo forget} accepts. */
+  public List<String> forgettable() {
+    return Stream.concat(
+            missingNodes.stream().map(MissingNode::name),
+            outage.awaited().stream().map(Outage.AwaitedStore::name))
+        .distinct()
+        .toList();
   }
 
   public State state() {

@@ -1,5 +1,6 @@
 package dev.ringo.monitoring;
 
+import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.MissingNode;
 import dev.ringo.monitoring.NodeHealth.CatchUpProgress;
 import dev.ringo.monitoring.ReplicaHealth.Flag;
@@ -37,6 +38,7 @@ final class HealthAggregator {
   /** The replicas whose contribution can change without a call of {@link #changed}. */
   private final Map<ChunkId, ReplicaHealth> unsettled = new LinkedHashMap<>();
 
+  private final Map<ChunkId, ReplicaHealth> unavailable = new HashMap<>();
   private final Map<Flag, Integer> counts = new EnumMap<>(Flag.class);
 
   /** The number of represented chunks for each replication factor. */
@@ -104,6 +106,9 @@ final class HealthAggregator {
   private ReplicaHealth add(ChunkId chunk, PublishedReplica replica, boolean isKnown) {
     ReplicaHealth health = ReplicaHealth.of(chunk, replica, topology, source);
     replicas.put(chunk, health);
+    if (health.is(Flag.UNAVAILABLE)) {
+      unavailable.put(chunk, health);
+    }
     // The catalog does not announce the deletion or expiry of a chunk that it does not list.
     if (health.isUnsettled() || !isKnown) {
       unsettled.put(chunk, health);
@@ -119,6 +124,7 @@ final class HealthAggregator {
     ReplicaHealth health = replicas.remove(chunk);
     if (health != null) {
       unsettled.remove(chunk);
+      unavailable.remove(chunk);
       sizes.remove(chunk, health.info());
       addToTotals(health, -1);
     }
@@ -136,6 +142,10 @@ final class HealthAggregator {
 
   private int count(Flag flag) {
     return counts.getOrDefault(flag, 0);
+  }
+
+  Outage outage(ClusterView view) {
+    return Outage.of(unavailable.values(), view, topology);
   }
 
   SizeTotals sizes() {
@@ -174,6 +184,7 @@ final class HealthAggregator {
         Map.of(),
         OutdatedReplicas.NONE,
         presence.report(refreshedNanos),
+        Outage.NONE,
         index,
         rebuild.sample(refreshedNanos));
   }

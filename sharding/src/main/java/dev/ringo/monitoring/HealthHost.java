@@ -1,5 +1,9 @@
 package dev.ringo.monitoring;
 
+import dev.ringo.cluster.Membership;
+import dev.ringo.ring.NodeId;
+import java.util.Map;
+import akka.cluster.typed.Cluster;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -99,12 +103,15 @@ public final class HealthHost {
   private final BadStateTimes badSince = new BadStateTimes();
   private final Cached<NodeHealth> health = new Cached<>(this::sum);
   private final HealthAggregator totals;
+  private final Map<NodeId, Long> ownStore;
 
   private HealthHost(ActorSystem<?> system) {
     view = ClusterView.get(system);
     local = LocalReplicaInventory.get(system);
     catalog = Catalog.get(system);
     store = StoreHealth.get(system);
+    long storeId = Membership.storeOf(Cluster.get(system).selfMember().getRoles()).orElse(0L);
+    ownStore = Map.of(view.self().orElseThrow().id(), storeId);
     totals = new HealthAggregator(view.self().orElseThrow().id(), new LocalSource());
     local.subscribe(totals::changed);
     catalog.subscribeToChunks(totals::changed);
@@ -151,7 +158,15 @@ public final class HealthHost {
 
   private void refresh() {
     lagging.retainOnly(chunk -> local.replicaOf(chunk).isPresent());
-    totals.refresh(Topology.of(view.membership()), System.nanoTime());
+    totals.refresh(topology(), System.nanoTime());
+  }
+
+  /** A node that waits to form a cluster reaches only itself. */
+  private Topology topology() {
+    Membership membership = view.membership();
+    return view.isWaitingForMajority() && membership.stores().isEmpty()
+        ? new Topology(membership.ring(), ownStore)
+        : Topology.of(membership);
   }
 
   private NodeHealth sum() {
@@ -166,7 +181,8 @@ public final class HealthHost {
             IndexProgress.of(local.keyIndex().stats()));
     return now.with(
         badSince.update(now.badStates(), Instant.now()),
-        isCompared ? totals.outdated() : OutdatedReplicas.UNKNOWN);
+        isCompared ? totals.outdated() : OutdatedReplicas.UNKNOWN,
+        totals.outage(view));
   }
 
   private final class LocalSource implements HealthSource {

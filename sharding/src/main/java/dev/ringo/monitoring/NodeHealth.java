@@ -49,6 +49,7 @@ public record NodeHealth(
     Map<State, Instant> badSince,
     OutdatedReplicas outdated,
     AbsentChunks absent,
+    Outage outage,
     IndexProgress index,
     RebuildProgress rebuild)
     implements ControlMessage {
@@ -57,6 +58,7 @@ public record NodeHealth(
 
   /** Nodes of earlier releases report no progress. */
   public NodeHealth {
+    outage = Objects.requireNonNullElse(outage, Outage.NONE);
     index = Objects.requireNonNullElse(index, IndexProgress.NONE);
     rebuild = Objects.requireNonNullElse(rebuild, RebuildProgress.NONE);
   }
@@ -76,7 +78,7 @@ public record NodeHealth(
     return states;
   }
 
-  NodeHealth with(Map<State, Instant> times, OutdatedReplicas replicas) {
+  NodeHealth with(Map<State, Instant> times, OutdatedReplicas replicas, Outage current) {
     return new NodeHealth(
         known,
         chunks,
@@ -94,6 +96,7 @@ public record NodeHealth(
         times,
         replicas,
         absent,
+        current,
         index,
         rebuild);
   }

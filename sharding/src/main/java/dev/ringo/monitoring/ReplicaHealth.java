@@ -72,7 +72,7 @@ record ReplicaHealth(
             case UNDER_REPLICATED -> represents && reachable.size() < target;
             case UNAVAILABLE ->
                 represents && reachable.size() < replicas.majority() && !replica.isClosed();
-            case FORCED -> represents && replica.hadForcedRecovery();
+            case FORCED -> represents && !info.isTable() && replica.hadForcedRecovery();
             case USEFUL -> isVoter || !reachable.isEmpty();
             case INCOMPLETE -> isVoter && (isLagging || isOutdated);
             case OUTDATED -> isOutdated;

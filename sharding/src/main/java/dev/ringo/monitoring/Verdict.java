@@ -37,7 +37,12 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
   private static Verdict worst(ClusterHealth health) {
     boolean isAll = health.unavailable() == health.chunks();
     State lost = isAll ? State.UNAVAILABLE : State.SOME_UNAVAILABLE;
-    if (health.nodes() == 0) {
+    if (health.nodes() == 0 && !health.missingNodes().isEmpty()) {
+      return new Verdict(
+          State.UNAVAILABLE,
+          Advice.restartOrForget(health),
+          "No cluster has formed, because too few of its nodes are running.");
+    } else if (health.nodes() == 0) {
       return new Verdict(
           State.UNAVAILABLE, Advice.moreNodes(health), "The cluster has no storage nodes.");
     } else if (health.unavailable() > 0) {

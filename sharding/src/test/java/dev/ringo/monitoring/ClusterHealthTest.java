@@ -43,6 +43,7 @@ final class ClusterHealthTest {
         Map.of(),
         OutdatedReplicas.NONE,
         AbsentChunks.NONE,
+        Outage.NONE,
         IndexProgress.NONE,
         RebuildProgress.NONE);
   }
@@ -65,6 +66,7 @@ final class ClusterHealthTest {
         Map.of(),
         OutdatedReplicas.NONE,
         AbsentChunks.NONE,
+        Outage.NONE,
         IndexProgress.NONE,
         RebuildProgress.NONE);
   }
@@ -92,6 +94,7 @@ final class ClusterHealthTest {
         Map.of(),
         OutdatedReplicas.NONE,
         AbsentChunks.NONE,
+        Outage.NONE,
         IndexProgress.NONE,
         RebuildProgress.NONE);
   }
@@ -176,6 +179,7 @@ final class ClusterHealthTest {
             Map.of(),
             OutdatedReplicas.NONE,
             AbsentChunks.NONE,
+            Outage.NONE,
             IndexProgress.NONE,
             RebuildProgress.NONE);
     NodeHealth other = of(1, 0, 0, 0);
@@ -199,6 +203,7 @@ final class ClusterHealthTest {
             Map.of(),
             OutdatedReplicas.NONE,
             AbsentChunks.NONE,
+            Outage.NONE,
             IndexProgress.NONE,
             RebuildProgress.NONE);
     says(
@@ -230,6 +235,7 @@ final class ClusterHealthTest {
             Map.of(),
             OutdatedReplicas.NONE,
             AbsentChunks.NONE,
+            Outage.NONE,
             IndexProgress.NONE,
             RebuildProgress.NONE);
     ClusterHealth health =
@@ -279,6 +285,7 @@ final class ClusterHealthTest {
             Map.of(),
             OutdatedReplicas.NONE,
             AbsentChunks.NONE,
+            Outage.NONE,
             IndexProgress.NONE,
             RebuildProgress.NONE);
     says(
@@ -317,8 +324,8 @@ final class ClusterHealthTest {
   private static ClusterHealth since(Map<State, Instant> one, Map<State, Instant> other) {
     return ClusterHealth.of(
         List.of(
-            member(0, true, Optional.of(of(1, 1, 1, 0).with(one, OutdatedReplicas.NONE))),
-            member(1, true, Optional.of(of(1, 0, 0, 0).with(other, OutdatedReplicas.NONE)))),
+            member(0, true, Optional.of(of(1, 1, 1, 0).with(one, OutdatedReplicas.NONE, Outage.NONE))),
+            member(1, true, Optional.of(of(1, 0, 0, 0).with(other, OutdatedReplicas.NONE, Outage.NONE)))),
         List.of(new MissingNode("b", Instant.EPOCH.plusSeconds(7))));
   }
 

@@ -78,7 +78,7 @@ final class MemberRemovalIT {
           () ->
               assertThat(operate(other, lost, "down"))
                   .startsWith("409")
-                  .contains("1 chunks have no replica left", "confirm=true"));
+                  .contains("none of their replicas is left: 1", "confirm=true"));
       assertThat(operate(other, lost, "leave")).startsWith("409").contains("unreachable");
 
       assertThat(operate(other, lost, "down&confirm=true")).startsWith("200");

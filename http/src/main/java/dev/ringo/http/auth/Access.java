@@ -61,6 +61,9 @@ public record Access(Tokens tokens) {
   private static final HttpResponse UNDECIDED =
       ErrorCode.UNAVAILABLE.reply(
           "This node has just started and does not know yet whether tokens are enabled.");
+  private static final HttpResponse NOT_LOADED =
+      ErrorCode.UNAVAILABLE.reply(
+          "This node has not been able to read the tokens since it started. See 'ringo status'.");
 
   private static HttpResponse unauthorized(String message) {
     return ErrorCode.UNAUTHORIZED.reply(message).addHeader(CHALLENGE);
@@ -84,10 +87,15 @@ public record Access(Tokens tokens) {
                       ? admit(call, dispatch)
                       : CompletableFuture.completedFuture(refuse(call, UNDECIDED)));
     }
+    if (isProbe && tokens.areEnabled()) {
+      return tokens
+          .awaitLoaded(call.timeout(Timeouts::monitoring))
+          .thenApply(areLoaded -> areLoaded ? dispatch.apply(call) : refuse(call, NOT_LOADED));
+    }
     Optional<String> systemPath = named.name().flatMap(Route::systemTablePath);
     boolean isBackup = systemPath.filter(Call.TOKENS::equals).isPresent() && isBackup(call);
     boolean isAtItsPath = systemPath.filter(call.path()::startsWith).isPresent();
-    // A table that has lost a majority of its replicas cannot be used until it is deleted.
+    // A table that has lost all its replicas cannot be used until it is deleted.
     boolean isDeletion = call.route() == Route.TABLE && call.is(HttpMethods.DELETE);
     if (systemPath.isPresent() && !isBackup && !isAtItsPath && !isDeletion) {
       String message =
@@ -105,7 +113,9 @@ public record Access(Tokens tokens) {
     }
     Matcher bearer = BEARER.matcher(call.header("Authorization").orElse(""));
     return bearer.matches()
-        ? tokens.find(bearer.group(1)).thenApply(found -> admit(call, required, found, dispatch))
+        ? tokens
+            .find(bearer.group(1), call.route().isForRecovery())
+            .thenApply(found -> admit(call, required, found, dispatch))
         : CompletableFuture.completedFuture(refuse(call, NO_TOKEN));
   }
 

@@ -1,5 +1,6 @@
 package dev.ringo.http.auth;
 
+import dev.ringo.replica.LocalReplicaInventory;
 import akka.NotUsed;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
@@ -71,6 +72,15 @@ public final class Tokens implements Extension {
   private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
+  /** Timeout of a lookup for which the local replica may answer instead. */
+  private static final Duration STALE_AFTER = Duration.ofSeconds(1);
+
+  /**
+   * Interval at which all tokens are loaded again. A watch does not notice if the table is replaced
+   * by the one that the other side of a network partition created.
+   */
+  private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(30);
+
   /** Number of unknown tokens that are looked up at the same time. */
   private static final int MAX_LOOKUPS = 16;
 
@@ -93,12 +103,15 @@ public final class Tokens implements Extension {
   /** Completes when this node has found out whether other nodes have tokens on. */
   private final CompletableFuture<Boolean> decided = new CompletableFuture<>();
 
+  private final CompletableFuture<Boolean> loadedOnce = new CompletableFuture<>();
+  private final ActorSystem<?> system;
   private final Materializer streams;
   private final AtomicBoolean isWatching = new AtomicBoolean();
 
   private volatile Map<String, TokenHolder> known = new ConcurrentHashMap<>();
 
   private Tokens(ActorSystem<?> system) {
+    this.system = system;
     settings = TokenSettings.of(system.settings().config());
     administrator = settings.adminSecret().map(Tokens::administrator);
     first = new FirstToken(settings.directory());
@@ -135,7 +148,7 @@ public final class Tokens implements Extension {
   private void startWatching() {
     if (isWatching.compareAndSet(false, true)) {
       RestartSettings restarts =
-          RestartSettings.create(Duration.ofMillis(200), Duration.ofSeconds(5), 0.2)
+          RestartSettings.create(Duration.ofMillis(200), Duration.ofSeconds(2), 0.2)
               .withLogSettings(RestartSettings.createLogSettings(Logging.DebugLevel()));
       RestartSource.withBackoff(restarts, this::load).runWith(Sink.ignore(), streams);
     }
@@ -190,6 +203,11 @@ public final class Tokens implements Extension {
     return decided.copy().completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
+  /** Completes with true once this node has read all tokens, or with false after the timeout. */
+  CompletionStage<Boolean> awaitLoaded(Duration timeout) {
+    return loadedOnce.copy().completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
   /** Completes with the secret of the cluster's first token if this node created it. */
   public CompletionStage<String> first() {
     return first.created().copy();
@@ -209,7 +227,7 @@ public final class Tokens implements Extension {
               if (created instanceof CreateTableResult.TableNotCreated failed) {
                 throw new ReadException(failed.failure());
               }
-              return table.watch(TableCursor.START);
+              return table.watch(TableCursor.START).takeWithin(RELOAD_INTERVAL);
             })
         .mapAsync(1, change -> apply(change, loaded))
         .mapError(
@@ -225,7 +243,11 @@ public final class Tokens implements Extension {
   private CompletionStage<NotUsed> apply(
       TableChange<String, Token> change, Map<String, TokenHolder> tokens) {
     if (change instanceof Put<String, Token> put) {
-      TokenHolder holder = TokenHolder.of(put.key(), put.value());
+      // A reload must not reset the rate limits.
+      TokenHolder holder =
+          Optional.ofNullable(known.get(put.key()))
+              .filter(before -> before.token().equals(put.value()))
+              .orElseGet(() -> TokenHolder.of(put.key(), put.value()));
       tokens.put(put.key(), holder);
       // Until the watch has caught up, the token may be an older one than this node's offer.
       if (known == tokens && put.key().equals(FirstToken.NAME)) {
@@ -237,6 +259,7 @@ public final class Tokens implements Extension {
       tokens.keySet().removeIf(reset.covers());
     } else if (change instanceof CaughtUp<String, Token>) {
       known = tokens;
+      loadedOnce.complete(true);
       Optional.ofNullable(tokens.get(FirstToken.NAME)).ifPresent(first::onFound);
       if (tokens.isEmpty() && administrator.isEmpty()) {
         return createFirst();
@@ -259,8 +282,13 @@ public final class Tokens implements Extension {
             });
   }
 
-  /** Finds the holder of a secret. The version is 0 if this node knows the token. */
-  CompletionStage<FetchResult<TokenHolder>> find(String secret) {
+  /**
+   * Finds the holder of a secret. The version is 0 if this node knows the token.
+   *
+   * @param allowStale whether this node's replica may answer if the table does not. It may lack a
+   *     revocation
+   */
+  CompletionStage<FetchResult<TokenHolder>> find(String secret, boolean allowStale) {
     byte[] hash = Secret.hash(secret);
     if (administrator.isPresent() && administrator.get().matches(hash)) {
       return done(new Present<>(0, administrator.get()));
@@ -270,15 +298,37 @@ public final class Tokens implements Extension {
     if (holder != null && holder.matches(hash)) {
       return done(new Present<>(0, holder));
     }
-    return isName(name) ? lookUp(name, hash) : done(new Absent<>());
+    if (!isName(name)) {
+      return done(new Absent<>());
+    }
+    Optional<FetchResult<TokenHolder>> stale =
+        allowStale && !loadedOnce.isDone() ? findLocally(name, hash) : Optional.empty();
+    return lookUp(name, hash, stale.isPresent() ? STALE_AFTER : LOOKUP_TIMEOUT)
+        .thenApply(found -> found instanceof NotFetched ? stale.orElse(found) : found);
   }
 
-  private CompletionStage<FetchResult<TokenHolder>> lookUp(String name, byte[] hash) {
+  private Optional<FetchResult<TokenHolder>> findLocally(String name, byte[] hash) {
+    Catalog names = Catalog.get(system);
+    if (!names.isStoredLocally()) {
+      return Optional.empty();
+    }
+    return LocalReplicaInventory.get(system)
+        .replicaOf(ChunkId.of(0, names.current(Route.TOKEN_TABLE)))
+        .filter(replica -> replica.info().isTable())
+        .flatMap(replica -> replica.table().get(Codec.utf8().encode(name), Long.MAX_VALUE))
+        .filter(entry -> !entry.isTombstone())
+        .map(entry -> TokenHolder.of(name, Codec.json(Token.class).decode(entry.frame().value())))
+        .filter(holder -> holder.matches(hash))
+        .map(holder -> new Present<>(0, holder));
+  }
+
+  private CompletionStage<FetchResult<TokenHolder>> lookUp(String name, byte[] hash, Duration timeout) {
     if (lookups.incrementAndGet() > MAX_LOOKUPS) {
       lookups.decrementAndGet();
       return done(new NotFetched<>(TOO_MANY_LOOKUPS));
     }
     return table
+        .withGets(GetOptions.within(timeout))
         .fetch(name)
         .whenComplete((found, bug) -> lookups.decrementAndGet())
         .thenApply(found -> holder(name, hash, found));

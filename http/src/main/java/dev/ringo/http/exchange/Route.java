@@ -189,4 +189,9 @@ public enum Route {
         call.parameters().latin1("name").flatMap(latin1 -> call.named("domain", latin1));
     return RequiredPermission.of(READ, name);
   }
+
+  /** Whether an operator needs this route to forget lost nodes, so that it must work without them. */
+  public boolean isForRecovery() {
+    return this == HEALTH || this == NODES || this == FORGET || this == ALIVE;
+  }
 }

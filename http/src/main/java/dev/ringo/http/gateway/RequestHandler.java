@@ -44,6 +44,11 @@ final class RequestHandler {
               "Cross-site writes are not allowed. Send the request from this gateway's own page"
                   + " or from outside a browser."));
 
+  private static final HttpResponse NOT_JOINED =
+      ErrorCode.UNAVAILABLE.reply(
+          "This node has restarted and is waiting for a majority of its cluster. Start the other"
+              + " nodes, or see 'ringo status' if they are lost.");
+
   private final GatewayContext context;
   private final ActorSystem<?> system;
   private final Uploads uploads;
@@ -100,10 +105,10 @@ final class RequestHandler {
   }
 
   private CompletionStage<HttpResponse> respond(Call call) {
-    Optional<HttpResponse> wrongHost = context.names().refusal(call);
+    Optional<HttpResponse> refusal = context.names().refusal(call).or(() -> notJoined(call));
     CompletionStage<HttpResponse> reply =
-        wrongHost.isPresent()
-            ? respond(call, Operation.reply(wrongHost.get()))
+        refusal.isPresent()
+            ? respond(call, Operation.reply(refusal.get()))
             : !call.isGet() && call.isCrossSite()
                 ? respond(call, CROSS_SITE)
                 : access
@@ -123,6 +128,12 @@ final class RequestHandler {
                         .map(refusal -> Operation.reply(refusal.reply()))
                         .orElse(operation)
                         .execute());
+  }
+
+  private Optional<HttpResponse> notJoined(Call call) {
+    return context.client().isWaitingForMajority() && !call.route().isForRecovery()
+        ? Optional.of(call.isGet() ? NOT_JOINED : Replies.notStored(NOT_JOINED))
+        : Optional.empty();
   }
 
   private static boolean isTable(Call call) {

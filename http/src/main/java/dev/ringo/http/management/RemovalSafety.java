@@ -1,5 +1,10 @@
 package dev.ringo.http.management;
 
+import dev.ringo.ring.BuiltInTables;
+import dev.ringo.ring.DomainName;
+import java.util.ArrayList;
+import java.util.stream.Collectors;
+import dev.ringo.http.exchange.Route;
 import dev.ringo.cluster.MissingNode;
 import dev.ringo.monitoring.ClusterHealth;
 import java.util.List;
@@ -23,23 +28,64 @@ final class RemovalSafety {
   }
 
   static Optional<String> checkDown(ClusterHealth health) {
-    return riskOfDown(health)
-        .map(risk -> risk + ". Make sure that it is powered off, then repeat with confirm=true");
+    List<String> risks = risksOfForgetting(health, health.outage().tables());
+    return risks.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            String.join("; ", risks)
+                + ". Make sure that it is powered off, then repeat with confirm=true");
   }
 
-  private static Optional<String> riskOfDown(ClusterHealth health) {
-    List<String> missing = health.missingNodes().stream().map(MissingNode::name).toList();
-    long endangered = health.unavailable() + health.forceRecovered();
-    if (health.missing() + endangered > 0) {
-      return Optional.of(
-          "%d chunks have no replica left and %d may lose their latest values"
-              .formatted(health.missing(), endangered));
-    } else if (2 * health.unreachable().size() >= health.nodes()) {
-      return Optional.of("this node reaches no majority, so the cluster could split in two");
-    } else if (health.catchingUp() + health.leaving() > 0
-        || !health.unreachable().stream().map(Object::toString).allMatch(missing::contains)) {
-      return Optional.of("data loss cannot be ruled out while replicas move or nodes are slow");
+  /**
+   * Returns what continuing without all missing nodes may cost; empty if it is known to be safe.
+   *
+   * @param tables the unavailable tables that the caller may see
+   */
+  static List<String> risksOfForgetting(ClusterHealth health, List<DomainName> tables) {
+    List<String> risks = new ArrayList<>();
+    addChunks(risks, health.missing(), "cannot be read, as none of their replicas is left");
+    addChunks(
+        risks,
+        health.unavailable(),
+        "may be missing their latest values, as a majority of their replicas are lost");
+    addChunks(
+        risks, health.forceRecovered(), "may be missing values that only the missing nodes have");
+    if (!tables.isEmpty()) {
+      risks.add(
+          tables.stream()
+              .map(DomainName::toString)
+              .collect(Collectors.joining(", ", "tables that may lose their last writes: ", "")));
     }
-    return Optional.empty();
+    if (tables.contains(Route.TOKEN_TABLE)) {
+      risks.add("a recently revoked token may be valid again, and a new one may be lost");
+    }
+    if (tables.contains(BuiltInTables.ERASURES)) {
+      risks.add("a recent erasure may have to be repeated");
+    }
+    if (health.outage().hasUnseenNodes()) {
+      risks.add("domains and tables that were only on the missing nodes are lost, if there are any");
+    }
+    if (risks.isEmpty()) {
+      uncertainty(health).ifPresent(risks::add);
+    }
+    if (2 * health.unreachable().size() >= health.nodes()) {
+      risks.add("this node reaches no majority, so the cluster splits if the others still run");
+    }
+    return risks;
+  }
+
+  private static void addChunks(List<String> risks, long chunks, String consequence) {
+    if (chunks > 0) {
+      risks.add("chunks that " + consequence + ": " + chunks);
+    }
+  }
+
+  /** Health may count too few lost chunks while replicas move, and none while a node is slow. */
+  private static Optional<String> uncertainty(ClusterHealth health) {
+    List<String> missing = health.missingNodes().stream().map(MissingNode::name).toList();
+    return health.catchingUp() + health.leaving() > 0
+            || !health.unreachable().stream().map(Object::toString).allMatch(missing::contains)
+        ? Optional.of("data loss cannot be ruled out while replicas move or nodes are slow")
+        : Optional.empty();
   }
 }

@@ -1,5 +1,6 @@
 package dev.ringo.http.management;
 
+import java.util.LinkedHashMap;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCode;
 import dev.ringo.client.NodeReport;
@@ -205,6 +206,7 @@ public record Status(RingoClient client, boolean isInsecure) {
     if (isInsecure) {
       reply.put("insecure", true);
     }
+    reply.putAll(outage(health, caller));
     health.since().ifPresent(since -> reply.put("since", seconds(since)));
     health.advice().ifPresent(advice -> reply.put("advice", advice));
     return reply;
@@ -217,6 +219,23 @@ public record Status(RingoClient client, boolean isInsecure) {
             "bytes_left", progress.bytes(),
             "bytes_per_second", progress.bytesPerSecond());
     progress.timeLeft().ifPresent(time -> fields.put("seconds_left", time.toSeconds()));
+    return fields;
+  }
+
+  /** Returns the fields that are present only after nodes were lost. */
+  private static Map<String, Object> outage(ClusterHealth health, Caller caller) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    List<DomainName> tables = health.outage().tables().stream().filter(caller::mayRead).toList();
+    if (!tables.isEmpty()) {
+      fields.put("unavailable_tables", tables.stream().map(DomainName::toString).toList());
+    }
+    if (!health.outage().forgotten().isEmpty()) {
+      fields.put("forgotten_nodes", health.outage().forgotten());
+    }
+    if (!health.forgettable().isEmpty()) {
+      List<String> risks = RemovalSafety.risksOfForgetting(health, tables);
+      fields.put("forget", Replies.object("nodes", health.forgettable(), "risks", risks));
+    }
     return fields;
   }
 

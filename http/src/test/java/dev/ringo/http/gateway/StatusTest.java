@@ -1,5 +1,6 @@
 package dev.ringo.http.gateway;
 
+import dev.ringo.monitoring.Outage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.NodeReport;
@@ -115,6 +116,7 @@ final class StatusTest {
             Map.of(),
             OutdatedReplicas.NONE,
             AbsentChunks.NONE,
+            Outage.NONE,
             new IndexProgress(7, 2, 900, 4096),
             new RebuildProgress(3, 1000, 40));
     gateway.ringo.health = List.of(new MemberReport(A, true, false, true, Optional.of(health)));

@@ -1,5 +1,7 @@
 package dev.ringo.http.management;
 
+import dev.ringo.http.exchange.Route;
+import dev.ringo.monitoring.Outage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.cluster.MissingNode;
@@ -22,6 +24,7 @@ final class RemovalSafetyTest {
   private long missing;
   private long unavailable;
   private long moving;
+  private Outage outage = Outage.NONE;
 
   private ClusterHealth health() {
     return new ClusterHealth(
@@ -48,6 +51,7 @@ final class RemovalSafetyTest {
         List.of(new MissingNode(LOST.toString(), Instant.EPOCH)),
         true,
         Map.of(),
+        outage,
         IndexProgress.NONE,
         RebuildProgress.NONE);
   }
@@ -81,10 +85,13 @@ final class RemovalSafetyTest {
   @Test
   void downReportsWhatWouldBeLost() {
     missing = 2;
-    assertThat(down()).contains("2 chunks have no replica left");
+    assertThat(down()).contains("none of their replicas is left: 2");
     missing = 0;
     unavailable = 3;
-    assertThat(down()).contains("3 may lose");
+    assertThat(down()).contains("a majority of their replicas are lost: 3");
+    outage = new Outage(List.of(Route.TOKEN_TABLE), List.of(), List.of(), true);
+    assertThat(down())
+        .contains("last writes: ringo.tokens", "revoked token", "only on the missing nodes");
   }
 
   @Test

@@ -1,5 +1,7 @@
 package dev.ringo.node.server;
 
+import com.fasterxml.jackson.jr.ob.JSON;
+import dev.ringo.cluster.ClusterView;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
@@ -115,6 +117,9 @@ final class LastMembers {
           }
           return Behaviors.receiveMessage(
               message -> {
+                ClusterView.get(context.getSystem())
+                    .forgottenAddresses()
+                    .forEach(remembered.seen::remove);
                 update(cluster, remembered);
                 // The cluster's state may change shortly after the event.
                 context.setReceiveTimeout(

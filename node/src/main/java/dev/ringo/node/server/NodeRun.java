@@ -1,5 +1,6 @@
 package dev.ringo.node.server;
 
+import java.util.ArrayList;
 import akka.Done;
 import akka.actor.Address;
 import akka.actor.BootstrapSetup;
@@ -88,6 +89,9 @@ final class NodeRun {
   private final ProcessState processState;
   private final ActorSystem<Void> system;
   private final StartWaits waiting;
+
+  /** The address of the gateway if it was opened before the node joined. */
+  private Optional<InetSocketAddress> boundGateway = Optional.empty();
 
   private NodeRun(NodeOptions options, ProcessState processState, ActorSystem<Void> system) {
     this.options = options;
@@ -202,7 +206,8 @@ final class NodeRun {
     join(cluster);
     awaitShards();
     processState.encryption.ifPresent(encryption -> encryption.scheduleRenewal(system));
-    InetSocketAddress gateway = bindGateway();
+    InetSocketAddress gateway = boundGateway.orElseGet(this::bindGateway);
+    ClusterView.get(system).endWaitForMajority();
     Endpoint address = SeedNodes.endpointOf(cluster.selfMember().address());
     if (!processState.isReady) {
       printReady(out, address, gateway);
@@ -269,13 +274,13 @@ final class NodeRun {
     processState.votes.join(
         SeedNodes.of(self, options.join()).stream().filter(one -> !one.equals(self)).toList());
     List<Endpoint> last = otherLastMembers(options, processState);
-    if (last.isEmpty()) {
+    if (last.isEmpty() && forgotten().isEmpty()) {
       joinOthers(cluster, up);
     } else {
       rejoin(cluster, last, up);
     }
     requireUniqueNodeId(cluster);
-    ClusterView.get(system).expect(last.stream().map(Endpoint::toString).toList());
+    expect(last);
     processState.lastMembers.track(system, setting("forget-member-after"));
     options
         .directory()
@@ -342,14 +347,18 @@ final class NodeRun {
     Endpoint self = options.cluster();
     List<Endpoint> members = Rejoin.members(last, options.join(), self, Endpoint::isListening);
     processState.votes.addAddresses(
-        last.stream()
+        Stream.concat(last.stream(), forgotten().stream())
             .map(one -> SeedNodes.addressOf(cluster.selfAddress(), one.host(), one.port()))
             .toList());
+    List<Endpoint> forgottenBefore = forgotten();
     Rejoin rejoin = new Rejoin(cluster, self, members);
     Duration limit = setting("rejoin-timeout");
     long since = System.nanoTime();
     while (!up.isDone() && System.nanoTime() - since < limit.toNanos()) {
-      rejoin.attempt();
+      rejoin.attempt(forgotten(), !forgottenBefore.containsAll(forgotten()));
+      if (boundGateway.isPresent() || (rejoin.lacksMajority() && !processState.isReady)) {
+        awaitOperator(last, rejoin.running());
+      }
       waiting.awaitAtMost(REJOIN_INTERVAL, up);
     }
     if (!up.isDone()) {
@@ -359,6 +368,27 @@ final class NodeRun {
               .formatted(limit.toSeconds(), members, Rejoin.REMEDY));
     }
     waiting.within(setting("start-timeout"));
+  }
+
+  private List<Endpoint> forgotten() {
+    return ClusterView.get(system).forgottenAddresses().stream().map(Endpoint::parse).toList();
+  }
+
+  private void expect(List<Endpoint> last) {
+    List<Endpoint> expected = new ArrayList<>(last);
+    expected.removeAll(forgotten());
+    ClusterView.get(system).expect(expected.stream().map(Endpoint::toString).toList());
+  }
+
+  /** Opens the gateway before the node has joined, so that an operator can forget lost nodes. */
+  private void awaitOperator(List<Endpoint> last, List<Endpoint> running) {
+    ClusterView.get(system).waitForMajority(running.stream().map(Endpoint::toString).toList());
+    if (boundGateway.isEmpty()) {
+      expect(last);
+      waiting.within(setting("start-timeout"));
+      boundGateway = Optional.of(bindGateway());
+      LOG.info("Serving only 'ringo status' and 'ringo forget' until a majority is running");
+    }
   }
 
   private InetSocketAddress bindGateway() {

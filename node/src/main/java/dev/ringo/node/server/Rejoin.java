@@ -32,6 +32,9 @@ final class Rejoin {
   /** Number of attempts after which the node looks for the reason why they fail. */
   private static final int QUIET_ATTEMPTS = 5;
 
+  /** Number of attempts without a majority after which an operator may be needed. */
+  private static final int MINORITY_ATTEMPTS = 3;
+
   /**
    * The name of a marker actor on a node that may join but not form a cluster, for example after a
    * disk replacement.
@@ -41,8 +44,9 @@ final class Rejoin {
   private static final Duration RESOLVE_TIMEOUT = Duration.ofSeconds(5);
 
   static final String REMEDY =
-      "If some are permanently gone or have new addresses, specify a running node with"
-          + " --join HOST:PORT, or, if none is running, all remaining nodes";
+      "If they are permanently lost, run 'ringo forget' while this node is waiting. If they have"
+          + " new addresses, specify a running node with --join HOST:PORT, or, if none is running,"
+          + " all nodes";
 
   private final Cluster cluster;
   private final Endpoint self;
@@ -52,6 +56,8 @@ final class Rejoin {
   private List<Address> tried = List.of();
   private int attempts;
   private int attemptsAlone;
+  private int attemptsInMinority;
+  private List<Endpoint> lastRunning = List.of();
 
   /** The running members that will not form the cluster. */
   private final Set<Endpoint> onlyJoining = ConcurrentHashMap.newKeySet();
@@ -80,20 +86,43 @@ final class Rejoin {
         .thenRun(() -> onlyJoining.add(member));
   }
 
-  /** Tries to join, depending on which members run. Call it until the node is a member. */
-  void attempt() {
+  /** Returns the members that were running at the last attempt, including this node. */
+  List<Endpoint> running() {
+    return lastRunning;
+  }
+
+  /** Whether too few members have been running for some attempts. */
+  boolean lacksMajority() {
+    return attemptsInMinority >= MINORITY_ATTEMPTS;
+  }
+
+  /**
+   * Tries to join, depending on which members run. Call it until the node is a member.
+   *
+   * @param forgotten lost nodes, which count only if they are running after all
+   * @param takesLead whether to form the cluster even if another running member comes first, as
+   *     that one does not know of the forgotten nodes
+   */
+  void attempt(List<Endpoint> forgotten, boolean takesLead) {
     List<Endpoint> running =
         members.stream().filter(member -> member.equals(self) || member.isListening()).toList();
+    Predicate<Endpoint> isForgotten =
+        member -> forgotten.stream().anyMatch(lost -> SeedNodes.isSame(lost, member));
+    List<Endpoint> counted =
+        members.stream().filter(isForgotten.negate().or(running::contains)).toList();
+    lastRunning = running;
+    attemptsInMinority = 2 * running.size() > counted.size() ? 0 : attemptsInMinority + 1;
     attemptsAlone = running.size() == 1 ? attemptsAlone + 1 : 0;
     if (attemptsAlone == QUIET_ATTEMPTS) {
       List<Endpoint> others = members.stream().filter(member -> !member.equals(self)).toList();
       LOG.warn("None of the last members {} answers. {}.", others, REMEDY);
     }
     onlyJoining.retainAll(running);
+    running.stream().filter(isForgotten.or(member -> takesLead)).forEach(onlyJoining::add);
     if (++attempts > QUIET_ATTEMPTS) {
       running.subList(0, running.indexOf(self)).forEach(this::probeJoinOnly);
     }
-    List<Endpoint> seeds = seeds(members, running, onlyJoining, self);
+    List<Endpoint> seeds = seeds(counted, running, onlyJoining, self);
     List<Address> addresses = SeedNodes.of(cluster.selfAddress(), seeds);
     if (!addresses.equals(tried)) {
       LOG.info("Of the last members {} these are running: {}", members, running);

@@ -313,6 +313,9 @@ abstract class StatusClient extends AbstractRingoClient {
   }
 
   private CompletionStage<ClusterHealth> healthNow(boolean isFresh, Duration timeout) {
+    if (view.isWaitingForMajority()) {
+      return ownHealth(timeout);
+    }
     Membership membership = view.membership();
     return this.<HealthHost.GetHealth, NodeHealth>askAll(
             true, HealthHost.NAME, replyTo -> new HealthHost.GetHealth(isFresh, replyTo), timeout)
@@ -320,7 +323,21 @@ abstract class StatusClient extends AbstractRingoClient {
             reports ->
                 ClusterHealth.of(
                     reports.stream().map(report -> toMemberReport(membership, report)).toList(),
-                    view.missingNodes()));
+                    view.missingNodes(),
+                    () -> catalog.page(Optional.empty(), Integer.MAX_VALUE)));
+  }
+
+  @Override
+  public final boolean isWaitingForMajority() {
+    return view.isWaitingForMajority();
+  }
+
+  private CompletionStage<ClusterHealth> ownHealth(Duration timeout) {
+    NodeName self = view.self().orElseThrow();
+    return view.<HealthHost.GetHealth, NodeHealth>askLocal(
+            HealthHost.NAME, replyTo -> new HealthHost.GetHealth(true, replyTo), timeout)
+        .thenApply(health -> new ClusterHealth.MemberReport(self, false, true, true, health))
+        .thenApply(report -> ClusterHealth.of(List.of(report), view.missingNodes()));
   }
 
   private static ClusterHealth.MemberReport toMemberReport(
@@ -341,11 +358,13 @@ abstract class StatusClient extends AbstractRingoClient {
             health -> {
               Set<String> missing =
                   health.missingNodes().stream().map(MissingNode::name).collect(Collectors.toSet());
-              if (!missing.contains(node)) {
+              if (!health.forgettable().contains(node)) {
                 return CompletableFuture.completedFuture(false);
+              } else if (missing.contains(node)) {
+                forceRemove(node, missing);
               }
-              forceRemove(node, missing);
-              return view.forget(node, List.of(), timeout).thenApply(saved -> true);
+              return view.forget(node, health.outage().storesOf(node), timeout)
+                  .thenApply(saved -> true);
             });
   }
 

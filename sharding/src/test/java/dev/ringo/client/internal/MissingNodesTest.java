@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult.Created;
-import dev.ringo.client.DeleteResult.Deleted;
 import dev.ringo.client.EraseResult.Erased;
 import dev.ringo.client.EraseResult.NotErased;
 import dev.ringo.client.Failure.Reason;
@@ -129,8 +128,6 @@ final class MissingNodesTest {
     small.put("ringo.domain.chunk-size", 20_000);
     try (LocalCluster cluster = LocalCluster.start(0, 1, small)) {
       loseMajority(cluster, new CreateOptions(OptionalInt.empty(), true, false, AWAIT_TIMEOUT));
-      // A node that restarts expects the members that it knew, as its directory lists them.
-      ClusterView.get(cluster.system(1)).expect(List.of("127.0.0.1:1"));
       RingoClient client = cluster.client(1);
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
@@ -162,9 +159,8 @@ final class MissingNodesTest {
     }
   }
 
-  /** A table is never continued without a majority of its replicas, as domains are. */
   @Test
-  void keysAreErasedAgainOnceTheLostTableOfErasuresIsDeleted() throws Exception {
+  void aTableContinuesFromItsLastReplicaOnlyOnceAllLostNodesAreForgotten() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(3, 0, SOON)) {
       RingoClient client = cluster.client(0);
       await(client.create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT)));
@@ -175,11 +171,14 @@ final class MissingNodesTest {
       assertThat(
               await(client.put(DOMAIN, bytes("k"), bytes("v"), PutOptions.within(AWAIT_TIMEOUT))))
           .isInstanceOf(Stored.class);
-      assertThat(await(client.erase(DOMAIN, bytes("k"), Duration.ofSeconds(10))))
-          .isInstanceOf(NotErased.class);
-      assertThat(await(client.health(AWAIT_TIMEOUT)).unavailable()).isPositive();
-      assertThat(await(client.deleteTable(BuiltInTables.ERASURES, AWAIT_TIMEOUT)))
-          .isInstanceOf(Deleted.class);
+      List<String> lost = await(client.health(AWAIT_TIMEOUT)).forgettable();
+      assertThat(lost).hasSize(2);
+      assertThat(await(client.forget(lost.get(0), AWAIT_TIMEOUT))).isTrue();
+      assertThat(await(client.erase(DOMAIN, bytes("k"), ONE_GET))).isInstanceOf(NotErased.class);
+      assertThat(await(client.health(AWAIT_TIMEOUT)).outage().tables())
+          .contains(BuiltInTables.ERASURES);
+
+      assertThat(await(client.forget(lost.get(1), AWAIT_TIMEOUT))).isTrue();
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
           .untilAsserted(

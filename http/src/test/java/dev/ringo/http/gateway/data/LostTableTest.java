@@ -1,5 +1,6 @@
 package dev.ringo.http.gateway.data;
 
+import dev.ringo.monitoring.Outage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.Failure;
@@ -47,6 +48,7 @@ final class LostTableTest {
             Map.of(),
             OutdatedReplicas.NONE,
             AbsentChunks.NONE,
+            Outage.NONE,
             IndexProgress.NONE,
             RebuildProgress.NONE);
     NodeName node = NodeName.parse("ringo-0000000000000000000000000000000a@one");

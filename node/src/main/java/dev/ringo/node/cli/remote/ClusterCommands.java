@@ -9,7 +9,6 @@ import dev.ringo.node.cli.TextTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -25,6 +24,8 @@ public final class ClusterCommands {
   private static final String SCRUB = "/mon/ring/scrub";
   private static final String LEAVE = "/mon/ring/leave";
   private static final String COMMAND = "Ringo-Command";
+  private static final String NO_FORECAST =
+      "the losses are not known, because the node runs an earlier release";
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   private static final Duration LEAVE_TIMEOUT = Duration.ofMinutes(4);
 
@@ -46,6 +47,12 @@ public final class ClusterCommands {
       System.out.println(Json.text(health));
     } else {
       System.out.println(state + ": " + health.get("summary"));
+      if (health.get("unavailable_tables") instanceof List<?> tables) {
+        System.out.println(
+            tables.stream()
+                .map(String::valueOf)
+                .collect(Collectors.joining(", ", "unavailable tables: ", "")));
+      }
       printAdvice(health);
       printNodes(gateway.get(Paths.NODES).rows(), missing(health));
       if (health.get("rebuild") instanceof Map<?, ?> rebuild) {
@@ -244,9 +251,8 @@ public final class ClusterCommands {
   @Command(
       name = "forget",
       description =
-          "Forgets nodes that are permanently lost. This is only necessary if a majority is"
-              + " lost. Without --yes it only reports what would be lost. A node that comes back"
-              + " rejoins with its data.",
+          "Forgets nodes that are permanently lost. Domains and tables continue from their"
+              + " remaining replicas. Without --yes it only reports what may be lost.",
       footer = {
         "  ringo status",
         "  ringo forget ringo-30cd73cf81e27b3c65d35f53e4c79e26@10.0.0.2 --yes"
@@ -260,7 +266,11 @@ public final class ClusterCommands {
           List<String> nodes,
       @Option(names = "--yes", description = "Confirms the operation.") boolean confirmed) {
     Map<?, ?> health = gateway.get(Paths.HEALTH).map();
-    List<String> missingNodes = missing(health);
+    Map<?, ?> forecast =
+        health.get("forget") instanceof Map<?, ?> given
+            ? given
+            : Map.of("nodes", missing(health), "risks", List.of(NO_FORECAST));
+    List<?> missingNodes = Reply.list(forecast.get("nodes"));
     for (String node : nodes) {
       if (!missingNodes.contains(node)) {
         throw CommandFailure.failed(
@@ -270,11 +280,13 @@ public final class ClusterCommands {
       }
     }
     System.out.println("Without " + String.join(", ", nodes) + ":");
-    losses(health).forEach(loss -> System.out.println("  " + loss));
+    List<?> risks = Reply.list(forecast.get("risks"));
+    (risks.isEmpty() ? List.of("nothing is lost") : risks)
+        .forEach(risk -> System.out.println("  " + risk));
     if (!confirmed) {
       System.out.println(
-          "Make sure that they are shut down. If they keep running, a deletion on either"
-              + " side will later delete the other side's data of the same name.");
+          "Make sure that they are shut down. If they keep running, their writes to"
+              + " tables will be lost.");
       System.out.println("Nothing has been changed. Add --yes to continue without them.");
       return;
     }
@@ -283,47 +295,8 @@ public final class ClusterCommands {
       gateway.post("/mon/ring/forget?name=" + name).with(COMMAND, "forget").text();
     }
     System.out.println("The cluster continues without them.");
-  }
-
-  private static List<String> losses(Map<?, ?> health) {
-    List<String> losses =
-        Stream.of(
-                loss(health, "missing", "cannot be read, as none of their replicas is left"),
-                loss(
-                    health,
-                    "unavailable",
-                    "may be missing their latest values, as a majority of their replicas are lost"),
-                loss(
-                    health,
-                    "force_recovered",
-                    "may be missing values that only the missing nodes have"))
-            .flatMap(Optional::stream)
-            .toList();
-    // A node that was not seen since all nodes started is known only by its address.
-    if (missing(health).stream().anyMatch(node -> !node.contains("@"))) {
-      String unknown = "domains and tables that were only on the missing nodes, if there are any";
-      return Stream.concat(losses.stream(), Stream.of(unknown)).toList();
-    }
-    return losses.isEmpty() ? List.of(withoutKnownLoss(health)) : losses;
-  }
-
-  /**
-   * Health may count too few lost chunks while replicas move, and none while a node is
-   * unresponsive.
-   */
-  private static String withoutKnownLoss(Map<?, ?> health) {
-    if (!missing(health).containsAll(Reply.list(health.get("unreachable")))) {
-      return "the losses are not known while other nodes are unresponsive: try again later";
-    }
-    return Reply.number(health, "catching_up") + Reply.number(health, "leaving") > 0
-        ? "the losses are not known while replicas are moving: try again later"
-        : "nothing is lost";
-  }
-
-  private static Optional<String> loss(Map<?, ?> health, String field, String consequence) {
-    long chunks = Reply.number(health, field);
-    return chunks == 0
-        ? Optional.empty()
-        : Optional.of("chunks that " + consequence + ": " + chunks);
+    missingNodes.stream()
+        .filter(node -> !nodes.contains(String.valueOf(node)))
+        .forEach(node -> System.out.println("Still missing: " + node));
   }
 }

@@ -8,24 +8,23 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The forecast of {@code ringo forget} if health counts no lost chunk. */
+/** The forecast of {@code ringo forget} as the node has assessed it. */
 final class ForgetCommandTest {
 
   @AutoClose private final FakeGateway gateway = new FakeGateway();
 
   @ParameterizedTest
-  @CsvSource({
-    "lost@h, lost@h, 0, nothing is lost",
-    "lost@h, lost@h, 1, replicas are moving",
-    "lost@h, slow@h, 0, other nodes are unresponsive",
-    "h:25520, h:25520, 0, domains and tables that were only on"
-  })
-  void nothingIsLostOnlyIfThatIsKnown(String node, String away, int filling, String forecast) {
-    String health =
-        "{\"missing_nodes\":[{\"node\":\"%s\"}],\"unreachable\":[\"%s\"],\"catching_up\":%d,"
-            + "\"leaving\":0,\"missing\":0,\"unavailable\":0,\"force_recovered\":0}";
-    gateway.on("GET /mon/ring/health", 200, health.formatted(node, away, filling));
-    assertThat(CommandRun.of("forget", node, "--url", gateway.url()).out().lines())
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "{'forget':{'nodes':['lost@h'],'risks':[]}} | nothing is lost",
+        "{'forget':{'nodes':['lost@h'],'risks':['replicas move']}} | replicas move",
+        "{'missing_nodes':[{'node':'lost@h'}]} | the losses are not known"
+      },
+      quoteCharacter = '"')
+  void nothingIsLostOnlyIfThatIsKnown(String health, String forecast) {
+    gateway.on("GET /mon/ring/health", 200, health.replace('\'', '"'));
+    assertThat(CommandRun.of("forget", "lost@h", "--url", gateway.url()).out().lines())
         .filteredOn(line -> line.startsWith("  "))
         .singleElement()
         .asString()

@@ -1,0 +1,108 @@
+package dev.ringo.monitoring;
+
+import dev.ringo.catalog.CatalogEntry;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.membership.Voter;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeName;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import dev.ringo.membership.KnownNode;
+/**
+ * What an operator needs to know to continue without lost nodes.
+ *
+ * @param tables tables with a partition that has no reachable majority; the first 100 by name
+ * @param awaited stores that unavailable chunks wait for although their nodes are not missing, such
+ *     as the old store of a node that has returned with an empty disk
+ * @param forgotten the names of the forgotten nodes that have not returned
+ * @param hasUnseenNodes whether a node has been missing since all nodes started, so that its
+ *     domains may be unknown
+ */
+public record Outage(List<DomainName> tables, List<AwaitedStore> awaited, List<String> forgotten, boolean hasUnseenNodes) {
+
+  public static final Outage NONE = new Outage(List.of(), List.of(), List.of(), false);
+
+  private static final int MAX_TABLES = 100;
+
+  /** A store, and the name of its node. */
+  public record AwaitedStore(Voter store, String name) {}
+
+  public Outage {
+    tables =
+        tables.stream()
+            .distinct()
+            .sorted(Comparator.comparing(DomainName::toString))
+            .limit(MAX_TABLES)
+            .toList();
+    awaited = awaited.stream().distinct().toList();
+    forgotten = forgotten.stream().distinct().sorted().toList();
+  }
+
+  /** Describes the unavailable chunks that a node's replicas represent. */
+  static Outage of(Collection<ReplicaHealth> unavailable, ClusterView view, Topology topology) {
+    return new Outage(
+        unavailable.stream()
+            .map(ReplicaHealth::info)
+            .filter(ChunkInfo::isTable)
+            .map(info -> info.domain().baseName())
+            .toList(),
+        unavailable.stream()
+            .flatMap(chunk -> chunk.replicas().members().stream())
+            .filter(replica -> !topology.reaches(replica))
+            .map(replica -> new Voter(replica.node(), replica.store()))
+            .distinct()
+            .filter(store -> !view.membership().contains(store))
+            .flatMap(store -> awaited(store, view).stream())
+            .toList(),
+        view.forgottenNodes(),
+        view.mayBeMissingDomains(1));
+  }
+
+  /** Omits forgotten stores, and those that are listed as missing for as long as they are down. */
+  private static Optional<AwaitedStore> awaited(Voter store, ClusterView view) {
+    Optional<KnownNode> known = view.known().find(store);
+    return known.isEmpty()
+        ? Optional.of(new AwaitedStore(store, new NodeName(store.node(), "unknown").toString()))
+        : known
+            .filter(node -> node.state() == KnownNode.State.RETIRED)
+            .map(node -> new AwaitedStore(store, node.name()));
+  }
+
+  /** Returns the tables of which some partition certainly has no replica on any of the nodes. */
+  static List<DomainName> tablesWithoutReplica(
+      List<CatalogEntry> catalog, List<NodeHealth> nodes) {
+    BitSet absent = AbsentChunks.hashesOnAll(nodes.stream().map(NodeHealth::absent).toList());
+    return catalog.stream()
+        .filter(CatalogEntry::table)
+        .map(CatalogEntry::firstChunk)
+        .filter(
+            first ->
+                IntStream.range(0, first.partitions())
+                    .anyMatch(number -> absent.get(AbsentChunks.bitOf(first.at(number).id()))))
+        .map(first -> first.domain().baseName())
+        .toList();
+  }
+
+  Outage plus(Outage other) {
+    return new Outage(
+        concat(tables, other.tables),
+        concat(awaited, other.awaited),
+        concat(forgotten, other.forgotten),
+        hasUnseenNodes || other.hasUnseenNodes);
+  }
+
+  private static <T> List<T> concat(List<T> first, List<T> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
+  }
+
+  /** Returns the awaited stores of the node with a name. */
+  public List<Voter> storesOf(String node) {
+    return awaited.stream().filter(it -> it.name().equals(node)).map(AwaitedStore::store).toList();
+  }
+}
