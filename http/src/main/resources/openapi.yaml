@@ -66,6 +66,11 @@ paths:
       summary: Lists domains and tables, as NDJSON with an end marker
       parameters:
         - $ref: '#/components/parameters/sizes'
+        - name: confirmed
+          in: query
+          description: Asks all reachable nodes first. Adds `expired` and `retained` chunks to the domains, and `confirmed` and, with `name`, `deletions` to the end marker
+          allowEmptyValue: true
+          schema: {type: string}
         - name: ends
           in: query
           description: Adds `next`, a cursor from which there are no entries, and `retention` to idle domains

@@ -14,6 +14,9 @@ public final class BuiltInTables {
   /** The backups that {@code ringo backup} has made. */
   public static final DomainName BACKUPS = DomainName.of("ringo.backups");
 
+  /** The key in {@link #BACKUPS} of the last backup that had no errors. */
+  public static final String LAST_GOOD_BACKUP = "last-good";
+
   public static final List<DomainName> ALL = List.of(ERASURES, ROOTS, BACKUPS);
 
   private BuiltInTables() {}

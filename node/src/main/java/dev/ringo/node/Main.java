@@ -1,6 +1,7 @@
 package dev.ringo.node;
 
 import dev.ringo.node.backup.BackupCommand;
+import dev.ringo.node.backup.ErasureCommands;
 import dev.ringo.node.backup.ReadBackupCommands;
 import dev.ringo.node.backup.RestoreCommand;
 import dev.ringo.node.bulk.ExportCommand;
@@ -18,7 +19,6 @@ import dev.ringo.node.cli.proof.ProveCommand;
 import dev.ringo.node.cli.remote.ClusterCommands;
 import dev.ringo.node.cli.remote.DomainCommands;
 import dev.ringo.node.cli.remote.DomainsCommand;
-import dev.ringo.node.cli.remote.ErasureCommands;
 import dev.ringo.node.cli.remote.RetentionCommands;
 import dev.ringo.node.cli.remote.TokenCommand;
 import dev.ringo.node.cli.table.TableCommand;

@@ -37,6 +37,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The known domains with their parameters, retention policies and chunk counts. Every storage node
@@ -57,6 +58,8 @@ public final class Catalog extends CatalogView implements Extension {
 
   /** Interval at which a client member refreshes which chunks have expired. */
   private static final Duration POLICY_REFRESH_INTERVAL = Duration.ofSeconds(10);
+
+  private static final int REFRESH_PARALLELISM = 16;
 
   private static final ExtensionId<Catalog> ID = new OnePerSystem<>(Catalog::new);
 
@@ -244,6 +247,30 @@ public final class Catalog extends CatalogView implements Extension {
         .thenCombine(
             data.readReachable(SharedKeys.DELETED.of(visibleName), timeout, this::learn),
             Boolean::logicalAnd);
+  }
+
+  /**
+   * Reads the whole catalog from all reachable nodes, so that a following {@link #list} has every
+   * domain that one of them knew. Returns false if one does not respond within the timeout, which
+   * applies to each of several rounds. For storage nodes only. Never fails.
+   */
+  public CompletionStage<Boolean> refreshAll(Duration timeout) {
+    return Stream.of(SharedKeys.DELETED, SharedKeys.POLICIES, SharedKeys.DOMAINS)
+        .map(keys -> refreshAll(keys, 0, timeout))
+        .reduce(completedFuture(true), (all, one) -> all.thenCombine(one, Boolean::logicalAnd));
+  }
+
+  private <D extends ReplicatedData> CompletionStage<Boolean> refreshAll(
+      SharedKeys<D> keys, int from, Duration timeout) {
+    int next = Math.min(keys.all().size(), from + REFRESH_PARALLELISM);
+    return keys.all().subList(from, next).stream()
+        .map(key -> shared.orElseThrow().readReachable(key, timeout, this::learn))
+        .reduce(completedFuture(true), (all, one) -> all.thenCombine(one, Boolean::logicalAnd))
+        .thenCompose(
+            isRead ->
+                isRead && next < keys.all().size()
+                    ? refreshAll(keys, next, timeout)
+                    : completedFuture(isRead));
   }
 
   /** Reads a domain's internal name and retention policy from a majority of the nodes. */

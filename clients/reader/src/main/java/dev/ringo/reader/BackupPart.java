@@ -6,8 +6,8 @@ import dev.ringo.format.backup.BackupManifest;
 import dev.ringo.format.backup.BackupManifest.Dataset;
 import dev.ringo.format.backup.BackupManifest.StoredObject;
 import dev.ringo.format.backup.Encryption;
+import dev.ringo.format.backup.ErasureLedger;
 import dev.ringo.format.codec.FrameDecoder;
-import dev.ringo.format.file.Erasure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Serializable;
@@ -16,7 +16,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -26,7 +25,7 @@ import java.util.stream.Stream;
  * An object of a backup, whose format {@code docs/decisions/0019-backup.md} specifies.
  *
  * @param keyFile the file with the key that decrypts it; empty if there is none
- * @param erased the keys that were erased before the backup, and may still be in the object
+ * @param erased the keys that were erased, and may still be in the object
  */
 record BackupPart(String file, long count, String keyFile, Erased erased) implements Part {
 
@@ -37,8 +36,8 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
   /** The name of a backup's manifest: its time and its SHA-256. */
   private static final String MANIFEST_NAME = "[\\dTZ:.-]+-" + SHA;
 
-  /** The end of a domain that the backup could not read. */
-  private record MissingTail(String message) implements Part {
+  /** The entries of a domain that the backup could not read. */
+  private record MissingEntries(String message) implements Part {
 
     @Override
     public Stream<Entry> entries(Consumer<String> missing) {
@@ -47,17 +46,11 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
     }
   }
 
-  /**
-   * Erased keys.
-   *
-   * @param creation the random number of the domain's creation
-   * @param seconds the time of each erasure, by the hash of the key
-   */
-  record Erased(long creation, HashMap<String, Number> seconds) implements Serializable {
+  /** The erasures that apply to the domain with this path. */
+  record Erased(String path, ErasureLedger ledger) implements Serializable {
 
     boolean has(Frame entry) {
-      Number time = seconds.isEmpty() ? null : seconds.get(Erasure.hash(creation, entry.key()));
-      return time != null && entry.id().seconds() <= time.longValue();
+      return !ledger.seconds().isEmpty() && ledger.isErased(path, entry.key(), entry.id().seconds());
     }
   }
 
@@ -82,17 +75,36 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
             .filter(candidate -> !Boolean.TRUE.equals(candidate.fields().get("table")))
             .findFirst()
             .orElseThrow(() -> new NoSuchFileException(newest + " has no domain " + domain));
-    long creation = Long.parseUnsignedLong((String) dataset.fields().get("creation"), 16);
-    Erased erased = new Erased(creation, new HashMap<>(manifest.erased()));
+    ErasureLedger ledger = readLedger(directory.resolve(ErasureLedger.FOLDER), keyFile);
+    ledger.addErasures(manifest.erased());
+    ledger.addDomain(dataset.fields());
+    Erased erased = new Erased(String.valueOf(dataset.fields().get("path")), ledger);
     List<Part> parts = new ArrayList<>();
     for (StoredObject object : dataset.objects()) {
       String file = directory.resolve("objects").resolve(object.name()).toString();
       parts.add(new BackupPart(file, object.entries(), keyFile, erased));
     }
     if (manifest.incomplete().contains(String.valueOf(dataset.fields().get("path")))) {
-      parts.add(new MissingTail(newest + " is missing the last entries of " + domain));
+      parts.add(new MissingEntries(newest + " is missing entries of " + domain));
     }
     return parts;
+  }
+
+  private static ErasureLedger readLedger(Path folder, String keyFile) throws IOException {
+    ErasureLedger ledger = new ErasureLedger();
+    if (Files.notExists(folder)) {
+      return ledger;
+    }
+    Optional<Encryption> key =
+        keyFile.isEmpty()
+            ? Optional.empty()
+            : Optional.of(Encryption.ofLedger(encryptionOf(folder, keyFile).ledgerKey()));
+    try (Stream<Path> files = Files.list(folder)) {
+      for (Path file : files.filter(it -> it.getFileName().toString().matches(SHA)).toList()) {
+        ledger.addFile(file.toString(), Files.readAllBytes(file), key);
+      }
+    }
+    return ledger;
   }
 
   private static BackupManifest readManifest(Path file, String keyFile) throws IOException {

@@ -38,7 +38,7 @@ final class BackupPartTest {
     DomainReader incomplete = DomainReader.open("a b", directory);
     assertThatThrownBy(() -> incomplete.entries().toList())
         .isInstanceOf(UncheckedIOException.class)
-        .hasMessageContaining("is missing the last entries of a b");
+        .hasMessageContaining("is missing entries of a b");
   }
 
   @Test

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
@@ -20,10 +21,15 @@ import java.util.regex.Pattern;
  *
  * @param begin the time of the last full backup; no entry was read earlier
  * @param erased by key hash, the epoch second up to which the key's values were erased
- * @param incomplete the paths of the datasets whose last entries could not be read
+ * @param incomplete the paths of the datasets with entries that could not be read
+ * @param origin describes the cluster that was backed up; empty if an earlier release wrote it
  */
 public record BackupManifest(
-    Instant begin, Map<String, Long> erased, List<String> incomplete, List<Dataset> datasets) {
+    Instant begin,
+    Map<String, Long> erased,
+    List<String> incomplete,
+    Map<?, ?> origin,
+    List<Dataset> datasets) {
 
   private static final long FORMAT = 1;
   private static final Pattern SHA_256 = Pattern.compile("\\p{XDigit}{64}");
@@ -45,9 +51,11 @@ public record BackupManifest(
    *
    * @param name the SHA-256 of the file, in hex
    * @param size the size of the file in bytes
-   * @param cursor the next object starts {@code skip} entries after this cursor
+   * @param cursor the object ends {@code skip} entries after this cursor
+   * @param from the cursor at which it starts, unless that is the end of the previous object
+   * @param lastEntry the id of its last entry; empty if an earlier release wrote it
    */
-  public record StoredObject(String name, long size, long entries, String cursor, long skip) {}
+  public record StoredObject(String name, long size, long entries, String cursor, long skip, Optional<String> from, Optional<String> lastEntry) {}
 
   /** Thrown if a manifest is malformed or has an unsupported format version. */
   public static final class InvalidManifestException extends IOException {
@@ -74,6 +82,7 @@ public record BackupManifest(
           Instant.parse(field(header, "begin", String.class)),
           parseErased(header),
           parseIncomplete(header),
+          header.containsKey("origin") ? field(header, "origin", Map.class) : Map.of(),
           parseDatasets(lines.subList(1, lines.size())));
     } catch (IOException | DateTimeParseException e) {
       throw new InvalidManifestException(
@@ -130,7 +139,9 @@ public record BackupManifest(
         number(fields, "size"),
         number(fields, "entries"),
         field(fields, "next", String.class),
-        number(fields, "after"));
+        number(fields, "after"),
+        Optional.ofNullable(fields.get("from")).map(Object::toString),
+        Optional.ofNullable(fields.get("last")).map(Object::toString));
   }
 
   private static Map<?, ?> parseLine(String line) throws IOException {
@@ -159,6 +170,9 @@ public record BackupManifest(
     header.put("begin", begin.toString());
     header.put("erased", erased);
     header.put("incomplete", incomplete);
+    if (!origin.isEmpty()) {
+      header.put("origin", origin);
+    }
     writeLine(header, out);
     for (Dataset dataset : datasets) {
       writeLine(dataset.fields(), out);
@@ -175,6 +189,8 @@ public record BackupManifest(
     fields.put("entries", object.entries());
     fields.put("next", object.cursor());
     fields.put("after", object.skip());
+    object.from().ifPresent(from -> fields.put("from", from));
+    object.lastEntry().ifPresent(id -> fields.put("last", id));
     return fields;
   }
 

@@ -2,6 +2,7 @@ package dev.ringo.format.backup;
 
 import com.google.crypto.tink.StreamingAead;
 import com.google.crypto.tink.subtle.AesGcmHkdfStreaming;
+import com.google.crypto.tink.subtle.Hkdf;
 import dev.ringo.format.Digests;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
@@ -64,6 +65,27 @@ public final class Encryption {
               .formatted(keyFile, MIN_KEY_BYTES));
     }
     return new Encryption(text.getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  /**
+   * Derives the key of a target's {@link ErasureLedger} with HKDF-SHA-256 (RFC 5869). The cluster
+   * stores it, so that an erasure needs no key file. It decrypts no backup.
+   *
+   * @return 32 bytes in hex, for {@link #ofLedger}
+   */
+  public String ledgerKey() {
+    byte[] info = "ringo erasure ledger".getBytes(StandardCharsets.US_ASCII);
+    try {
+      return HexFormat.of()
+          .formatHex(Hkdf.computeHkdf("HmacSha256", secret, new byte[0], info, AES_KEY_BYTES));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("the JDK does not support HmacSha256", e);
+    }
+  }
+
+  /** Returns the encryption with a {@link #ledgerKey}. */
+  public static Encryption ofLedger(String ledgerKey) {
+    return new Encryption(HexFormat.of().parseHex(ledgerKey));
   }
 
   /**

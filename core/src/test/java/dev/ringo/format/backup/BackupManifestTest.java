@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,7 +31,7 @@ final class BackupManifestTest {
   void aManifestRoundTripsByteForByte() throws IOException {
     BackupManifest manifest = read(MANIFEST);
     assertThat(manifest.datasets().get(0).objects())
-        .containsExactly(new BackupManifest.StoredObject(OBJECT, 5_000_000_000L, 4, "0:5", 1));
+        .containsExactly(new BackupManifest.StoredObject(OBJECT, 5_000_000_000L, 4, "0:5", 1, Optional.empty(), Optional.empty()));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     manifest.writeTo(out);
     assertThat(out.toString(UTF_8)).isEqualTo(MANIFEST);

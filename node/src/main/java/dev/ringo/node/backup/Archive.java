@@ -5,7 +5,6 @@ import dev.ringo.format.backup.Encryption;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.backup.Backup.Piece;
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.node.cli.remote.KnownBackups;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,15 +17,18 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.Deflater;
@@ -40,11 +42,11 @@ import java.util.zip.GZIPOutputStream;
 record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged)
     implements AutoCloseable {
 
-  private static final String OBJECTS = "objects";
-  private static final String BACKUPS = "backups";
+  static final String OBJECTS = "objects";
+  static final String BACKUPS = "backups";
 
   /** Folder of manifests for objects that may not belong to any backup. */
-  private static final String LOOSE = "loose";
+  static final String LOOSE = "loose";
 
   /** Folder of a single file, whose name is the id of the target. */
   private static final String ID = "id";
@@ -81,7 +83,12 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
     return list(ID).get(0).substring(ID.length() + 1);
   }
 
-  private Added add(String folder, String prefix, boolean compresses, Contents contents)
+  /** Whether this is the target with an id, and not another one at the same path. */
+  boolean hasId(String id) throws IOException {
+    return list(ID).contains(ID + "/" + id);
+  }
+
+  Added add(String folder, String prefix, boolean compresses, Contents contents)
       throws IOException {
     Path file = Files.createTempFile(store.incoming(), Store.UNFINISHED, ".tmp");
     try {
@@ -147,7 +154,7 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
   }
 
   /** Lists a folder, without the files that other programs have left there. */
-  private List<String> list(String folder) throws IOException {
+  List<String> list(String folder) throws IOException {
     return store.list(folder).stream().filter(name -> NAME.matcher(name).matches()).toList();
   }
 
@@ -165,22 +172,33 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
   }
 
   /**
-   * Returns the newest backup whose manifest is intact; empty if there is none. With a key,
+   * Returns the newest matching backup whose manifest is intact; empty if there is none. With a key,
    * encrypted manifests come first, because anybody can add a plain one.
    */
-  Optional<Backup> last() throws IOException {
-    List<String> all = backups();
-    Optional<Backup> last = last(all, encryption.isPresent());
-    return last.isEmpty() && encryption.isPresent() ? last(all, false) : last;
+  Optional<Named> last(Predicate<Backup> filter) throws IOException {
+    Optional<Named> last = last(filter, encryption.isPresent());
+    return last.isEmpty() && encryption.isPresent() ? last(filter, false) : last;
   }
 
-  private Optional<Backup> last(List<String> all, boolean skipsPlain) throws IOException {
-    Optional<Backup> last = Optional.empty();
+  private Optional<Named> last(Predicate<Backup> filter, boolean skipsPlain) throws IOException {
+    List<String> all = backups();
+    Optional<Named> last = Optional.empty();
     for (int i = all.size() - 1; i >= 0 && last.isEmpty(); i--) {
-      last = skipsPlain && isPlain(all.get(i)) ? last : readIfIntact(all.get(i));
+      String name = all.get(i);
+      if (!skipsPlain || !isPlain(name)) {
+        last = readIfIntact(name).filter(filter).map(backup -> new Named(name, backup));
+      }
     }
     return last;
   }
+
+  /** Returns the newest backup of any cluster. */
+  Optional<Backup> last() throws IOException {
+    return last(any -> true).map(Named::backup);
+  }
+
+  /** A backup and the name of its manifest. */
+  record Named(String name, Backup backup) {}
 
   /** Reads a manifest. Returns empty if it is damaged, which affects no other backup. */
   Optional<Backup> readIfIntact(String list) throws IOException {
@@ -214,22 +232,22 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
       return false;
     }
     for (String list : Stream.concat(backups().stream(), list(LOOSE).stream()).toList()) {
-      if (isPlain(list) && readIfIntact(list).map(Backup::begin).equals(Optional.of(begin))) {
+      if (isPlain(list) && readIfIntact(list).filter(it -> it.generation().begin().equals(begin)).isPresent()) {
         return true;
       }
     }
     return false;
   }
 
-  private boolean isPlain(String list) throws IOException {
+  boolean isPlain(String list) throws IOException {
     try (InputStream file = store.open(list)) {
       return file.read() == '{';
     }
   }
 
   /** Records an object that is in no backup yet, so that an interrupted backup can reuse it. */
-  void checkpoint(Instant begin, Part piece) throws IOException {
-    add(LOOSE, "", false, new Backup(begin, ErasedIds.NONE, List.of(), List.of(piece))::writeTo);
+  void checkpoint(Generation generation, Part piece) throws IOException {
+    add(LOOSE, "", false, new Backup(generation, List.of(piece))::writeTo);
   }
 
   /** Returns the recorded objects of interrupted backups. */
@@ -241,72 +259,65 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
     return checkpoints;
   }
 
-  /** Returns the backups, grouped by the entries that they share. */
-  List<KnownBackups> known(String target) throws IOException {
-    List<KnownBackups> known = new ArrayList<>();
+  /** Consecutive backups of a generation, and the time of the first that was written. */
+  private record Run(Generation generation, String first) {
+    /** The objects of a damaged manifest still exist, and may have any key. */
+    static final Run DAMAGED = new Run(new Generation("", ErasureMark.NONE), "");
+  }
+
+  /** Returns the backups, grouped by generation. */
+  List<KnownBackups> known() throws IOException {
     List<String> all = backups();
-    Map<Integer, Optional<Instant>> begins = new HashMap<>();
+    NavigableMap<Integer, Run> runs = new TreeMap<>();
     if (!all.isEmpty()) {
-      readBegins(all, 0, all.size() - 1, begins);
+      readRuns(all, 0, all.size() - 1, runs);
     }
+    Map<Generation, KnownBackups> known = new LinkedHashMap<>();
     for (int i = 0; i < all.size(); i++) {
       String time = timeOf(all.get(i));
-      int last = known.size() - 1;
-      // The entries of a damaged manifest still exist: group it with the preceding manifests.
-      Instant fallback = last < 0 ? Instant.EPOCH : known.get(last).begin();
-      Instant begin = begins.getOrDefault(i, Optional.empty()).orElse(fallback);
-      if (last >= 0 && known.get(last).begin().equals(begin)) {
-        known.set(last, known.get(last).with(time));
-      } else {
-        known.add(new KnownBackups(target, begin, time, time, 1));
-      }
+      Generation generation = runs.floorEntry(i).getValue().generation();
+      known.merge(
+          generation, new KnownBackups(generation, time, time, 1), (some, one) -> some.with(time));
     }
-    return known;
+    return new ArrayList<>(known.values());
   }
 
-  /**
-   * Finds the full backups in a range by bisection. Omits the manifests between two that build on
-   * the same full backup.
-   */
-  private void readBegins(
-      List<String> all, int first, int last, Map<Integer, Optional<Instant>> begins)
+  /** Finds the runs in a range by bisection. Omits the manifests between two of the same run. */
+  private void readRuns(List<String> all, int first, int last, Map<Integer, Run> runs)
       throws IOException {
     for (int end : List.of(first, last)) {
-      if (!begins.containsKey(end)) {
-        begins.put(end, readIfIntact(all.get(end)).map(Backup::begin));
+      if (!runs.containsKey(end)) {
+        runs.put(end, runOf(all.get(end)));
       }
     }
-    boolean areSame = begins.get(first).isPresent() && begins.get(first).equals(begins.get(last));
+    boolean areSame = !runs.get(first).equals(Run.DAMAGED) && runs.get(first).equals(runs.get(last));
     if (!areSame && last - first > 1) {
       int middle = (first + last) >>> 1;
-      readBegins(all, first, middle, begins);
-      readBegins(all, middle, last, begins);
+      readRuns(all, first, middle, runs);
+      readRuns(all, middle, last, runs);
     }
   }
 
-  /**
-   * Deletes all but the newest backups. Also keeps the last complete backup of any domain whose
-   * later full backup is missing lost values. {@link #removeLoose} deletes the remaining files.
-   */
-  void prune(int newest) throws IOException {
+  private Run runOf(String backup) throws IOException {
+    return readIfIntact(backup)
+        .map(read -> new Run(read.generation(), read.history().run()))
+        .orElse(Run.DAMAGED);
+  }
+
+  /** Returns the {@link Backup.History#run} of a new backup. */
+  String nextRun(Generation generation, String time) throws IOException {
     List<String> all = backups();
-    Backup last = read(all.get(all.size() - 1));
-    Set<String> incomplete = new HashSet<>(last.incomplete());
-    for (int i = all.size() - 1; i >= 0; i--) {
-      if (i >= all.size() - newest && incomplete.isEmpty()) {
-        continue;
-      }
-      Optional<Backup> list = readIfIntact(all.get(i));
-      boolean isComplete = list.isPresent() && incomplete.removeAll(list.get().completePaths());
-      // The last backup has all entries of those since the last full one.
-      boolean isNeeded = isComplete && !list.get().begin().equals(last.begin());
-      if (i < all.size() - newest && !isNeeded) {
-        if (list.isPresent()) {
-          add(LOOSE, "", false, list.get()::writeTo);
-        }
-        store.delete(all.get(i));
-      }
+    Run last = all.isEmpty() ? Run.DAMAGED : runOf(all.get(all.size() - 1));
+    return last.generation().equals(generation) ? last.first() : time;
+  }
+
+  /** Deletes a manifest. {@link #removeLoose} deletes its objects. */
+  void remove(String backup) throws IOException {
+    Optional<Backup> manifest = readIfIntact(backup);
+    if (manifest.isPresent()) {
+      add(LOOSE, "", false, manifest.get()::writeTo);
     }
+    store.delete(backup);
   }
 
   /**

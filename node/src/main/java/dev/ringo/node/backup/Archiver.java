@@ -1,7 +1,9 @@
 package dev.ringo.node.backup;
 
+import dev.ringo.format.EntryId;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.backup.Backup.Piece;
+import dev.ringo.node.backup.Listing.Expiry;
 import dev.ringo.node.bulk.DomainEntries;
 import dev.ringo.node.bulk.DomainPosition;
 import dev.ringo.node.bulk.Entry;
@@ -9,7 +11,6 @@ import dev.ringo.node.bulk.EntrySource;
 import dev.ringo.node.bulk.EntryStream;
 import dev.ringo.node.bulk.TableEntries;
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.Progress;
 import dev.ringo.node.cli.remote.Connections;
@@ -21,13 +22,20 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Transfers domains and tables to an archive, reusing the objects that it already has. */
 final class Archiver {
@@ -41,7 +49,7 @@ final class Archiver {
   /** Number of parallel streams. A gateway needs memory for each. */
   private static final int READERS = 3;
 
-  /** Number of unavailable domains and tables after which further ones are no longer retried. */
+  /** Number of unavailable chunks and tables after which further ones are no longer retried. */
   private static final int MAX_AWAITED = 10;
 
   /** Fields of a retention policy reply that report status and are not settings. */
@@ -52,31 +60,40 @@ final class Archiver {
 
   private static final String AFTER = "after";
 
+  /** Number of unavailable chunks in a row after which the rest of a domain is not requested. */
+  private static final int MAX_UNAVAILABLE_CHUNKS = 100;
+
+  /** Number of lost values after which the rest of a chunk is skipped. */
+  private static final int MAX_LOST_VALUES = 100;
+
+  /** Number of control records after its last entry beyond which a chunk is read again. */
+  private static final int MAX_CONTROL_RECORDS = 32;
+
+  /** Number of unreadable ranges that are named for a domain. */
+  private static final int MAX_NAMED = 10;
+
+  /** The start of entries that could not be read. */
+  private record Gap(DomainPosition from, CommandFailure cause) {}
+
   /**
-   * Pieces of a domain, and the failure that ended the read after them, if there was one.
+   * The outcome of reading a range.
    *
-   * @param end the end of the domain, if the read reached it
+   * @param end the position after it, if it has no gaps
    */
   private record Read(
-      List<Piece> pieces, Optional<CommandFailure> failure, Optional<DomainPosition> end) {
-    Read(List<Piece> pieces, Optional<CommandFailure> failure) {
-      this(pieces, failure, Optional.empty());
-    }
+      DomainPosition from, List<Piece> pieces, List<Gap> gaps, Optional<DomainPosition> end) {}
 
-    /**
-     * Appends the pieces to a list, then throws the failure, if any, so that nothing is appended
-     * after a gap.
-     */
-    void appendTo(List<Piece> all) {
-      all.addAll(pieces);
-      if (failure.isPresent()) {
-        throw failure.get();
-      }
-      if (end.isPresent() && !all.isEmpty()) {
-        // Moves past control records, so that the next backup recognizes an idle domain.
-        Piece last = all.remove(all.size() - 1);
-        all.add(new Piece(last.object(), last.size(), last.entries(), end.get()));
-      }
+  /** A large value could not be read, so the object with the entries before it was discarded. */
+  private static final class UnreadableValue extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    private final long entriesBefore;
+    private final CommandFailure failure;
+
+    UnreadableValue(long entriesBefore, CommandFailure failure) {
+      super(failure.getMessage(), failure);
+      this.entriesBefore = entriesBefore;
+      this.failure = failure;
     }
   }
 
@@ -89,7 +106,7 @@ final class Archiver {
   private final Progress progress = new Progress(Progress.Unit.BYTES);
   private long bytes;
   private final AtomicLong entries = new AtomicLong();
-  private int unavailable;
+  private final AtomicInteger unavailable = new AtomicInteger();
   private IdleDomains idle = IdleDomains.NONE;
 
   /**
@@ -122,185 +139,277 @@ final class Archiver {
     return entries.get();
   }
 
-  /** Whether a domain or table could not be read for a transient reason. */
-  boolean foundUnavailable() {
-    return unavailable > 0;
-  }
-
   /** Returns a domain or table as in the last backup, given its fields in the gateway's list. */
   Part known(Map<?, ?> listed) {
-    return new Part(withRetention(listed), new ArrayList<>(before.piecesOf(listed)));
+    return new Part(listed, new ArrayList<>(before.piecesOf(listed)));
   }
 
   /**
-   * Fetches the missing entries of a domain or table. On failure, a domain keeps the entries read
-   * so far, and a table those of the last backup.
+   * Fetches the missing entries of a domain or table, and drops the expired ones. On failure, a
+   * domain has all entries that could be read, and a table those of the last backup.
    */
-  void complete(Part part) throws IOException {
-    Part known = new Part(part.options(), List.copyOf(part.pieces()));
+  void complete(Part part, Expiry expiry) throws IOException {
     try {
       if (part.isTable()) {
-        List<Piece> all = archiveTable(part, "");
-        part.pieces().clear();
-        part.pieces().addAll(all);
+        replacePieces(part, archiveTable(part, part.path().equals(TOKENS) ? "?backup" : ""));
       } else {
-        collectRemaining(part);
+        part.pieces().removeIf(piece -> piece.chunks().allMatch(expiry::has));
+        completeDomain(part, expiry);
       }
-    } catch (CommandFailure e) {
-      if (part.entries() < known.entries()) {
-        // Some pieces were dropped to be read again. A backup must never hold less than its base.
-        part.pieces().clear();
-        part.pieces().addAll(known.pieces());
-      }
-      // A lost value is a permanent failure and does not count as unavailable.
-      unavailable += e.isTemporary() ? 1 : 0;
-      throw e;
     } finally {
       progress.clear();
     }
   }
 
-  /** Archives the chunks of a domain that follow its known pieces, several in parallel. */
-  private void collectRemaining(Part part) throws IOException {
+  private static void replacePieces(Part part, Collection<Piece> pieces) {
+    part.pieces().clear();
+    part.pieces().addAll(pieces);
+  }
+
+  private void completeDomain(Part part, Expiry expiry) throws IOException {
     long newest = Reply.number(part.options(), "chunks") - 1;
-    List<Piece> pieces = part.pieces();
-    // An earlier version ended pieces between two cursors, where no read can begin.
-    while (!pieces.isEmpty() && pieces.get(pieces.size() - 1).next().after() > 0) {
-      pieces.remove(pieces.size() - 1);
+    ReadPlan plan = new ReadPlan(part.pieces(), checkpoints(part), newest, expiry);
+    Set<Long> changed = changedChunks(part, plan);
+    if (!changed.isEmpty()) {
+      part.pieces().removeIf(piece -> changed.contains(piece.lastChunk()));
+      plan = new ReadPlan(part.pieces(), Map.of(), newest, expiry);
     }
-    DomainPosition position =
-        pieces.isEmpty() ? DomainPosition.FIRST : pieces.get(pieces.size() - 1).next();
-    if (idle.endsAt(part.options(), position)) {
-      return;
+    List<Gap> gaps = fillGaps(part, plan);
+    if (!gaps.isEmpty()) {
+      String ranges =
+          gaps.stream()
+              .limit(MAX_NAMED)
+              .map(gap -> gap.from().cursor())
+              .collect(Collectors.joining(", "));
+      String more = gaps.size() > MAX_NAMED ? " and " + (gaps.size() - MAX_NAMED) + " more" : "";
+      throw gaps.get(0).cause().withHint(" (at " + ranges + more + ")");
     }
+  }
+
+  /**
+   * Returns the chunks that cannot be continued. If all replicas lost the end of a log, as in a
+   * power failure, new entries take the indexes of entries that the backup already has.
+   */
+  private Set<Long> changedChunks(Part part, ReadPlan plan) throws IOException {
+    Set<DomainPosition> continued =
+        plan.ranges().stream()
+            .map(ReadPlan.Range::from)
+            .filter(from -> !from.isChunkStart() && !idle.endsAt(part.options(), from))
+            .collect(Collectors.toSet());
+    Set<Long> changed = new HashSet<>();
+    for (Piece piece : plan.reused()) {
+      if (continued.contains(piece.next()) && piece.lastEntry().isPresent() && hasLostItsEnd(part, piece)) {
+        changed.add(piece.lastChunk());
+      }
+    }
+    return changed;
+  }
+
+  /** Whether the last entry of a piece is no longer just before the piece's end. */
+  private boolean hasLostItsEnd(Part part, Piece piece) throws IOException {
+    DomainPosition end = piece.next();
+    for (long back = 1; back <= MAX_CONTROL_RECORDS + 1 && back < end.index(); back++) {
+      DomainPosition from = DomainPosition.at(end.chunk(), end.index() - back);
+      try (EntrySource probe = open(part, from, "&limit=1")) {
+        if (probe.next().map(entry -> entry.id().toString()).equals(piece.lastEntry())) {
+          return false;
+        }
+      } catch (CommandFailure e) {
+        // The log ends before the cursor. Any other failure is left to the read that follows.
+        return counted(e).code().equals("bad-parameter");
+      }
+    }
+    return true;
+  }
+
+  /** Reads the ranges that a domain lacks, several in parallel. Returns those that remain. */
+  private List<Gap> fillGaps(Part part, ReadPlan plan) throws IOException {
+    NavigableMap<DomainPosition, Piece> pieces = new TreeMap<>();
+    plan.reused().forEach(piece -> pieces.put(piece.from(), piece));
+    List<Gap> gaps = new ArrayList<>();
+    AtomicInteger unavailableInARow = new AtomicInteger();
     try (Connections<Read> connections =
-        new Connections<>(READERS, read -> read.appendTo(pieces))) {
-      while (true) {
-        DomainPosition from = position;
-        Optional<Piece> checkpointed = checkpointed(part, from);
-        if (checkpointed.isPresent()) {
-          connections.send(() -> new Read(List.of(checkpointed.get()), Optional.empty()));
-          position = checkpointed.get().next();
-        } else if (from.chunk() < newest) {
-          long next = from.chunk() + 1;
-          connections.send(() -> archiveDomain(part, from, "&to=" + next));
-          position = DomainPosition.at(next + ":1");
-        } else {
-          connections.send(() -> archiveDomain(part, from, ""));
-          connections.awaitAll();
-          return;
+        new Connections<>(READERS, read -> add(read, pieces, gaps))) {
+      for (ReadPlan.Range range : plan.ranges()) {
+        if (!idle.endsAt(part.options(), range.from())) {
+          connections.send(() -> read(part, range, unavailableInARow));
+        }
+      }
+      connections.awaitAll();
+    }
+    if (!gaps.isEmpty()) {
+      for (Piece known : part.pieces()) {
+        Map.Entry<DomainPosition, Piece> nearest = pieces.lowerEntry(known.next());
+        if (nearest == null || !nearest.getValue().overlaps(known)) {
+          pieces.put(known.from(), known);
         }
       }
     }
+    // A failure must not leave the backup with less than its base.
+    if (gaps.isEmpty() || pieces.values().stream().mapToLong(Piece::entries).sum() >= part.entries()) {
+      replacePieces(part, pieces.values());
+    }
+    return gaps;
   }
 
-  private Map<?, ?> withRetention(Map<?, ?> listed) {
-    if (listed.containsKey("table")) {
-      return listed;
+  private static void add(Read read, NavigableMap<DomainPosition, Piece> pieces, List<Gap> gaps) {
+    read.pieces().forEach(piece -> pieces.put(piece.from(), piece));
+    gaps.addAll(read.gaps());
+    if (read.pieces().isEmpty() && read.end().isPresent()) {
+      // Moves past control records, so that the next backup does not read the range again.
+      Optional.ofNullable(pieces.lowerEntry(read.from()))
+          .map(Map.Entry::getValue)
+          .filter(last -> last.next().equals(read.from()))
+          .ifPresent(last -> pieces.put(last.from(), last.spanning(last.from(), read.end().get())));
     }
+  }
+
+  /** Returns the retention policy of a domain, given its fields in the gateway's list. */
+  Map<?, ?> retentionOf(Map<?, ?> listed) {
     String path = Paths.RETENTION + listed.get("path");
-    Map<Object, Object> policy =
-        new LinkedHashMap<>(
-            idle.retentionOf(listed)
-                .orElseGet(() -> new Retries().retry(() -> gateway.get(path).map())));
-    policy.keySet().removeAll(STATUS_FIELDS);
-    Map<Object, Object> options = new LinkedHashMap<>(listed);
-    options.put(Backup.RETENTION_FIELD, policy);
-    return options;
-  }
-
-  /** Collects the tokens. Returns empty if tokens are off. */
-  Optional<Part> tokens() throws IOException {
-    Part part = new Part(Json.object("path", TOKENS, "table", true), new ArrayList<>());
     try {
-      part.pieces().addAll(archiveTable(part, "?backup"));
-      return Optional.of(part);
+      Map<Object, Object> policy =
+          new LinkedHashMap<>(
+              idle.retentionOf(listed)
+                  .orElseGet(() -> retries().retry(() -> gateway.get(path).map())));
+      policy.keySet().removeAll(STATUS_FIELDS);
+      return policy;
     } catch (CommandFailure e) {
-      if (e.exitCode() == ExitCode.NOT_FOUND) {
-        return Optional.empty();
-      }
-      throw e.withSubject("the tokens");
+      throw counted(e);
     }
   }
 
-  /** Returns the object of an interrupted backup that begins at a position, if there is one. */
-  private Optional<Piece> checkpointed(Part part, DomainPosition from) {
-    return before.checkpointsOf(part.options()).stream()
-        .filter(
-            checkpoint ->
-                from.cursor().equals(checkpoint.options().get(FROM))
-                    && from.after() == Reply.number(checkpoint.options(), AFTER))
-        .map(checkpoint -> checkpoint.pieces().get(0))
-        .filter(piece -> piece.next().after() == 0)
-        .findFirst();
+  /** Counts a temporary failure. A lost value is permanent and says nothing about other reads. */
+  private CommandFailure counted(CommandFailure failure) {
+    if (failure.isTemporary()) {
+      unavailable.incrementAndGet();
+    }
+    return failure;
+  }
+
+  /** Returns the objects of interrupted backups by their start. */
+  private Map<DomainPosition, Piece> checkpoints(Part part) {
+    Map<DomainPosition, Piece> byStart = new HashMap<>();
+    for (Part checkpoint : before.checkpointsOf(part.options())) {
+      if (checkpoint.options().get(FROM) instanceof String cursor) {
+        DomainPosition from = new DomainPosition(cursor, Reply.number(checkpoint.options(), AFTER));
+        checkpoint.pieces().stream()
+            .filter(piece -> piece.next().after() == 0 && from.isBefore(piece.next()))
+            .forEach(piece -> byStart.put(from, piece.spanning(from, piece.next())));
+      }
+    }
+    return byStart;
   }
 
   private List<Piece> archiveTable(Part part, String query) throws IOException {
     String path = Paths.TABLES + part.path() + query;
-    List<Piece> pieces = new ArrayList<>();
-    collect(part, DomainPosition.FIRST, from -> new TableEntries(gateway, path), pieces);
-    return pieces;
-  }
-
-  private Read archiveDomain(Part part, DomainPosition begin, String query) throws IOException {
-    String path = Paths.DOMAINS + "/" + part.path();
-    String limited = unavailable < MAX_AWAITED ? query : query + "&timeout=5000";
-    List<Piece> pieces = new ArrayList<>();
     try {
-      DomainPosition end =
-          collect(
-              part,
-              begin,
-              from -> new DomainEntries(gateway, path, from, false, limited, retries()),
-              pieces);
-      return new Read(pieces, Optional.empty(), Optional.of(end).filter(any -> query.isEmpty()));
+      return retries()
+          .retry(
+              () -> {
+                List<Piece> pieces = new ArrayList<>();
+                collect(part, new TableEntries(gateway, path), pieces);
+                return pieces;
+              });
     } catch (CommandFailure e) {
-      return new Read(pieces, Optional.of(e));
+      throw counted(e);
     }
   }
 
+  private Read read(Part part, ReadPlan.Range range, AtomicInteger unavailableInARow)
+      throws IOException {
+    if (unavailableInARow.get() >= MAX_UNAVAILABLE_CHUNKS) {
+      Gap skipped = new Gap(range.from(), CommandFailure.temporary("the domain is unavailable"));
+      return new Read(range.from(), List.of(), List.of(skipped), Optional.empty());
+    }
+    Read read = read(part, range);
+    boolean isUnavailable = read.gaps().stream().anyMatch(gap -> gap.cause().isTemporary());
+    unavailableInARow.updateAndGet(count -> isUnavailable ? count + 1 : 0);
+    return read;
+  }
+
+  /** Reads a range, and continues after lost values. */
+  private Read read(Part part, ReadPlan.Range range) throws IOException {
+    long nextChunk = range.from().chunk() + 1;
+    String to = range.isLast() ? "" : "&to=" + nextChunk;
+    List<Piece> pieces = new ArrayList<>();
+    List<Gap> gaps = new ArrayList<>();
+    DomainPosition from = range.from();
+    while (gaps.size() < MAX_LOST_VALUES) {
+      Optional<CommandFailure> lostValue;
+      try {
+        try {
+          Optional<DomainPosition> end =
+              Optional.of(collect(part, open(part, from, to), pieces))
+                  .filter(it -> gaps.isEmpty() && (range.isLast() || it.chunk() <= nextChunk));
+          return new Read(range.from(), pieces, gaps, end);
+        } catch (UnreadableValue e) {
+          lostValue = Optional.of(e.failure);
+          salvage(part, reached(from, pieces), to, e.entriesBefore, pieces);
+        }
+      } catch (CommandFailure e) {
+        lostValue = Optional.of(e).filter(failure -> failure.code().equals("damaged"));
+        if (lostValue.isEmpty() && (range.isLast() || !e.code().equals("expired"))) {
+          gaps.add(new Gap(reached(from, pieces), counted(e)));
+        }
+      }
+      if (lostValue.isEmpty()) {
+        break;
+      }
+      DomainPosition lost = reached(from, pieces);
+      gaps.add(new Gap(lost, lostValue.get()));
+      from = DomainPosition.at(lost.chunk(), lost.index() + 1);
+    }
+    return new Read(range.from(), pieces, gaps, Optional.empty());
+  }
+
+  /** Reads the entries before an unreadable large value again, to get a cursor after them. */
+  private void salvage(Part part, DomainPosition from, String to, long count, List<Piece> pieces)
+      throws IOException {
+    try {
+      if (count > 0) {
+        collect(part, open(part, from, to + "&limit=" + count), pieces);
+      }
+    } catch (UnreadableValue e) {
+      throw e.failure;
+    }
+  }
+
+  private static DomainPosition reached(DomainPosition from, List<Piece> pieces) {
+    return Collections.max(List.of(from, Part.endOf(pieces)));
+  }
+
+  private EntrySource open(Part part, DomainPosition from, String query) {
+    String limited = unavailable.get() < MAX_AWAITED ? query : query + "&timeout=5000";
+    return new DomainEntries(
+        gateway, Paths.DOMAINS + "/" + part.path(), from, false, limited, retries());
+  }
+
   private Retries retries() {
-    Duration limit = unavailable < MAX_AWAITED ? retryLimit : Duration.ZERO;
+    Duration limit = unavailable.get() < MAX_AWAITED ? retryLimit : Duration.ZERO;
     return new Retries(limit, limit);
   }
 
-  /**
-   * Reads entries, adds their pieces to a list, and returns the position after them. Restarts a
-   * table after an interruption.
-   */
-  private DomainPosition collect(
-      Part part,
-      DomainPosition begin,
-      Function<DomainPosition, EntrySource> openSource,
-      List<Piece> pieces)
+  /** Reads and closes a source, adds its pieces to a list, and returns the position after them. */
+  private DomainPosition collect(Part part, EntrySource source, List<Piece> pieces)
       throws IOException {
-    Retries retries = retries();
-    while (true) {
-      DomainPosition position = begin;
-      try (EntrySource from = openSource.apply(position)) {
-        PieceWriter writer = new PieceWriter(from, part.isTable());
-        while (writer.hasMore()) {
-          Piece piece = writer.next();
-          checkpoint(part, position, piece);
-          pieces.add(piece);
-          position = piece.next();
-        }
-        return from.position();
-      } catch (CommandFailure e) {
-        if (!part.isTable()) {
-          // The source has already exhausted its retries.
-          throw e;
-        }
-        pieces.clear();
-        retries.backOff(e);
+    try (source) {
+      DomainPosition position = source.position();
+      PieceWriter writer = new PieceWriter(source, part.isTable());
+      while (writer.hasMore()) {
+        Piece piece = writer.next(position);
+        checkpoint(part, position, piece);
+        pieces.add(piece);
+        position = piece.next();
       }
+      return source.position();
     }
   }
 
   private void checkpoint(Part part, DomainPosition from, Piece piece) throws IOException {
     Map<String, Object> options = Json.object(FROM, from.cursor(), AFTER, from.after());
     part.options().forEach((name, value) -> options.put(name.toString(), value));
-    archive.checkpoint(before.begin(), new Part(options, List.of(piece)));
+    archive.checkpoint(before.generation(), new Part(options, List.of(piece)));
   }
 
   private void reportBytes(long added) {
@@ -317,6 +426,7 @@ final class Archiver {
     private final boolean isTable;
     private Optional<Entry> entry = Optional.empty();
     private Optional<CommandFailure> failure = Optional.empty();
+    private Optional<EntryId> lastEntry = Optional.empty();
     private boolean isAtEnd;
     private long length;
     private long count;
@@ -350,21 +460,26 @@ final class Archiver {
       isAtEnd = entry.isEmpty();
     }
 
-    Piece next() throws IOException {
+    Piece next(DomainPosition start) throws IOException {
       length = 0;
       count = 0;
       Archive.Added object = archive.addObject(compresses, this::writeTo);
       entries.addAndGet(count);
       DomainPosition next =
           entry.isPresent() ? DomainPosition.at(from.position().cursor()) : from.position();
-      return new Piece(object.name(), object.size(), count, next);
+      return new Piece(object.name(), object.size(), count, start, next, lastEntry.map(EntryId::toString));
     }
 
     private void writeTo(OutputStream out) throws IOException {
       while (entry.isPresent()) {
         Entry current = entry.get();
-        rateLimit.copy(current, out);
+        try {
+          rateLimit.copy(current, out);
+        } catch (CommandFailure e) {
+          throw new UnreadableValue(count, e);
+        }
         long added = (long) current.head().length + current.length();
+        lastEntry = Optional.of(current.id());
         count++;
         length += added;
         reportBytes(added);

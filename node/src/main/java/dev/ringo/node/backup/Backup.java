@@ -6,26 +6,48 @@ import dev.ringo.format.backup.BackupManifest.InvalidManifestException;
 import dev.ringo.format.backup.BackupManifest.StoredObject;
 import dev.ringo.node.bulk.DomainPosition;
 import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.Json;
+import dev.ringo.node.cli.remote.Reply;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
  * The contents of a backup as the commands use them. Stored as a {@link BackupManifest}.
  *
- * @param begin no entry was read before this time, that of the last full backup
- * @param erased the keys that were erased before the backup
- * @param incomplete the paths of the parts that are missing their last entries, which could not be
- *     read
+ * @param erased by key hash, the epoch second up to which values were erased before the backup
+ * @param incomplete the paths of the parts with entries that could not be read
  */
-record Backup(Instant begin, ErasedIds erased, List<String> incomplete, List<Part> parts) {
+record Backup(
+    Generation generation,
+    History history,
+    Map<String, Long> erased,
+    List<String> incomplete,
+    List<Part> parts) {
+
+  /**
+   * What preceded a backup.
+   *
+   * @param run the time of the first of the consecutive backups of its generation in the target
+   * @param recoveries see {@link NodeLosses#recoveries}
+   * @param lost the identities of the parts that vanished from the cluster without a deletion
+   */
+  record History(String run, String recoveries, Set<String> lost) {
+    static final History NONE = new History("", "", Set.of());
+  }
+
+  Backup(Generation generation, List<Part> parts) {
+    this(generation, History.NONE, Map.of(), List.of(), parts);
+  }
 
   /** The field with the retention policy of a domain. */
   static final String RETENTION_FIELD = "rules";
@@ -37,17 +59,41 @@ record Backup(Instant begin, ErasedIds erased, List<String> incomplete, List<Par
   /**
    * Some entries of a domain or table, stored as one object.
    *
+   * @param from the position in the domain from which it has all entries
    * @param next the position in the domain after these entries
+   * @param lastEntry the id of its last entry, if that was recorded
    */
-  record Piece(String object, long size, long entries, DomainPosition next) {
+  record Piece(String object, long size, long entries, DomainPosition from, DomainPosition next, Optional<String> lastEntry) {
 
-    private static Piece of(StoredObject stored) {
+    private static Piece of(StoredObject stored, DomainPosition previous) {
+      DomainPosition from = stored.from().map(DomainPosition::at).orElse(previous);
       DomainPosition next = new DomainPosition(stored.cursor(), stored.skip());
-      return new Piece(stored.name(), stored.size(), stored.entries(), next);
+      return new Piece(stored.name(), stored.size(), stored.entries(), from, next, stored.lastEntry());
     }
 
-    private StoredObject toStored() {
-      return new StoredObject(object, size, entries, next.cursor(), next.after());
+    private StoredObject toStored(DomainPosition previous) {
+      Optional<String> afterGap =
+          from.equals(previous)
+              ? Optional.empty()
+              : Optional.of(DomainPosition.at(from.chunk(), from.index() + from.after()).cursor());
+      return new StoredObject(object, size, entries, next.cursor(), next.after(), afterGap, lastEntry);
+    }
+
+    Piece spanning(DomainPosition start, DomainPosition end) {
+      return new Piece(object, size, entries, start, end, lastEntry);
+    }
+
+    long lastChunk() {
+      return Math.max(from.chunk(), next.isChunkStart() ? next.chunk() - 1 : next.chunk());
+    }
+
+    /** Returns the numbers of the chunks from which it may have entries. */
+    LongStream chunks() {
+      return LongStream.rangeClosed(from.chunk(), lastChunk());
+    }
+
+    boolean overlaps(Piece other) {
+      return from.isBefore(other.next) && other.from.isBefore(next);
     }
   }
 
@@ -59,11 +105,25 @@ record Backup(Instant begin, ErasedIds erased, List<String> incomplete, List<Par
   record Part(Map<?, ?> options, List<Piece> pieces) {
 
     private static Part of(Dataset dataset) {
-      return new Part(dataset.fields(), dataset.objects().stream().map(Piece::of).toList());
+      List<Piece> pieces = new ArrayList<>();
+      dataset.objects().forEach(object -> pieces.add(Piece.of(object, endOf(pieces))));
+      return new Part(dataset.fields(), pieces);
     }
 
     private Dataset toDataset() {
-      return new Dataset(options, pieces.stream().map(Piece::toStored).toList());
+      return new Dataset(
+          options,
+          IntStream.range(0, pieces.size())
+              .mapToObj(i -> pieces.get(i).toStored(endOf(pieces.subList(0, i))))
+              .toList());
+    }
+
+    static DomainPosition endOf(List<Piece> pieces) {
+      return pieces.isEmpty() ? DomainPosition.FIRST : pieces.get(pieces.size() - 1).next();
+    }
+
+    String identity() {
+      return identityOf(options);
     }
 
     String path() {
@@ -75,8 +135,8 @@ record Backup(Instant begin, ErasedIds erased, List<String> incomplete, List<Par
     }
 
     /** Returns what distinguishes a domain or table, also from an earlier one of the same name. */
-    static List<?> identityOf(Map<?, ?> options) {
-      return Stream.of("path", "id", "creation").map(options::get).toList();
+    static String identityOf(Map<?, ?> options) {
+      return options.get("path") + " " + options.get("id") + " " + options.get("creation");
     }
 
     /** Returns the query that creates the domain or table with its options. */
@@ -129,29 +189,36 @@ record Backup(Instant begin, ErasedIds erased, List<String> incomplete, List<Par
         .count();
   }
 
-  /** Returns the paths of the parts that were backed up completely. */
-  Set<String> completePaths() {
-    return parts.stream()
-        .map(Part::path)
-        .filter(path -> !incomplete.contains(path))
-        .collect(Collectors.toSet());
-  }
-
   Stream<Piece> pieces() {
     return parts.stream().flatMap(part -> part.pieces().stream());
   }
 
   void writeTo(OutputStream out) throws IOException {
     List<Dataset> datasets = parts.stream().map(Part::toDataset).toList();
-    new BackupManifest(begin, erased.seconds(), incomplete, datasets).writeTo(out);
+    Map<String, Object> origin =
+        Json.object(
+            "cluster", generation.cluster(),
+            "erasures", generation.start().digest(),
+            "run", history.run(),
+            "recoveries", history.recoveries(),
+            "lost", history.lost().stream().sorted().toList());
+    new BackupManifest(generation.begin(), erased, incomplete, origin, datasets).writeTo(out);
   }
 
   static Backup readFrom(String name, InputStream in) throws IOException {
     try {
       BackupManifest manifest = BackupManifest.read(name, in);
+      Map<?, ?> origin = manifest.origin();
+      List<?> lost = origin.get("lost") instanceof List<?> some ? some : List.of();
       return new Backup(
-          manifest.begin(),
-          new ErasedIds(manifest.erased()),
+          new Generation(
+              Reply.text(origin, "cluster"),
+              new ErasureMark(manifest.begin(), Reply.text(origin, "erasures"))),
+          new History(
+              Reply.text(origin, "run"),
+              Reply.text(origin, "recoveries"),
+              lost.stream().map(String::valueOf).collect(Collectors.toSet())),
+          manifest.erased(),
           manifest.incomplete(),
           manifest.datasets().stream().map(Part::of).toList());
     } catch (InvalidManifestException e) {

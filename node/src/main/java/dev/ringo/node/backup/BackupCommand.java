@@ -1,25 +1,14 @@
 package dev.ringo.node.backup;
 
-import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.backup.Backup.Piece;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.JsonOption;
 import dev.ringo.node.cli.remote.GatewayClient;
-import dev.ringo.node.cli.remote.KnownBackups;
-import dev.ringo.node.cli.remote.Paths;
-import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -45,7 +34,8 @@ public final class BackupCommand implements Callable<Integer> {
   @Option(
       names = "--keep",
       paramLabel = "N",
-      description = "Afterwards, removes all but the newest N backups and any unreferenced data.")
+      description = "Afterwards, removes all but this cluster's newest N backups. Retains the last backup of"
+              + " data that was lost rather than deleted.")
   private Optional<Integer> keep = Optional.empty();
 
   @Option(
@@ -64,6 +54,13 @@ public final class BackupCommand implements Callable<Integer> {
               + " interruption, run the same command without --full.")
   private boolean isFull;
 
+  @Option(
+      names = "--verify",
+      description =
+          "Verifies the checksums of all objects that the backup builds on, not only their sizes"
+              + " and modification times, and replaces damaged ones.")
+  private boolean verifies;
+
   @Mixin private GatewayClient gateway;
   @Mixin private JsonOption json;
   @Spec private CommandSpec spec;
@@ -76,120 +73,18 @@ public final class BackupCommand implements Callable<Integer> {
     ReadRateLimit rateLimit = rate.map(ReadRateLimit::of).orElse(ReadRateLimit.UNLIMITED);
     try (Archive archive = target.open()) {
       archive.lock();
-      Instant now = now();
-      ReusablePieces reusable = isFull ? ReusablePieces.none(now) : reusable(archive, now);
-      String id = archive.id();
-      // Recorded first, as an interrupted backup may hold erased keys, too.
-      List<KnownBackups> known = archive.known(target.location());
-      String time = archive.timeAfterLast(now);
-      known.add(new KnownBackups(target.location(), reusable.begin(), time, time, 1));
-      KnownBackups.set(id, known, gateway);
-      Archiver archiver =
-          new Archiver(gateway, archive, compresses, rateLimit, reusable, Retries.LIMIT);
-      Map<String, String> incomplete = new TreeMap<>();
-      // Checked before listing, as a node may come back while the backup runs.
-      boolean isListComplete = hasAllNodes();
-      List<Part> parts = parts(archiver, incomplete);
-      List<Part> unlisted = isListComplete ? List.of() : unlisted(archive, parts);
-      for (Part part : unlisted) {
-        parts.add(new Part(part.options(), reusable.piecesOf(part.options())));
-        incomplete.put(part.path(), part.path() + ": it is not listed, and nodes may be missing");
-      }
-      ErasedIds erased = ErasedIds.in(archive, gateway);
-      Backup backup = new Backup(reusable.begin(), erased, List.copyOf(incomplete.keySet()), parts);
-      archive.add(time, backup);
-      // An old backup may be the only complete one of a temporarily unavailable domain.
-      if (keep.isPresent() && !archiver.foundUnavailable() && unlisted.isEmpty()) {
-        archive.prune(keep.get());
-      }
-      if (keep.isPresent() || reusable.last().isEmpty() || !reusable.checkpointed().isEmpty()) {
-        archive.removeLoose();
-      } else {
-        archive.removeCheckpoints(backup);
-      }
-      KnownBackups.set(id, archive.known(target.location()), gateway);
-      report(time, backup, archiver.entries());
-      if (!incomplete.isEmpty()) {
-        throw CommandFailure.failed(
-            "the backup is missing new entries of " + String.join("; ", incomplete.values()));
+      BackupRun.Settings settings = new BackupRun.Settings(isFull, verifies, compresses, rateLimit, keep);
+      BackupRun.Result result = new BackupRun(gateway, archive, target.location(), settings, this::printNotice).run();
+      report(result.time(), result.backup(), result.read());
+      if (!result.problems().isEmpty()) {
+        throw CommandFailure.failed(String.join("; ", result.problems()));
       }
     }
     return ExitCode.OK;
   }
 
-  /** Returns the pieces to reuse; none if they are unencrypted and this backup is encrypted. */
-  private ReusablePieces reusable(Archive archive, Instant now) throws IOException {
-    ReusablePieces found = ReusablePieces.in(archive, now);
-    if (!archive.hasUnencrypted(found.begin())) {
-      return found;
-    }
-    String notice =
-        "the earlier backups are not encrypted: making a full backup; --keep removes them";
+  private void printNotice(String notice) {
     spec.commandLine().getErr().printf("ringo backup: %s%n", notice);
-    return ReusablePieces.none(now);
-  }
-
-  /** Returns the timestamp that an erasure would get now, in whole seconds. */
-  private Instant now() throws IOException {
-    Map<?, ?> end =
-        new Retries().retry(() -> gateway.get("/mon/erasures").list("erasures", erasure -> {}));
-    return Instant.parse(String.valueOf(end.get("time")));
-  }
-
-  /** Whether the cluster reports no unreachable or missing nodes. */
-  private boolean hasAllNodes() {
-    try {
-      Map<?, ?> health = new Retries().retry(() -> gateway.get(Paths.HEALTH).map());
-      return List.of().equals(health.get("unreachable"))
-          && List.of().equals(health.get("missing_nodes"));
-    } catch (CommandFailure e) {
-      return false;
-    }
-  }
-
-  /** Returns the domains and tables of the last backup that the cluster does not list now. */
-  private static List<Part> unlisted(Archive archive, List<Part> listed) throws IOException {
-    Set<String> paths = listed.stream().map(Part::path).collect(Collectors.toSet());
-    return archive.last().stream()
-        .flatMap(last -> last.parts().stream())
-        .filter(part -> !paths.contains(part.path()) && !part.path().equals(Archiver.TOKENS))
-        .toList();
-  }
-
-  /** Collects all domains and tables. Records why some of them could not be read to their end. */
-  private List<Part> parts(Archiver archiver, Map<String, String> incomplete) throws IOException {
-    // Reading tokens requires full permissions, without which the list of domains may have gaps.
-    List<Part> parts = new ArrayList<>(archiver.tokens().stream().toList());
-    archiver.findIdleDomains();
-    for (Map<?, ?> options :
-        new Retries().retry(() -> gateway.get(Paths.DOMAINS).list("domains"))) {
-      try {
-        Part part = archiver.known(options);
-        complete(archiver, part).ifPresent(reason -> incomplete.put(part.path(), reason));
-        parts.add(part);
-      } catch (CommandFailure e) {
-        if (e.exitCode() != ExitCode.NOT_FOUND) {
-          throw e.withSubject(String.valueOf(options.get("path")));
-        }
-        // The domain was deleted during the backup.
-      }
-    }
-    return parts;
-  }
-
-  /** Returns why a domain or table cannot be read to its end; empty if it was. */
-  private Optional<String> complete(Archiver archiver, Part part) throws IOException {
-    try {
-      archiver.complete(part);
-      return Optional.empty();
-    } catch (CommandFailure e) {
-      if (e.exitCode() == ExitCode.NOT_FOUND) {
-        throw e;
-      }
-      // Fails if no gateway answers, and then the others could not be read either.
-      new Retries().retry(() -> gateway.get("/alive").text());
-      return Optional.of(e.withSubject(part.path()).getMessage());
-    }
   }
 
   private void report(String time, Backup backup, long added) {

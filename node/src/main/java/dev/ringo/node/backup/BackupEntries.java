@@ -10,10 +10,11 @@ import java.nio.file.NoSuchFileException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The entries of a domain or table in a backup, in the order in which they were read. Omits those
- * after the damage in a damaged object.
+ * after the damage in a damaged object, and all of an object that was replaced by another.
  */
 final class BackupEntries implements AutoCloseable {
 
@@ -75,11 +76,36 @@ final class BackupEntries implements AutoCloseable {
     return Optional.empty();
   }
 
+  /** Passes all entries of some pieces to a consumer, which need not read their values. */
+  static void forEach(Archive archive, List<Piece> pieces, Consumer<Entry> consumer)
+      throws IOException {
+    try (BackupEntries entries = new BackupEntries(archive, pieces, 0)) {
+      for (Optional<Entry> next = entries.next(); next.isPresent(); next = entries.next()) {
+        consumer.accept(next.get());
+      }
+    }
+  }
+
+  /** Whether the object can be read to its end, which damage would prevent. */
+  private boolean isWellFormed() {
+    try (EntryStream entries = new EntryStream(archive.open(object))) {
+      while (entries.next().isPresent()) {
+        // Reading verifies the checksums.
+      }
+      return true;
+    } catch (CommandFailure | IOException e) {
+      return false;
+    }
+  }
+
   private Entry read() throws IOException {
     if (open.isEmpty()) {
       isIntact = archive.isIntact(object);
       if (!isIntact) {
         archive.damaged().add(object);
+        if (isWellFormed()) {
+          throw CommandFailure.failed("it was replaced by another object");
+        }
       }
       open = Optional.of(new EntryStream(archive.open(object)));
     }

@@ -13,9 +13,13 @@ import java.nio.file.StandardCopyOption;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.interceptor.Context;
@@ -44,7 +48,7 @@ final class BucketStore implements Store {
   private Optional<Path> incoming = Optional.empty();
 
   /** The name of the file that was opened last, and is still in the local directory. */
-  private String downloadedName = "";
+  private volatile String downloadedName = "";
 
   private volatile Optional<Lease> lease = Optional.empty();
 
@@ -84,6 +88,8 @@ final class BucketStore implements Store {
 
   @Override
   public void add(Path file, String name) throws IOException {
+    // The file may replace a damaged one.
+    downloadedName = "";
     // Content-MD5 is the one upload checksum that all compatible servers verify.
     String md5 = verifiedMd5(file, name);
     try {
@@ -108,16 +114,42 @@ final class BucketStore implements Store {
 
   @Override
   public List<String> list(String folder) {
+    return attributes(folder).keySet().stream().sorted().toList();
+  }
+
+  @Override
+  public boolean mayRetainDeleted(String folder) {
+    try {
+      return s3.getBucketVersioning(get -> get.bucket(bucket)).status() != null
+          && s3
+              .listObjectVersionsPaginator(list -> list.bucket(bucket).prefix(prefix + folder + "/"))
+              .versions()
+              .stream()
+              .anyMatch(version -> !Boolean.TRUE.equals(version.isLatest()));
+    } catch (SdkException e) {
+      // Without the permission to ask, the answer is unknown.
+      return !(e instanceof S3Exception error
+          && error.statusCode() == HttpURLConnection.HTTP_NOT_IMPLEMENTED);
+    }
+  }
+
+  @Override
+  public Map<String, Attributes> attributes(String folder) {
     try {
       return s3
           .listObjectsV2Paginator(list -> list.bucket(bucket).prefix(prefix + folder + "/"))
           .contents()
           .stream()
-          .map(object -> object.key().substring(prefix.length()))
           // Some servers and consoles add a marker object for each folder.
-          .filter(name -> !name.endsWith("/"))
-          .sorted()
-          .toList();
+          .filter(object -> !object.key().endsWith("/"))
+          .collect(
+              Collectors.toMap(
+                  object -> object.key().substring(prefix.length()),
+                  object ->
+                      new Attributes(
+                          Objects.requireNonNullElse(object.size(), -1L),
+                          Objects.requireNonNullElse(object.lastModified(), Instant.EPOCH)),
+                  (first, repeated) -> repeated));
     } catch (SdkException e) {
       throw failure("list", folder, e);
     }

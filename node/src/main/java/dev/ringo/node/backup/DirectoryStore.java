@@ -12,7 +12,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -28,7 +31,7 @@ final class DirectoryStore implements Store {
 
   @Override
   public void lock() throws IOException {
-    Files.createDirectories(incoming());
+    Files.createDirectories(directory);
     lock = JournalLock.tryAcquire(directory);
     if (lock.isEmpty()) {
       throw CommandFailure.failed("another backup to " + directory + " is in progress");
@@ -42,8 +45,8 @@ final class DirectoryStore implements Store {
   }
 
   @Override
-  public Path incoming() {
-    return directory.resolve("incoming");
+  public Path incoming() throws IOException {
+    return Files.createDirectories(directory.resolve("incoming"));
   }
 
   @Override
@@ -64,6 +67,26 @@ final class DirectoryStore implements Store {
     } catch (NoSuchFileException e) {
       return List.of();
     }
+  }
+
+  @Override
+  public Map<String, Attributes> attributes(String folder) throws IOException {
+    Map<String, Attributes> files = new HashMap<>();
+    for (String name : list(folder)) {
+      try {
+        BasicFileAttributes file =
+            Files.readAttributes(directory.resolve(name), BasicFileAttributes.class);
+        files.put(name, new Attributes(file.size(), file.lastModifiedTime().toInstant()));
+      } catch (NoSuchFileException e) {
+        // It was deleted after the listing, or is a dangling link.
+      }
+    }
+    return files;
+  }
+
+  @Override
+  public boolean mayRetainDeleted(String folder) {
+    return false;
   }
 
   @Override

@@ -1,56 +1,45 @@
 package dev.ringo.node.backup;
 
+import dev.ringo.format.backup.ErasureLedger;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.bulk.Entry;
 import dev.ringo.node.cli.remote.GatewayClient;
-import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Map;
-import java.util.Set;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * The entries that a restore omits. The hash of an erased key depends on the domain's creation, and
  * a restored domain has a new one. So all known creations of a name count.
- *
- * @param backedUp the creations of the domains in all backups, by their paths
- * @param listed the creation of each domain in the cluster, by its path
  */
-record ErasedEntries(ErasedIds ids, Map<Object, Set<Object>> backedUp, Map<Object, Object> listed) {
+record ErasedEntries(ErasureLedger ledger) {
 
-  static ErasedEntries in(Archive archive, GatewayClient gateway) throws IOException {
-    ErasedEntries erased =
-        new ErasedEntries(ErasedIds.in(archive, gateway), new HashMap<>(), new HashMap<>());
-    if (!erased.ids.seconds().isEmpty()) {
-      for (String list : archive.backups()) {
-        archive.readIfIntact(list).ifPresent(backup -> backup.parts().forEach(erased::add));
+  /** Collects the erasures of the target's ledger, of its backups and of the cluster. */
+  static ErasedEntries in(
+      Archive archive, Backup restored, GatewayClient gateway, Optional<BackupRegistry> registry)
+      throws IOException {
+    ErasureLedger ledger = new LedgerFiles(archive).read();
+    ledger.addErasures(restored.erased());
+    archive.last().ifPresent(last -> ledger.addErasures(last.erased()));
+    ledger.addAll(
+        new Retries().retry(() -> ClusterErasures.read(gateway)).toLedger(gateway, registry));
+    if (!ledger.seconds().isEmpty()) {
+      for (String name : archive.backups()) {
+        archive.readIfIntact(name).stream()
+            .flatMap(backup -> backup.parts().stream())
+            .forEach(part -> ledger.addDomain(part.options()));
       }
-      new Retries()
-          .retry(() -> gateway.get(Paths.DOMAINS).list("domains"))
-          .forEach(domain -> erased.listed.put(domain.get("path"), domain.get("creation")));
     }
-    return erased;
-  }
-
-  private void add(Part part) {
-    if (!part.isTable()) {
-      backedUp
-          .computeIfAbsent(part.path(), path -> new HashSet<>())
-          .add(part.options().get("creation"));
-    }
+    return new ErasedEntries(ledger);
   }
 
   /** Returns a predicate that matches the erased entries of a domain restored under a path. */
   Predicate<Entry> of(Part part, String path) {
-    Set<Object> creations = new HashSet<>(backedUp.getOrDefault(part.path(), Set.of()));
-    Stream.of(part.path(), path)
-        .filter(listed::containsKey)
-        .map(listed::get)
-        .forEach(creations::add);
-    return entry -> creations.stream().anyMatch(creation -> ids.has(creation, entry));
+    List<String> paths = Stream.of(part.path(), path).distinct().toList();
+    return entry ->
+        paths.stream().anyMatch(name -> ledger.isErased(name, entry.key(), entry.id().seconds()));
   }
 }

@@ -8,7 +8,6 @@ import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.node.cli.remote.Reply;
 import java.io.IOException;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -18,11 +17,11 @@ import java.util.Optional;
  *
  * @param lines by {@link Part#identityOf}
  */
-record IdleDomains(Map<List<?>, Map<?, ?>> lines) {
+record IdleDomains(Map<String, Map<?, ?>> lines) {
   static final IdleDomains NONE = new IdleDomains(Map.of());
 
   static IdleDomains of(GatewayClient gateway) throws IOException {
-    Map<List<?>, Map<?, ?>> lines = new HashMap<>();
+    Map<String, Map<?, ?>> lines = new HashMap<>();
     try {
       gateway
           .get(Paths.DOMAINS + "?ends")

@@ -1,5 +1,6 @@
 package dev.ringo.node.backup;
 
+import dev.ringo.format.backup.ErasureLedger;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.backup.Backup.Piece;
 import dev.ringo.node.cli.CommandFailure;
@@ -15,8 +16,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-/** The commands that read backups without a cluster. */
+/** The commands that work on backups without a cluster. */
 public final class ReadBackupCommands {
 
   private ReadBackupCommands() {}
@@ -25,8 +27,21 @@ public final class ReadBackupCommands {
       name = "backups",
       description = "Lists the backups in a directory.",
       footer = "  ringo backups /backup/ringo")
-  static void backups(@Mixin TargetOptions target, @Mixin JsonOption json) throws IOException {
-    TextTable table = new TextTable("backup", "domains", "tables", "entries", "bytes");
+  static void backups(
+      @Mixin TargetOptions target,
+      @Option(
+              names = "--remove",
+              paramLabel = "TIME",
+              split = ",",
+              description = "Removes these backups instead, even if no other one has their data.")
+          List<String> removed,
+      @Mixin JsonOption json)
+      throws IOException {
+    if (removed != null) {
+      remove(target, removed, json);
+      return;
+    }
+    TextTable table = new TextTable("backup", "domains", "tables", "entries", "bytes", "cluster");
     List<Map<String, Object>> rows = new ArrayList<>();
     List<String> damaged = new ArrayList<>();
     try (Archive archive = target.open()) {
@@ -42,7 +57,8 @@ public final class ReadBackupCommands {
                 "domains", backup.domains(),
                 "tables", backup.tables(),
                 "entries", backup.pieces().mapToLong(Piece::entries).sum(),
-                "bytes", backup.pieces().mapToLong(Piece::size).sum());
+                "bytes", backup.pieces().mapToLong(Piece::size).sum(),
+                "cluster", backup.generation().cluster());
         table.add(row.values().toArray());
         rows.add(row);
       }
@@ -51,6 +67,23 @@ public final class ReadBackupCommands {
     if (!damaged.isEmpty()) {
       throw CommandFailure.failed(String.join(", ", damaged) + " is damaged");
     }
+  }
+
+  private static void remove(TargetOptions target, List<String> times, JsonOption json)
+      throws IOException {
+    try (Archive archive = target.open()) {
+      List<String> names = new ArrayList<>(backupsOf(target, archive));
+      names.removeIf(name -> !times.contains(Archive.timeOf(name)));
+      if (!names.stream().map(Archive::timeOf).toList().containsAll(times)) {
+        throw CommandFailure.notFound("--remove: use the times that 'ringo backups' prints");
+      }
+      archive.lock();
+      for (String name : names) {
+        archive.remove(name);
+      }
+      archive.removeLoose();
+    }
+    json.report("removed: " + String.join(", ", times), Json.object("removed", times));
   }
 
   @Command(
@@ -72,6 +105,9 @@ public final class ReadBackupCommands {
           part.pieces().forEach(piece -> objects.put(Archive.nameOf(piece), part.path()));
         }
       }
+      for (String ledger : archive.list(ErasureLedger.FOLDER)) {
+        damaged += isIntact(archive, ledger, "the erasures", json) ? 0 : 1;
+      }
       Progress progress = new Progress(Progress.Unit.ENTRIES);
       progress.begin(0, objects.size());
       int read = 0;
@@ -82,7 +118,7 @@ public final class ReadBackupCommands {
       progress.clear();
     }
     if (damaged > 0) {
-      throw CommandFailure.failed(damaged + " files are damaged or missing");
+      throw CommandFailure.failed(damaged + " files are damaged or missing; 'ringo backup --verify' makes an intact backup");
     }
     json.report(
         "intact: %d backups, %d objects".formatted(backups.size(), objects.size()),

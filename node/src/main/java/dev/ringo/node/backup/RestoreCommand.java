@@ -8,13 +8,18 @@ import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.JsonOption;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
+import dev.ringo.node.cli.remote.Reply;
+import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -58,6 +63,13 @@ public final class RestoreCommand implements Callable<Integer> {
           "Restores the last backup up to this time, which may be a prefix such as a date.")
   private Optional<String> time = Optional.empty();
 
+  @Option(
+      names = "--tokens",
+      paramLabel = "TOKEN",
+      split = ",",
+      description = "The tokens to make valid again. A backup does not know of later revocations.")
+  private Set<String> tokens = new TreeSet<>();
+
   @Mixin private GatewayClient gateway;
   @Mixin private JsonOption json;
   @Spec private CommandSpec spec;
@@ -78,9 +90,11 @@ public final class RestoreCommand implements Callable<Integer> {
               .filter(part -> name.map(requested -> hasName(part, requested)).orElse(true))
               .toList();
       if (parts.isEmpty() && name.isPresent()) {
-        throw CommandFailure.notFound("the backup has no domain or table " + name.get());
+        throw CommandFailure.notFound("the backup has no domain or table " + name.get() + hintAt(archive, name.get()));
       }
-      ErasedEntries erased = ErasedEntries.in(archive, gateway);
+      printOtherBackups(archive, backup);
+      Optional<BackupRegistry> registry = register(archive);
+      ErasedEntries erased = ErasedEntries.in(archive, backup, gateway, registry);
       List<String> missing = new ArrayList<>();
       for (Part part : parts) {
         try {
@@ -90,22 +104,75 @@ public final class RestoreCommand implements Callable<Integer> {
             throw e;
           }
           missing.add(e.getMessage());
+        } finally {
+          registry.ifPresent(known -> recordCreation(known, part));
         }
         if (backup.incomplete().contains(part.path())) {
-          missing.add("the last entries of " + part.path() + ", which are not in the backup");
+          missing.add("the entries of " + part.path() + " that the backup could not read");
         }
       }
       if (!archive.damaged().isEmpty()) {
-        missing.add(
-            ("the entries after the damage in %s. If the file was replaced by another object,"
-                    + " the entries of that object were restored")
-                .formatted(String.join(", ", archive.damaged())));
+        missing.add("the entries after the damage in " + String.join(", ", archive.damaged()));
       }
       if (!missing.isEmpty()) {
         throw CommandFailure.failed("restored everything except " + String.join("; ", missing));
       }
     }
     return ExitCode.OK;
+  }
+
+  private static String hintAt(Archive archive, String name) throws IOException {
+    return archive
+        .last(backup -> backup.parts().stream().anyMatch(part -> hasName(part, name)))
+        .map(other -> "; another one has it: add --at " + Archive.timeOf(other.name()))
+        .orElse("");
+  }
+
+  /** Points out data that only other backups have, unless the user has chosen a backup. */
+  private void printOtherBackups(Archive archive, Backup backup) throws IOException {
+    if (time.isPresent()) {
+      return;
+    }
+    Map<String, String> newest = new TreeMap<>();
+    archive.known().forEach(some -> newest.put(some.generation().cluster(), some.last()));
+    newest.keySet().removeAll(List.of("", backup.generation().cluster()));
+    newest.values().forEach(last -> printNotice("to restore another cluster's backup instead, add --at " + last));
+    backup.history().lost().stream()
+        .map(identity -> identity.substring(0, identity.indexOf(' ')))
+        .sorted()
+        .forEach(path -> printNotice(path + " was lost before this backup; an earlier one may have it"));
+  }
+
+  /** Tells the cluster of the target, which will have the values that the cluster erases. */
+  private Optional<BackupRegistry> register(Archive archive) throws IOException {
+    try {
+      BackupRegistry registry = new Retries().retry(() -> BackupRegistry.read(gateway));
+      KnownTarget known = registry.recordOf(archive, target.location());
+      if (known.backups().isEmpty()) {
+        registry.put(known.asIn(archive));
+      }
+      return Optional.of(registry);
+    } catch (CommandFailure e) {
+      printNotice(
+          "erasures will not reach the target until you run 'ringo erasures --sync %s': %s"
+              .formatted(target, e.getMessage()));
+      return Optional.empty();
+    }
+  }
+
+  private void recordCreation(BackupRegistry registry, Part part) {
+    if (part.isTable() || newName.isPresent()) {
+      return;
+    }
+    try {
+      gateway.get(Paths.DOMAINS + "?confirmed&name=" + part.path()).list("domains").stream()
+          .filter(domain -> part.path().equals(domain.get("path")))
+          .forEach(domain -> registry.putRestored(part.path(), Reply.text(domain, "creation")));
+    } catch (CommandFailure e) {
+      printNotice(
+          "back up %s before you delete it, or a restore may miss its erasures: %s"
+              .formatted(part.path(), e.getMessage()));
+    }
   }
 
   /** Compares a name with a path, which older backups encode differently if it consists of dots. */
@@ -123,7 +190,8 @@ public final class RestoreCommand implements Callable<Integer> {
       }
       long entries =
           part.isTable()
-              ? new TableRestore(gateway, archive, part, Paths.TABLES + path).run()
+              ? new TableRestore(gateway, archive, part, Paths.TABLES + path).run(
+ key -> !path.equals(Archiver.TOKENS) || tokens.contains(new String(key, StandardCharsets.UTF_8)))
               : new DomainRestore(gateway, archive, erased, part, path).run();
       json.report(
           "restored: %s, %d entries".formatted(path, entries),
@@ -142,17 +210,21 @@ public final class RestoreCommand implements Callable<Integer> {
    * operator can tell a new cluster from one whose tokens were all revoked.
    */
   private boolean shouldRestoreTokens(Set<String> missing) {
-    if (missing.isEmpty()) {
-      return true;
+    List<String> skipped = missing.stream().filter(token -> !tokens.contains(token)).toList();
+    List<String> restored = missing.stream().filter(tokens::contains).toList();
+    if (!skipped.isEmpty()) {
+      String notice =
+          "skipping tokens that may have been revoked: %s. Restore %s with --tokens to select some"
+              .formatted(String.join(", ", skipped), Archiver.TOKENS);
+      if (name.isPresent() && tokens.isEmpty()) {
+        throw CommandFailure.usage(notice);
+      }
+      printNotice(notice);
     }
-    String names = String.join(", ", missing);
-    boolean isRequested = name.isPresent();
-    printNotice(
-        isRequested
-            ? "restoring these tokens: " + names
-            : "skipping tokens that may have been revoked: %s. Pass the NAME %s to restore them"
-                .formatted(names, Archiver.TOKENS));
-    return isRequested;
+    if (!restored.isEmpty()) {
+      printNotice("restoring these tokens: " + String.join(", ", restored));
+    }
+    return skipped.isEmpty() || !restored.isEmpty();
   }
 
   private void printNotice(String notice) {

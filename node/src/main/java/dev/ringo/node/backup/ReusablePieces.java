@@ -4,42 +4,67 @@ import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.backup.Backup.Piece;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The pieces that a new backup can reuse, from the last backup and from interrupted ones. Only
- * pieces since the last full backup count, as earlier ones may hold keys that were erased since.
+ * The pieces that a new backup can reuse, from the cluster's last backup and from interrupted ones.
+ * Only pieces of one generation count, as earlier ones may hold keys that were erased since.
  *
- * @param begin the time of the last full backup
- * @param last the domains in the last backup
+ * @param last the parts of the last backup, by identity
  * @param checkpointed pieces that are in no backup
  */
 record ReusablePieces(
-    Instant begin, Map<List<?>, List<Part>> last, Map<List<?>, List<Part>> checkpointed) {
-  ReusablePieces(Instant begin, List<Part> last, List<Part> checkpointed) {
-    this(begin, byIdentity(last), byIdentity(checkpointed));
+    Generation generation, Map<String, List<Part>> last, Map<String, List<Part>> checkpointed) {
+
+  ReusablePieces(Generation generation, List<Part> last, List<Part> checkpointed) {
+    this(generation, byIdentity(last), byIdentity(checkpointed));
   }
 
-  private static Map<List<?>, List<Part>> byIdentity(List<Part> parts) {
-    return parts.stream().collect(Collectors.groupingBy(part -> Part.identityOf(part.options())));
+  private static Map<String, List<Part>> byIdentity(List<Part> parts) {
+    return parts.stream().collect(Collectors.groupingBy(Part::identity));
   }
 
-  static ReusablePieces none(Instant now) {
-    return new ReusablePieces(now, List.of(), List.of());
+  static ReusablePieces none(Generation fresh) {
+    return new ReusablePieces(fresh, List.of(), List.of());
   }
 
-  static ReusablePieces in(Archive archive, Instant now) throws IOException {
-    List<Backup> last = archive.last().stream().toList();
-    List<Backup> checkpointed = archive.checkpoints();
-    Instant begin =
-        Stream.concat(last.stream(), checkpointed.stream())
-            .map(Backup::begin)
-            .max(Instant::compareTo)
-            .orElse(now);
-    return new ReusablePieces(begin, since(begin, last), since(begin, checkpointed));
+  /**
+   * Finds the pieces of the newest generation whose objects pass a check.
+   *
+   * @param fresh the generation to start if there is none
+   */
+  static ReusablePieces in(
+      Archive archive,
+      Optional<Archive.Named> base,
+      Predicate<Backup> isOwn,
+      Generation fresh,
+      ObjectCheck check)
+      throws IOException {
+    List<Backup> last = base.map(Archive.Named::backup).stream().toList();
+    List<Backup> checkpoints = archive.checkpoints().stream().filter(isOwn).toList();
+    ErasureMark start =
+        Stream.concat(last.stream(), checkpoints.stream())
+            .map(backup -> backup.generation().start())
+            .max(Comparator.comparing(ErasureMark::time))
+            .orElse(fresh.start());
+    Map<String, Store.Attributes> manifests = archive.store().attributes(Archive.BACKUPS);
+    Optional<Store.Attributes> ofBase = base.map(Archive.Named::name).map(manifests::get);
+    return new ReusablePieces(
+        new Generation(fresh.cluster(), start),
+        check.usable(since(start, last), newest(ofBase.stream())),
+        check.usable(
+            since(start, checkpoints),
+            newest(archive.store().attributes(Archive.LOOSE).values().stream())));
+  }
+
+  private static Instant newest(Stream<Store.Attributes> files) {
+    return files.map(Store.Attributes::modified).max(Instant::compareTo).orElse(Instant.MIN);
   }
 
   /** Returns the pieces of a domain or table in the last backup, given its fields. */
@@ -54,9 +79,9 @@ record ReusablePieces(
     return checkpointed.getOrDefault(Part.identityOf(options), List.of());
   }
 
-  private static List<Part> since(Instant begin, List<Backup> manifests) {
+  private static List<Part> since(ErasureMark start, List<Backup> manifests) {
     return manifests.stream()
-        .filter(manifest -> manifest.begin().equals(begin))
+        .filter(manifest -> manifest.generation().start().equals(start))
         .flatMap(manifest -> manifest.parts().stream())
         .toList();
   }

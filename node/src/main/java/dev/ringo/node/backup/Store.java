@@ -3,7 +3,9 @@ package dev.ringo.node.backup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 
 /** The storage of backups: files in folders, which are added atomically and never changed. */
 interface Store extends AutoCloseable {
@@ -25,6 +27,15 @@ interface Store extends AutoCloseable {
 
   /** Returns the sorted names of the files in a folder, such as {@code objects/…}. */
   List<String> list(String folder) throws IOException;
+
+  /** A file's size in bytes, and the time of its last change by the store's clock. */
+  record Attributes(long size, Instant modified) {}
+
+  /** Returns the files in a folder by their names, without reading them. */
+  Map<String, Attributes> attributes(String folder) throws IOException;
+
+  /** Whether the store may still have deleted files of a folder, as a versioned bucket does. */
+  boolean mayRetainDeleted(String folder);
 
   /** Opens a file. Throws a NoSuchFileException if it does not exist. */
   InputStream open(String name) throws IOException;

@@ -14,6 +14,7 @@ import dev.ringo.node.cli.remote.Request;
 import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.agrona.collections.LongHashSet;
 
@@ -25,8 +26,8 @@ record TableRestore(GatewayClient gateway, Archive archive, Part part, String pa
     return path.equals(Paths.TABLES + Archiver.TOKENS);
   }
 
-  /** Restores the table, and returns the number of entries that were missing. */
-  long run() throws IOException {
+  /** Restores the selected keys, and returns the number of entries that were missing. */
+  long run(Predicate<byte[]> selected) throws IOException {
     Retries retries = new Retries();
     boolean isNew = isTokenTable() || retries.retry(this::create);
     LongHashSet existing = isNew ? new LongHashSet() : present();
@@ -36,7 +37,7 @@ record TableRestore(GatewayClient gateway, Archive archive, Part part, String pa
             new Connections<>(isNewKey -> missing[0] += isNewKey ? 1 : 0)) {
       for (Optional<Entry> next = entries.next(); next.isPresent(); next = entries.next()) {
         byte[] value = next.get().value().readAllBytes();
-        if (!existing.contains(hash(next.get().key(), value))) {
+        if (selected.test(next.get().key()) && !existing.contains(hash(next.get().key(), value))) {
           String key = PercentEncoding.encode(next.get().key());
           connections.send(() -> retries.inParallel().retry(() -> put(key, value)));
         }

@@ -1,12 +1,39 @@
 package dev.ringo.node.bulk;
 
+import java.util.Comparator;
+
 /** A position in a domain: a cursor of the gateway, and the number of entries read after it. */
-public record DomainPosition(String cursor, long after) {
+public record DomainPosition(String cursor, long after) implements Comparable<DomainPosition> {
 
   public static final DomainPosition FIRST = new DomainPosition("0:1", 0);
 
   public static DomainPosition at(String cursor) {
     return new DomainPosition(cursor, 0);
+  }
+
+  public static DomainPosition at(long chunk, long index) {
+    return at(chunk + ":" + index);
+  }
+
+  /** Returns the index of the cursor in its chunk. */
+  public long index() {
+    return Long.parseLong(cursor.substring(cursor.indexOf(':') + 1));
+  }
+
+  public boolean isChunkStart() {
+    return index() == 1 && after == 0;
+  }
+
+  public boolean isBefore(DomainPosition other) {
+    return compareTo(other) < 0;
+  }
+
+  @Override
+  public int compareTo(DomainPosition other) {
+    return Comparator.comparingLong(DomainPosition::chunk)
+        .thenComparingLong(DomainPosition::index)
+        .thenComparingLong(DomainPosition::after)
+        .compare(this, other);
   }
 
   /** Returns the number of the position's chunk in the domain. */

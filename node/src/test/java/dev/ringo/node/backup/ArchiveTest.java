@@ -18,7 +18,7 @@ final class ArchiveTest {
   @TempDir private Path directory;
 
   private static Backup erasing(String id) {
-    return new Backup(Instant.EPOCH, new ErasedIds(Map.of(id, 1L)), List.of(), List.of());
+    return new Backup(Generation.since(Instant.EPOCH), Backup.History.NONE, Map.of(id, 1L), List.of(), List.of());
   }
 
   /** Anybody who can write to the target could otherwise make a restore omit entries as erased. */
@@ -30,10 +30,10 @@ final class ArchiveTest {
       Archive plain = new Archive(store, Optional.empty());
       Archive encrypted = new Archive(store, Optional.of(Encryption.with(key)));
       plain.add("2026-12-21T00:00:00Z", erasing("before"));
-      assertThat(encrypted.last().orElseThrow().erased().seconds()).containsOnlyKeys("before");
+      assertThat(encrypted.last().orElseThrow().erased()).containsOnlyKeys("before");
       encrypted.add("2026-12-22T00:00:00Z", erasing("true"));
       plain.add("2026-12-23T00:00:00Z", erasing("forged"));
-      assertThat(encrypted.last().orElseThrow().erased().seconds()).containsOnlyKeys("true");
+      assertThat(encrypted.last().orElseThrow().erased()).containsOnlyKeys("true");
     }
   }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.node.FakeGateway;
+import dev.ringo.node.backup.Listing.Expiry;
 import dev.ringo.node.bulk.DomainPosition;
 import dev.ringo.node.bulk.Entries;
 import dev.ringo.node.bulk.EntryStream;
@@ -18,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +53,7 @@ final class ArchiverTest {
   }
 
   private Archiver archiver(Duration retryLimit) {
-    return archiver(retryLimit, ReusablePieces.none(Instant.now()));
+    return archiver(retryLimit, ReusablePieces.none(Generation.since(Instant.EPOCH)));
   }
 
   private Archiver archiver(Duration retryLimit, ReusablePieces before) {
@@ -61,7 +63,7 @@ final class ArchiverTest {
 
   private Backup.Part collected(Map<String, Object> listed) throws IOException {
     Backup.Part part = archiver.known(listed);
-    archiver.complete(part);
+    archiver.complete(part, Expiry.NONE);
     return part;
   }
 
@@ -100,17 +102,17 @@ final class ArchiverTest {
    */
   @Test
   void objectsThatEndAtNoCursorAreReadAgain() throws IOException {
-    Backup.Piece exact = new Backup.Piece("a", 1, 1, DomainPosition.at("0:2"));
-    Backup.Piece inexact = new Backup.Piece("b", 1, 1, new DomainPosition("0:2", 1));
+    Backup.Piece exact = new Backup.Piece("a", 1, 1, DomainPosition.FIRST, DomainPosition.at("0:2"), Optional.empty());
+    Backup.Piece inexact = new Backup.Piece("b", 1, 1, exact.next(), new DomainPosition("0:2", 1), Optional.empty());
     Map<String, Object> noted = Json.object("from", "0:2", "after", 0L);
     noted.putAll(DOMAIN);
     List<Backup.Part> last = List.of(new Backup.Part(DOMAIN, List.of(exact, inexact)));
     List<Backup.Part> notes = List.of(new Backup.Part(noted, List.of(inexact)));
-    archiver = archiver(Duration.ofSeconds(3), new ReusablePieces(Instant.now(), last, notes));
+    archiver = archiver(Duration.ofSeconds(3), new ReusablePieces(Generation.since(Instant.EPOCH), last, notes));
     gateway.on("GET /mon/retention/d", 200, "{}");
     gateway.on("GET /mon/data/d?from=0:2", 500, "{\"message\":\"damaged\"}");
     Backup.Part part = archiver.known(DOMAIN);
-    assertThatThrownBy(() -> archiver.complete(part)).hasMessage("damaged");
+    assertThatThrownBy(() -> archiver.complete(part, Expiry.NONE)).hasMessageStartingWith("damaged (at 0:");
     assertThat(part.pieces()).containsExactly(exact, inexact);
     byte[] read = new Entries().entry("b", "2").entry("c", "3").end("0:4").bytes();
     gateway.on("GET /mon/data/d?from=0:2", exchange -> FakeGateway.answer(exchange, 200, read));
@@ -121,7 +123,7 @@ final class ArchiverTest {
 
   /** Otherwise, most domains would have no new entry in any backup after one value is lost. */
   @Test
-  void theEntriesBeforeALostValueAreCollected() throws IOException {
+  void theEntriesBeforeAFailureAndInLaterChunksAreCollected() throws IOException {
     byte[] read =
         new Entries()
             .entry("a", "1")
@@ -139,10 +141,10 @@ final class ArchiverTest {
     for (int chunks : List.of(1, 2)) {
       Backup.Part part =
           archiver.known(Json.object("path", "d", "creation", "c1", "chunks", chunks));
-      assertThatThrownBy(() -> archiver.complete(part)).hasMessage("damaged");
+      assertThatThrownBy(() -> archiver.complete(part, Expiry.NONE)).hasMessage("damaged (at 0:3)");
       assertThat(part.pieces())
           .extracting(Backup.Piece::entries, Backup.Piece::next)
-          .containsExactly(tuple(2L, DomainPosition.at("0:3")));
+          .isEqualTo(List.of(tuple(2L, DomainPosition.at("0:3")), tuple(1L, DomainPosition.at("1:2"))).subList(0, chunks));
     }
   }
 
@@ -157,7 +159,7 @@ final class ArchiverTest {
     }
     archiver = archiver(Duration.ofMillis(1));
     for (int i = 0; i < 12; i++) {
-      assertThatThrownBy(() -> collected(DOMAIN)).hasMessage("no answer");
+      assertThatThrownBy(() -> collected(DOMAIN)).hasMessage("no answer (at 0:1)");
     }
     assertThat(gateway.requests())
         .filteredOn(request -> request.startsWith(read))
@@ -172,9 +174,27 @@ final class ArchiverTest {
     gateway.on("GET /mon/retention/d", 200, "{}");
     gateway.on(read, 503, "{\"code\":\"damaged\",\"message\":\"damaged\"}");
     for (int i = 0; i < 12; i++) {
-      assertThatThrownBy(() -> collected(DOMAIN)).hasMessage("damaged");
+      assertThatThrownBy(() -> collected(DOMAIN)).hasMessageStartingWith("damaged (at 0:");
     }
     assertThat(gateway.requests()).filteredOn(read::equals).hasSize(12);
+  }
+
+  private void reply(String query, byte[] entries) {
+    gateway.on("GET /mon/data/d?from=" + query, get -> FakeGateway.answer(get, 200, entries));
+  }
+
+  @Test
+  void theEntriesAroundLostValuesAreCollected() throws IOException {
+    gateway.on("GET /mon/data/d?from=0:1", 503, "{\"code\":\"damaged\",\"message\":\"lost\"}");
+    byte[] withBlob = new Entries().entry("b", "2").entry("c", new byte[1 << 19]).bytes();
+    reply("0:2", Arrays.copyOf(withBlob, 1000));
+    reply("0:2&limit=1", new Entries().entry("b", "2").end("0:3").bytes());
+    reply("0:4", new Entries().entry("d", "4").end("0:5").bytes());
+    Backup.Part part = archiver.known(DOMAIN);
+    assertThatThrownBy(() -> archiver.complete(part, Expiry.NONE)).hasMessage("lost (at 0:1, 0:3)");
+    StringBuilder keys = new StringBuilder();
+    BackupEntries.forEach(archive, part.pieces(), entry -> keys.append((char) entry.key()[0]));
+    assertThat(keys).hasToString("bd");
   }
 
   private static byte[] position(String json) {

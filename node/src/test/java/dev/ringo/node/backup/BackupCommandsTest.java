@@ -2,21 +2,23 @@ package dev.ringo.node.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpExchange;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
+import dev.ringo.node.backup.Backup.Piece;
 import dev.ringo.node.bulk.Entries;
 import dev.ringo.node.bulk.EntryStream;
 import dev.ringo.node.cli.ExitCode;
+import dev.ringo.node.cli.Json;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -28,36 +30,29 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backups through a gateway with a domain {@code d} and without tokens. */
 final class BackupCommandsTest {
 
   private static final String LINE =
-      "{\"domain\":\"d\",\"path\":\"d\",\"creation\":\"%s\",\"chunks\":1}\n";
+      "{\"domain\":\"d\",\"path\":\"d\",\"id\":\"" + FakeCluster.idOf("d") + "\",\"creation\":\"%s\",\"chunks\":1}\n";
 
   /** The time of all entries. */
   private static final Instant TIME = Instant.parse("2026-11-22T01:59:08Z");
 
-  /** The id of the directory with the backups. */
-  private static final String ID = "0".repeat(64);
-
   @AutoClose private final FakeGateway gateway = new FakeGateway();
 
-  /** The backups that the cluster has on record. */
-  private volatile String known = "";
-
   @TempDir private Path directory;
+  private FakeCluster cluster;
 
   @BeforeEach
   void listDomain() throws IOException {
-    gateway.on("GET /alive", 200, "\"alive\"");
+    cluster = new FakeCluster(gateway, directory);
     erasures("");
     gateway.on("GET /mon/retention/d", 200, "{\"keep\":\"90d\",\"holds\":[\"a\"],\"expired\":3}");
-    gateway.on("PUT /mon/table/ringo.backups/" + ID, this::recordBackups);
-    Files.createDirectories(directory.resolve("id"));
-    Files.createFile(directory.resolve("id").resolve(ID));
-    gateway.on(
-        "GET /mon/table/ringo.tokens?backup", 404, "{\"code\":\"no-such-table\",\"message\":\"\"}");
     list("c1");
   }
 
@@ -72,20 +67,13 @@ final class BackupCommandsTest {
         });
   }
 
-  private void recordBackups(HttpExchange exchange) throws IOException {
-    known = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-    FakeGateway.answer(exchange, 200, "{\"version\":1}".getBytes(StandardCharsets.UTF_8));
-  }
-
   private void list(String creation) {
-    gateway.on("GET /mon/data", 200, LINE.formatted(creation) + "{\"end\":true,\"domains\":1}\n");
+    cluster.list(LINE.formatted(creation) + "{\"end\":true,\"domains\":1}\n");
   }
 
-  private void listAlsoABrokenDomain() {
-    gateway.on(
-        "GET /mon/data",
-        200,
-        LINE.formatted("c1") + LINE.formatted("e").replace("\"d\"", "\"e\"") + "{\"end\":true}\n");
+  private void failAtASecondDomain() {
+    cluster.list(LINE.formatted("c1") + LINE.formatted("e").replace("\"d\"", "\"e\"") + "{\"end\":true}\n");
+    gateway.on("GET /alive", 500, "");
     gateway.on("GET /mon/retention/e", 500, "{\"code\":\"internal\",\"message\":\"broken\"}");
   }
 
@@ -102,10 +90,39 @@ final class BackupCommandsTest {
     return CommandRun.of(Stream.concat(fixed, Stream.of(more)).toArray(String[]::new));
   }
 
+  private void erase(String key) {
+    String hash = Erasure.hash(0xc1, key.getBytes(StandardCharsets.UTF_8));
+    erasures(Json.text(Json.object("id", hash, "time", "" + TIME, "up_to", "" + TIME)) + "\n");
+  }
+
+  /** Lists the domain with three chunks and further fields. They have the keys a, b and c. */
+  private void threeChunks(String fields) {
+    cluster.list(LINE.formatted("c1").replace(":1}", ":3" + fields + "}") + "{\"end\":true}\n");
+    entries("0:1&to=1", "1:1", "a");
+    entries("1:1&to=2", "2:1", "b");
+    entries("2:1", "2:2", "c");
+    entries("2:2", "2:2");
+  }
+
+  private Archive archive() {
+    return new Archive(new DirectoryStore(directory), Optional.empty());
+  }
+
+  /** Returns the keys in the newest backup. */
+  private String keys() throws IOException {
+    StringBuilder keys = new StringBuilder();
+    List<Piece> pieces = archive().last().orElseThrow().pieces().toList();
+    BackupEntries.forEach(archive(), pieces, entry -> keys.append((char) entry.key()[0]));
+    return keys.toString();
+  }
+
+  private CommandRun tryBackup(String... more) {
+    Stream<String> url = Stream.of("--url", gateway.url());
+    return run("backup", Stream.concat(url, Stream.of(more)).toArray(String[]::new));
+  }
+
   private void backup(int read, String... more) {
-    String[] url = {"--url", gateway.url()};
-    CommandRun run =
-        run("backup", Stream.concat(Stream.of(url), Stream.of(more)).toArray(String[]::new));
+    CommandRun run = tryBackup(more);
     assertThat(run.err()).isEmpty();
     assertThat(run.out()).contains("\"domains\":1,\"tables\":0,\"read\":" + read + ",");
   }
@@ -136,23 +153,23 @@ final class BackupCommandsTest {
   @Test
   void aRecordWhoseOutcomeIsUnknownIsRepeated() {
     entries("0:1", "0:2", "a");
-    String note = "PUT /mon/table/ringo.backups/" + ID;
+    String note = FakeCluster.RECORD;
     gateway.on(
         note,
         exchange -> {
-          gateway.on(note, this::recordBackups);
+          gateway.on(note, cluster::record);
           exchange.getResponseHeaders().add("Ringo-Result", "unknown");
           byte[] reply = "{\"code\":\"timeout\"}".getBytes(StandardCharsets.UTF_8);
           FakeGateway.answer(exchange, 504, reply);
         });
     backup(1);
-    assertThat(known).contains("\"number\":1");
+    assertThat(cluster.known()).contains("\"number\":1");
   }
 
   @Test
   void chunksThatAreReadConcurrentlyStayInTheirOrder() throws IOException {
     String list = LINE.formatted("c1").replace("\"chunks\":1", "\"chunks\":3");
-    gateway.on("GET /mon/data", 200, list + "{\"end\":true,\"domains\":1}\n");
+    cluster.list(list + "{\"end\":true,\"domains\":1}\n");
     entries("0:1&to=1", "1:1", "a", "b");
     entries("1:1&to=2", "2:1", "c");
     entries("2:1", "2:3", "d");
@@ -174,6 +191,7 @@ final class BackupCommandsTest {
   @Test
   void aNewDomainWithTheSameNameIsReadFromItsBeginning() {
     backUpTwo();
+    cluster.delete("d");
     list("c2");
     backup(2);
   }
@@ -181,10 +199,10 @@ final class BackupCommandsTest {
   @Test
   void anInterruptedBackupIsContinued() throws IOException {
     entries("0:1", "0:4", "a", "b");
-    listAlsoABrokenDomain();
+    failAtASecondDomain();
     assertThat(run("backup", "--url", gateway.url()).code()).isEqualTo(ExitCode.FAILED);
     assertThat(directory.resolve("backups")).doesNotExist();
-    assertThat(known).contains("\"number\":1");
+    assertThat(cluster.known()).contains("\"number\":1");
     list("c1");
     entries("0:4", "0:5", "c");
     backup(1);
@@ -196,24 +214,26 @@ final class BackupCommandsTest {
   @Test
   void aFullBackupReadsAllAndTheNextOnesContinueFromIt() {
     backUpTwo();
-    String begin = known.replaceAll(".*\"begin\":\"([^\"]+)\".*", "$1");
+    String begin = cluster.known().replaceAll(".*\"begin\":\"([^\"]+)\".*", "$1");
     entries("0:4", "0:5", "c");
     backup(1);
-    assertThat(known).containsOnlyOnce("begin").contains(begin, "\"number\":2");
+    assertThat(cluster.known()).containsOnlyOnce("begin").contains(begin, "\"number\":2");
     awaitAfter(Instant.parse(begin));
+    erase("a");
     entries("0:1", "0:5", "b", "c");
     backup(2, "--full");
     entries("0:5", "0:6", "d");
     backup(1, "--keep", "2");
-    assertThat(known).containsOnlyOnce("begin").doesNotContain(begin).contains("\"number\":2");
+    assertThat(cluster.known()).containsOnlyOnce("begin").doesNotContain(begin).contains("\"number\":2");
   }
 
   @Test
   void anInterruptedFullBackupIsContinuedWithoutWhatWasBefore() {
     backUpTwo();
-    awaitAfter(Instant.parse(known.replaceAll(".*\"begin\":\"([^\"]+)\".*", "$1")));
+    awaitAfter(Instant.parse(cluster.known().replaceAll(".*\"begin\":\"([^\"]+)\".*", "$1")));
+    erase("a");
     entries("0:1", "0:4", "b");
-    listAlsoABrokenDomain();
+    failAtASecondDomain();
     assertThat(run("backup", "--full", "--url", gateway.url()).code()).isEqualTo(ExitCode.FAILED);
     list("c1");
     entries("0:4", "0:5", "c");
@@ -276,6 +296,7 @@ final class BackupCommandsTest {
   @Test
   void onlyTheNewestBackupsAreKeptWithWhatTheyNeed() throws IOException {
     backUpTwo();
+    cluster.delete("d");
     list("c2");
     entries("0:1", "0:5", "x", "y", "z");
     backup(3, "--keep", "1");
@@ -293,8 +314,112 @@ final class BackupCommandsTest {
     backup(1);
     assertThat(files("objects")).hasSize(2);
     entries("0:4", "0:4");
-    backup(0, "--keep", "1");
+    assertThat(tryBackup("--keep", "1").err()).contains("whose manifest is damaged");
+    assertThat(files("objects")).hasSize(2);
+    String damaged = Archive.timeOf("backups/" + files("backups").get(0).getFileName());
+    assertThat(run("backups", "--remove", damaged).code()).isZero();
     assertThat(files("objects")).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"deleted", "truncated", "overwritten", "rotten"})
+  void onlyTheChunkOfABadObjectIsReadAgain(String fault) throws IOException {
+    threeChunks("");
+    backup(3);
+    Piece second = archive().last().orElseThrow().pieces().toList().get(1);
+    Path object = directory.resolve(Archive.nameOf(second));
+    Files.write(object, new byte[fault.equals("truncated") ? 1 : (int) second.size()]);
+    if (fault.equals("deleted")) {
+      Files.delete(object);
+    } else if (!fault.equals("overwritten")) {
+      Files.setLastModifiedTime(object, FileTime.fromMillis(0));
+    }
+    CommandRun run = fault.equals("rotten") ? tryBackup("--verify") : tryBackup();
+    assertThat(run.code()).isZero();
+    assertThat(run.err()).contains("1 objects are missing or damaged");
+    assertThat(run.out()).contains("\"read\":1,");
+    assertThat(keys()).isEqualTo("abc");
+  }
+
+  @Test
+  void entriesThatReturnToAnUnresolvedTailReachTheNextBackupInTheirPlace() throws IOException {
+    threeChunks("");
+    String failure = "{\"end\":false,\"code\":\"incomplete\",\"message\":\"away\",\"next\":\"1:2\"}";
+    byte[] prefix = new Entries().entry("b", "b").position(failure).bytes();
+    gateway.on("GET /mon/data/d?from=1:1&to=2", get -> FakeGateway.answer(get, 200, prefix));
+    CommandRun run = tryBackup();
+    assertThat(run.code()).isEqualTo(ExitCode.FAILED);
+    assertThat(run.err()).contains("missing entries of d: ", "(at 1:2)");
+    assertThat(keys()).isEqualTo("abc");
+    assertThat(gateway.requests()).doesNotContain(FakeCluster.RECORD_SUCCESS);
+    entries("1:2&to=2", "2:1", "x");
+    backup(1);
+    assertThat(keys()).isEqualTo("abxc");
+    assertThat(gateway.requests()).contains(FakeCluster.RECORD_SUCCESS);
+  }
+
+  @Test
+  void expiredChunksLeaveTheBackupUnlessTheyAreRetained() throws IOException {
+    threeChunks("");
+    backup(3);
+    threeChunks(",\"expired\":2,\"retained\":[0]");
+    backup(0, "--keep", "1");
+    assertThat(keys()).isEqualTo("ac");
+    assertThat(files("objects")).hasSize(2);
+    threeChunks(",\"expired\":2,\"retained\":[0,1]");
+    backup(1);
+    assertThat(keys()).isEqualTo("abc");
+  }
+
+  /** All replicas lose b in a power failure, and x takes its index. */
+  @Test
+  void aLogThatLostItsEndIsReadAgainAndTheLostEntriesAreNotPruned() throws IOException {
+    entries("0:1", "0:3", "a", "b");
+    backup(2);
+    entries("0:1", "0:4", "a", "x", "y");
+    entries("0:1&limit=1", "0:2", "a");
+    entries("0:2&limit=1", "0:3", "x");
+    entries("0:3", "0:4", "y");
+    assertThat(tryBackup("--keep", "1").err()).contains("the last with lost data of d");
+    assertThat(keys()).isEqualTo("axy");
+    assertThat(files("backups")).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "erasures, ringo.erasures",
+    "table/ringo.backups, ringo.backups",
+    "table/ringo.tokens?backup, ringo.tokens",
+    "retention/d, the retention policy of d"
+  })
+  void domainsAreSavedWhileMetadataIsUnavailable(String path, String named) throws IOException {
+    backUpTwo();
+    entries("0:4", "0:5", "c");
+    gateway.on("GET /mon/" + path, 500, "{\"message\":\"broken\"}");
+    CommandRun run = tryBackup();
+    assertThat(run.code()).isEqualTo(ExitCode.FAILED);
+    assertThat(run.err()).contains(named);
+    assertThat(run.out()).contains("\"read\":1,");
+    assertThat(keys()).isEqualTo("abc");
+    assertThat(files("backups").get(1)).content().contains("90d");
+  }
+
+  @Test
+  void aTokenWithoutAllPermissionsMakesNoBackup() {
+    gateway.on("GET /mon/table/ringo.tokens?backup", 403, "{\"code\":\"forbidden\"}");
+    assertThat(tryBackup().code()).isEqualTo(ExitCode.FAILED);
+    assertThat(directory.resolve("backups")).doesNotExist();
+  }
+
+  @Test
+  void aBackupFromTheFutureDoesNotOutliveNewerOnes() throws IOException {
+    gateway.on("GET /mon/erasures", 200, "{\"end\":true,\"time\":\"2100-01-01T00:00:00Z\"}\n");
+    backUpTwo();
+    erasures("");
+    entries("0:1", "0:5", "a", "b", "c");
+    backup(3, "--full", "--keep", "1");
+    assertThat(files("backups")).hasSize(1);
+    assertThat(keys()).isEqualTo("abc");
   }
 
   @Test
@@ -335,14 +460,14 @@ final class BackupCommandsTest {
     }
     entries("0:5", "0:6", "d");
     backup(1);
-    assertThat(known).contains("\"number\":2");
+    assertThat(cluster.known()).contains("\"number\":2");
     gateway.on("POST /mon/data/copy?create", 200, "[\"ok\",[\"n\",\"C\"]]");
     gateway.on("POST /mon/data/copy?restore", 200, "{\"end\":true}");
     assertThat(run("restore", "d", "--as", "copy", "--url", gateway.url()).out())
         .contains("\"entries\":4");
     entries("0:6", "0:6");
-    backup(0, "--keep", "1");
-    assertThat(files("backups")).hasSize(2);
+    assertThat(tryBackup("--keep", "1").code()).isZero();
+    assertThat(files("backups")).as("the damaged, the foreign and the newest").hasSize(3);
   }
 
   @Test

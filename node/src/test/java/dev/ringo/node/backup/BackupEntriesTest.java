@@ -52,7 +52,7 @@ final class BackupEntriesTest {
               }
               out.write(EntryStream.end());
             });
-    pieces.add(new Piece(object.name(), object.size(), keys.length, DomainPosition.FIRST));
+    pieces.add(new Piece(object.name(), object.size(), keys.length, DomainPosition.FIRST, DomainPosition.FIRST, Optional.empty()));
   }
 
   /** Reads the keys and values after some entries. */
@@ -89,7 +89,7 @@ final class BackupEntriesTest {
   }
 
   @Test
-  void aSubstitutedObjectIsReportedAsDamaged() throws IOException {
+  void aSubstitutedObjectIsReportedAndYieldsNoEntries() throws IOException {
     assertThat(read(0)).isEqualTo("abcde");
     assertThat(archive.damaged()).isEmpty();
     String second = Archive.nameOf(pieces.get(1));
@@ -97,15 +97,15 @@ final class BackupEntriesTest {
         directory.resolve(Archive.nameOf(pieces.get(0))),
         directory.resolve(second),
         StandardCopyOption.REPLACE_EXISTING);
-    read(3);
+    assertThat(read(3)).isEmpty();
     assertThat(archive.damaged()).containsExactly(second);
   }
 
   @Test
   void aManifestCannotReferToAFileOutsideTheObjects() throws IOException {
     Path victim = Files.createFile(directory.resolve("victim"));
-    Piece forged = new Piece("../victim", 0, 0, DomainPosition.FIRST);
-    archive.checkpoint(Instant.EPOCH, new Backup.Part(Map.of("path", "d"), List.of(forged)));
+    Piece forged = new Piece("../victim", 0, 0, DomainPosition.FIRST, DomainPosition.FIRST, Optional.empty());
+    archive.checkpoint(Generation.since(Instant.EPOCH), new Backup.Part(Map.of("path", "d"), List.of(forged)));
     assertThatThrownBy(archive::removeLoose).hasMessageContaining("../victim");
     assertThat(victim).exists();
   }

@@ -3,6 +3,7 @@ package dev.ringo.node.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.cluster.ddata.Key;
 import dev.ringo.node.FakeGateway;
 import java.io.IOException;
 import java.io.InputStream;
@@ -107,6 +108,23 @@ final class BucketStoreTest {
     assertThatThrownBy(() -> store.open("objects/a")).isInstanceOf(NoSuchFileException.class);
     assertThatThrownBy(() -> store.open("objects/b"))
         .hasMessageStartingWith("cannot read s3://bucket/objects/b: AccessDenied");
+  }
+
+  @Test
+  void deletedObjectsMayRemainInAVersionedBucket() {
+    String status = "GET /bucket?versioning";
+    service.on(status, 200, "<VersioningConfiguration/>");
+    assertThat(store.mayRetainDeleted("objects")).isFalse();
+    service.on(status, 403, "<Error><Code>AccessDenied</Code></Error>");
+    assertThat(store.mayRetainDeleted("objects")).isTrue();
+    service.on(status, 200, "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");
+    for (boolean isLatest : List.of(true, false)) {
+      service.on(
+          "GET /bucket?versions&prefix=objects%2F",
+          200,
+          "<ListVersionsResult><Version><IsLatest>%s</IsLatest></Version></ListVersionsResult>".formatted(isLatest));
+      assertThat(store.mayRetainDeleted("objects")).isEqualTo(!isLatest);
+    }
   }
 
   private void truncateOnce(String request, int bytes) {

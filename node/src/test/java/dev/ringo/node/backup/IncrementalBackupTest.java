@@ -9,11 +9,11 @@ import dev.ringo.node.backup.Backup.Piece;
 import dev.ringo.node.bulk.DomainPosition;
 import dev.ringo.node.bulk.Entries;
 import dev.ringo.node.cli.Json;
-import dev.ringo.node.cli.remote.KnownBackups;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,11 +29,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The work of an incremental backup, with a small and a large history. */
 final class IncrementalBackupTest {
-  private static final String ID = "0".repeat(64);
+
+  /** Does not match the contents, so a backup that read the object would report it. */
+  private static final String OBJECT = "0".repeat(64);
+
   private static final Instant TIME = Instant.parse("2026-11-22T01:59:08Z");
 
   @AutoClose private final FakeGateway gateway = new FakeGateway();
   @TempDir private Path directory;
+  private FakeCluster cluster;
 
   private static Map<String, Object> domain(int number, int chunks) {
     return Json.object("path", "d" + number, "creation", "c1", "chunks", chunks);
@@ -41,12 +45,12 @@ final class IncrementalBackupTest {
 
   private static List<Piece> pieces(int chunks) {
     return IntStream.range(0, chunks)
-        .mapToObj(i -> new Piece("%064x".formatted(i), 1, 1, DomainPosition.at(i + ":3")))
+        .mapToObj(i -> new Piece(OBJECT, 1, 1, i == 0 ? DomainPosition.FIRST : DomainPosition.at(i - 1, 3), DomainPosition.at(i, 3), Optional.empty()))
         .toList();
   }
 
   private static Backup backup(Instant begin, List<Part> parts) {
-    return new Backup(begin, ErasedIds.NONE, List.of(), parts);
+    return new Backup(Generation.since(begin), parts);
   }
 
   /** Lists the domains. The logs of the first two have grown by one record. */
@@ -60,7 +64,7 @@ final class IncrementalBackupTest {
       line.put("retention", Map.of("keep", "90d", "expired", 0));
       withEnds.append(Json.text(line)).append('\n');
     }
-    gateway.on("GET /mon/data", 200, plain + "{\"end\":true}\n");
+    cluster.list(plain + "{\"end\":true}\n");
     gateway.on("GET /mon/data?ends", 200, withEnds + "{\"end\":true}\n");
   }
 
@@ -82,11 +86,10 @@ final class IncrementalBackupTest {
       archive.lock();
       archive.add(TIME.toString(), backup(TIME, parts));
     }
-    Files.createFile(Files.createDirectory(directory.resolve("id")).resolve(ID));
-    gateway.on("PUT /mon/table/ringo.backups/" + ID, 200, "{\"version\":1}");
+    cluster = new FakeCluster(gateway, directory);
     gateway.on("GET /mon/erasures", 200, "{\"end\":true,\"time\":\"" + TIME + "\"}\n");
-    gateway.on(
-        "GET /mon/table/ringo.tokens?backup", 404, "{\"code\":\"no-such-table\",\"message\":\"\"}");
+    Path object = Files.createDirectory(directory.resolve("objects")).resolve(OBJECT);
+    Files.setLastModifiedTime(Files.write(object, new byte[1]), FileTime.fromMillis(0));
     list(parts, chunks);
     String from = "?from=" + (chunks - 1) + ":3";
     byte[] entry = new Entries().entry("k", "v").end((chunks - 1) + ":4").bytes();
@@ -94,12 +97,12 @@ final class IncrementalBackupTest {
     gateway.on("GET /mon/data/d0" + from, get -> FakeGateway.answer(get, 200, entry));
     gateway.on("GET /mon/data/d1" + from, get -> FakeGateway.answer(get, 200, barrier));
 
-    assertThat(requestsOfBackup()).isEqualTo(10);
-    assertThat(requestsOfBackup()).isEqualTo(8);
+    assertThat(requestsOfBackup()).isEqualTo(14);
+    assertThat(requestsOfBackup()).isEqualTo(12);
 
     try (Archive archive = new Archive(new DirectoryStore(directory), Optional.empty())) {
       Backup last = archive.last().orElseThrow();
-      assertThat(archive.store().list("objects")).hasSize(1);
+      assertThat(archive.store().list("objects")).hasSize(2);
       assertThat(last.pieces()).hasSize(domains * chunks + 1);
       assertThat(last.parts().get(domains - 1).retentionQueries(Set.of()))
           .containsExactly("?keep=90d");
@@ -127,9 +130,9 @@ final class IncrementalBackupTest {
         Instant begin = i < 3 ? TIME : TIME.plusSeconds(3);
         archive.add(TIME.plusSeconds(i).toString(), backup(begin, List.of(part)));
       }
-      archive.checkpoint(TIME, part);
+      archive.checkpoint(Generation.since(TIME), part);
 
-      assertThat(archive.known("target"))
+      assertThat(archive.known())
           .extracting(KnownBackups::number)
           .containsExactly(3L, backups - 3L);
       archive.removeCheckpoints(backup(TIME, List.of(part)));

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class RestoreCommandTest {
 
   private static final String DOMAIN =
-      "{\"domain\":\"%1$s\",\"path\":\"%1$s\",\"creation\":\"c1\",\"chunks\":1}\n";
+      "{\"domain\":\"%1$s\",\"path\":\"%1$s\",\"id\":\"%2$s\",\"creation\":\"c1\",\"chunks\":1}\n";
 
   @AutoClose private final FakeGateway gateway = new FakeGateway();
 
@@ -34,15 +34,14 @@ final class RestoreCommandTest {
   private final Map<String, String> table = new ConcurrentHashMap<>();
 
   @TempDir private Path directory;
+  private FakeCluster cluster;
 
   @BeforeEach
   void backUp() throws IOException {
-    gateway.on("GET /alive", 200, "\"alive\"");
+    cluster = new FakeCluster(gateway, directory);
     gateway.on("GET /mon/erasures", 200, "{\"end\":true,\"time\":\"2026-12-21T00:00:00Z\"}\n");
-    gateway.on(
-        "GET /mon/table/ringo.tokens?backup", 404, "{\"code\":\"no-such-table\",\"message\":\"\"}");
     health("", "");
-    list("1");
+    list(FakeCluster.idOf("t"));
     for (String name : new String[] {"d", "e"}) {
       gateway.on("GET /mon/retention/" + name, 200, "{}");
       entry(name, "old");
@@ -60,9 +59,6 @@ final class RestoreCommandTest {
     gateway.on("POST /mon/table/t?create&partitions=1", 200, "{}");
     gateway.on("PUT /mon/table/t/a", exchange -> set("a", exchange));
     gateway.on("PUT /mon/table/t/b", exchange -> set("b", exchange));
-    String id = "0".repeat(64);
-    Files.createFile(Files.createDirectory(directory.resolve("id")).resolve(id));
-    gateway.on("PUT /mon/table/ringo.backups/" + id, 200, "{\"version\":1}");
     assertThat(run("backup").code()).isZero();
   }
 
@@ -71,10 +67,11 @@ final class RestoreCommandTest {
     String table =
         "{\"table\":true,\"path\":\"t\",\"creation\":\"10001\",\"id\":\"%s\",\"chunks\":1}\n";
     String end = "{\"end\":true,\"domains\":3}\n";
-    gateway.on(
-        "GET /mon/data",
-        200,
-        DOMAIN.formatted("d") + DOMAIN.formatted("e") + table.formatted(idOfTable) + end);
+    cluster.list(domain("d") + domain("e") + table.formatted(idOfTable) + end);
+  }
+
+  private static String domain(String name) {
+    return DOMAIN.formatted(name, FakeCluster.idOf(name));
   }
 
   private void health(String away, String missing) {
@@ -84,7 +81,7 @@ final class RestoreCommandTest {
 
   /** Lists only the domain {@code e}, which has no new entries. */
   private void listOnlyE() {
-    gateway.on("GET /mon/data", 200, DOMAIN.formatted("e") + "{\"end\":true,\"domains\":1}\n");
+    cluster.list(domain("e") + "{\"end\":true,\"domains\":1}\n");
     read("e?from=0:2", new Entries().end("0:2"));
   }
 
@@ -136,7 +133,7 @@ final class RestoreCommandTest {
         "GET /mon/domains/domain?detail&name=d",
         200,
         "[{\"chunk\":0,\"last\":1,\"num_entries\":1}]");
-    entry("d", "newer");
+    read("d?from=0:1&skip-expired", new Entries().entry("newer", "value").end("0:2"));
     CommandRun run = run("restore");
     assertThat(run.code()).isEqualTo(ExitCode.FAILED);
     assertThat(run.err()).contains("d: it contains other data");
@@ -153,11 +150,11 @@ final class RestoreCommandTest {
     gateway.on("GET /mon/data/e?from=0:2", exchange -> FakeGateway.answer(exchange, 200, entries));
     CommandRun backup = run("backup");
     assertThat(backup.code()).isEqualTo(ExitCode.FAILED);
-    assertThat(backup.err()).contains("is missing new entries of d: broken; t: broken");
+    assertThat(backup.err()).contains("is missing entries of d: broken (at 0:2); t: broken");
     CommandRun restore = run("restore");
     assertThat(restore.code()).isEqualTo(ExitCode.FAILED);
     assertThat(restore.out()).contains("d, 1 entries", "e, 2 entries", "t, 2 entries");
-    assertThat(restore.err()).contains("the last entries of d, which are not in the backup");
+    assertThat(restore.err()).contains("the entries of d that the backup could not read");
   }
 
   /** A lost value stays lost, so the target would grow without a limit. */
@@ -178,7 +175,11 @@ final class RestoreCommandTest {
     assertThat(keptAfterBackup("--full")).isEqualTo(2);
     assertThat(keptAfterBackup()).isEqualTo(2);
     entry("d", "new");
-    assertThat(keptAfterBackup()).isEqualTo(1);
+    assertThat(keptAfterBackup()).isEqualTo(2);
+    entry("d", "old");
+    assertThat(keptAfterBackup("--full")).as("another one has the lost key 'new'").isEqualTo(2);
+    erase(0xc1, "new");
+    assertThat(keptAfterBackup("--full")).isEqualTo(1);
   }
 
   /** The nodes of a domain may all be missing while the others list what they have. */
@@ -192,11 +193,28 @@ final class RestoreCommandTest {
     assertThat(run("restore").out()).contains("d, 1 entries", "t, 2 entries");
     health("\"n\"", "");
     assertThat(keptAfterBackup("--full")).isEqualTo(3);
-    assertThat(keptAfterBackup()).isEqualTo(4);
+    assertThat(keptAfterBackup()).isEqualTo(3);
+    assertThat(run("restore", "--at", "2026-12-21T00:00:00Z").out()).contains("d, 1 entries", "t, 2 entries");
+  }
+
+  @Test
+  void theLastBackupOfDataThatWasLostWithForgottenNodesStays() {
+    listOnlyE();
+    CommandRun backup = run("backup", "--keep", "1");
+    assertThat(backup.code()).isZero();
+    assertThat(backup.err()).contains("d was lost", "the last with lost data of d, t");
+    // These are new ones with the same names.
+    cluster.delete("d");
+    cluster.delete("t");
+    assertThat(keptAfterBackup("--full")).isEqualTo(2);
+    assertThat(run("restore", "d").err()).contains("add --at 2026-12-21T00:00:00Z");
+    assertThat(run("restore", "d", "--at", "2026-12-21T00:00:00Z").out()).contains("d, 1 entries");
   }
 
   @Test
   void aDeletedDomainLeavesTheBackups() {
+    cluster.delete("d");
+    cluster.delete("t");
     listOnlyE();
     assertThat(run("backup", "--keep", "1").code()).isZero();
     assertThat(directory.resolve("objects").toFile().list()).hasSize(1);
@@ -207,9 +225,9 @@ final class RestoreCommandTest {
   void aBackupWithoutADomainDoesNotStandForOneThatHasIt() {
     String first = directory.resolve("backups").toFile().list()[0];
     gateway.on("GET /mon/erasures", 200, "{\"end\":true,\"time\":\"2026-12-21T00:00:01Z\"}\n");
-    gateway.on("GET /mon/data", 200, DOMAIN.formatted("e") + "{\"end\":true,\"domains\":1}\n");
+    cluster.list(domain("e") + "{\"end\":true,\"domains\":1}\n");
     run("backup", "--full");
-    list("1");
+    list(FakeCluster.idOf("t"));
     gateway.on("GET /mon/data/d?from=0:1", 500, "{\"message\":\"broken\"}");
     gateway.on("GET /mon/erasures", 200, "{\"end\":true,\"time\":\"2026-12-21T00:00:02Z\"}\n");
     assertThat(keptAfterBackup("--full")).isEqualTo(2);
@@ -298,8 +316,11 @@ final class RestoreCommandTest {
               "may have been revoked: " + (running.isEmpty() ? "admin, " : "") + "shipper.",
               "ringo.tokens");
     }
-    assertThat(run("restore", "ringo.tokens").err()).contains("restoring these tokens: shipper");
-    assertThat(table).containsKey("shipper");
+    assertThat(run("restore", "ringo.tokens").code()).isEqualTo(ExitCode.USAGE);
+    assertThat(table).doesNotContainKey("shipper");
+    tokens(Map.of());
+    assertThat(run("restore", "ringo.tokens", "--tokens", "shipper").err()).contains("restoring these tokens: shipper");
+    assertThat(table).containsOnlyKeys("shipper");
   }
 
   private void erase(long creation, String key) {
@@ -307,7 +328,7 @@ final class RestoreCommandTest {
         "GET /mon/erasures",
         200,
         """
-        {"id":"%s","up_to":"2026-12-21T00:00:00Z"}
+        {"id":"%s","path":"d","time":"2026-12-21T00:00:00Z","up_to":"2026-12-21T00:00:00Z"}
         {"end":true,"time":"2026-12-21T00:00:00Z"}
         """
             .formatted(Erasure.hash(creation, key.getBytes(StandardCharsets.UTF_8))));
@@ -317,7 +338,7 @@ final class RestoreCommandTest {
   @Test
   void aKeyThatWasErasedInTheRestoredDomainDoesNotComeBack() {
     String end = "{\"end\":true}\n";
-    gateway.on("GET /mon/data", 200, DOMAIN.formatted("d").replace("c1", "c2") + end);
+    cluster.list(domain("d").replace("c1", "c2") + end);
     erase(0xc2, "old");
     gateway.on("POST /mon/data/copy?create", 200, "[\"ok\",[\"n\",\"C\"]]");
     gateway.on("POST /mon/data/copy?restore", 200, "{\"end\":true}");
@@ -326,7 +347,7 @@ final class RestoreCommandTest {
 
     assertThat(run("backup").code()).isZero();
     // Another cluster knows neither the domain nor the erasure.
-    gateway.on("GET /mon/data", 200, end);
+    cluster.list(end);
     gateway.on("GET /mon/erasures", 200, end);
     assertThat(run("restore", "d", "--at", "2026-12-21T00:00:00Z").out()).contains("d, 0 entries");
   }
@@ -340,7 +361,7 @@ final class RestoreCommandTest {
     gateway.on("GET /mon/domains/domain?detail&name=d", 200, replicas);
     Entries entries = new Entries();
     Stream.of(keys).forEach(key -> entries.entry(key, "1"));
-    read("d?from=0:1", entries.end("0:9"));
+    read("d?from=0:1&skip-expired", entries.end("0:9"));
   }
 
   /** A restore omits the entries of a damaged object, and continues with the next object. */
@@ -370,7 +391,7 @@ final class RestoreCommandTest {
   void expiredAndErasedEntriesAreNoGap() {
     restoredInPart("b", "c");
     gateway.on("GET /mon/retention/d", 200, "{\"expired\":1}");
-    read("d?from=1:1", new Entries().entry("b", "2").entry("c", "3").end("1:3"));
+    read("d?from=1:1&skip-expired", new Entries().entry("b", "2").entry("c", "3").end("1:3"));
     assertThat(run("restore", "d").out()).isEqualTo("restored: d, 0 entries\n");
     gateway.on("GET /mon/retention/d", 200, "{\"expired\":0}");
     erase(0xc1, "a");

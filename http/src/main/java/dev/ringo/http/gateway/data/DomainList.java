@@ -2,8 +2,8 @@ package dev.ringo.http.gateway.data;
 
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.MediaTypes;
-import akka.util.ByteString;
 import akka.util.ByteStringBuilder;
+import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.client.DomainEnd;
 import dev.ringo.client.RingoClient;
@@ -13,6 +13,7 @@ import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.Route;
 import dev.ringo.http.exchange.StreamedReply;
 import dev.ringo.monitoring.DomainSize;
+import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletionStage;
  * line has the number of domains.
  *
  * @param only the one name to list; empty for all
+ * @param confirmed the catalog, if the list is to be confirmed with the other nodes
  */
 record DomainList(
     RingoClient client,
@@ -34,6 +36,7 @@ record DomainList(
     Optional<DomainName> only,
     boolean withSizes,
     boolean withEnds,
+    Optional<Catalog> confirmed,
     Duration timeout) {
 
   private static final int PAGE = 500;
@@ -41,7 +44,25 @@ record DomainList(
   HttpResponse reply() {
     return StreamedReply.chunked(
         MediaTypes.TEXT_PLAIN.toContentTypeWithMissingCharset(),
-        Page.from(() -> page(only.flatMap(DomainList::predecessor), 0)));
+        Page.from(
+            () -> confirm().thenCompose(end -> page(only.flatMap(DomainList::predecessor), 0, end))));
+  }
+
+  /** Updates the catalog if that was requested, and returns further fields of the last line. */
+  private CompletionStage<Map<String, Object>> confirm() {
+    if (confirmed.isEmpty() || only.filter(name -> !caller.mayRead(name)).isPresent()) {
+      return CompletableFuture.completedFuture(Map.of());
+    }
+    Catalog catalog = confirmed.get();
+    if (only.isEmpty()) {
+      return catalog.refreshAll(timeout).thenApply(isRead -> Map.of("confirmed", isRead));
+    }
+    return catalog
+        .refreshFromReachable(only.get(), timeout)
+        .thenApply(
+            isRead ->
+                Replies.object(
+                    "confirmed", isRead, "deletions", catalog.current(only.get()).deletions()));
   }
 
   /** Returns the greatest possible name before a name. */
@@ -59,7 +80,7 @@ record DomainList(
     return only.map(domain.domain().baseName()::equals).orElse(true);
   }
 
-  private CompletionStage<Page> page(Optional<DomainName> after, long listed) {
+  private CompletionStage<Page> page(Optional<DomainName> after, long listed, Map<String, Object> end) {
     return client
         .domains(after, only.isPresent() ? 1 : PAGE, timeout)
         .thenApply(domains -> domains.stream().filter(this::isSelected).toList())
@@ -67,7 +88,7 @@ record DomainList(
             domains ->
                 sizes(after, domains)
                     .thenCombine(
-                        ends(domains), (sizes, ends) -> page(domains, sizes, ends, listed)));
+                        ends(domains), (sizes, ends) -> page(domains, sizes, ends, listed, end)));
   }
 
   private CompletionStage<Map<DomainName, DomainSize>> sizes(
@@ -87,10 +108,12 @@ record DomainList(
       List<CatalogEntry> domains,
       Map<DomainName, DomainSize> sizes,
       Map<DomainName, DomainEnd> ends,
-      long listed) {
+      long listed,
+      Map<String, Object> trailer) {
     if (domains.isEmpty()) {
-      ByteString end = Replies.line(Replies.object("end", true, "domains", listed));
-      return Page.last(StreamedReply.pieces(end));
+      Map<String, Object> end = Replies.object("end", true, "domains", listed);
+      end.putAll(trailer);
+      return Page.last(StreamedReply.pieces(Replies.line(end)));
     }
     ByteStringBuilder lines = new ByteStringBuilder();
     List<CatalogEntry> shown = domains.stream().filter(this::isShown).toList();
@@ -98,11 +121,12 @@ record DomainList(
       Map<String, Object> line = fieldsOf(domain);
       Optional.ofNullable(sizes.get(domain.domain())).ifPresent(size -> put(line, size));
       Optional.ofNullable(ends.get(domain.domain())).ifPresent(end -> put(line, end));
+      confirmed.ifPresent(catalog -> put(line, catalog.policy(domain.domain())));
       lines.append(Replies.line(line));
     }
     Optional<DomainName> last = Optional.of(domains.get(domains.size() - 1).domain());
     return new Page(
-        StreamedReply.pieces(lines.result()), Optional.of(() -> page(last, listed + shown.size())));
+        StreamedReply.pieces(lines.result()), Optional.of(() -> page(last, listed + shown.size(), trailer)));
   }
 
   private boolean isShown(CatalogEntry domain) {
@@ -117,6 +141,13 @@ record DomainList(
   private static void put(Map<String, Object> line, DomainEnd end) {
     line.put("next", end.next().toString());
     line.put("retention", RetentionRequests.fieldsOf(end.retention()));
+  }
+
+  private static void put(Map<String, Object> line, RetentionPolicy policy) {
+    if (policy.first() > 0) {
+      line.put("expired", policy.first());
+      line.put("retained", policy.live(0, policy.first()).boxed().toList());
+    }
   }
 
   private static Map<String, Object> fieldsOf(CatalogEntry domain) {

@@ -1,9 +1,11 @@
 package dev.ringo.http.gateway.data;
 
+import akka.actor.typed.javadsl.Adapter;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCodes;
 import akka.http.javadsl.model.headers.RawHeader;
+import dev.ringo.catalog.Catalog;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult;
 import dev.ringo.client.CreateResult.CreateFailed;
@@ -70,9 +72,14 @@ public final class DomainRequests {
       boolean withEnds = call.parameters().flag("ends");
       Optional<DomainName> only =
           call.parameters().latin1("name").flatMap(name -> call.named("domain", name));
+      Optional<Catalog> confirmed =
+          Optional.of(context.materializer().system())
+              .filter(system -> call.parameters().flag("confirmed"))
+              .map(system -> Catalog.get(Adapter.toTyped(system)))
+              .filter(Catalog::isStoredLocally);
       DomainList list =
           new DomainList(
-              client, call.caller(), only, withSizes, withEnds, call.timeout(Timeouts::monitoring));
+              client, call.caller(), only, withSizes, withEnds, confirmed, call.timeout(Timeouts::monitoring));
       return () -> CompletableFuture.completedFuture(list.reply());
     }
     String[] parts = call.partsAfter(Call.DOMAINS + "/");

@@ -1,11 +1,15 @@
-package dev.ringo.node.cli.remote;
+package dev.ringo.node.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
+import dev.ringo.node.cli.remote.Reply;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Base64;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -14,7 +18,7 @@ import org.junit.jupiter.api.Test;
 final class ErasureCommandsTest {
 
   private static final String ERASURE =
-      "{\"id\":\"x\",\"domain\":\"d\",\"path\":\"d\",\"time\":\"2026-06-01T00:00:00Z\",\"done\":[\"n\"],"
+      "{\"id\":\"x\",\"domain\":\"d\",\"path\":\"d\",\"time\":\"2026-06-01T00:00:00Z\",\"up_to\":\"2026-06-01T00:00:00Z\",\"done\":[\"n\"],"
           + "\"working\":[],\"unreachable\":[]%s}";
 
   private static final String BACKUPS =
@@ -23,7 +27,7 @@ final class ErasureCommandsTest {
           + "\"2026-06-02T00:00:00Z\",\"first\":\"2026-06-02T00:00:00Z\",\"last\":"
           + "\"2026-06-02T00:00:00Z\",\"number\":1}]";
 
-  private static final String OLD = "/b: 2026-05-01T00:00:00Z to 2026-06-01T12:00:00Z, 3 in total";
+  private static final String OLD = "/b: 2026-05-01T00:00:00Z to 2026-06-01T12:00:00Z, 3 in total (not synced: a restore can bring them back)";
 
   @AutoClose private final FakeGateway gateway = new FakeGateway();
 
@@ -35,6 +39,9 @@ final class ErasureCommandsTest {
             "GET /mon/table/ringo.backups",
             200,
             "{\"path\":\"p\",\"value\":\"" + value + "\"}\n{\"end\":true}\n")
+        .on("GET /mon/data", 200, "{\"end\":true}\n")
+        .on("GET /mon/data?confirmed&name=ringo.backups", 200, "{\"end\":true}\n")
+        .on("GET /mon/ring/health", 200, "{}")
         .on("GET /mon/erasures", 200, ERASURE.formatted("") + "\n{\"end\":true,\"erasures\":1}\n")
         .on("DELETE /mon/data/d/k", 200, ERASURE.formatted(",\"values\":2"));
   }
@@ -70,6 +77,23 @@ final class ErasureCommandsTest {
   void anErasureIsReportedAlthoughTheBackupsAreUnknown() {
     gateway.on("GET /mon/table/ringo.backups", 403, "{\"code\":\"forbidden\",\"message\":\"No.\"}");
     assertThat(run("erase d k")).contains("erased: 2", "may be in backups, which are unknown: No.");
+  }
+
+  @Test
+  void backupsAreUnknownAfterNodesWereForgotten() {
+    gateway.on("GET /mon/table/ringo.backups", 200, "{\"end\":true}\n");
+    gateway.on("GET /mon/ring/health", 200, "{\"forgotten_nodes\":[\"n\"]}");
+    assertThat(run("erase d k")).contains("unknown", "--confirm-targets");
+    assertThat(run("erasures")).contains("unknown").doesNotContain("none");
+  }
+
+  @Test
+  void aBackupWithAFastClockDoesNotVouchForALaterErasure() {
+    Map<?, ?> erasure = Reply.map(ERASURE.formatted(""));
+    List<Map<?, ?>> all = List.of(erasure);
+    Instant future = Instant.parse("2100-01-01T00:00:00Z");
+    assertThat(ErasureMark.of(future, List.of()).among(all).test(erasure)).isFalse();
+    assertThat(ErasureMark.of(future, all).among(all).test(erasure)).isTrue();
   }
 
   @Test

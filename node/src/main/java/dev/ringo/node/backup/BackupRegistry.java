@@ -1,0 +1,206 @@
+package dev.ringo.node.backup;
+
+import dev.ringo.format.Digests;
+import dev.ringo.format.backup.Encryption;
+import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.ExitCode;
+import dev.ringo.node.cli.Json;
+import dev.ringo.node.cli.remote.GatewayClient;
+import dev.ringo.node.cli.remote.Paths;
+import dev.ringo.node.cli.remote.Reply;
+import dev.ringo.node.cli.remote.Request;
+import dev.ringo.node.cli.remote.Retries;
+import dev.ringo.ring.BuiltInTables;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * A snapshot of the table {@code ringo.backups}, and its updates. The cluster has no access to its
+ * backup targets, so the commands record them there. Earlier releases parse every value as a
+ * {@link KnownTarget}, so other facts are keys with an empty array.
+ */
+final class BackupRegistry {
+
+  private static final String NAME = BuiltInTables.BACKUPS.toString();
+  private static final String TABLE = Paths.table(NAME);
+
+  /** Followed by the hash of a restored domain's path, a dot and its creation id. */
+  private static final String RESTORED = "restored.";
+
+  /** Followed by the hash of the losses after which the operator confirmed the targets. */
+  private static final String CONFIRMED = "confirmed.";
+
+  private final GatewayClient gateway;
+  private final Map<String, KnownTarget> targets = new LinkedHashMap<>();
+  private final NavigableMap<String, String> versions = new TreeMap<>();
+
+  private BackupRegistry(GatewayClient gateway) {
+    this.gateway = gateway;
+  }
+
+  /** Reads the table, without retries. */
+  static BackupRegistry read(GatewayClient gateway) {
+    BackupRegistry registry = new BackupRegistry(gateway);
+    try {
+      gateway.get(TABLE).list("backups").forEach(registry::add);
+    } catch (CommandFailure e) {
+      if (e.exitCode() != ExitCode.NOT_FOUND) {
+        throw e;
+      }
+      // There is no table before the first backup.
+    }
+    return registry;
+  }
+
+  private void add(Map<?, ?> entry) {
+    String key = Reply.text(entry, "path");
+    byte[] value = Base64.getDecoder().decode(Reply.text(entry, "value"));
+    List<?> lines = Reply.list(Reply.parse(new String(value, StandardCharsets.UTF_8)));
+    versions.put(key, Reply.text(entry, "version"));
+    if (!lines.isEmpty() && !key.equals(BuiltInTables.LAST_GOOD_BACKUP)) {
+      targets.put(key, KnownTarget.of(key.replaceFirst("\\..*", ""), lines));
+    }
+  }
+
+  List<KnownTarget> targets() {
+    return List.copyOf(targets.values());
+  }
+
+  /** Returns the id under which this cluster writes to a target or its copies, if it has one. */
+  Optional<String> clusterAt(String targetId) {
+    return targets.values().stream()
+        .filter(target -> target.id().equals(targetId) && !target.cluster().isEmpty())
+        .map(KnownTarget::cluster)
+        .findFirst();
+  }
+
+  /** Returns the record of a target, which has no backups if it is new. */
+  KnownTarget recordOf(Archive archive, Location location) throws IOException {
+    String id = archive.id();
+    Optional<KnownTarget> known = Optional.ofNullable(targets.get(keyOf(id, location)));
+    return new KnownTarget(
+        id,
+        location,
+        clusterAt(id).orElse(""),
+        archive.encryption().map(Encryption::ledgerKey),
+        known.map(KnownTarget::synced).orElse(ErasureMark.NONE),
+        known.map(KnownTarget::backups).orElse(List.of()));
+  }
+
+  /** A target at a second location may be a copy, so it does not replace the first. */
+  private String keyOf(String id, Location location) {
+    String ofCopy = id + "." + hash(location.name());
+    boolean isElsewhere =
+        targets.containsKey(id) && !targets.get(id).location().name().equals(location.name());
+    return isElsewhere || targets.containsKey(ofCopy) ? ofCopy : id;
+  }
+
+  void put(KnownTarget target) {
+    String key = keyOf(target.id(), target.location());
+    put(key, target.toLines());
+    targets.put(key, target);
+  }
+
+  private void put(String key, List<?> lines) {
+    new Retries()
+        .retry(
+            () -> {
+              try {
+                send(gateway.request("PUT", TABLE + "/" + key), lines);
+              } catch (CommandFailure e) {
+                if (e.exitCode() != ExitCode.NOT_FOUND) {
+                  throw e;
+                }
+                gateway.post(TABLE + "?create&partitions=1&replicas=all").text();
+                send(gateway.request("PUT", TABLE + "/" + key), lines);
+              }
+              return true;
+            });
+  }
+
+  /** Updates a target unless a concurrent command has, whose record must not be lost. */
+  void putIfUnchanged(KnownTarget target) {
+    String key = keyOf(target.id(), target.location());
+    Request request = gateway.request("PUT", TABLE + "/" + key);
+    try {
+      send(request.with("If-Match", '"' + versions.get(key) + '"'), target.toLines());
+    } catch (CommandFailure e) {
+      if (e.exitCode() != ExitCode.CONFLICT) {
+        throw e;
+      }
+    }
+  }
+
+  private static void send(Request request, List<?> lines) {
+    request.set(() -> request.send(Json.text(lines).getBytes(StandardCharsets.UTF_8)));
+  }
+
+  /** Records a backup without errors, for the cluster's health. */
+  void putLastGood(Instant started) {
+    // No erasure is newer than this begin, so earlier releases never list the record.
+    put(
+        BuiltInTables.LAST_GOOD_BACKUP,
+        List.of(Json.object("time", started.toString(), "begin", Instant.MAX.toString(), "number", 0)));
+  }
+
+  /** Records the creation id of a restored domain, which its erasures need after its deletion. */
+  void putRestored(String path, String creation) {
+    String key = RESTORED + hash(path) + "." + creation;
+    if (!versions.containsKey(key)) {
+      put(key, List.of());
+    }
+  }
+
+  /** Returns the creation ids of the domains that were restored under a path. */
+  List<String> restoredAs(String path) {
+    String prefix = RESTORED + hash(path) + ".";
+    return versions.tailMap(prefix).keySet().stream()
+        .takeWhile(key -> key.startsWith(prefix))
+        .map(key -> key.substring(prefix.length()))
+        .toList();
+  }
+
+  /** Removes the record of a target that was deleted. */
+  void forget(String location) {
+    List<String> gone =
+        targets.keySet().stream()
+            .filter(key -> targets.get(key).location().name().equals(location))
+            .toList();
+    if (gone.isEmpty()) {
+      throw CommandFailure.notFound(
+          "no backups are known in " + location + ": use a location that 'ringo erasures' prints");
+    }
+    gone.forEach(key -> gateway.request("DELETE", TABLE + "/" + key).text());
+  }
+
+  /** Whether the table was dropped or may have lost writes since the last {@link #confirm}. */
+  boolean mayLackTargets() {
+    return confirmationKey().filter(key -> !versions.containsKey(key)).isPresent();
+  }
+
+  /** Records the operator's statement that all targets are known. */
+  void confirm() {
+    confirmationKey().ifPresent(key -> put(key, List.of()));
+  }
+
+  private Optional<String> confirmationKey() {
+    long drops = Listing.deletionsOf(NAME, gateway);
+    String recoveries = NodeLosses.of(gateway).recoveries();
+    return drops == 0 && recoveries.isEmpty()
+        ? Optional.empty()
+        : Optional.of(CONFIRMED + hash(drops + " " + recoveries));
+  }
+
+  private static String hash(String text) {
+    return HexFormat.of().formatHex(Digests.sha256().digest(text.getBytes(StandardCharsets.UTF_8)));
+  }
+}

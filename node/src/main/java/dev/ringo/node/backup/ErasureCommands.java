@@ -1,0 +1,191 @@
+package dev.ringo.node.backup;
+
+import dev.ringo.format.backup.ErasureLedger;
+import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.JsonOption;
+import dev.ringo.node.cli.TextTable;
+import dev.ringo.node.cli.remote.GatewayClient;
+import dev.ringo.node.cli.remote.Paths;
+import dev.ringo.node.cli.remote.Reply;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands that erase keys, and list nodes and backups that may still hold erased keys. */
+public final class ErasureCommands {
+
+  private ErasureCommands() {}
+
+  @Command(
+      name = "erase",
+      description =
+          "Erases all values of a key from the files of all nodes. This cannot be undone."
+              + " Later puts of the key are not affected. Backups keep the values; the command"
+              + " lists those that may contain them, and records the erasure in their targets so"
+              + " that a restore omits them.",
+      footer = "  ringo erase archive ada@example.com")
+  static void erase(
+      @Parameters(paramLabel = "DOMAIN", description = "An existing domain.") String domain,
+      @Parameters(paramLabel = "KEY", description = "The key.") String key,
+      @Mixin GatewayClient gateway,
+      @Mixin JsonOption json)
+      throws IOException {
+    Map<?, ?> erased = gateway.request("DELETE", Paths.item(domain, key)).map();
+    StringBuilder text = new StringBuilder();
+    text.append("erased: ").append(erased.get("values")).append(" values, on ");
+    text.append(Reply.list(erased.get("done")).size()).append(" nodes");
+    Reply.list(erased.get("working")).forEach(node -> text.append("\nworking: ").append(node));
+    Reply.list(erased.get("unreachable"))
+        .forEach(
+            node -> text.append("\nunreachable, will erase them when it is back: ").append(node));
+    BackupExposure exposure = syncKnownTargets(gateway);
+    exposure.describe(erased).forEach(some -> text.append("\nmay be in backups: ").append(some));
+    exposure.doubt().ifPresent(why -> text.append("\nmay be in backups, which are unknown: ").append(why));
+    json.report(text.toString(), exposure.annotate(erased));
+  }
+
+  /** Adds the cluster's erasures to the ledger of each target that this machine can reach. */
+  private static BackupExposure syncKnownTargets(GatewayClient gateway) throws IOException {
+    try {
+      BackupRegistry registry = BackupRegistry.read(gateway);
+      if (registry.targets().isEmpty()) {
+        return BackupExposure.of(registry, List.of(), new ClusterErasures(List.of(), Map.of()));
+      }
+      ClusterErasures erasures = ClusterErasures.read(gateway);
+      ErasureLedger ledger = erasures.toLedger(gateway, Optional.of(registry));
+      List<KnownTarget> targets = new ArrayList<>();
+      for (KnownTarget target : registry.targets()) {
+        if (write(ledger, target)) {
+          KnownTarget synced = target.with(ErasureMark.of(erasures.lines()));
+          registry.putIfUnchanged(synced);
+          targets.add(synced);
+        } else {
+          targets.add(target);
+        }
+      }
+      return BackupExposure.of(registry, targets, erasures);
+    } catch (CommandFailure e) {
+      return BackupExposure.unknown(e);
+    }
+  }
+
+  /** Returns whether the ledger was written, and prints the reason if not. */
+  private static boolean write(ErasureLedger ledger, KnownTarget target) {
+    try (Archive archive = new Archive(target.location().open(), Optional.empty())) {
+      if (!archive.hasId(target.id())) {
+        throw CommandFailure.failed("the backups are not there");
+      } else if (target.ledgerKey().isEmpty()) {
+        // Fails for encrypted backups, whose restore would ignore an unencrypted ledger.
+        archive.last();
+      }
+      new LedgerFiles(archive.store(), target.ledgerKey()).add(ledger);
+      return true;
+    } catch (IOException | CommandFailure e) {
+      System.err.printf(
+          "ringo erase: cannot record the erasure in %s: %s. Run 'ringo erasures --sync %1$s' where"
+              + " the backups run%n",
+          target.location().name(),
+          e instanceof IOException failure ? CommandFailure.reason(failure) : e.getMessage());
+      return false;
+    }
+  }
+
+  @Command(
+      name = "erasures",
+      description =
+          "Prints all erasures, their progress on the nodes, and the backups that may still"
+              + " have the values.",
+      footer = {
+        "  ringo erasures",
+        "  ringo erasures --forget /backup/old    after you removed that directory"
+      })
+  static void erasures(
+      @Option(
+              names = "--forget",
+              paramLabel = "TARGET",
+              description =
+                  "Stops listing the backups in this directory or bucket, after you have removed"
+                      + " it.")
+          String removedTarget,
+      @Option(
+              names = "--sync",
+              paramLabel = "TARGET",
+              description =
+                  "Records all erasures in this directory or bucket, so that no restore brings"
+                      + " their values back, and records its backups in the cluster.")
+          String syncedTarget,
+      @Option(
+              names = "--confirm-targets",
+              description = "Confirms that every target has been synced since a recovery.")
+          boolean confirms,
+      @Mixin TargetAccess access,
+      @Mixin GatewayClient gateway,
+      @Mixin JsonOption json)
+      throws IOException {
+    if (removedTarget != null) {
+      BackupRegistry.read(gateway).forget(removedTarget);
+    }
+    ClusterErasures erasures = ClusterErasures.read(gateway);
+    if (syncedTarget != null) {
+      sync(syncedTarget, access, erasures, gateway);
+    }
+    if (confirms) {
+      BackupRegistry.read(gateway).confirm();
+    }
+    BackupExposure exposure = exposureOf(erasures, gateway);
+    TextTable table =
+        new TextTable(
+            "time", "domain", "id", "done", "working", "unreachable", "may be in backups");
+    List<Map<?, ?>> rows = new ArrayList<>();
+    for (Map<?, ?> erasure : erasures.lines()) {
+      List<String> backups = new ArrayList<>(exposure.describe(erasure));
+      exposure.doubt().ifPresent(why -> backups.add("unknown"));
+      rows.add(exposure.annotate(erasure));
+      table.add(
+          erasure.get("time"),
+          Paths.display(String.valueOf(erasure.get("domain")), String.valueOf(erasure.get("path"))),
+          erasure.get("id"),
+          Reply.list(erasure.get("done")).size(),
+          Reply.list(erasure.get("working")).size(),
+          Reply.list(erasure.get("unreachable")).size(),
+          backups.isEmpty() ? "none" : String.join("; ", backups));
+    }
+    json.print(table, rows);
+    exposure.doubt().ifPresent(why -> System.err.println("ringo erasures: backups are unknown: " + why));
+  }
+
+  private static BackupExposure exposureOf(ClusterErasures erasures, GatewayClient gateway) {
+    try {
+      BackupRegistry registry = BackupRegistry.read(gateway);
+      return BackupExposure.of(registry, registry.targets(), erasures);
+    } catch (CommandFailure e) {
+      return BackupExposure.unknown(e);
+    }
+  }
+
+  private static void sync(
+      String target, TargetAccess access, ClusterErasures erasures, GatewayClient gateway)
+      throws IOException {
+    try (Archive archive = access.open(target)) {
+      if (archive.backups().isEmpty() && archive.list(Archive.OBJECTS).isEmpty()) {
+        throw CommandFailure.notFound(target + " has no backup");
+      }
+      archive.lock();
+      BackupRegistry registry = BackupRegistry.read(gateway);
+      KnownTarget known = registry.recordOf(archive, access.locate(target)).asIn(archive);
+      if (archive.encryption().isPresent() && !archive.backups().isEmpty()) {
+        // A key for unencrypted backups would make the ledger unreadable to their restore.
+        archive.readTrusted(Collections.max(archive.backups()));
+      }
+      new LedgerFiles(archive).add(erasures.toLedger(gateway, Optional.of(registry)));
+      registry.put(known.with(ErasureMark.of(erasures.lines())));
+    }
+  }
+}

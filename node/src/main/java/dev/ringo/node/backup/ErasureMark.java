@@ -1,0 +1,57 @@
+package dev.ringo.node.backup;
+
+import dev.ringo.format.Digests;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * Identifies the erasures that were known at some point, in constant space. If a wrong clock later
+ * backdates an erasure, the digest no longer matches, and the mark vouches for none.
+ *
+ * @param digest of the erasures up to {@code time}; empty if an earlier release did not record it
+ */
+record ErasureMark(Instant time, String digest) {
+
+  /** Vouches for no erasure. */
+  static final ErasureMark NONE = unknown(Instant.EPOCH);
+
+  static ErasureMark unknown(Instant time) {
+    return new ErasureMark(time, "unknown");
+  }
+
+  /** Returns the mark of the erasures up to a time, given their lines in the gateway's list. */
+  static ErasureMark of(Instant time, List<Map<?, ?>> erasures) {
+    MessageDigest digest = Digests.sha256();
+    erasures.stream()
+        .filter(erasure -> !timeOf(erasure).isAfter(time))
+        .map(erasure -> erasure.get("id") + " " + erasure.get("up_to"))
+        .sorted()
+        .forEach(line -> digest.update(line.getBytes(StandardCharsets.UTF_8)));
+    return new ErasureMark(time, HexFormat.of().formatHex(digest.digest(), 0, Long.BYTES));
+  }
+
+  /** Returns the mark of all these erasures. */
+  static ErasureMark of(List<Map<?, ?>> erasures) {
+    return of(
+        erasures.stream().map(ErasureMark::timeOf).max(Instant::compareTo).orElse(Instant.EPOCH),
+        erasures);
+  }
+
+  /** Returns a test for the erasures that were known, given all that the cluster has now. */
+  Predicate<Map<?, ?>> among(List<Map<?, ?>> erasures) {
+    if (digest.isEmpty()) {
+      return erasure -> timeOf(erasure).isBefore(time);
+    }
+    boolean matches = equals(of(time, erasures));
+    return erasure -> matches && !timeOf(erasure).isAfter(time);
+  }
+
+  private static Instant timeOf(Map<?, ?> erasure) {
+    return Instant.parse(String.valueOf(erasure.get("time")));
+  }
+}

@@ -1,0 +1,70 @@
+package dev.ringo.node.backup;
+
+import dev.ringo.format.backup.Encryption;
+import dev.ringo.format.backup.ErasureLedger;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The files of a target's {@link ErasureLedger}. Writers need no lock, so an erasure does not wait
+ * for a backup: each writes the union of the files that it has read, and then deletes only those.
+ */
+final class LedgerFiles {
+
+  private static final int MAX_ATTEMPTS = 10;
+
+  private record Contents(ErasureLedger ledger, List<String> files) {}
+
+  private final Archive files;
+
+  LedgerFiles(Store store, Optional<String> ledgerKey) {
+    this.files = new Archive(store, ledgerKey.map(Encryption::ofLedger));
+  }
+
+  LedgerFiles(Archive archive) {
+    this(archive.store(), archive.encryption().map(Encryption::ledgerKey));
+  }
+
+  ErasureLedger read() throws IOException {
+    return contents().ledger();
+  }
+
+  /** Adds erasures to the target, and returns all that it has. */
+  ErasureLedger add(ErasureLedger more) throws IOException {
+    Contents before = contents();
+    ErasureLedger union = new ErasureLedger();
+    union.addAll(before.ledger());
+    union.addAll(more);
+    if (!union.equals(before.ledger())) {
+      files.add(ErasureLedger.FOLDER, "", false, union::writeTo);
+      for (String file : before.files()) {
+        files.store().delete(file);
+      }
+    }
+    return union;
+  }
+
+  private Contents contents() throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        Contents contents = new Contents(new ErasureLedger(), new ArrayList<>());
+        for (String name : files.list(ErasureLedger.FOLDER)) {
+          try (InputStream file = files.store().open(name)) {
+            if (contents.ledger().addFile(name, file.readAllBytes(), files.encryption())) {
+              contents.files().add(name);
+            }
+          }
+        }
+        return contents;
+      } catch (NoSuchFileException replaced) {
+        if (attempt == MAX_ATTEMPTS) {
+          throw replaced;
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,38 @@
+package dev.ringo.node.backup;
+
+import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.remote.GatewayClient;
+import dev.ringo.node.cli.remote.Paths;
+import dev.ringo.node.cli.remote.Retries;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * What the health of a cluster says about lost nodes.
+ *
+ * @param hasAllNodes whether no node is unreachable or missing
+ * @param recoveries changes whenever tables may have lost acknowledged writes; empty if never
+ */
+record NodeLosses(boolean hasAllNodes, String recoveries) {
+
+  static NodeLosses of(GatewayClient gateway) {
+    try {
+      Map<?, ?> health = new Retries().retry(() -> gateway.get(Paths.HEALTH).map());
+      List<?> forgotten = health.get("forgotten_nodes") instanceof List<?> all ? all : List.of();
+      return new NodeLosses(
+          List.of().equals(health.get("unreachable"))
+              && List.of().equals(health.get("missing_nodes")),
+          forgotten.stream().map(String::valueOf).sorted().collect(Collectors.joining(",")));
+    } catch (CommandFailure e) {
+      return new NodeLosses(false, "unknown");
+    }
+  }
+
+  /** Returns the losses of a period, given those at its end. */
+  NodeLosses until(NodeLosses end) {
+    return new NodeLosses(
+        hasAllNodes && end.hasAllNodes,
+        recoveries.equals(end.recoveries) ? recoveries : recoveries + " to " + end.recoveries);
+  }
+}

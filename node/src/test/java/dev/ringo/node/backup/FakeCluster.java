@@ -1,0 +1,68 @@
+package dev.ringo.node.backup;
+
+import com.sun.net.httpserver.HttpExchange;
+import dev.ringo.node.FakeGateway;
+import dev.ringo.node.cli.Json;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+
+/** The replies that every backup needs from a {@link FakeGateway}. */
+final class FakeCluster {
+
+  private static final String TABLE = "/mon/table/ringo.backups";
+  private static final String ID = "0".repeat(64);
+
+  /** The request that records the backups of the target. */
+  static final String RECORD = "PUT " + TABLE + "/" + ID;
+
+  static final String RECORD_SUCCESS = "PUT " + TABLE + "/last-good";
+
+  private final FakeGateway gateway;
+  private volatile String known = "";
+
+  /** Answers like a healthy cluster without tokens, and gives the target a fixed id. */
+  FakeCluster(FakeGateway gateway, Path target) throws IOException {
+    this.gateway = gateway;
+    Files.createFile(Files.createDirectories(target.resolve("id")).resolve(ID));
+    String noTable = "{\"code\":\"no-such-table\",\"message\":\"\"}";
+    gateway
+        .on("GET /alive", 200, "\"alive\"")
+        .on("GET /mon/ring/health", 200, "{\"unreachable\":[],\"missing_nodes\":[]}")
+        .on("GET /mon/table/ringo.tokens?backup", 404, noTable)
+        .on("GET " + TABLE, 404, noTable)
+        .on(RECORD, this::record)
+        .on(RECORD_SUCCESS, 200, "{}");
+  }
+
+  void record(HttpExchange exchange) throws IOException {
+    byte[] value = exchange.getRequestBody().readAllBytes();
+    known = new String(value, StandardCharsets.UTF_8);
+    String line = Json.text(Json.object("path", ID, "value", Base64.getEncoder().encodeToString(value)));
+    gateway.on("GET " + TABLE, 200, line + "\n{\"end\":true}\n");
+    FakeGateway.answer(exchange, 200, "{}".getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Returns the cluster's record of the target. */
+  String known() {
+    return known;
+  }
+
+  void list(String lines) {
+    gateway.on("GET /mon/data", 200, lines).on("GET /mon/data?confirmed", 200, lines);
+  }
+
+  /** Returns the id of the first domain or table with a name. */
+  static String idOf(String name) {
+    return ChunkId.of(0, DomainName.of(name)).toString();
+  }
+
+  /** Adds a tombstone for the first domain or table with a name. */
+  void delete(String name) {
+    gateway.on("GET /mon/data?confirmed&name=" + name, 200, "{\"end\":true,\"deletions\":1}\n");
+  }
+}

@@ -1,0 +1,126 @@
+package dev.ringo.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.node.Main;
+import dev.ringo.reader.DomainReader;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The backup commands against two clusters of one node, which share a target. */
+final class BackupSafetyTest {
+
+  @AutoClose private static RingoCluster first;
+  @AutoClose private static RingoCluster second;
+  @TempDir private Path directory;
+  private Path target;
+
+  @BeforeAll
+  static void start() {
+    first = RingoCluster.start(1);
+    second = RingoCluster.start(1);
+  }
+
+  @BeforeEach
+  void chooseTarget() {
+    target = directory.resolve("target");
+  }
+
+  /** Runs a command that has to succeed, and returns its output. */
+  private static String ringo(RingoCluster cluster, Object... command) {
+    String[] arguments =
+        Stream.concat(Stream.of(command), Stream.of("--url", cluster.node(0).gateway()))
+            .map(Object::toString)
+            .toArray(String[]::new);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    PrintStream before = System.out;
+    System.setOut(new PrintStream(out, true, StandardCharsets.UTF_8));
+    try {
+      assertThat(Main.ringo(arguments).execute(arguments)).as(String.join(" ", arguments)).isZero();
+    } finally {
+      System.setOut(before);
+    }
+    return out.toString(StandardCharsets.UTF_8);
+  }
+
+  private static void create(RingoCluster cluster, String domain, String... keys) {
+    ringo(cluster, "create", domain);
+    Stream.of(keys).forEach(key -> ringo(cluster, "put", domain, key, key));
+  }
+
+  private List<Path> files(String folder) throws IOException {
+    try (Stream<Path> files = Files.list(target.resolve(folder))) {
+      return files.toList();
+    }
+  }
+
+  @Test
+  void aMissingObjectIsWrittenAgain() throws IOException {
+    create(first, "archive", "monday");
+    ringo(first, "backup", target);
+    for (Path object : files("objects")) {
+      Files.delete(object);
+    }
+    ringo(first, "put", "archive", "tuesday", "2");
+    ringo(first, "backup", target, "--keep", 1);
+    ringo(first, "put", "archive", "wednesday", "3");
+    assertThat(ringo(first, "backup", target, "--keep", 1)).contains(" 1 entries read");
+    assertThat(files("backups")).hasSize(1);
+    assertThat(ringo(second, "restore", target, "archive")).contains("3 entries");
+    assertThat(ringo(second, "get", "archive", "monday")).isEqualTo("monday\n");
+  }
+
+  @Test
+  void aDeletionReleasesOnlyTheBackupsOfItsOwnCluster() throws IOException {
+    create(first, "shared", "ours");
+    ringo(first, "backup", target);
+    List<Path> ours = files("backups");
+    create(second, "shared", "theirs");
+    ringo(second, "backup", target, "--keep", 1);
+    ringo(second, "delete", "shared", "--yes");
+    ringo(second, "backup", target, "--keep", 1);
+    assertThat(files("backups")).hasSize(2).containsAll(ours);
+    assertThat(ringo(first, "backup", target, "--keep", 1)).contains(" 0 entries read");
+    assertThat(files("backups")).hasSize(2).doesNotContainAnyElementsOf(ours);
+    assertThat(DomainReader.open("shared", target).entries().map(it -> it.valueText())).containsExactly("ours");
+  }
+
+  @Test
+  void erasuresAfterTheLastBackupApplyInAnotherCluster() throws IOException {
+    Path key = Files.writeString(directory.resolve("key"), "k".repeat(40));
+    create(first, "people", "ada", "bob", "eve");
+    ringo(first, "backup", target, "--key-file", key);
+    assertThat(ringo(first, "erase", "people", "ada"))
+        .containsPattern(Pattern.quote(target.toString()) + ": \\S+ .a restore omits them");
+    assertThat(ringo(first, "erasures")).contains("a restore omits them");
+    assertThat(ringo(second, "restore", target, "people", "--key-file", key)).contains("2 entries");
+
+    // The restored domain is erased from while the target is offline, and then deleted.
+    Path offline = Files.move(target, directory.resolve("offline"));
+    assertThat(ringo(second, "erase", "people", "bob"))
+        .containsPattern(Pattern.quote(target.toString()) + ": \\S+ .not synced");
+    ringo(second, "delete", "people", "--yes");
+    Files.move(offline, target);
+    ringo(second, "erasures", "--sync", target, "--key-file", key);
+    assertThat(DomainReader.openBackup("people", target, key).entries().map(it -> it.valueText())).containsExactly("eve");
+    assertThat(ringo(second, "restore", target, "people", "--key-file", key)).contains("1 entries");
+
+    ringo(first, "backup", target, "--key-file", key, "--full", "--keep", 1);
+    assertThat(ringo(first, "erasures")).doesNotContain(target.toString());
+    ringo(first, "table", "drop", "ringo.backups", "--yes");
+    assertThat(ringo(first, "erasures")).contains("unknown").doesNotContain("none");
+    assertThat(ringo(first, "erasures", "--confirm-targets")).contains("none");
+  }
+}
