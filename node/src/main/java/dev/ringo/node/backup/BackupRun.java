@@ -121,7 +121,8 @@ final class BackupRun {
             List.copyOf(parts.values()));
     archive.add(time, backup);
 
-    cleanUp(new Pruner(archive, listing, objects, backup), isOwn, reusable, backup);
+    prune(new Pruner(archive, listing, objects, backup), isOwn, losses);
+    removeUnusedObjects(reusable, backup);
     if (!incomplete.isEmpty()) {
       problems.add("the backup is missing entries of " + String.join("; ", incomplete.values()));
     }
@@ -287,13 +288,17 @@ final class BackupRun {
     return objects;
   }
 
-  private void cleanUp(Pruner pruner, Predicate<Backup> isOwn, ReusablePieces reusable, Backup backup)
-      throws IOException {
-    if (settings.keep().isPresent()) {
+  private void prune(Pruner pruner, Predicate<Backup> isOwn, NodeLosses losses) throws IOException {
+    if (settings.keep().isPresent() && !losses.removalPaused().isEmpty()) {
+      notices.accept("keeping all backups: " + losses.removalPaused());
+    } else if (settings.keep().isPresent()) {
       for (String retained : pruner.prune(settings.keep().get(), isOwn)) {
         notices.accept("keeping " + retained + "; see 'ringo backups --remove'");
       }
     }
+  }
+
+  private void removeUnusedObjects(ReusablePieces reusable, Backup backup) throws IOException {
     if (settings.keep().isPresent() || reusable.last().isEmpty() || !reusable.checkpointed().isEmpty()) {
       archive.removeLoose();
     } else {

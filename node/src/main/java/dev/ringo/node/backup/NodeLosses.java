@@ -9,12 +9,13 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * What the health of a cluster says about lost nodes.
+ * What the health of a cluster says about lost nodes and their consequences.
  *
  * @param hasAllNodes whether no node is unreachable or missing
  * @param recoveries changes whenever tables may have lost acknowledged writes; empty if never
+ * @param removalPaused why nothing may be removed now; empty if it may
  */
-record NodeLosses(boolean hasAllNodes, String recoveries) {
+record NodeLosses(boolean hasAllNodes, String recoveries, String removalPaused) {
 
   static NodeLosses of(GatewayClient gateway) {
     try {
@@ -23,9 +24,10 @@ record NodeLosses(boolean hasAllNodes, String recoveries) {
       return new NodeLosses(
           List.of().equals(health.get("unreachable"))
               && List.of().equals(health.get("missing_nodes")),
-          forgotten.stream().map(String::valueOf).sorted().collect(Collectors.joining(",")));
+          forgotten.stream().map(String::valueOf).sorted().collect(Collectors.joining(",")),
+          Reply.text(health, "removal_paused"));
     } catch (CommandFailure e) {
-      return new NodeLosses(false, "unknown");
+      return new NodeLosses(false, "unknown", "the health is unknown: " + e.getMessage());
     }
   }
 
@@ -33,6 +35,7 @@ record NodeLosses(boolean hasAllNodes, String recoveries) {
   NodeLosses until(NodeLosses end) {
     return new NodeLosses(
         hasAllNodes && end.hasAllNodes,
-        recoveries.equals(end.recoveries) ? recoveries : recoveries + " to " + end.recoveries);
+        recoveries.equals(end.recoveries) ? recoveries : recoveries + " to " + end.recoveries,
+        removalPaused.isEmpty() ? end.removalPaused : removalPaused);
   }
 }

@@ -194,6 +194,7 @@ final class RestoreCommandTest {
     health("\"n\"", "");
     assertThat(keptAfterBackup("--full")).isEqualTo(3);
     assertThat(keptAfterBackup()).isEqualTo(3);
+    table.clear();
     assertThat(run("restore", "--at", "2026-12-21T00:00:00Z").out()).contains("d, 1 entries", "t, 2 entries");
   }
 
@@ -209,6 +210,14 @@ final class RestoreCommandTest {
     assertThat(keptAfterBackup("--full")).isEqualTo(2);
     assertThat(run("restore", "d").err()).contains("add --at 2026-12-21T00:00:00Z");
     assertThat(run("restore", "d", "--at", "2026-12-21T00:00:00Z").out()).contains("d, 1 entries");
+  }
+
+  @Test
+  void nothingIsPrunedWhileTheClusterHasPausedRemovals() {
+    gateway.on("GET /mon/ring/health", 200, "{\"removal_paused\":\"the clock jumped\"}");
+    assertThat(keptAfterBackup("--full")).isEqualTo(2);
+    health("", "");
+    assertThat(keptAfterBackup("--full")).isEqualTo(1);
   }
 
   @Test
