@@ -216,7 +216,7 @@ final class Archiver {
         }
       } catch (CommandFailure e) {
         // The log ends before the cursor. Any other failure is left to the read that follows.
-        return counted(e).code().equals("bad-parameter");
+        return counted(e).code().equals("invalid");
       }
     }
     return true;

@@ -1,5 +1,6 @@
 package dev.ringo.node.backup;
 
+import dev.ringo.node.cli.remote.Reply;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
