@@ -1,5 +1,7 @@
 package dev.ringo.replication;
 
+import java.util.Map;
+import java.util.HashMap;
 import dev.ringo.format.CodecTag;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryId;
@@ -41,6 +43,11 @@ public final class Appender {
       return -1;
     }
 
+    /** Whether the keys of earlier chunks are overdue, so that unused keys do not wait for them. */
+    default boolean areEarlierKeysOverdue() {
+      return false;
+    }
+
     /** Whether the log contains an entry that is outside the {@link DeduplicationWindow}. */
     boolean isStored(Frame entry);
   }
@@ -58,7 +65,28 @@ public final class Appender {
     REPLICA,
     /** A writer that sends the entries for the first time. */
     @CodecTag(2)
-    NEW
+    NEW,
+    /** Like {@link #WRITER}, and no other put has used the entries' idempotency keys. */
+    @CodecTag(3)
+    WRITER_WITH_UNUSED_KEYS,
+    /** Like {@link #NEW}, and no other put has used the entries' idempotency keys. */
+    @CodecTag(4)
+    NEW_WITH_UNUSED_KEYS;
+
+    public static Origin ofWriter(boolean isNew, boolean hasUnusedKeys) {
+      if (hasUnusedKeys) {
+        return isNew ? NEW_WITH_UNUSED_KEYS : WRITER_WITH_UNUSED_KEYS;
+      }
+      return isNew ? NEW : WRITER;
+    }
+
+    private boolean isNew() {
+      return this == NEW || this == NEW_WITH_UNUSED_KEYS;
+    }
+
+    private boolean hasUnusedKeys() {
+      return this == WRITER_WITH_UNUSED_KEYS || this == NEW_WITH_UNUSED_KEYS;
+    }
   }
 
   /**
@@ -68,8 +96,14 @@ public final class Appender {
    * @param ids under which the entries are stored
    * @param maxIndex the highest index of these entries in the log; 0 if none is there
    * @param horizonSeconds an entry whose status is {@code FORGOTTEN} needs an id above this second
+   * @param earlierChunks the numbers of the earlier chunks that have entries, by their positions
    */
-  public record Outcome(PutStatus[] statuses, long[] ids, long maxIndex, long horizonSeconds) {}
+  public record Outcome(
+      PutStatus[] statuses,
+      long[] ids,
+      long maxIndex,
+      long horizonSeconds,
+      Map<Integer, Long> earlierChunks) {}
 
   private final Ownership ownership;
   private final Chunk chunk;
@@ -110,10 +144,17 @@ public final class Appender {
     /** Whether the entry is in the log but outside the deduplication window. */
     boolean isFound;
 
+    /** Whether the entry may be appended before the keys of earlier chunks are known. */
+    boolean skipsEarlierKeys;
+
+    /** The number of the earlier chunk that has the entry; -1 if there is none. */
+    long earlierChunk = -1;
+
     Item(EntryScan scan, long erasedUpTo, boolean isMerged) {
       super(scan, scan.contentHash());
       this.erasedUpTo = erasedUpTo;
       this.isMerged = isMerged;
+      skipsEarlierKeys = isMerged;
       key = scan.idempotencyKey();
       storedAs = id;
     }
@@ -152,17 +193,23 @@ public final class Appender {
     long now = chunk.now();
     long next = ownership.log().last() + 1;
     PutStatus admission = admission(entries.length);
+    boolean skipsEarlierKeys = origin.hasUnusedKeys() && chunk.areEarlierKeysOverdue();
+    Map<Integer, Long> earlierChunks = new HashMap<>();
     long maxIndex = 0;
     long horizon = chunk.deduplicationWindow().horizonSeconds();
     PutStatus[] statuses = new PutStatus[items.size()];
     long[] ids = new long[items.size()];
     for (int i = 0; i < ids.length; i++) {
       Item item = items.get(i);
+      item.skipsEarlierKeys |= skipsEarlierKeys;
       classify(item, admission, now);
+      if (item.earlierChunk >= 0) {
+        earlierChunks.put(i, item.earlierChunk);
+      }
       if (item.status == PutStatus.FORGOTTEN) {
         horizon = Math.max(horizon, item.erasedUpTo);
       }
-      if (origin == Origin.NEW && item.index > 0 && item.storedAs.equals(item.id)) {
+      if (origin.isNew() && item.index > 0 && item.storedAs.equals(item.id)) {
         // Identical entries written in the same second can collide on their id.
         item.status = PutStatus.ID_TAKEN_BY_IDENTICAL;
         item.index = 0;
@@ -177,7 +224,7 @@ public final class Appender {
       ids[i] = item.storedAs.value();
     }
     onAppended(WrittenEntry.append(ownership, entries, items));
-    return new Outcome(statuses, ids, maxIndex, horizon);
+    return new Outcome(statuses, ids, maxIndex, horizon, earlierChunks);
   }
 
   /**
@@ -251,6 +298,7 @@ public final class Appender {
     } else if (before.filter(item::isDuplicateOf).isPresent()) {
       item.isOmitted = true;
       item.storedAs = before.get().id();
+      item.earlierChunk = before.get().index();
     } else if (checksEarlierChunks && (withKey.isPresent() || before.isPresent())) {
       item.status = PutStatus.IDEMPOTENCY_KEY_REUSED;
     } else if (item.isFound) {
@@ -264,7 +312,7 @@ public final class Appender {
     } else if (item.key.isPresent() && !hasCapacityForKey(now)) {
       item.status = PutStatus.TOO_MANY_IDEMPOTENCY_KEYS;
     } else if (item.key.isPresent()
-        && ((checksEarlierChunks && earlier.isEmpty()) || !entries.knowsKeys(now))) {
+        && ((!item.skipsEarlierKeys && earlier.isEmpty()) || !entries.knowsKeys(now))) {
       // Not known yet: this chunk or an earlier one may have an entry with this key.
       item.status = PutStatus.UNAVAILABLE;
     } else {
@@ -294,7 +342,7 @@ public final class Appender {
 
   /**
    * Sets the keys of earlier chunks, those of the newest one first. Until then, new entries with a
-   * key are refused.
+   * key are refused. Each key has the number of its chunk in place of a log index.
    */
   public void earlierKeys(List<IdempotencyKeyIndex> keys) {
     earlier = Optional.of(keys);

@@ -196,6 +196,41 @@ final class Election {
     return wasInterrupted || (isTableRecoveryAuthorized && members.stream().anyMatch(this::has));
   }
 
+  /** Whether all but the missing replicas have granted, and they cannot elect a log. */
+  boolean isBlockedBy(Set<ReplicaId> claimed, Set<ReplicaId> missing) {
+    return reference().isEmpty() && survivor(claimed, missing).isPresent();
+  }
+
+  /** Whether a replica that granted has a committed seal, and so all entries of the chunk. */
+  boolean hasCommittedSeal() {
+    return grants.values().stream()
+        .filter(grant -> grant.granted().end().isSealed())
+        .anyMatch(grant -> grant.granted().end().seal() <= prefixOf(grant).upTo());
+  }
+
+  /** Returns the longest prefix that a grant proves to be committed. */
+  Optional<CommittedPrefix> committedPrefix() {
+    return newest()
+        .flatMap(
+            newest ->
+                grants.values().stream()
+                    .filter(grant -> !haveDiverged(grant.replica(), newest))
+                    .map(Election::prefixOf)
+                    .max(Comparator.comparingLong(CommittedPrefix::upTo)));
+  }
+
+  private static CommittedPrefix prefixOf(Grant grant) {
+    return CommittedPrefix.of(grant.replica(), grant.granted());
+  }
+
+  /** Whether the newest replica set has two replicas, and one of them has granted. */
+  boolean hasOneOfPair() {
+    return newest()
+        .map(newest -> newest.replicaSet().members())
+        .filter(members -> members.size() == 2 && members.stream().anyMatch(this::has))
+        .isPresent();
+  }
+
   private boolean allGrantedOrGone(Collection<ReplicaId> replicaSet, Set<ReplicaId> gone) {
     return replicaSet.stream().allMatch(replica -> has(replica) || gone.contains(replica));
   }

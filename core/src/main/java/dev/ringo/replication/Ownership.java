@@ -28,7 +28,9 @@ import java.util.function.Predicate;
  *
  * <p>Unlike in Raft, a commit or a confirmation needs not only a majority of the replicas, but also
  * every other replica that is not excused ({@link Quorum}). So when a majority is lost, the
- * remaining replicas hold all committed entries, and the next owner can continue from them.
+ * remaining replicas hold all committed entries unless they were excused. They cannot know that, so
+ * the next owner continues from them only if the others are gone for good. Until then, the chunk
+ * {@link #isSuspended}.
  *
  * <p>Pure; not thread-safe. Non-final only so that tests can inject a bug and check that the
  * simulation finds it.
@@ -87,6 +89,12 @@ public class Ownership extends OwnershipState {
   private final Election election;
   private final ReadRounds rounds;
 
+  /** Whether this epoch is final, and all members have reserved it or have a replica. */
+  private boolean isFenced;
+
+  /** The replicas that the domain no longer waits for, although they may return. */
+  private Set<ReplicaId> away = Set.of();
+
   /**
    * Creates an ownership that is about to be claimed.
    *
@@ -117,6 +125,7 @@ public class Ownership extends OwnershipState {
    */
   public void start(Set<ReplicaId> others, boolean mayForce) {
     election.begin(others, mayForce);
+    isFenced = mayForce && epoch.isFinal();
     open(replicas().members(), replicaSetAt());
     open(new TreeSet<>(others), replicaSetAt());
   }
@@ -204,6 +213,73 @@ public class Ownership extends OwnershipState {
   /** Whether only a forced recovery can help, and this claim may not do one. */
   public boolean needsForce() {
     return phase == Phase.CLAIMING && election.needsForce(quorum.tracked, quorum.gone);
+  }
+
+  /**
+   * Sets the replicas that the domain no longer waits for, although they may return. An owner of an
+   * open chunk resigns if they take its majority with them.
+   */
+  void markAway(Set<ReplicaId> replicas) {
+    away = info.isTable() ? Set.of() : Set.copyOf(replicas);
+    if (!away.isEmpty() && hasLog() && !isClosed()) {
+      Set<ReplicaId> present = tracked();
+      present.removeAll(missing());
+      if (!replicas().hasMajority(present)) {
+        resign();
+      }
+    }
+  }
+
+  private Set<ReplicaId> missing() {
+    Set<ReplicaId> missing = new TreeSet<>(away);
+    missing.addAll(quorum.gone);
+    return missing;
+  }
+
+  /** Whether the claim cannot succeed before replicas that are away return. */
+  private boolean isBlocked() {
+    return phase == Phase.CLAIMING
+        && !quorum.gone.containsAll(away)
+        && election.isBlockedBy(quorum.tracked, missing());
+  }
+
+  /** Whether this claim has to be replaced by one in a {@linkplain Epoch#isFinal final} epoch. */
+  public boolean needsFence() {
+    return !isFenced && isBlocked() && !election.hasCommittedSeal();
+  }
+
+  /**
+   * Whether the chunk has no majority, and will never accept another put. The domain then continues
+   * in its next chunk. The claim stays open, and this log is left as it is.
+   */
+  public boolean isSuspended() {
+    return isBlocked() && (isFenced || election.hasCommittedSeal());
+  }
+
+  /** Returns the entries that can be read; empty unless the chunk {@link #isSuspended}. */
+  public Optional<CommittedPrefix> committedPrefix() {
+    return isSuspended() ? election.committedPrefix() : Optional.empty();
+  }
+
+  /**
+   * Whether the claim is for a chunk with two replicas, one of which has granted. Both are needed
+   * for a commit, so either has all committed entries of that replica set.
+   */
+  public boolean hasOneOfPair() {
+    return election.hasOneOfPair();
+  }
+
+  /**
+   * Whether a forced recovery may abandon a replica that can still return: it has no committed
+   * entry that the others lack.
+   *
+   * @param isOnlyAbsent whether all other nodes are present, so that it cannot have formed a
+   *     majority with a replica that the claimant does not know of
+   */
+  protected boolean mayAbandon(boolean isOnlyAbsent) {
+    return phase == Phase.CLAIMING
+        ? election.hasCommittedSeal() || (isOnlyAbsent && isSuspended() && hasOneOfPair())
+        : isClosed();
   }
 
   private void recover(Elected elected) {
@@ -309,7 +385,8 @@ public class Ownership extends OwnershipState {
   }
 
   private void publish() {
-    if (phase == Phase.SERVING) {
+    // Readers of a published log take an unsealed chunk for the domain's newest one.
+    if (phase == Phase.SERVING && (info.isTable() || !epoch.isFinal() || isSealCommitted())) {
       effects.publish(publishedState(info.isTable()));
     }
   }

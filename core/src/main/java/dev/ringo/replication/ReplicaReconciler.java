@@ -41,6 +41,18 @@ public final class ReplicaReconciler {
       return false;
     }
 
+    /**
+     * Whether an absent replica may return with its entries: it is not known to be lost, and no
+     * operator has forgotten its node.
+     */
+    boolean mayReturn(ReplicaId replica);
+
+    /** Whether a replica has been absent so long that its domain may continue in a new chunk. */
+    boolean isAway(ReplicaId replica);
+
+    /** Returns the number of absent nodes that may return. */
+    int absentNodes();
+
     boolean isUnreachable(ReplicaId replica);
 
     /**
@@ -159,11 +171,22 @@ public final class ReplicaReconciler {
     ownership.tracked().stream().filter(nodes::isLost).forEach(ownership::markGone);
     Set<ReplicaId> present = ownership.tracked();
     present.removeIf(ownership::isGone);
-    List<ReplicaId> absent = present.stream().filter(nodes::isForgotten).toList();
+    ownership.markAway(
+        present.stream().filter(nodes::isAway).filter(nodes::mayReturn).collect(Collectors.toSet()));
+    List<ReplicaId> absent = present.stream().filter(this::mayAbandon).toList();
+    if (absent.isEmpty()) {
+      return;
+    }
+    present.removeIf(nodes::isAway);
     absent.forEach(present::remove);
     if (!ownership.replicas().hasMajority(present)) {
       absent.forEach(ownership::markGone);
     }
+  }
+
+  private boolean mayAbandon(ReplicaId replica) {
+    return nodes.isForgotten(replica)
+        && (!nodes.mayReturn(replica) || ownership.mayAbandon(nodes.absentNodes() == 1));
   }
 
   /**

@@ -19,6 +19,9 @@ import java.util.OptionalLong;
  * requests a creation that all members take part in ({@link Takeover}). An owner that finds the
  * record of the next chunk never creates it again: its replicas may only be unreachable.
  *
+ * <p>A {@linkplain Ownership#isSuspended suspended} chunk takes the steps in another order: the
+ * next chunk is created first, and the seal follows when a majority of the replicas is back.
+ *
  * <p>Pure; not thread-safe. Non-final only so that tests can inject a bug and check that the
  * simulation finds it.
  */
@@ -69,6 +72,7 @@ public class Rollover {
   private OptionalLong lastSent = OptionalLong.empty();
   private boolean hasWrittenSeal;
   private boolean isPrepared;
+  private boolean isCreated;
 
   /** The offer in the first reply. It never changes, so that at most one creation is permitted. */
   private Optional<Epoch> offer = Optional.empty();
@@ -81,6 +85,24 @@ public class Rollover {
 
   /** Takes the next step. Must be called after appends, commits and replies, and periodically. */
   public final void advance(Fill fill) {
+    if (!ownership.isSuspended()) {
+      roll(isFenced() ? Fill.OVERFULL : fill);
+    } else if (!hasContinued()) {
+      send(() -> successor.create(Optional.empty()));
+    }
+  }
+
+  /** Whether the next chunk may have entries already, so that this one must take no more. */
+  protected boolean isFenced() {
+    return ownership.epoch().isFinal();
+  }
+
+  /** Whether the chunk is suspended, and the next one exists. */
+  public final boolean hasContinued() {
+    return ownership.isSuspended() && (isCreated || successor.isListed());
+  }
+
+  private void roll(Fill fill) {
     if (fill != Fill.BELOW_LIMIT && fullSince.isEmpty()) {
       fullSince = OptionalLong.of(successor.now());
     }
@@ -105,7 +127,9 @@ public class Rollover {
 
   /** Whether no other ownership can issue a permit. A forced recovery may have lost a seal. */
   protected boolean mayPermit() {
-    return hasWrittenSeal && ownership.replicaSetAt().forced().equals(LogPosition.ORIGIN);
+    return hasWrittenSeal
+        && !isFenced()
+        && ownership.replicaSetAt().forced().equals(LogPosition.ORIGIN);
   }
 
   private void send(Runnable request) {
@@ -126,6 +150,7 @@ public class Rollover {
 
   /** Records that the next chunk exists. */
   public final void onCreated() {
+    isCreated = true;
     if (ownership.phase() == Ownership.Phase.SERVING && ownership.isSealCommitted()) {
       ownership.next();
     }
@@ -138,6 +163,9 @@ public class Rollover {
 
   /** Whether puts have to wait for the next chunk. */
   public final boolean holdsPuts() {
+    if (isFenced()) {
+      return !ownership.isClosed();
+    }
     return isInProgress()
         && (ownership.isSealed() || successor.now() - fullSince.getAsLong() < timeouts.prepare());
   }

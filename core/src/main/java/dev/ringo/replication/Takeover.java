@@ -181,6 +181,18 @@ public final class Takeover {
     return isForced;
   }
 
+  /**
+   * Returns whether to replace a claim by one that fences the chunk, or may do a forced recovery.
+   * For both, all members have to reserve the epoch.
+   */
+  public boolean mustReplace(Ownership claim) {
+    if (claim.needsFence()) {
+      claimAbove(Epoch.FIRST_FINAL);
+      force();
+    }
+    return forceIf(claim.needsForce());
+  }
+
   private void restart(Optional<ChunkInfo> toCreate, Epoch above) {
     creation = toCreate;
     promised = above.next(nodes.newNumber());

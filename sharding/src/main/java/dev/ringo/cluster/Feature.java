@@ -25,6 +25,9 @@ public enum Feature {
 
   /** Gossip about the known and the forgotten nodes. */
   KNOWN_NODES(2),
+
+  /** Reads of chunks whose tail is unresolved, and puts with unused idempotency keys. */
+  UNRESOLVED_TAILS(2),
   ;
 
   /** The feature level of this release. */

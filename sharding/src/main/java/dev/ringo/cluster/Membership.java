@@ -77,6 +77,13 @@ public record Membership(
     return contains(store) && reachable.contains(store.node());
   }
 
+  /** Whether this node reaches most members, or half of them including the lowest id. */
+  public boolean reachesQuorum() {
+    int excess = 2 * reachable.size() - addresses.size();
+    return excess > 0
+        || (excess == 0 && addresses.keySet().stream().sorted().limit(1).anyMatch(reachable::contains));
+  }
+
   /** Returns the stores whose process has not changed since an earlier membership. */
   List<Long> storesNotRestartedSince(Membership before) {
     return stores.keySet().stream()

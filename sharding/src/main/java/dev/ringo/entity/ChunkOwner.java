@@ -185,7 +185,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
 
   private Behavior<OwnerMessage> onRequest(Request request) {
     closeIfObsolete();
-    if (owned != null && owned.isServing()) {
+    if (owned != null && owned.acceptsRequests()) {
       serve(request);
     } else if (request instanceof CreateChunk create) {
       getContext()
@@ -252,7 +252,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   }
 
   private Behavior<OwnerMessage> onLookedUp(LookedUp message) {
-    if (owned != null && owned.isServing()) {
+    if (owned != null && owned.acceptsRequests()) {
       owned.serve(message.create());
     } else if (waiting.add(message.create(), message.hasQuorum())) {
       surveyUnlessOwned();
@@ -377,10 +377,10 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   private void advance() {
     if (mustStepDown()) {
       stepDown();
-    } else if (owned.isServing()) {
+    } else if (owned.isServing() || owned.ownership().isSuspended()) {
       owned.advance();
       passivateAfter(owned.idleTimeout());
-      if (waiting.hasRequests()) {
+      if (waiting.hasRequests() && owned.acceptsRequests()) {
         catalog.publish(owned.info(), owned.info().minChunkCount());
         waiting.serve(owned.isReadyForPuts(), this::serve);
       }
@@ -395,7 +395,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   }
 
   private boolean mustStepDown() {
-    return takeover.forceIf(owned.ownership().needsForce())
+    return takeover.mustReplace(owned.ownership())
         || owned.ownership().phase() == Ownership.Phase.LOST;
   }
 
@@ -404,6 +404,15 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
    * Waiting requests are retried or time out.
    */
   private void stepDown() {
+    if (owned.ownership().needsFence() && !owned.ownership().epoch().isFinal()) {
+      getContext()
+          .getLog()
+          .warn(
+              "Chunk {} of {} has lost its majority: the domain continues in a new chunk. Reads are"
+                  + " incomplete until the missing nodes return or are forgotten",
+              owned.info().number(),
+              owned.info().domain());
+    }
     slowClaims = owned.wasTooSlow() ? slowClaims + 1 : 0;
     owned.close();
     takeover.claimAbove(owned.lostTo());

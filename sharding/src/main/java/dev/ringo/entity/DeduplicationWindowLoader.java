@@ -249,7 +249,7 @@ final class DeduplicationWindowLoader {
                     key, known(identity), elapsedSeconds(), estimatePutSecond(identity, clock)));
   }
 
-  static DeduplicationWindow.Known known(Identity identity) {
+  private static DeduplicationWindow.Known known(Identity identity) {
     return new DeduplicationWindow.Known(identity.id(), identity.contentHash(), identity.index());
   }
 

@@ -1,5 +1,6 @@
 package dev.ringo.entity;
 
+import dev.ringo.replication.DeduplicationWindow;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import akka.actor.typed.ActorSystem;
@@ -114,7 +115,7 @@ final class IdempotencyKeyReader implements EarlierIdempotencyKeys.Source {
                 return backOff();
               }
               Identified page = reply.get();
-              add(page, found);
+              add(page, chunk, found);
               boolean isLast =
                   target.replica().isPresent()
                       ? page.through() >= target.upTo()
@@ -126,13 +127,13 @@ final class IdempotencyKeyReader implements EarlierIdempotencyKeys.Source {
             });
   }
 
-  private void add(Identified page, IdempotencyKeyIndex found) {
+  private void add(Identified page, ChunkInfo chunk, IdempotencyKeyIndex found) {
     ClusterClock clock = ClusterClock.get(system);
     for (Identity identity : page.identities()) {
       if (identity.index() >= page.keysFrom() && identity.key().isPresent()) {
         found.add(
             identity.key().get(),
-            DeduplicationWindowLoader.known(identity),
+            new DeduplicationWindow.Known(identity.id(), identity.contentHash(), chunk.number()),
             DeduplicationWindowLoader.elapsedSeconds(),
             DeduplicationWindowLoader.estimatePutSecond(identity, clock));
       }

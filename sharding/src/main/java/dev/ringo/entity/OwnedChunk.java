@@ -1,5 +1,6 @@
 package dev.ringo.entity;
 
+import java.util.Map;
 import akka.actor.typed.javadsl.ActorContext;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.entity.CreateChunk.CreateReply;
@@ -67,6 +68,9 @@ final class OwnedChunk extends Replicators {
   private final Duration takeoverTimeout;
   private final long forgetVersion;
 
+  /** The members at the time of the claim. */
+  private final Map<NodeId, ?> members;
+
   /** The last time when entries were committed, or none were waiting for that. */
   private long progressNanos = System.nanoTime();
 
@@ -103,6 +107,7 @@ final class OwnedChunk extends Replicators {
     this.ownership = new Ownership(found.epoch(), info, found.replicaSet(), this);
     this.chunk = new ChunkContext(context, info, ownership, settings, limits);
     this.forgetVersion = chunk.view().known().forgetVersion();
+    this.members = chunk.view().membership().addresses();
     this.placement = new ReplicaPlacement(chunk);
     this.service = info.isTable() ? new OwnedTable(chunk) : new OwnedDomain(chunk);
     // Two entities that compete for a chunk need different timeouts.
@@ -138,11 +143,20 @@ final class OwnedChunk extends Replicators {
 
   /** Whether puts can be accepted or refused now, rather than wait. */
   boolean isReadyForPuts() {
-    return service.isReadyForPuts();
+    return service.hasContinued() || service.isReadyForPuts();
+  }
+
+  /** Whether {@link #serve} may be called, if only to send clients on to the next chunk. */
+  boolean acceptsRequests() {
+    return isServing() || service.hasContinued();
   }
 
   /** Whether the start of the service, or a commit, takes too long, and a new claim may help. */
   boolean isStuck() {
+    if (ownership.isSuspended()) {
+      // New members may have replicas, and have not reserved the final epoch.
+      return !members.equals(chunk.view().membership().addresses());
+    }
     return isTimedOut() && !ownership.waitsForCapacity();
   }
 
@@ -231,11 +245,15 @@ final class OwnedChunk extends Replicators {
    * when they return, and otherwise the surviving replicas wake an owner to replace them.
    */
   private boolean awaitsOnlyAbsentNodes() {
-    return !info.isTable() && !isUrgent() && placement.awaitsOnlyAbsentNodes();
+    return service.hasContinued()
+        || (!info.isTable() && !isUrgent() && placement.awaitsOnlyAbsentNodes());
   }
 
   /** Whether the owner needs frequent ticks, because a client or a commit may depend on them. */
   boolean isUrgent() {
+    if (service.hasContinued()) {
+      return false;
+    }
     return !isServing()
         || ownership.committed() < ownership.log().last()
         || service.isWaiting()

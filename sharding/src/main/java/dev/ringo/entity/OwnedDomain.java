@@ -1,5 +1,10 @@
 package dev.ringo.entity;
 
+import dev.ringo.catalog.Catalog;
+import dev.ringo.cluster.Feature;
+import java.util.concurrent.CompletableFuture;
+import dev.ringo.replication.CommittedPrefix;
+import java.time.Duration;
 import akka.actor.typed.ActorRef;
 import dev.ringo.entity.Acknowledgements.Condition;
 import dev.ringo.entity.GetReplicaNodes.ReplicaNodes;
@@ -31,6 +36,9 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 final class OwnedDomain implements ChunkService, Appender.Chunk {
 
+  /** How long puts with unused idempotency keys wait for the keys of earlier chunks. */
+  private static final Duration EARLIER_KEYS_TIMEOUT = Duration.ofSeconds(1);
+
   private final ChunkContext chunk;
   private final ChunkInfo info;
   private final Ownership ownership;
@@ -49,6 +57,11 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
 
   /** This chunk's share of the idempotency keys on the node. */
   private long keys;
+
+  private long servingSinceNanos;
+
+  /** The write of this chunk to a majority of the catalog; false until one has succeeded. */
+  private CompletableFuture<Boolean> listing = CompletableFuture.completedFuture(false);
 
   OwnedDomain(ChunkContext chunk) {
     this.chunk = chunk;
@@ -73,6 +86,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
         .ifPresent(
             replica ->
                 replica.stored().sortKeys(Math.min(ownership.committed(), replica.log().last())));
+    servingSinceNanos = System.nanoTime();
     needsEarlierKeys = info.number() > 0 && !ownership.isSealed();
     loadEarlierKeys();
   }
@@ -99,13 +113,76 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
 
   @Override
   public boolean isReadyForPuts() {
-    return chunk.ensureWindowLoaded() && !sealing.awaitsNext();
+    return chunk.ensureWindowLoaded() && !sealing.awaitsNext() && ensureListed();
+  }
+
+  /**
+   * Whether a majority of the nodes knows of this chunk, which it must before its first entry.
+   * Otherwise they could create it again while its replicas are unreachable.
+   */
+  private boolean ensureListed() {
+    boolean isDone = listing.isDone();
+    if (info.number() == 0 || chunk.deduplication().bytes() > 0 || (isDone && listing.join())) {
+      return true;
+    } else if (isDone) {
+      ActorRef<OwnerMessage> self = chunk.actor().getSelf();
+      listing =
+          Catalog.get(chunk.actor().getSystem())
+              .publishAndAwait(info, info.minChunkCount())
+              .toCompletableFuture();
+      listing.thenAccept(
+          isListed -> {
+            if (isListed) {
+              self.tell(new ChunkOwner.Callback(() -> {}));
+            }
+          });
+    }
+    return false;
+  }
+
+  @Override
+  public boolean areEarlierKeysOverdue() {
+    return needsEarlierKeys
+        && System.nanoTime() - servingSinceNanos > EARLIER_KEYS_TIMEOUT.toNanos();
+  }
+
+  @Override
+  public boolean hasContinued() {
+    return sealing.hasContinued();
+  }
+
+  /**
+   * Sends writers to the next chunk. The outcome of their earlier attempts stays unknown, unless the
+   * chunk has two replicas: then it is recovered soon, and they wait for that.
+   */
+  private void redirect(PutBatch put) {
+    PutStatus[] status = {PutStatus.UNAVAILABLE};
+    long chunks = ownership.hasOneOfPair() ? 0 : sealing.chunks();
+    put.replyTo().tell(new PutReply(put.request(), chunk.self(), status, new long[0], 0, chunks));
+  }
+
+  /** Reads a suspended chunk. The replica marks its reply as incomplete. */
+  private void readPrefix(Read get, CommittedPrefix prefix) {
+    long upTo = get.upTo() > 0 ? Math.min(get.upTo(), prefix.upTo()) : prefix.upTo();
+    if (chunk.view().allSupport(Feature.UNRESOLVED_TAILS)) {
+      chunk.ask(prefix.holder(), get.forReplica(prefix.holder(), upTo, sealing.chunks()));
+    } else {
+      get.refuse(ReadStatus.UNAVAILABLE, chunk.self());
+    }
   }
 
   @Override
   public boolean serve(Request request) {
-    if (request instanceof PutBatch put) {
+    Optional<CommittedPrefix> prefix = ownership.committedPrefix();
+    if (request instanceof PutBatch put && prefix.isPresent()) {
+      redirect(put);
+    } else if (request instanceof PutBatch put) {
       put(put);
+    } else if (request instanceof Read get && prefix.isPresent()) {
+      readPrefix(get, prefix.get());
+    } else if (request instanceof Read && ownership.epoch().isFinal() && !ownership.isClosed()) {
+      // The reply could not report the next chunk, which may have entries already.
+      request.refuse(ReadStatus.UNAVAILABLE, chunk.self());
     } else if (request instanceof Read get && get.upTo() > 0) {
       read(get, get.upTo());
     } else if (request instanceof Read get) {
@@ -119,6 +196,12 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   }
 
   private void put(PutBatch put) {
+    if (!chunk.view().membership().reachesQuorum()) {
+      // The other nodes may continue in the next chunk. Even an uncommitted entry could end up
+      // before theirs.
+      put.refuse(ReadStatus.UNAVAILABLE, chunk.self());
+      return;
+    }
     loadEarlierKeys();
     Appender.Outcome outcome;
     try {
@@ -128,14 +211,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
       return;
     }
     countKeys(appender.keys());
-    PutReply reply =
-        new PutReply(
-            put.request(),
-            chunk.self(),
-            outcome.statuses(),
-            outcome.ids(),
-            outcome.horizonSeconds(),
-            sealing.chunks());
+    PutReply reply = PutReply.of(put, chunk.self(), outcome, info.number(), sealing.chunks());
     if (!Arrays.asList(outcome.statuses()).contains(PutStatus.STORED)) {
       put.replyTo().tell(reply);
     } else {
@@ -229,7 +305,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   /** Returns the nodes of the current replica set, or a refusal while no chunk accepts puts. */
   private ReplicaNodes nodes(GetReplicaNodes ask) {
     List<NodeId> nodes = ownership.replicas().members().stream().map(ReplicaId::node).toList();
-    return sealing.awaitsNext()
+    return sealing.awaitsNext() && !hasContinued()
         ? new ReplicaNodes(ask.request(), Optional.of(PutStatus.UNAVAILABLE), List.of(), 0)
         : new ReplicaNodes(ask.request(), Optional.empty(), nodes, sealing.chunks());
   }

@@ -1,5 +1,7 @@
 package dev.ringo.entity;
 
+import dev.ringo.replication.Appender;
+import java.util.Arrays;
 import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.ring.NodeName;
@@ -10,7 +12,9 @@ import dev.ringo.rpc.Reply;
  * The reply to a {@link PutBatch}.
  *
  * @param statuses of the entries in order; a single status applies to all
- * @param ids that the entries are stored under: where an idempotency key was known, the earlier id
+ * @param ids that the entries are stored under: where an idempotency key was known, the earlier id.
+ *     If earlier chunks have any of the entries, one chunk number for each entry follows, which
+ *     clients of earlier releases ignore
  * @param horizonSeconds an entry whose status is {@code FORGOTTEN} needs an id above this second
  * @param chunks lower bound on the domain's chunk count
  */
@@ -26,6 +30,26 @@ public record PutReply(
   /** Creates a reply with one status for all entries. */
   static PutReply of(PutBatch put, NodeName owner, PutStatus status) {
     return new PutReply(put.request(), owner, new PutStatus[] {status}, new long[0], 0, 0);
+  }
+
+  /** Creates the reply of the chunk with the given number. */
+  static PutReply of(
+      PutBatch put, NodeName owner, Appender.Outcome outcome, long number, long chunks) {
+    long[] ids = outcome.ids();
+    if (!outcome.earlierChunks().isEmpty()) {
+      int count = ids.length;
+      ids = Arrays.copyOf(ids, 2 * count);
+      for (int item = 0; item < count; item++) {
+        ids[count + item] = outcome.earlierChunks().getOrDefault(item, number);
+      }
+    }
+    return new PutReply(
+        put.request(), owner, outcome.statuses(), ids, outcome.horizonSeconds(), chunks);
+  }
+
+  /** Returns the number of the chunk that has a stored entry, given that of the replying chunk. */
+  public long chunkOf(int item, long replying) {
+    return ids.length == 2 * statuses.length ? ids[statuses.length + item] : replying;
   }
 
   /** Maps the reason why the owner is not serving to an entry status. */

@@ -272,9 +272,9 @@ final class ReconcileScheduler {
         && (expiry.mustClose(replica.info().domain(), chunk) || isLeftOpen(replica));
   }
 
-  /** Whether an open chunk has a successor: its seal was lost with the replicas that had it. */
+  /** Whether an open chunk is fenced, or has a successor although it has no seal. */
   private boolean isLeftOpen(PublishedReplica replica) {
-    return catalog
+    return replica.hasUnresolvedTail() || catalog
         .find(replica.info().domain())
         .filter(entry -> entry.chunks() > replica.chunks())
         .isPresent();

@@ -52,14 +52,13 @@ final class Sealing implements Rollover.Successor {
 
   void appended(long bytes) {
     appended += bytes;
-    // If a next chunk exists, this one was sealed: the seal was lost with a majority of the
-    // replicas.
-    rollover.advance(isListed() ? Fill.FULL : fill());
+    advance();
   }
 
   /** Takes the next step. Must be called after commits and periodically, while the owner serves. */
   void advance() {
-    rollover.advance(fill());
+    // If a next chunk exists, this one lost its seal, or other nodes have continued without it.
+    rollover.advance(isListed() ? Fill.FULL : fill());
   }
 
   /** Starts the rollover even if the chunk is not full. */
@@ -143,13 +142,18 @@ final class Sealing implements Rollover.Successor {
     return rollover.holdsPuts();
   }
 
+  /** See {@link Rollover#hasContinued}. */
+  boolean hasContinued() {
+    return rollover.hasContinued();
+  }
+
   boolean isInProgress() {
     return rollover.isInProgress();
   }
 
   /** Returns a lower bound on the domain's chunk count. */
   long chunks() {
-    if (!ownership.isClosed()) {
+    if (!ownership.isClosed() && !hasContinued()) {
       return info.number() + 1;
     }
     long listed = catalog.find(info.domain()).map(CatalogEntry::chunks).orElse(0L);

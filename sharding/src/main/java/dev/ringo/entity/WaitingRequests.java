@@ -102,9 +102,7 @@ final class WaitingRequests {
           .tell(new CreateReply(create.request(), CreateStatus.EXISTS, self, 0, existing));
       return false;
     }
-    // A new domain would hide the values of an existing one on absent nodes.
-    boolean mayExist =
-        listed.isEmpty() && view.mayBeMissingDomains(create.info().replicationFactor());
+    boolean mayExist = mayExistOnUnseenNodes(create.info(), listed);
     // The logs of a table that both sides of a network partition created cannot be merged.
     mayExist |= listed.isEmpty() && create.info().isTable() && !view.reachesMajorityOfKnownNodes();
     if (!hasQuorum || mayExist) {
@@ -112,6 +110,19 @@ final class WaitingRequests {
       return false;
     }
     return add(create);
+  }
+
+  /**
+   * Whether nodes that have been absent since a full restart may have all replicas of a chunk that
+   * the catalog does not list. Creating it again would hide its values.
+   */
+  private boolean mayExistOnUnseenNodes(ChunkInfo info, Optional<CatalogEntry> listed) {
+    if (listed.isEmpty()) {
+      // An existing domain of this name may have fewer replicas than the new one.
+      return view.mayBeMissingDomains(info.isTable() ? info.replicationFactor() : 1);
+    }
+    return listed.get().chunks() <= info.number()
+        && view.mayBeMissingDomains(info.replicationFactor());
   }
 
   /**

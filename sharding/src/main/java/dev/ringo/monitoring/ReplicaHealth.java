@@ -44,7 +44,7 @@ record ReplicaHealth(
     USEFUL,
     /** The replica is a voter that may be missing entries. */
     INCOMPLETE,
-    /** The other replicas may have continued without this one. */
+    /** The other replicas may have continued without this one, or its tail is unresolved. */
     OUTDATED,
     CATCHING_UP,
     LEAVING
@@ -75,7 +75,7 @@ record ReplicaHealth(
             case FORCED -> represents && !info.isTable() && replica.hadForcedRecovery();
             case USEFUL -> isVoter || !reachable.isEmpty();
             case INCOMPLETE -> isVoter && (isLagging || isOutdated);
-            case OUTDATED -> isOutdated;
+            case OUTDATED -> isOutdated || replica.hasUnresolvedTail();
             case CATCHING_UP -> isAssigned && (!isVoter || isLagging);
             case LEAVING -> !isAssigned;
           };

@@ -71,7 +71,7 @@ public record PublishedReplica(
    * entries, and one that has not yet learned the commit index would report none.
    */
   public boolean canServeWithoutOwner() {
-    boolean isComplete = !info.isTable() || table().isComplete();
+    boolean isComplete = info.isTable() ? table().isComplete() : !hasUnresolvedTail();
     return isClosed || (isComplete && committed > 0 && replicas().contains(replica));
   }
 
@@ -83,9 +83,19 @@ public record PublishedReplica(
     return !replicaSetAt.forced().equals(LogPosition.ORIGIN);
   }
 
-  /** Whether a forgotten replica may come back from its disk with more entries. */
+  /**
+   * Whether the domain has continued in the next chunk, and the end of this one is not known yet,
+   * because most of its replicas are absent.
+   */
+  public boolean hasUnresolvedTail() {
+    return !info.isTable() && promised.isFinal() && !isClosed;
+  }
+
+  /** Whether an absent replica may come back with more entries. */
   public boolean mayBeIncomplete() {
-    return !info.isTable() && hadForcedRecovery() && stored().isOnDisk();
+    boolean wasSealedBefore = isSealed() && seal < replicaSetAt.forced().index();
+    return hasUnresolvedTail()
+        || (!info.isTable() && hadForcedRecovery() && !wasSealedBefore && stored().isOnDisk());
   }
 
   /**

@@ -356,10 +356,17 @@ public final class ReplicaReader {
           found.next(),
           upTo,
           isTable ? 0 : read.replica().isPresent() ? read.chunks() : replica.chunks(),
-          replica.mayBeIncomplete());
+          replica.mayBeIncomplete() || isOfPrefix(read, replica));
     } catch (DamagedEntryException e) {
       return ReadReply.failed(read.request(), ReadStatus.DAMAGED);
     }
+  }
+
+  /** Whether the owner of a suspended chunk sent the read. The replica may have closed since. */
+  private static boolean isOfPrefix(Read read, PublishedReplica replica) {
+    return read.replica().isPresent()
+        && read.chunks() > replica.info().number() + 1
+        && read.upTo() < replica.seal();
   }
 
   private Behavior<Command> onReadTable(TableReadRequest read) {

@@ -27,6 +27,16 @@ final class PutBatcher extends WriteBatcher<PutResult> {
    */
   record Key(DomainName domain, boolean all, boolean areRestored, Optional<PutSequence> sequence) {}
 
+  private static final Failure IN_UNRESOLVED_TAIL =
+      new Failure(
+          Reason.UNAVAILABLE, "the put was sent to a chunk that has lost most of its replicas");
+
+  private static final Failure KEYS_UNKNOWN =
+      new Failure(
+          Reason.UNAVAILABLE,
+          "an unavailable replica may have a put with this idempotency key: try again when the"
+              + " missing nodes are back or forgotten");
+
   private final Key key;
   private final KnownChunks chunks;
 
@@ -37,6 +47,9 @@ final class PutBatcher extends WriteBatcher<PutResult> {
 
   /** Whether the last reply said that no node has a replica of the domain. */
   private boolean isWithoutReplicas;
+
+  /** Whether the last reply said that the owner cannot check idempotency keys. */
+  private boolean areKeysUnknown;
 
   /** How often the batch was sent. */
   private int attempts;
@@ -112,6 +125,9 @@ final class PutBatcher extends WriteBatcher<PutResult> {
 
   @Override
   protected Failure notAccepted() {
+    if (areKeysUnknown) {
+      return KEYS_UNKNOWN;
+    }
     return isWithoutReplicas ? Failure.NO_REPLICA : super.notAccepted();
   }
 
@@ -127,6 +143,7 @@ final class PutBatcher extends WriteBatcher<PutResult> {
         return;
       }
     }
+    areKeysUnknown = reply.statuses()[0] == PutStatus.UNAVAILABLE && reply.ids().length > 0;
     isWithoutReplicas = reply.statuses()[0] == PutStatus.NO_REPLICA;
     settle(
         reply.statuses(),
@@ -143,7 +160,7 @@ final class PutBatcher extends WriteBatcher<PutResult> {
   private boolean settle(PendingWrite<PutResult> put, PutStatus status, PutReply reply, int item) {
     return switch (status) {
       case STORED ->
-          done(put, new PutResult.Stored(reply.owner(), chunkId, new EntryId(reply.ids()[item])));
+          done(put, stored(reply, item));
       case ID_TAKEN -> onIdTaken(put);
       // The existing entry may be an earlier attempt of this put.
       case ID_TAKEN_BY_IDENTICAL -> !put.isUncertain() && onIdTaken(put);
@@ -176,7 +193,17 @@ final class PutBatcher extends WriteBatcher<PutResult> {
                       + " allows"));
       case FULL -> onFull(put);
       case NO_REPLICA -> onNoReplica(put, key.domain());
-      case UNAVAILABLE -> retryLater();
+      // A suspended chunk cannot tell whether it has the entry, and later puts must not wait.
+      case UNAVAILABLE ->
+          put.isUncertain() && reply.chunks() > number + 1
+              ? refuse(put, IN_UNRESOLVED_TAIL)
+              : retryLater();
     };
+  }
+
+  private PutResult stored(PutReply reply, int item) {
+    long holder = reply.chunkOf(item, number);
+    ChunkId chunk = holder == number ? chunkId : ChunkId.of(holder, key.domain());
+    return new PutResult.Stored(reply.owner(), chunk, new EntryId(reply.ids()[item]));
   }
 }

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult.CreateFailed;
-import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.CreateTableResult.TableCreated;
 import dev.ringo.client.CreateTableResult.TableNotCreated;
 import dev.ringo.client.EraseResult.Erased;
@@ -124,8 +123,9 @@ final class UnlistedDomainsTest {
           .isInstanceOf(CreateFailed.class)
           .asString()
           .contains("missing nodes: 127.0.0.1:1");
-      assertThat(await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(3))))
-          .isInstanceOf(Created.class);
+      assertThat(await(client.create(NAME, CreateOptions.within(BRIEF).withReplicas(3))))
+          .as("the existing domain may have fewer replicas")
+          .isInstanceOf(CreateFailed.class);
       Table<byte[], byte[]> table = cluster.table(0, DomainName.of("prices"));
       assertThat(await(table.create(TableOptions.within(BRIEF).withReplicas(3))))
           .isInstanceOf(TableNotCreated.class)
