@@ -208,6 +208,11 @@ final class Election {
         .anyMatch(grant -> grant.granted().end().seal() <= prefixOf(grant).upTo());
   }
 
+  /** Whether a replica that granted has the record that the next chunk exists. */
+  boolean hasNext() {
+    return grants.values().stream().anyMatch(grant -> grant.granted().end().next() > 0);
+  }
+
   /** Returns the longest prefix that a grant proves to be committed. */
   Optional<CommittedPrefix> committedPrefix() {
     return newest()

@@ -256,6 +256,11 @@ public class Ownership extends OwnershipState {
     return isBlocked() && (isFenced || election.hasCommittedSeal());
   }
 
+  /** Whether a claimed replica has the record that the next chunk exists. */
+  boolean hasFoundNext() {
+    return election.hasNext();
+  }
+
   /** Returns the entries that can be read; empty unless the chunk {@link #isSuspended}. */
   public Optional<CommittedPrefix> committedPrefix() {
     return isSuspended() ? election.committedPrefix() : Optional.empty();

@@ -60,6 +60,21 @@ final class AppenderTest extends OwnershipScript implements Appender.Chunk {
         .containsExactly(PutStatus.IDEMPOTENCY_KEY_REUSED);
   }
 
+  @Test
+  void onlyAnUnusedKeyIsAcceptedWhileAnEarlierChunkIsUnavailable() {
+    Appender next = new Appender(ownership, false, 600, this);
+    assertThat(next.put(entry(1, 'a'), Origin.NEW).statuses())
+        .containsExactly(PutStatus.UNAVAILABLE);
+    assertThat(next.put(entry(2, 'a'), Origin.NEW_WITH_UNUSED_KEYS).statuses())
+        .containsExactly(PutStatus.STORED);
+    assertThat(next.put(entry(3, 'a'), Origin.NEW).ids()).containsExactly(id(2).value());
+  }
+
+  @Override
+  public boolean areEarlierKeysOverdue() {
+    return true;
+  }
+
   private void assertIsStoredAs(char value, int second) {
     Appender.Outcome repeated = appender.put(entry(630, value), Origin.WRITER);
     assertThat(repeated.statuses()).containsExactly(PutStatus.STORED);

@@ -23,7 +23,11 @@ abstract class OwnershipScript {
   final Ownership ownership = owner(first(A, B, C));
 
   final Ownership owner(ReplicaSetAt replicas) {
-    return new Ownership(epoch(5), INFO, replicas, new Recorder());
+    return owner(epoch(5), replicas);
+  }
+
+  final Ownership owner(Epoch claimed, ReplicaSetAt replicas) {
+    return new Ownership(claimed, INFO, replicas, new Recorder());
   }
 
   /** Records the effects of an ownership. */

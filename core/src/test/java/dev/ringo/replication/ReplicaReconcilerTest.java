@@ -23,6 +23,10 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
 
   private final ReplicaReconciler keeper = new ReplicaReconciler(ownership, 2, 1, this);
   private final Set<ReplicaId> away = new HashSet<>();
+
+  /** The absent replicas that no operator has forgotten. */
+  private final Set<ReplicaId> awaited = new HashSet<>();
+
   private long now;
 
   @Test
@@ -129,6 +133,39 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
     assertThat(ownership.replicas().members()).doesNotContain(learner);
   }
 
+  private void loseUntilForgotten(ReplicaId... replicas) {
+    away.addAll(List.of(replicas));
+    awaited.addAll(List.of(replicas));
+  }
+
+  private Ownership finalClaim(ReplicaSetAt replicas) {
+    Ownership claim = owner(Epoch.FIRST_FINAL, replicas);
+    claim.start(Set.of(A), true);
+    EpochRuns log = EpochRuns.EMPTY.plus(Scripts.epoch(1), 4).plus(Scripts.epoch(2), 3);
+    claim.onGranted(A, new Protocol.Granted(claim.epoch(), 0, log, replicas, 0, ChunkEnd.NONE));
+    new ReplicaReconciler(claim, 2, 1, this).tick();
+    return claim;
+  }
+
+  @Test
+  void aLastReplicaIsRecoveredOnlyWhenAllOthersAreForgotten() {
+    loseUntilForgotten(B, C);
+    ReplicaSetAt replicas = Scripts.first(A, B, C);
+    assertThat(finalClaim(replicas).committedPrefix()).contains(new CommittedPrefix(A, 5));
+    awaited.remove(B);
+    assertThat(finalClaim(replicas).isSuspended()).isTrue();
+    awaited.remove(C);
+    assertThat(finalClaim(replicas).phase()).isEqualTo(Ownership.Phase.RECOVERING);
+  }
+
+  @Test
+  void oneOfTwoReplicasIsRecoveredUnlessAnotherNodeIsAbsentToo() {
+    loseUntilForgotten(B);
+    assertThat(finalClaim(Scripts.first(A, B)).phase()).isEqualTo(Ownership.Phase.RECOVERING);
+    loseUntilForgotten(C);
+    assertThat(finalClaim(Scripts.first(A, B)).isSuspended()).isTrue();
+  }
+
   /** Lets A and B store one more entry before the next tick. Returns the commit index. */
   private long write() {
     long index = ownership.append(frames(1, 1), 1);
@@ -151,6 +188,21 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
   @Override
   public boolean isForgotten(ReplicaId replica) {
     return away.contains(replica);
+  }
+
+  @Override
+  public boolean mayReturn(ReplicaId replica) {
+    return awaited.contains(replica);
+  }
+
+  @Override
+  public boolean isAway(ReplicaId replica) {
+    return awaited.contains(replica);
+  }
+
+  @Override
+  public int absentNodes() {
+    return awaited.size();
   }
 
   @Override

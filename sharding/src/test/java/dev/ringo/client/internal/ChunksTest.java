@@ -255,6 +255,7 @@ final class ChunksTest {
     Stored again =
         (Stored) await(cluster.client(2).put(domain, bytes("k"), value(0, 25_000), keyed));
     assertThat(again.entry()).isEqualTo(first.entry());
+    assertThat(again.chunk()).isEqualTo(first.chunk());
     NotStored other =
         (NotStored) await(cluster.client(2).put(domain, bytes("k"), value(3, 25_000), keyed));
     assertThat(other.failure().reason()).isEqualTo(Reason.IDEMPOTENCY_KEY_REUSED);
@@ -271,6 +272,7 @@ final class ChunksTest {
     }
     Stored again = (Stored) await(cluster.client(1).put(domain, bytes("k"), value(0, 10), keyed));
     assertThat(again.entry()).isEqualTo(first.entry());
+    assertThat(again.chunk()).isEqualTo(first.chunk());
   }
 
   /** The idempotency key may be known only from the replica whose entry is merged. */
@@ -285,6 +287,7 @@ final class ChunksTest {
     Stored again =
         (Stored) await(cluster.client(2).put(domain, bytes("k"), value(0, 25_000), keyed));
     assertThat(again.entry()).isEqualTo(first.entry());
+    assertThat(again.chunk()).isEqualTo(first.chunk());
     byte[] note = IdempotencyKey.of(bytes("handed")).metadataFrame();
     byte[] frame = Frame.encode(first.entry(), 0, bytes("k"), value(3, 10));
     byte[] entry = Arrays.copyOf(note, note.length + frame.length);
@@ -308,6 +311,7 @@ final class ChunksTest {
     }
     Stored again = (Stored) await(cluster.client(1).put(domain, bytes("k"), value(0, 10), keyed));
     assertThat(again.entry()).isEqualTo(first.entry());
+    assertThat(again.chunk()).isEqualTo(first.chunk());
     assertThat(numbers(0, domain, "k", GET)).isEmpty();
   }
 

@@ -104,6 +104,19 @@ final class PutBatcherTest {
     assertThat(newest()).isEqualTo(ChunkId.of(1, DOMAIN));
   }
 
+  @Test
+  void aPutThatMayBeInAnUnresolvedTailIsUnknownAndDelaysNoOthers() {
+    CompletableFuture<PutResult> uncertain = put();
+    pump();
+    resend();
+    CompletableFuture<PutResult> later = put();
+    reply(PutStatus.UNAVAILABLE, 2);
+    assertThat(uncertain).isCompletedWithValueMatching(PutResult.Unknown.class::isInstance);
+    pump();
+    reply(PutStatus.STORED, 2);
+    assertThat(((PutResult.Stored) later.join()).chunk()).isEqualTo(ChunkId.of(1, DOMAIN));
+  }
+
   private void resend() {
     now += ATTEMPT.toNanos() + 1;
     batcher.tick(now, ATTEMPT);

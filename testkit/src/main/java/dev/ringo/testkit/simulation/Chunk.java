@@ -24,6 +24,9 @@ final class Chunk {
   /** Whether any owner has ever claimed the chunk. */
   boolean isClaimed;
 
+  /** Whether any owner has ever suspended the chunk. */
+  boolean wasSuspended;
+
   Chunk(World world, ChunkInfo info) {
     this.world = world;
     this.info = info;
@@ -38,6 +41,18 @@ final class Chunk {
   /** Whether only the rollover of the previous chunk creates this one. */
   boolean isSuccessor() {
     return world.scenario.sealAfter() > 0 && info.number() > 0;
+  }
+
+  /** Returns the chunk before a successor. */
+  Chunk previous() {
+    return world.chunks.get((int) info.number() - 1);
+  }
+
+  /** Whether a later chunk of the domain has acknowledged an entry. */
+  boolean isOvertaken() {
+    return world.chunks.stream()
+        .skip(info.number() + 1)
+        .anyMatch(later -> later.isSuccessor() && !later.ledger.acknowledged().isEmpty());
   }
 
   boolean isCreated() {
@@ -63,7 +78,8 @@ final class Chunk {
 
   private Stream<SimulatedReplica> stored(Predicate<Node> nodes) {
     return world.nodes.stream()
-        .filter(node -> !node.isRetired() && !node.isExpelled() && nodes.test(node))
+        .filter(node -> !node.isRetired() && nodes.test(node))
+        .filter(node -> !node.isExpelled() || world.hasLongPartitions)
         .map(node -> node.replicaOf(this))
         .filter(replica -> replica.log().exists());
   }

@@ -40,6 +40,21 @@ final class Ledger {
   private final Set<EntryId> acknowledged = new HashSet<>();
   private long lastAcknowledged;
 
+  /** The entries whose puts began after a later chunk had acknowledged one. */
+  private final Set<EntryId> overtaken = new HashSet<>();
+
+  /** Records the start of a put. */
+  void begun(List<EntryId> ids, boolean isOvertaken) {
+    if (isOvertaken) {
+      overtaken.addAll(ids);
+    }
+  }
+
+  /** Checks the part of a replica's log that is readable while the chunk's tail is unresolved. */
+  void checkPrefix(EpochRuns log, long upTo) {
+    checkHolds(log, upTo, "only committed entries are read before an unresolved tail");
+  }
+
   /** Records a batch that an owner appends. Its replica set is in force from then on. */
   void written(Batch batch, ReplicaSet inForce) {
     long index = batch.first();
@@ -110,6 +125,10 @@ final class Ledger {
         end = new ChunkEnd(end.seal(), index);
       } else if (content.kind() == Batch.Kind.DATA) {
         Violation.unless(!end.isSealed(), "a sealed chunk takes no more data", end, index);
+        Violation.unless(
+            !overtaken.contains(content.id()),
+            "an entry follows those that were acknowledged before its put began",
+            content.id());
         entries.add(content.id());
         Long before = indexes.put(content.id(), index);
         Violation.unless(before == null, "an entry is stored once", content.id());

@@ -1,5 +1,6 @@
 package dev.ringo.testkit.simulation;
 
+import dev.ringo.replication.CommittedPrefix;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChildProtocol.ChildId;
 import dev.ringo.replication.Epoch;
@@ -57,6 +58,7 @@ final class SimulatedOwner extends Replicators {
   private SimulatedService service;
   private Optional<OwnedLog> published = Optional.empty();
   private SimulatedPlacement placement;
+  private SimulatedSuccessor successor;
 
   private SimulatedOwner(World world, Chunk chunk, Node node, boolean mayCreate) {
     this.world = world;
@@ -142,6 +144,7 @@ final class SimulatedOwner extends Replicators {
       if (!isIdle()) {
         placement.tick();
       }
+      ownership.committedPrefix().ifPresent(this::continueInNextChunk);
       if (service != null) {
         service.tick();
         ticksWithoutCommit = ownership.uncommittedBytes() > 0 ? ticksWithoutCommit + 1 : 0;
@@ -159,6 +162,19 @@ final class SimulatedOwner extends Replicators {
     return service != null && service.isIdle() && placement.isSettled();
   }
 
+  private void continueInNextChunk(CommittedPrefix prefix) {
+    chunk.wasSuspended = true;
+    Node holder = world.nodeOf(prefix.holder());
+    if (holder.holds(chunk, prefix.holder())) {
+      chunk.ledger.checkPrefix(holder.replicaOf(chunk).log().log(), prefix.upTo());
+    }
+    successor.advance();
+  }
+
+  SimulatedSuccessor successor() {
+    return successor;
+  }
+
   /** Abandons the claim, as most replicas are gone. Another survey may continue without them. */
   private void abandonClaim() {
     world.trace.log(() -> name + " finds most replicas gone");
@@ -174,11 +190,12 @@ final class SimulatedOwner extends Replicators {
     chunk.isClaimed = true;
     if (isCreation) {
       Violation.unless(
-          !chunk.isSuccessor() || world.chunks.get((int) chunk.info.number() - 1).ledger.isSealed(),
-          "a chunk is created only after the seal before it is committed");
+          !chunk.isSuccessor() || chunk.previous().ledger.isSealed() || chunk.previous().wasSuspended,
+          "a chunk is created only after the one before it is sealed or suspended");
       world.counters.count(Counter.CREATIONS);
     }
     ownership = world.rules.ownership(claim.epoch(), chunk.info, claim.replicaSet(), this);
+    successor = new SimulatedSuccessor(world, chunk, this);
     placement = new SimulatedPlacement(world, chunk, this);
     ownership.start(claim.others(), claim.mayForce());
     placement.tick();

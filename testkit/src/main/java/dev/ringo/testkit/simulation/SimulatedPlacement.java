@@ -74,6 +74,21 @@ final class SimulatedPlacement implements ReplicaReconciler.Nodes {
   }
 
   @Override
+  public boolean mayReturn(ReplicaId replica) {
+    return world.hasLongPartitions && world.nodeOf(replica).isExpelled();
+  }
+
+  @Override
+  public boolean isAway(ReplicaId replica) {
+    return mayReturn(replica) && !owner.node().isExpelled();
+  }
+
+  @Override
+  public int absentNodes() {
+    return (int) world.nodes.stream().filter(Node::isExpelled).count();
+  }
+
+  @Override
   public boolean isUnreachable(ReplicaId replica) {
     Node node = world.nodeOf(replica);
     return !node.has(chunk, replica) || !world.areInContact(owner.node(), node);

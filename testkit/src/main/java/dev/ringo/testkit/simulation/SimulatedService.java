@@ -63,7 +63,7 @@ final class SimulatedService implements Appender.Chunk, DivergentLogMerge.Effect
     this.appender = new Appender(ownership, true, LIMITS.keySeconds(), this);
     this.merge =
         new DivergentLogMerge(chunk.info, ownership, appender, 0, REPLY_TIMEOUT_MILLIS, this);
-    this.successor = new SimulatedSuccessor(world, chunk, owner);
+    this.successor = owner.successor();
     this.oldEntries = ownership.committed();
     this.rebuilt = world.rules.deduplicationSurvivesTakeover() ? 0 : oldEntries;
   }
@@ -119,6 +119,10 @@ final class SimulatedService implements Appender.Chunk, DivergentLogMerge.Effect
    */
   void put(byte[] entries, boolean areMerged, Consumer<PutStatus> reply) {
     if (!isReady() || puts.size() >= MAX_WAITING || successor.holdsPuts()) {
+      return;
+    }
+    if (world.hasLongPartitions && owner.node().isExpelled()) {
+      // The failure detector has told the owner that it is cut off.
       return;
     }
     long before = ownership.log().last();
@@ -228,6 +232,9 @@ final class SimulatedService implements Appender.Chunk, DivergentLogMerge.Effect
   private void acknowledge(EntryId id, long index) {
     chunk.ledger.acknowledged(id, index);
     world.counters.count(Counter.ENTRIES_ACKNOWLEDGED);
+    if (chunk.isSuccessor() && !chunk.previous().ledger.isSealed()) {
+      world.counters.count(Counter.ENTRIES_AFTER_UNRESOLVED_TAILS);
+    }
     world.trace.log(() -> owner + " acknowledges " + id + " at " + index);
   }
 

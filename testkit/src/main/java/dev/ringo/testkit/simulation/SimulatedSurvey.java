@@ -99,7 +99,7 @@ final class SimulatedSurvey implements PreparedCreation.Nodes {
 
   /** Whether the owner gives up its claim for one that may succeed without a majority. */
   boolean claimsAgain(Ownership claim) {
-    boolean isForced = takeover.forceIf(claim.needsForce());
+    boolean isForced = takeover.mustReplace(claim);
     if (isForced) {
       takeover.survey(creation);
     }

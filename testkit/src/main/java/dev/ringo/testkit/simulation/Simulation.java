@@ -26,6 +26,7 @@ public final class Simulation {
   private static final int SHARDING_MILLIS = 60;
   private static final int SETTLE_MILLIS = 30_000;
   private static final int MAX_DUE = 5_000;
+  private static final int LONG_PARTITIONS_ONE_IN = 11;
 
   private final long seed;
   private final World world;
@@ -60,7 +61,15 @@ public final class Simulation {
   }
 
   static SimulationReport run(long seed, Rules rules, Trace trace) {
-    return new Simulation(seed, rules, UnaryOperator.identity(), trace).run();
+    return seed % LONG_PARTITIONS_ONE_IN == 0
+        ? runLongPartitions(seed, rules, trace)
+        : new Simulation(seed, rules, UnaryOperator.identity(), trace).run();
+  }
+
+  static SimulationReport runLongPartitions(long seed, Rules rules, Trace trace) {
+    Simulation simulation = new Simulation(seed, rules, LongPartitions::scenarioOf, trace);
+    simulation.world.hasLongPartitions = true;
+    return simulation.run();
   }
 
   /** Runs the world of a seed with some changes. */
@@ -102,7 +111,11 @@ public final class Simulation {
     }
     writers.forEach(Writer::start);
     readers.forEach(Reader::start);
-    new Faults(world).scheduleNext();
+    if (world.hasLongPartitions) {
+      new LongPartitions(world).scheduleNext();
+    } else {
+      new Faults(world).scheduleNext();
+    }
     scheduleSharding();
   }
 

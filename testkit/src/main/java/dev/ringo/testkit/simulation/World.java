@@ -26,6 +26,9 @@ final class World {
   final List<Chunk> chunks = new ArrayList<>();
   private boolean healed;
 
+  /** Whether the faults are {@link LongPartitions}. In other worlds, expelled nodes are forgotten. */
+  boolean hasLongPartitions;
+
   World(SplittableRandom random, Scenario scenario, Rules rules, Trace trace) {
     this.random = random;
     this.scenario = scenario;

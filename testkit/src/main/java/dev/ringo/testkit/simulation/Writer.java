@@ -43,6 +43,7 @@ final class Writer {
       ids.add(new EntryId((long) chunk.nextEntry() << Integer.SIZE | number));
     }
     List<EntryId> current = ids;
+    chunk.ledger.begun(current, chunk.isOvertaken());
     later(world.random.nextInt(world.scenario.idleMillis()), () -> put(current));
   }
 
