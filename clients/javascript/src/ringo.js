@@ -35,12 +35,14 @@ export class Ringo {
     await this.json('DELETE', data(domain), {}, { timeout, canRetry: hadNoEffect });
   }
 
-  async put(domain, key, value, { idempotencyKey = randomKey(), timeout } = {}) {
+  async put(domain, key, value, { idempotencyKey: givenKey, timeout } = {}) {
+    const isNewKey = givenKey === undefined;
+    const idempotencyKey = isNewKey ? randomKey() : givenKey;
     const isStream = !(value instanceof Blob) && typeof value?.[Symbol.asyncIterator] === 'function';
     const source = {};
     const body = isStream ? splitStream(value, source) : value instanceof Blob ? value : toBytes(value);
     const extraSeconds = isStream ? STREAM_SECONDS : (2 * (body.size ?? body.length)) / MIB;
-    const options = { timeout, extraSeconds, body, headers: { 'Idempotency-Key': idempotencyKey }, canRetry: () => !isStream };
+    const options = { timeout, extraSeconds, body, isNewKey, headers: { 'Idempotency-Key': idempotencyKey }, canRetry: () => !isStream };
     try {
       const [, , id] = await this.#acknowledged('POST', pathOfKey(domain, key), {}, options);
       return id;
@@ -56,10 +58,12 @@ export class Ringo {
     }
   }
 
-  async putMany(domain, items, { idempotencyKey = randomKey(), timeout } = {}) {
+  async putMany(domain, items, { idempotencyKey: givenKey, timeout } = {}) {
+    const isNewKey = givenKey === undefined;
+    const idempotencyKey = isNewKey ? randomKey() : givenKey;
     let stored = 0;
     for await (const batch of batches(items)) {
-      const options = { timeout, extraSeconds: (2 * batch.size) / MIB, body: batch.lines.join('') };
+      const options = { timeout, extraSeconds: (2 * batch.size) / MIB, body: batch.lines.join(''), isNewKey };
       options.headers = { 'Idempotency-Key': `${idempotencyKey}-${stored}`, 'Content-Type': 'application/x-ndjson' };
       const read = async (reply) => {
         let item = stored;
@@ -226,14 +230,20 @@ export class Ringo {
 
   /** @internal Sends a request and reads its response, with retries. */
   async call(method, path, query, options, read) {
-    const { timeout, extraSeconds = 0, headers, body, canRetry } = options;
+    const { timeout, extraSeconds = 0, body, canRetry, isNewKey } = options;
     const seconds = timeout ?? this.#timeout ?? (method === 'GET' ? READ_SECONDS : WRITE_SECONDS) + extraSeconds;
     let noAttemptApplied = true;
+    // A batch can fail after it has stored some of its items.
+    let wasAccepted = false;
     const attempt = async (readTimeout, totalTimeout) => {
       // A shorter server-side timeout leaves time for the response to arrive.
       const target = path + search({ ...query, timeout: Math.min(60_000, Math.ceil(readTimeout * 0.9)) });
       try {
-        return await read(await this.#gateways.open(method, target, { headers, body, readTimeout, totalTimeout }));
+        const isKeyUnused = isNewKey && noAttemptApplied && !wasAccepted;
+        const headers = isKeyUnused ? { ...options.headers, 'Ringo-Unused-Key': 'true' } : options.headers;
+        const reply = await this.#gateways.open(method, target, { headers, body, readTimeout, totalTimeout });
+        wasAccepted = true;
+        return await read(reply);
       } catch (error) {
         if (error instanceof RingoError) {
           // An earlier attempt may have done what this one could not.

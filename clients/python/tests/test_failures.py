@@ -45,6 +45,12 @@ TIMEOUT = response(b'"Request timeout"', "408 Request Timeout", "Ringo-Result: u
 class RetryTest(unittest.TestCase):
     """With gateways that fail."""
 
+    def test_a_generated_key_is_unused_until_an_attempt_may_have_been_stored(self) -> None:
+        with GatewayStub(BUSY, TIMEOUT, response(STORED), response(STORED)) as stub, Ringo(stub.host) as ringo:
+            ringo.put("packages", "bash", b"value")
+            ringo.put("packages", "bash", b"value", idempotency_key="given")
+            self.assertEqual([True, True, False, False], ["ringo-unused-key" in r.headers for r in stub.requests])
+
     def test_a_put_is_retried_with_the_same_idempotency_key(self) -> None:
         lost = [None, BUSY, TIMEOUT, response(STORED)[:-5] + CLOSE]
         bodies: List[Value] = [b"value", io.BytesIO(b"value"), [b"val", b"ue"]]

@@ -213,9 +213,10 @@ class Ringo:
         def attempt() -> Stored:
             with outcome:
                 target = with_query(path, timeout=deadline.server_timeout_ms())
-                node, chunk, entry = self._transport.request_ok(
-                    "POST", target, deadline, {"Idempotency-Key": dedup_key}, body
-                )
+                headers = {"Idempotency-Key": dedup_key}
+                if idempotency_key is None and outcome.had_no_effect:
+                    headers["Ringo-Unused-Key"] = "true"
+                node, chunk, entry = self._transport.request_ok("POST", target, deadline, headers, body)
                 return Stored(node, chunk, entry)
 
         is_short = body.length is not None and body.length <= MAX_PART_SIZE
@@ -246,11 +247,12 @@ class Ringo:
         """
         dedup_key = uuid.uuid4().hex if idempotency_key is None else idempotency_key
         seconds = self._transport.timeout(timeout, WRITE_TIMEOUT)
+        is_new_key = idempotency_key is None
         first = stored = 0
         for batch in encode_batches(items):
             while batch:
                 try:
-                    results = self._put_batch(domain_path(domain), batch, f"{dedup_key}-{first}", seconds)
+                    results = self._put_batch(domain_path(domain), batch, f"{dedup_key}-{first}", is_new_key, seconds)
                 except RingoError as error:
                     error.idempotency_key = dedup_key
                     error.item = first
@@ -270,7 +272,7 @@ class Ringo:
         return stored
 
     def _put_batch(
-        self, path: str, batch: List[bytes], dedup_key: str, seconds: float
+        self, path: str, batch: List[bytes], dedup_key: str, is_new_key: bool, seconds: float
     ) -> List[Union[Stored, RingoError]]:
         """Sends a batch and returns its results, up to the first item that the gateway could not parse."""
         body = Body(b"".join(batch))
@@ -280,6 +282,8 @@ class Ringo:
 
         def attempt() -> None:
             headers = {"Idempotency-Key": dedup_key, "Content-Type": "application/octet-stream"}
+            if is_new_key and outcome.had_no_effect and not results:
+                headers["Ringo-Unused-Key"] = "true"
             target = with_query(path, "batch", timeout=deadline.server_timeout_ms())
             with outcome:
                 with self._transport.open("POST", target, deadline.socket_timeout, headers, body) as reply:

@@ -128,6 +128,7 @@ paths:
         - $ref: '#/components/parameters/noindex'
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/idempotencyKey'
+        - $ref: '#/components/parameters/unusedKey'
       requestBody:
         required: true
         content:
@@ -226,6 +227,7 @@ paths:
         - $ref: '#/components/parameters/restore'
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/idempotencyKey'
+        - $ref: '#/components/parameters/unusedKey'
       requestBody:
         required: true
         content:
@@ -1174,6 +1176,12 @@ components:
       description: '1 to 128 bytes (117 for a batch). A put that repeats it within 10 minutes is stored once'
       schema:
         type: string
+    unusedKey:
+      in: header
+      name: Ringo-Unused-Key
+      description: 'true if no earlier put with this idempotency key can have been stored. The put then does not wait for unavailable chunks that might have the key'
+      schema:
+        type: boolean
     command:
       in: header
       name: Ringo-Command

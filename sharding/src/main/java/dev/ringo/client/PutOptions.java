@@ -14,13 +14,15 @@ import java.util.Optional;
  * @param id the id of a restored entry, which contains its time; empty for a new id. An entry that
  *     is restored after many newer ones gets a new id anyway
  * @param sequence if set, this put is not stored once an earlier put of the sequence has failed
+ * @param isKeyUnused see {@link #withUnusedKey}
  */
 public record PutOptions(
     Ack ack,
     Optional<String> idempotencyKey,
     Duration timeout,
     Optional<EntryId> id,
-    Optional<PutSequence> sequence) {
+    Optional<PutSequence> sequence,
+    boolean isKeyUnused) {
 
   public static final int MAX_IDEMPOTENCY_KEY_BYTES = 128;
 
@@ -38,26 +40,35 @@ public record PutOptions(
 
   public static PutOptions within(Duration timeout) {
     return new PutOptions(
-        Ack.MAJORITY, Optional.empty(), timeout, Optional.empty(), Optional.empty());
+        Ack.MAJORITY, Optional.empty(), timeout, Optional.empty(), Optional.empty(), false);
   }
 
   public PutOptions withAck(Ack newAck) {
-    return new PutOptions(newAck, idempotencyKey, timeout, id, sequence);
+    return new PutOptions(newAck, idempotencyKey, timeout, id, sequence, isKeyUnused);
   }
 
   public PutOptions withTimeout(Duration newTimeout) {
-    return new PutOptions(ack, idempotencyKey, newTimeout, id, sequence);
+    return new PutOptions(ack, idempotencyKey, newTimeout, id, sequence, isKeyUnused);
   }
 
   public PutOptions withIdempotencyKey(String newKey) {
-    return new PutOptions(ack, Optional.of(newKey), timeout, id, sequence);
+    return new PutOptions(ack, Optional.of(newKey), timeout, id, sequence, isKeyUnused);
+  }
+
+  /**
+   * Declares that no earlier put with this idempotency key can have been stored. The put then does
+   * not wait for unavailable chunks that might have the key. Must not be set when retrying a put
+   * whose outcome is unknown, which could then be stored twice.
+   */
+  public PutOptions withUnusedKey() {
+    return new PutOptions(ack, idempotencyKey, timeout, id, sequence, true);
   }
 
   public PutOptions withId(EntryId restored) {
-    return new PutOptions(ack, idempotencyKey, timeout, Optional.of(restored), sequence);
+    return new PutOptions(ack, idempotencyKey, timeout, Optional.of(restored), sequence, isKeyUnused);
   }
 
   public PutOptions withSequence(PutSequence newSequence) {
-    return new PutOptions(ack, idempotencyKey, timeout, id, Optional.of(newSequence));
+    return new PutOptions(ack, idempotencyKey, timeout, id, Optional.of(newSequence), isKeyUnused);
   }
 }

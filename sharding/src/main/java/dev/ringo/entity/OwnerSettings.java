@@ -43,6 +43,7 @@ public record OwnerSettings(
    */
   record Reconciliation(
       Duration replaceAfter,
+      Duration continueAfter,
       Duration forcedRecoveryAfter,
       Duration stragglerAfter,
       boolean onDisk) {
@@ -96,6 +97,7 @@ public record OwnerSettings(
         replication.getDuration("owner-wait-timeout"),
         new Reconciliation(
             replication.getDuration("replace-after"),
+            replication.getDuration("continue-after"),
             replication.getDuration("forced-recovery-after"),
             replication.getDuration("max-replica-lag"),
             ringo.getBoolean("store.on-disk")),

@@ -128,6 +128,7 @@ final class Batches {
     return request
         .withHeader("Content-Type", type)
         .withHeader("Idempotency-Key", batchKey)
+        .withHeader(GatewayRequest.UNUSED_KEY, String.valueOf(batch.get(0).ownKey().isEmpty()))
         .withBody(RequestBody.of(body.toByteArray()));
   }
 

@@ -1,5 +1,6 @@
 package dev.ringo.httpclient;
 
+import java.util.Optional;
 import dev.ringo.httpclient.CreateResult.AlreadyExists;
 import dev.ringo.httpclient.CreateResult.CreateFailed;
 import dev.ringo.httpclient.CreateResult.Created;
@@ -167,14 +168,14 @@ public final class Domain<K, V> {
 
   /** Adds a value under a key, exactly once. */
   public PutResult put(K key, V value) {
-    return put(key, value, UUID.randomUUID().toString());
+    return putBody(key, RequestBody.of(values.encode(value)), Optional.empty());
   }
 
   /**
    * Adds a value, unless a put with the same idempotency key has added it in the last ten minutes.
    */
   public PutResult put(K key, V value, String idempotencyKey) {
-    return putBody(key, RequestBody.of(values.encode(value)), idempotencyKey);
+    return putBody(key, RequestBody.of(values.encode(value)), Optional.of(idempotencyKey));
   }
 
   /**
@@ -187,14 +188,15 @@ public final class Domain<K, V> {
     long length = body.contentLength() > 0 ? body.contentLength() : RequestBody.UNKNOWN_LENGTH;
     Duration timeout = settings.writeTimeout().plus(uploadTime(length));
     RequestBody content = new RequestBody(length, new PublisherWriter(body, timeout));
-    return putBody(key, content, UUID.randomUUID().toString());
+    return putBody(key, content, Optional.empty());
   }
 
   private static Duration uploadTime(long length) {
     return length < 0 ? UNKNOWN_LENGTH : Duration.ofSeconds(length / MIN_BYTES_PER_SECOND);
   }
 
-  private PutResult putBody(K key, RequestBody body, String idempotencyKey) {
+  private PutResult putBody(K key, RequestBody body, Optional<String> givenKey) {
+    String idempotencyKey = givenKey.orElseGet(() -> UUID.randomUUID().toString());
     // The clients in other languages cannot send such a key, so none of them accepts it.
     if (idempotencyKey.chars().anyMatch(character -> character > '~')) {
       throw new IllegalArgumentException(
@@ -203,6 +205,7 @@ public final class Domain<K, V> {
     GatewayRequest request =
         GatewayRequest.of("POST", pathOf(key))
             .withHeader("Idempotency-Key", idempotencyKey)
+            .withHeader(GatewayRequest.UNUSED_KEY, String.valueOf(givenKey.isEmpty()))
             .withBody(body);
     Duration more = uploadTime(body.length());
     try {

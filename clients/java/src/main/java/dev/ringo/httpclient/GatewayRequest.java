@@ -19,6 +19,9 @@ public record GatewayRequest(
     RequestBody body,
     boolean canRepeat) {
 
+  /** The header that is {@code true} if no put with this idempotency key can have been stored. */
+  public static final String UNUSED_KEY = "Ringo-Unused-Key";
+
   /**
    * Validates the headers.
    *
@@ -70,6 +73,11 @@ public record GatewayRequest(
   /** Sets the body. */
   public GatewayRequest withBody(RequestBody content) {
     return new GatewayRequest(method, target, headers, content, canRepeat);
+  }
+
+  /** Returns the request to send after an attempt that may have stored something. */
+  GatewayRequest withUsedKey() {
+    return headers.containsKey(UNUSED_KEY) ? withHeader(UNUSED_KEY, "false") : this;
   }
 
   boolean isReadOnly() {

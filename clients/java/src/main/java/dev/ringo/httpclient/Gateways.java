@@ -46,6 +46,8 @@ final class Gateways {
       throws ReadException {
     long deadline = System.nanoTime() + timeout.toNanos();
     boolean hadNoEffect = true;
+    // A batch can fail after it has stored some of its items.
+    boolean wasAccepted = false;
     for (long backoff = MIN_BACKOFF_MILLIS; ; backoff = Math.min(MAX_BACKOFF_MILLIS, 2 * backoff)) {
       long remainingMillis = Math.max(1, (deadline - System.nanoTime()) / 1_000_000);
       // An unresponsive node must not use up the whole timeout.
@@ -54,7 +56,9 @@ final class Gateways {
       try {
         Duration attemptTimeout =
             Duration.ofMillis(hasOthers ? (remainingMillis + 1) / 2 : remainingMillis);
-        GatewayResponse reply = open(address, request, attemptTimeout, deadline);
+        GatewayRequest attempt = hadNoEffect && !wasAccepted ? request : request.withUsedKey();
+        GatewayResponse reply = open(address, attempt, attemptTimeout, deadline);
+        wasAccepted = true;
         reply.earlierAttemptsHadNoEffect = hadNoEffect;
         T found = read(reply, parser);
         discover(address);

@@ -24,8 +24,9 @@ final class PutBatcher extends WriteBatcher<PutResult> {
    *
    * @param all whether all replicas must acknowledge an entry, not only a majority
    * @param areRestored whether the entries keep their original ids, and may already be stored
+   * @param hasUnusedKeys whether no other put has used the entries' idempotency keys
    */
-  record Key(DomainName domain, boolean all, boolean areRestored, Optional<PutSequence> sequence) {}
+  record Key(DomainName domain, boolean all, boolean areRestored, boolean hasUnusedKeys, Optional<PutSequence> sequence) {}
 
   private static final Failure IN_UNRESOLVED_TAIL =
       new Failure(
@@ -113,7 +114,7 @@ final class PutBatcher extends WriteBatcher<PutResult> {
       unsentBefore = areNew ? puts : puts.stream().filter(put -> !put.isUncertain()).toList();
     }
     isResentAfterRefusal = refusals > 0;
-    Origin origin = areNew ? Origin.NEW : Origin.WRITER;
+    Origin origin = Origin.ofWriter(areNew, key.hasUnusedKeys());
     messenger()
         .toOwner(new PutBatch(request, chunkId, key.all(), origin, entries, messenger().replyTo()));
   }

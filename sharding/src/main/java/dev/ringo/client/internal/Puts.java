@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.cluster.Feature;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Props;
@@ -249,6 +250,9 @@ final class Puts {
             domain,
             options.ack() == PutOptions.Ack.ALL,
             options.id().isPresent(),
+            options.isKeyUnused()
+                && options.sequence().isEmpty()
+                && view.allSupport(Feature.UNRESOLVED_TAILS),
             options.sequence());
     return requests.add(key, messenger -> new PutBatcher(key, chunks, messenger), put);
   }

@@ -31,7 +31,7 @@ final class PutBatcherTest {
   private final KnownChunks chunks =
       new KnownChunks(domain -> Optional.empty(), domain -> RetentionPolicy.NONE);
   private PutBatcher batcher =
-      new PutBatcher(new PutBatcher.Key(DOMAIN, false, false, Optional.empty()), chunks, messenger);
+      new PutBatcher(new PutBatcher.Key(DOMAIN, false, false, false, Optional.empty()), chunks, messenger);
   private long now = System.nanoTime();
   private long requests;
 
@@ -230,7 +230,7 @@ final class PutBatcherTest {
   @Test
   void noRestoredPutIsStoredAfterAnEarlierOneFailed() {
     for (PutStatus status : List.of(PutStatus.FULL, PutStatus.BUSY)) {
-      PutBatcher.Key key = new PutBatcher.Key(DOMAIN, false, true, Optional.of(new PutSequence()));
+      PutBatcher.Key key = new PutBatcher.Key(DOMAIN, false, true, false, Optional.of(new PutSequence()));
       batcher = new PutBatcher(key, chunks, messenger);
       CompletableFuture<PutResult> first = put();
       pump();

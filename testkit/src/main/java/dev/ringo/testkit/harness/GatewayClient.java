@@ -143,7 +143,9 @@ public final class GatewayClient {
             .withBody(RequestBody.of(value.getBytes(StandardCharsets.ISO_8859_1)));
     boolean definitelyNotStored = true;
     while (System.nanoTime() < deadline) {
-      try (GatewayResponse response = send(request, ATTEMPT_TIMEOUT)) {
+      GatewayRequest attempt =
+          request.withHeader(GatewayRequest.UNUSED_KEY, String.valueOf(definitelyNotStored));
+      try (GatewayResponse response = send(attempt, ATTEMPT_TIMEOUT)) {
         String body = text(response);
         if (response.status() == 200 && body.startsWith("[\"ok\"")) {
           return Outcome.STORED;
@@ -197,7 +199,8 @@ public final class GatewayClient {
   private Optional<List<String>> tryToGet(String key, String parameters) {
     try (GatewayResponse response =
         send(request("GET", "/" + encode(key), parameters), ATTEMPT_TIMEOUT)) {
-      return response.status() == 200 ? decodeValues(response.readAllBytes()) : Optional.empty();
+      boolean isComplete = response.status() == 200 && response.header("Ringo-Incomplete").isEmpty();
+      return isComplete ? decodeValues(response.readAllBytes()) : Optional.empty();
     } catch (IOException e) {
       return Optional.empty();
     }

@@ -1,5 +1,20 @@
 package dev.ringo.testkit.process;
 
+import com.fasterxml.jackson.jr.ob.JSON;
+import com.typesafe.config.ConfigFactory;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import dev.ringo.ring.Ring;
+import dev.ringo.testkit.history.DomainChecker;
+import dev.ringo.testkit.history.DomainHistory;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.io.TempDir;
+import dev.ringo.testkit.harness.GatewayClient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -30,7 +45,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Five nodes in memory whose network is partitioned in different ways, one after the other, while
+ * Five nodes whose network is partitioned in different ways, one after the other, while
  * values are put through each node. After each partition, they become one cluster again by
  * themselves. In the end, every gateway returns each acknowledged value once.
  *
@@ -49,6 +64,10 @@ final class NetworkPartitionIT {
 
   private static final Duration READING = Duration.ofMinutes(10);
   private static final Duration BETWEEN_PUTS = Duration.ofMillis(250);
+
+  /** A timeout that allows one attempt. */
+  private static final Duration BRIEF = Duration.ofMillis(50);
+
   private static final int NODES = 5;
   private static final int DOMAINS = 4;
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -135,7 +154,7 @@ final class NetworkPartitionIT {
         int writer = i;
         writing.add(writers.submit(() -> write(writer, nodes.get(writer).gateway())));
       }
-      for (Partition partition : Partition.values()) {
+      for (Partition partition : EnumSet.complementOf(EnumSet.of(Partition.LINK_BY_LINK))) {
         partitionAndHeal(partition, harness, nodes);
       }
       isOver.set(true);
@@ -155,6 +174,100 @@ final class NetworkPartitionIT {
       isOver.set(true);
       writers.shutdownNow();
     }
+  }
+
+  /** The chunks with two replicas on nodes 0 and 1 acknowledge puts that node 2 never receives. */
+  @Test
+  void domainsContinueDuringALongPartitionAndKeepTheirOrder(@TempDir Path data) throws Exception {
+    ExecutorService clients = Executors.newCachedThreadPool();
+    try (ProcessHarness harness = ProcessHarness.inNamespaces(Path.of("target", "long-cut"))) {
+      assumeTrue(harness.canPartition(), "support for network partitions");
+      // The partition outlasts this timeout, as one of 75 s does the default.
+      String timeout = "ringo.replication.forced-recovery-after=3s";
+      List<ProcessNode> nodes =
+          harness.start(NODES, NodeSpec.SMALL.withData(data).withSettings(timeout));
+      DomainHistory history = new DomainHistory();
+      List<String> domains = List.of(domainOn(nodes, 0, 1, 2), domainOn(nodes, 1, 0, 2));
+      List<Future<?>> load = new ArrayList<>();
+      for (String domain : domains) {
+        GatewayClient.of(harness, domain, history, LIMIT).create("nrepl=2");
+        for (ProcessNode node : List.of(nodes.get(0), nodes.get(3))) {
+          load.add(clients.submit(() -> putAndGet(clientOf(node, domain, history, BRIEF))));
+        }
+        // Retries each put through all nodes until it is stored.
+        load.add(clients.submit(() -> putAndGet(GatewayClient.of(harness, domain, history, LIMIT))));
+      }
+      harness.awaitHealthy();
+      Awaitility.await("load").atMost(LIMIT).until(() -> history.size() > 100);
+
+      Partition.LINK_BY_LINK.begin(harness, nodes);
+      long cut = System.nanoTime();
+      for (String domain : domains) {
+        GatewayClient client = clientOf(nodes.get(4), domain, history, BRIEF);
+        Awaitility.await("puts to resume").atMost(HEALED).until(() -> putOne(client));
+      }
+      System.out.printf("puts resumed after %.1f s%n", (System.nanoTime() - cut) / 1e9);
+      TimeUnit.NANOSECONDS.sleep(cut + PARTITION_DURATION.toNanos() - System.nanoTime());
+      for (String domain : domains) {
+        URI absent = nodes.get(4).gateway().resolve("/mon/data/" + domain + "/absent");
+        assertThat(send(HttpRequest.newBuilder(absent).build()))
+            .contains(nodes.get(0).id().toString());
+      }
+
+      harness.heal();
+      Awaitility.await("one cluster")
+          .atMost(HEALED)
+          .until(() -> nodes.stream().allMatch(this::reachesAll));
+      harness.awaitHealthy();
+      isOver.set(true);
+      for (Future<?> client : load) {
+        client.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+      }
+      for (String domain : domains) {
+        for (ProcessNode node : nodes) {
+          assertThat(clientOf(node, domain, history, HEALED).get("k")).isPresent();
+        }
+      }
+      assertThat(DomainChecker.check(history).violations()).isEmpty();
+    } finally {
+      isOver.set(true);
+      clients.shutdownNow();
+    }
+  }
+
+  /** Returns a name whose first chunk the ring places on some nodes, the owner's first. */
+  private static String domainOn(List<ProcessNode> nodes, int... holders) {
+    Map<NodeId, String> hosts =
+        nodes.stream().collect(Collectors.toMap(ProcessNode::id, node -> node.gateway().getHost()));
+    Ring ring = Ring.of(hosts, ConfigFactory.load().getInt("ringo.ring.tokens"));
+    List<NodeId> wanted = IntStream.of(holders).mapToObj(i -> nodes.get(i).id()).toList();
+    return IntStream.range(0, 100_000)
+        .mapToObj(i -> "order" + i)
+        .filter(
+            name -> {
+              List<NodeId> placed = ring.placement(ChunkId.of(0, DomainName.of(name)), 3);
+              return placed.get(0).equals(wanted.get(0)) && placed.containsAll(wanted);
+            })
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static GatewayClient clientOf(
+      ProcessNode node, String domain, DomainHistory history, Duration timeout) {
+    return new GatewayClient(() -> List.of(node.gateway()), domain, history, timeout);
+  }
+
+  private static boolean putOne(GatewayClient client) {
+    return client.put("k", UUID.randomUUID().toString()) == DomainHistory.Outcome.STORED;
+  }
+
+  private Void putAndGet(GatewayClient client) throws InterruptedException {
+    while (!isOver.get()) {
+      putOne(client);
+      client.get("k");
+      TimeUnit.MILLISECONDS.sleep(BETWEEN_PUTS.toMillis());
+    }
+    return null;
   }
 
   private void partitionAndHeal(

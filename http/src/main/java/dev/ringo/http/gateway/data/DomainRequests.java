@@ -43,6 +43,7 @@ import java.util.function.Function;
 public final class DomainRequests {
 
   private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+  private static final String UNUSED_KEY = "Ringo-Unused-Key";
 
   /** Bytes that an item's number adds to the idempotency key of its batch. */
   private static final int ITEM_SUFFIX_BYTES = 11;
@@ -162,8 +163,13 @@ public final class DomainRequests {
     return Replies.DOMAIN_EXISTS;
   }
 
+  private static PutOptions putOptions(Call call) {
+    PutOptions options = PutOptions.within(call.timeout(Timeouts::put));
+    return call.header(UNUSED_KEY).equals(Optional.of("true")) ? options.withUnusedKey() : options;
+  }
+
   private Operation.OnBody put(Call call, DomainName domain, byte[] key) {
-    PutOptions fresh = PutOptions.within(call.timeout(Timeouts::put));
+    PutOptions fresh = putOptions(call);
     PutOptions options = call.parameters().restoredId().map(fresh::withId).orElse(fresh);
     PutOptions once = idempotencyKey(call, 0).map(options::withIdempotencyKey).orElse(options);
     return () ->
@@ -226,7 +232,7 @@ public final class DomainRequests {
   }
 
   private Operation.OnBody batch(Call call, DomainName domain) {
-    PutOptions options = PutOptions.within(call.timeout(Timeouts::put));
+    PutOptions options = putOptions(call);
     Optional<String> key = idempotencyKey(call, ITEM_SUFFIX_BYTES);
     boolean summaryOnly = call.parameters().flag("summary");
     return () -> batches.put(call.request(), domain, options, key, summaryOnly);

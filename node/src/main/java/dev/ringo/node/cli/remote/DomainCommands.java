@@ -1,5 +1,6 @@
 package dev.ringo.node.cli.remote;
 
+import dev.ringo.httpclient.GatewayRequest;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.JsonOption;
@@ -167,7 +168,8 @@ public final class DomainCommands {
         gateway
             .post(Paths.item(domain, key))
             .with("Content-Type", "application/octet-stream")
-            .with("Idempotency-Key", idempotencyKey);
+            .with("Idempotency-Key", idempotencyKey)
+            .with(GatewayRequest.UNUSED_KEY, String.valueOf(givenKey == null));
     try {
       source.send(value, request);
       List<?> stored = Reply.ok(request.text());
