@@ -44,7 +44,7 @@ record ReplicaHealth(
     USEFUL,
     /** The replica is a voter that may be missing entries. */
     INCOMPLETE,
-    /** The other replicas may have continued without this one, or its tail is unresolved. */
+    /** The other replicas may have continued without this one, or its tail is unresolved or may soon be: reports are cached. */
     OUTDATED,
     CATCHING_UP,
     LEAVING
@@ -62,6 +62,7 @@ record ReplicaHealth(
     boolean isVoter = replicas.contains(replica.replica());
     boolean isLagging = source.isLagging(replica);
     boolean isOutdated = source.mayBeAbandoned(replica);
+    boolean isBlocked = reachable.size() < replicas.majority() && !replica.isClosed();
     boolean represents =
         !reachable.isEmpty() && Collections.min(reachable).equals(replica.replica());
     Set<Flag> flags = EnumSet.noneOf(Flag.class);
@@ -70,12 +71,11 @@ record ReplicaHealth(
           switch (flag) {
             case REPRESENTATIVE -> represents;
             case UNDER_REPLICATED -> represents && reachable.size() < target;
-            case UNAVAILABLE ->
-                represents && reachable.size() < replicas.majority() && !replica.isClosed();
+            case UNAVAILABLE -> represents && isBlocked;
             case FORCED -> represents && !info.isTable() && replica.hadForcedRecovery();
             case USEFUL -> isVoter || !reachable.isEmpty();
             case INCOMPLETE -> isVoter && (isLagging || isOutdated);
-            case OUTDATED -> isOutdated || replica.hasUnresolvedTail();
+            case OUTDATED -> isOutdated || replica.hasUnresolvedTail() || (!info.isTable() && isBlocked);
             case CATCHING_UP -> isAssigned && (!isVoter || isLagging);
             case LEAVING -> !isAssigned;
           };
