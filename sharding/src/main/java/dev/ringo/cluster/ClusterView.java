@@ -354,6 +354,16 @@ public final class ClusterView implements Extension {
         && registry.get().find(voter).filter(it -> it.state() == State.FORGOTTEN).isPresent();
   }
 
+  /** Returns the absent stores that may return with their replicas. */
+  public Set<Voter> awaitedStores() {
+    return known()
+        .in(State.MEMBER)
+        .map(KnownNode::store)
+        .filter(store -> !membership.contains(store))
+        .filter(store -> !isInMemory || !isDead(store.node(), store.store()))
+        .collect(Collectors.toSet());
+  }
+
   /** Returns the names of the forgotten nodes that have not returned. */
   public List<String> forgottenNodes() {
     return registry.get().in(State.FORGOTTEN).map(KnownNode::name).distinct().sorted().toList();

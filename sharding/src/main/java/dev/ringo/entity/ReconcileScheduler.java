@@ -1,5 +1,6 @@
 package dev.ringo.entity;
 
+import dev.ringo.membership.Voter;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
@@ -60,7 +61,7 @@ final class ReconcileScheduler {
   private static final int MOVES_AHEAD = 3;
 
   /** The state of the cluster; all replicas are examined when it changes. */
-  private record ClusterState(Membership membership, List<String> missing, long forgetVersion, boolean mayRebalance) {}
+  private record ClusterState(Membership membership, List<String> missing, Set<Voter> awaited, long forgetVersion, boolean mayRebalance) {}
 
   /** The first report of a suspect replica, and the epoch that it followed then. */
   private record FirstReport(long time, Epoch promised) {}
@@ -144,7 +145,7 @@ final class ReconcileScheduler {
 
   /** Does what is due, and returns the time until more is. */
   private Duration run() {
-    ClusterState state = new ClusterState(view.membership(), view.missing(), view.known().forgetVersion(), mayRebalance());
+    ClusterState state = new ClusterState(view.membership(), view.missing(), view.awaitedStores(), view.known().forgetVersion(), mayRebalance());
     if (!state.equals(examinedState) || now() >= nextPass) {
       examineAll(state);
     }
@@ -175,6 +176,7 @@ final class ReconcileScheduler {
             settings.reconciliation(),
             replica -> view.absence(replica.node(), replica.store()),
             replica -> view.isDead(replica.node(), replica.store()),
+            state.awaited(),
             state.mayRebalance());
     // If the pass fails, the next run repeats it.
     examinedState = null;

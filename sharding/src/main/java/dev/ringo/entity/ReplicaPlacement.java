@@ -1,5 +1,6 @@
 package dev.ringo.entity;
 
+import dev.ringo.membership.Voter;
 import akka.actor.typed.ActorRef;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Connectivity;
@@ -102,6 +103,36 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
     return view.isForgotten(replica.node(), replica.store());
   }
 
+  @Override
+  public boolean mayReturn(ReplicaId replica) {
+    Voter store = new Voter(replica.node(), replica.store());
+    // After an upgrade, a missing node may be known only by its address.
+    boolean isAwaited =
+        view.known().find(store).isPresent()
+            ? view.awaitedStores().contains(store)
+            : view.mayBeMissingDomains(1);
+    return isAwaited && !info.isTable();
+  }
+
+  /** Waits longer in a minority, and while nodes are joining, as after a full restart. */
+  @Override
+  public boolean isAway(ReplicaId replica) {
+    Duration absence = absence(replica);
+    if (info.isTable() || absence.isZero()) {
+      return false;
+    }
+    return ownership.epoch().isFinal()
+        || isForgotten(replica)
+        || (absence.compareTo(settings.continueAfter()) > 0
+            && view.isSettled()
+            && view.reachesMajorityOfKnownNodes());
+  }
+
+  @Override
+  public int absentNodes() {
+    return view.awaitedStores().size();
+  }
+
   private boolean isDead(ReplicaId replica) {
     return view.isDead(replica.node(), replica.store());
   }
@@ -121,7 +152,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
 
   @Override
   public boolean mayBeExcluded(ReplicaId replica) {
-    return isRemoved(replica)
+    return (isRemoved(replica) && (info.isTable() || view.membership().reachesQuorum()))
         || connectivity.reachesMajority(settings.stragglerAfter().dividedBy(2));
   }
 

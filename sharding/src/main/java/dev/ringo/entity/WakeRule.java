@@ -1,5 +1,6 @@
 package dev.ringo.entity;
 
+import dev.ringo.membership.Voter;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
 import dev.ringo.replica.PublishedReplica;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
  *
  * @param absence how long the store of a replica has been absent; zero if it is a member
  * @param isDead whether the process of a replica is known to have exited
+ * @param awaitedStores the absent stores that may return
  * @param mayRebalance whether fully replicated chunks may move between nodes that are not leaving
  */
 record WakeRule(
@@ -32,6 +34,7 @@ record WakeRule(
     OwnerSettings.Reconciliation settings,
     Function<ReplicaId, Duration> absence,
     Predicate<ReplicaId> isDead,
+    Set<Voter> awaitedStores,
     boolean mayRebalance) {
 
   /**
@@ -56,6 +59,8 @@ record WakeRule(
     boolean hasMajority = count >= replica.replicas().majority();
     if (!hasMajority && !replica.replicas().members().stream().allMatch(this::isReachableOrGone)) {
       return Optional.empty();
+    } else if (!hasMajority && awaitsItsTail(replica)) {
+      return Optional.empty();
     } else if (replica.lag() > 0) {
       return Optional.of(new Need(Math.max(1, count - 1), Role.WITNESS, false, bytes));
     } else if (mustClose
@@ -65,6 +70,18 @@ record WakeRule(
       return Optional.of(new Need(1, Role.PRIMARY, false, 0));
     }
     return placementNeedOf(replica, survivors, hasMajority);
+  }
+
+  /** Whether a chunk without a majority could only be suspended, which can wait for a client. */
+  private boolean awaitsItsTail(PublishedReplica replica) {
+    List<ReplicaId> members = replica.replicas().members();
+    boolean hasAllEntries =
+        replica.isClosed()
+            || (replica.isSealed() && replica.seal() <= replica.committed())
+            || (members.size() == 2 && awaitedStores.size() == 1);
+    return !replica.info().isTable()
+        && !hasAllEntries
+        && members.stream().anyMatch(one -> awaitedStores.contains(new Voter(one.node(), one.store())));
   }
 
   private Optional<Need> placementNeedOf(

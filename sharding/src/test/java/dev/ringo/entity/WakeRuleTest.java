@@ -1,5 +1,9 @@
 package dev.ringo.entity;
 
+import dev.ringo.membership.Voter;
+import dev.ringo.replication.ChunkInfo;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import static dev.ringo.entity.ClosedReplicas.STORE;
 import static dev.ringo.entity.ClosedReplicas.chunks;
 import static dev.ringo.entity.ClosedReplicas.node;
@@ -26,7 +30,7 @@ final class WakeRuleTest {
   private static final int CHUNKS = 2000;
   private static final OwnerSettings.Reconciliation ON_DISK =
       new OwnerSettings.Reconciliation(
-          Duration.ofMinutes(5), Duration.ofMinutes(1), Duration.ofSeconds(1), true);
+          Duration.ofMinutes(5), Duration.ofSeconds(2), Duration.ofMinutes(1), Duration.ofSeconds(1), true);
 
   private static Membership membership(int nodes) {
     Map<NodeId, String> hosts = new HashMap<>();
@@ -39,7 +43,7 @@ final class WakeRuleTest {
         Ring.of(hosts, 8), Map.of(), hosts, stores, Set.of(), hosts.keySet(), true);
   }
 
-  private static WakeRule rule(int nodes, int absentSeconds, boolean mayRebalance) {
+  private static WakeRule rule(int nodes, int absentSeconds, boolean mayRebalance, int... awaited) {
     Membership membership = membership(nodes);
     Predicate<ReplicaId> isDead = replica -> !membership.stores().containsKey(replica.node());
     return new WakeRule(
@@ -47,6 +51,7 @@ final class WakeRuleTest {
         ON_DISK,
         replica -> Duration.ofSeconds(isDead.test(replica) ? absentSeconds : 0),
         isDead,
+        IntStream.of(awaited).mapToObj(i -> new Voter(node(i), STORE)).collect(Collectors.toSet()),
         mayRebalance);
   }
 
@@ -127,6 +132,16 @@ final class WakeRuleTest {
     }
     PublishedReplica recovered = replica(chunks(1).toList().get(0), node(1), List.of(node(1)), 9);
     assertThat(rule(1, 61, false).needOf(open(recovered), false, false)).isEmpty();
+  }
+
+  @Test
+  void anIdleOpenChunkWaitsForReplicasThatMayHaveMoreEntries() {
+    ChunkInfo chunk = chunks(1).toList().get(0);
+    PublishedReplica ofThree = replica(chunk, node(1), List.of(node(1), node(4), node(5)), 9);
+    PublishedReplica ofTwo = replica(chunk, node(1), List.of(node(1), node(5)), 9);
+    assertThat(rule(3, 61, false, 5).needOf(open(ofThree), false, true)).isEmpty();
+    assertThat(rule(3, 61, false, 5).needOf(ofThree, false, false)).isPresent();
+    assertThat(rule(3, 61, false, 5).needOf(open(ofTwo), false, false)).isPresent();
   }
 
   private static PublishedReplica open(PublishedReplica closed) {

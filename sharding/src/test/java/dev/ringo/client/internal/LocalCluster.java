@@ -181,6 +181,17 @@ public final class LocalCluster implements AutoCloseable {
     addresses.forEach(address -> Cluster.get(systems.get(0)).manager().tell(new Down(address)));
   }
 
+  /** Waits until a number of nodes are missing, and forgets them. */
+  void forgetMissing(int member, int count) throws Exception {
+    ClusterView view = ClusterView.get(system(member));
+    for (String node :
+        Awaitility.await("missing nodes")
+            .atMost(AWAIT_TIMEOUT)
+            .until(view::missing, missing -> missing.size() == count)) {
+      assertThat(await(client(member).forget(node, AWAIT_TIMEOUT))).isTrue();
+    }
+  }
+
   /** Suspends a member's system actor and its children, and returns an action that resumes them. */
   Runnable suspend(int i, String name) throws Exception {
     InternalActorRef actor =

@@ -1,5 +1,7 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.client.PutResult;
+import java.util.concurrent.CompletionStage;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -55,13 +57,14 @@ final class MissingNodesTest {
   private static final ChunkId CHUNK = ChunkId.of(0, DOMAIN);
 
   private static final PutOptions PUT = PutOptions.within(AWAIT_TIMEOUT);
+  private static final PutOptions KEYED = PUT.withIdempotencyKey("two");
   private static final Map<String, Object> SOON =
       Map.of("ringo.replication.forced-recovery-after", "3 s", "ringo.ring.rebalance-delay", "1 s");
 
   @TempDir private Path root;
 
   /**
-   * Lets a domain continue from one of its three replicas, which is missing the key {@code two}.
+   * Leaves a chunk with one of its three replicas, which is missing the key {@code two}.
    * Member 1 has this replica. Returns the directory of a missing node that has the key.
    */
   private NodeDirectory loseMajority(LocalCluster cluster, CreateOptions options) throws Exception {
@@ -74,11 +77,17 @@ final class MissingNodesTest {
     await(client.create(DOMAIN, options));
     assertThat(await(client.put(DOMAIN, bytes("all"), bytes("v"), PUT.withAck(PutOptions.Ack.ALL))))
         .isInstanceOf(Stored.class);
+    // Tells the replicas that the first entry is committed.
+    assertThat(await(client.put(DOMAIN, bytes("next"), bytes("v"), PUT.withAck(PutOptions.Ack.ALL))))
+        .isInstanceOf(Stored.class);
     cluster.crash(1);
-    assertThat(await(client.put(DOMAIN, bytes("two"), bytes("v"), PUT))).isInstanceOf(Stored.class);
+    assertThat(await(client.put(DOMAIN, bytes("two"), bytes("v"), KEYED))).isInstanceOf(Stored.class);
     cluster.crash(1, 1);
     cluster.join(directories.get(0));
-    assertThat(await(client.put(DOMAIN, bytes("one"), bytes("v"), PUT))).isInstanceOf(Stored.class);
+    // A put that was resent to the old chunk has an unknown outcome.
+    Awaitility.await("the domain to continue")
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> await(client.put(DOMAIN, bytes("one"), bytes("v"), PUT)) instanceof Stored);
     return directories.get(1);
   }
 
@@ -96,14 +105,14 @@ final class MissingNodesTest {
       Failed<Value> absent = (Failed<Value>) get(client, "two");
       assertThat(absent.failure().reason()).isEqualTo(Reason.UNAVAILABLE);
       assertThat(absent.failure().message()).contains(missing.node().toString());
-      assertThat(await(client.health(AWAIT_TIMEOUT)).forceRecovered()).isEqualTo(1);
+      assertThat(await(client.health(AWAIT_TIMEOUT)).unavailable()).isEqualTo(1);
 
       for (MissingNode node : await(client.health(AWAIT_TIMEOUT)).missingNodes()) {
         if (!node.name().contains(missing.node().toString())) {
           assertThat(await(client.forget(node.name(), AWAIT_TIMEOUT))).isTrue();
         }
       }
-      // The node that is back cannot merge its values while its replicas cannot be read.
+      // The node that is back cannot return its values while its replicas cannot be read.
       Runnable merge = cluster.suspend(cluster.join(missing), ReplicaReader.NAME);
       Awaitility.await("no node to be missing")
           .atMost(AWAIT_TIMEOUT)
@@ -119,6 +128,26 @@ final class MissingNodesTest {
       Awaitility.await("a key that nobody has to be absent")
           .atMost(AWAIT_TIMEOUT)
           .until(() -> get(client, "none"), none::equals);
+    }
+  }
+
+  @Test
+  void aReturningValueStaysFirstAndItsRetryIsStoredOnce() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(0, 1, SOON)) {
+      NodeDirectory missing = loseMajority(cluster, CreateOptions.within(AWAIT_TIMEOUT));
+      RingoClient client = cluster.client(0);
+      PutOptions unused = PUT.withIdempotencyKey("new").withUnusedKey();
+      Stored newer = (Stored) await(client.put(DOMAIN, bytes("two"), bytes("w"), unused));
+      CompletionStage<PutResult> retry = client.put(DOMAIN, bytes("two"), bytes("v"), KEYED);
+      assertThat(await(client.getOne(DOMAIN, bytes("two"), GetOptions.within(AWAIT_TIMEOUT))))
+          .isInstanceOf(Failed.class);
+
+      cluster.join(missing);
+      Stored older = (Stored) await(retry);
+      assertThat(older.chunk()).isEqualTo(CHUNK);
+      Found<Value> all =
+          (Found<Value>) await(client.get(DOMAIN, bytes("two"), GetOptions.within(AWAIT_TIMEOUT)));
+      assertThat(all.values()).extracting(Value::entry).containsExactly(older.entry(), newer.entry());
     }
   }
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A replica that is missing a blob continues alone after the loss of the two replicas that have it.
+ * A replica that is missing a blob continues alone once the two replicas that have it are forgotten.
  * Then one of these returns. The first member of the cluster holds no replicas.
  */
 @Tag("system")
@@ -56,8 +56,6 @@ final class ReturnedValuesTest {
           Map.of(
               "ringo.domain.chunk-size",
               5 * SHORT,
-              "ringo.replication.forced-recovery-after",
-              "3 s",
               "ringo.ring.rebalance-delay",
               "1 s",
               "akka.actor.testkit.typed.filter-leeway",
@@ -96,6 +94,7 @@ final class ReturnedValuesTest {
     put(1, "long", value);
     cluster.crash(1, 1);
     left = cluster.join(third);
+    cluster.forgetMissing(left, 2);
     put(left, "after", bytes("w"));
   }
 

@@ -58,8 +58,6 @@ final class TwoReturnedTest {
           0,
           1,
           Map.of(
-              "ringo.replication.forced-recovery-after",
-              "3 s",
               "ringo.ring.rebalance-delay",
               "1 s"));
 
@@ -105,6 +103,7 @@ final class TwoReturnedTest {
 
   /** Waits until the only replica continues alone, and returns the position from which it does. */
   private LogPosition continueAlone(String key) throws Exception {
+    cluster.forgetMissing(1, 2);
     put(key);
     LogPosition forced =
         LocalReplicaInventory.get(cluster.system(1))

@@ -213,7 +213,7 @@ enum Scenario {
         .onDisk()
         .with(
             "ringo.domain.chunk-size=430KiB",
-            "ringo.replication.forced-recovery-after=8s",
+            "ringo.replication.continue-after=1m",
             "ringo.replication.catch-up-bytes-per-second=16KiB")
         .start(3);
     TestDomain domain = cluster.create("reunion", 1);
@@ -226,9 +226,11 @@ enum Scenario {
             .findFirst()
             .orElseThrow();
     cluster.node(other).kill();
+    cluster.forget(other);
     domain.put(30, 3_000);
     cluster.node(one).kill();
     ProcessNode restarted = cluster.start(other);
+    cluster.forget(one);
     domain.put(30, 3_000);
     expect(domain.countAt(restarted) < domain.entries(), "the replicas never differed");
     cluster.start(one);

@@ -243,6 +243,17 @@ final class ScenarioCluster implements AutoCloseable {
     return matches;
   }
 
+  /** Makes the cluster continue without the replicas of a killed node. */
+  void forget(NodeId id) {
+    ProcessNode other = nodes().get(0);
+    await(
+        id + " is forgotten",
+        () -> {
+          other.forget("ringo-" + id + "@" + other.gateway().getHost());
+          return true;
+        });
+  }
+
   void awaitHealthy() {
     cluster.awaitHealthy();
   }

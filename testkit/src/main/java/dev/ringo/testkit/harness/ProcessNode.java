@@ -128,7 +128,18 @@ public final class ProcessNode {
 
   /** Sends a GET to the node's gateway, and returns the JSON in the reply. */
   public JsonNode get(String path) throws IOException {
-    GatewayRequest anonymous = GatewayRequest.of("GET", path);
+    return send(GatewayRequest.of("GET", path));
+  }
+
+  /** Forgets a node, by its name in the health report. Fails unless that node is missing. */
+  public void forget(String name) throws IOException {
+    send(
+        GatewayRequest.of("POST", "/mon/ring/forget")
+            .with("name", name)
+            .withHeader("Ringo-Command", "forget"));
+  }
+
+  private JsonNode send(GatewayRequest anonymous) throws IOException {
     GatewayRequest request = access.map(Access::token).map(anonymous::withToken).orElse(anonymous);
     try (GatewayResponse response = transport.send(gateway(), request, HTTP_TIMEOUT)) {
       if (response.status() / 100 != 2) {
