@@ -1,5 +1,6 @@
 package dev.ringo.testkit.simulation;
 
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -60,10 +61,10 @@ final class LongPartitions {
       return;
     }
     Chunk chunk = created.get(created.size() - 1);
-    List<Node> holders =
-        world.pick(chunk.ledger.replicas().members(), REPLICAS).stream()
-            .map(world::nodeOf)
-            .toList();
+    List<Node> members = chunk.ledger.replicas().members().stream().map(world::nodeOf).toList();
+    // Other nodes stand in if the chunk is under-replicated.
+    List<Node> holders = world.pick(world.nodes, NODES);
+    holders.sort(Comparator.comparing(node -> !members.contains(node)));
     Node survivor = holders.get(0);
     List<Node> minority = holders.subList(1, REPLICAS);
     world.trace.log(() -> minority + " lose their links to " + survivor);
