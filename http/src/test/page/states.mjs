@@ -48,6 +48,7 @@ test('each state says what is wrong, since when, where, what works, and what to 
   await page.locator('.nodes [data-state=bad]', { hasText: new RegExp(`^${dead.slice(0, 8)}.*missing since`) }).waitFor();
   assert.match(await row(page, 'Where'), new RegExp(`^${dead.slice(0, 8)} 127.0.0.1 unreachable since`));
   assert.match(await row(page, 'What to do'), new RegExp(`ringo start --data DIRECTORY/${dead}`));
+  await page.locator('.domains tbody tr', { hasText: 'events' }).getByText('at most 2 of 3').waitFor();
   await image(page, 'console-dead-node');
 
   cluster.kill(1);

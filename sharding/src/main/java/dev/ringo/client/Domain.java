@@ -120,9 +120,11 @@ public interface Domain<K, V> {
   Flow<Pair<K, V>, PutResult, NotUsed> puts();
 
   /**
-   * Puts key-value pairs, and emits the outcome of each, in the order of the pairs. They are also
-   * stored in this order, except for blobs and retried puts; with a parallelism of 1, always. Puts
-   * that are refused as busy are retried until their timeout, and slow the stream down.
+   * Puts key-value pairs, and emits the outcome of each, in the order of the pairs. A put waits for
+   * the outcome of the previous one with its key, so the acknowledged values of a key are stored in
+   * this order. Blobs and retried puts can be overtaken by those of other keys, unless the
+   * parallelism is 1. Puts that are refused as busy are retried until their timeout, and slow the
+   * stream down.
    *
    * @param parallelism maximum number of puts in flight; fewer if their keys and values reach 2 MiB
    */

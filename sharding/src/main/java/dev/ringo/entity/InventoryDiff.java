@@ -1,5 +1,6 @@
 package dev.ringo.entity;
 
+import dev.ringo.ring.RingPosition;
 import akka.actor.typed.ActorRef;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
@@ -89,6 +90,14 @@ final class InventoryDiff {
     }
     return new Page(
         node, store, after, Optional.empty(), Arrays.copyOf(bytes.array(), bytes.position()));
+  }
+
+  /** Returns a page to which a node replies with its replica of a chunk, whatever its state. */
+  static Page probe(NodeId node, ChunkId chunk) {
+    RingPosition position = chunk.position();
+    ChunkId before = new ChunkId(new RingPosition(position.high(), position.low() - 1));
+    byte[] blankFingerprint = ByteBuffer.allocate(2 * Long.BYTES).putLong(position.low()).array();
+    return new Page(node, 0, Optional.of(before), Optional.of(chunk), blankFingerprint);
   }
 
   /** Compares a page with the replicas after its start, which are in the order of their ids. */

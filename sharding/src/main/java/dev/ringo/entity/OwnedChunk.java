@@ -299,6 +299,10 @@ final class OwnedChunk extends Replicators {
     }
     step(placement::tick);
     isParked = awaitsOnlyAbsentNodes();
+    if (placement.hasLastingLag() && !chunk.local().behind().contains(id)) {
+      // A replica that receives nothing from its owner cannot report its own lag.
+      chunk.local().markBehind(id);
+    }
   }
 
   /** Handles a node's report that its replica is out of date or superfluous. */
@@ -359,8 +363,10 @@ final class OwnedChunk extends Replicators {
    * Closes the links. Waiting clients get no reply, because the outcome of their writes is unknown.
    */
   void close() {
-    if (hasWorkLeft() && chunk.local().replicaOf(id).isPresent()) {
-      // An excused replica may lag without knowing it, so the next owner has to be woken.
+    if (placement.hasLaggingReplica()) {
+      chunk.local().markBehind(id);
+    } else if (hasWorkLeft() && chunk.local().replicaOf(id).isPresent()) {
+      // No replica may know of the unfinished work, so the next owner has to be woken.
       chunk.local().suspect().add(id);
     }
     chunk.local().owned().unpublish(id);

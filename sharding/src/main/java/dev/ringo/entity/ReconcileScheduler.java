@@ -1,6 +1,8 @@
 package dev.ringo.entity;
 
 import dev.ringo.membership.Voter;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
@@ -74,6 +76,7 @@ final class ReconcileScheduler {
   private final OwnerSettings settings;
   private final Consumer<Reconcile> owners;
   private final ReconcileQueue queue;
+  private final CatchUpCheck catchUp = new CatchUpCheck(this::takeCensus);
   private final long originNanos = System.nanoTime();
 
   private final Set<ChunkId> changedChunks = ConcurrentHashMap.newKeySet();
@@ -139,6 +142,13 @@ final class ReconcileScheduler {
     }
   }
 
+  private CompletableFuture<ReplicaCensus> takeCensus(ChunkId chunk) {
+    CompletableFuture<ReplicaCensus> census = CatchUpCheck.takeCensus(view, self, chunk);
+    CompletionStage<ReplicaCensus> stage = census;
+    stage.thenRun(wakeUp::release);
+    return census;
+  }
+
   private long now() {
     return System.nanoTime() - originNanos;
   }
@@ -155,6 +165,7 @@ final class ReconcileScheduler {
     }
     window.stream().filter(changedChunks::remove).forEach(this::examine);
     reportDue();
+    catchUp.poll(local::clearBehind, local::markBehind);
     stats = new ReconcileStats(examined + expiry.examined(), woken, queue.size());
     return Duration.ofNanos(Math.min(Math.min(nextBatch, nextPass), queue.nextDue()) - now());
   }
@@ -213,12 +224,24 @@ final class ReconcileScheduler {
     Optional<Need> need =
         replica.isPresent() ? needOf(chunk, replica.get()) : needOfLost(chunk).filter(any -> isMember());
     need.ifPresentOrElse(it -> queue.offer(chunk, it, now()), () -> queue.remove(chunk, now()));
-    if (!suspects.containsKey(chunk)) {
-      local.clearBehind(chunk);
-    } else if (replica.isEmpty() && !local.behind().contains(chunk)) {
-      local.markBehind(chunk);
-    }
+    trackLag(chunk, replica);
     return need.isPresent();
+  }
+
+  /** A chunk stays marked as behind until its replicas confirm that the owner has repaired it. */
+  private void trackLag(ChunkId chunk, Optional<PublishedReplica> replica) {
+    if (!local.behind().contains(chunk)) {
+      if (replica.isEmpty() && suspects.containsKey(chunk)) {
+        local.markBehind(chunk);
+      }
+    } else if (suspects.containsKey(chunk)) {
+      catchUp.cancel(chunk);
+    } else if (replica.filter(it -> catalog.isRemoved(it.info())).isPresent()) {
+      catchUp.forget(chunk);
+      local.clearBehind(chunk);
+    } else {
+      catchUp.request(chunk);
+    }
   }
 
   private boolean isMember() {

@@ -1,6 +1,7 @@
 package dev.ringo.entity;
 
 import dev.ringo.membership.Voter;
+import java.util.OptionalLong;
 import akka.actor.typed.ActorRef;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Connectivity;
@@ -23,6 +24,7 @@ import java.util.concurrent.ThreadLocalRandom;
 final class ReplicaPlacement implements ReplicaReconciler.Nodes {
 
   private static final Duration MOVE_PERMIT_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration MAX_LAG = Duration.ofSeconds(3);
 
   private final Ownership ownership;
   private final ChunkInfo info;
@@ -39,6 +41,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   private long movingSinceNanos;
 
   private boolean awaitsPing;
+  private OptionalLong laggingSinceNanos = OptionalLong.empty();
 
   ReplicaPlacement(ChunkContext chunk) {
     this.ownership = chunk.ownership();
@@ -60,6 +63,25 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
     }
     awaitsPing = false;
     reconciler.tick();
+    if (!hasLaggingReplica()) {
+      laggingSinceNanos = OptionalLong.empty();
+    } else if (laggingSinceNanos.isEmpty()) {
+      laggingSinceNanos = OptionalLong.of(now());
+    }
+  }
+
+  /** Whether entries were committed without a replica whose node is still a member. */
+  boolean hasLaggingReplica() {
+    List<ReplicaId> complete = ownership.holding(ownership.committed());
+    return ownership.replicas().members().stream()
+        .filter(replica -> ownership.isExcused(replica) && !complete.contains(replica))
+        .anyMatch(replica -> Long.valueOf(replica.store()).equals(stores().get(replica.node())));
+  }
+
+  /** Whether the last ticks have all found a lagging replica, for longer than is normal. */
+  boolean hasLastingLag() {
+    return laggingSinceNanos.isPresent()
+        && now() - laggingSinceNanos.getAsLong() > MAX_LAG.toNanos();
   }
 
   /** Takes the next step if the last one has just completed. */

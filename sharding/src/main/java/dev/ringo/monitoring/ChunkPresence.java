@@ -62,6 +62,12 @@ final class ChunkPresence {
     return members.stream().mapToLong(group -> group.known().size()).sum();
   }
 
+  /** Like {@link #report}, but a chunk that is no longer held is absent at once. */
+  AbsentChunks snapshot() {
+    release();
+    return report(reportedNanos);
+  }
+
   AbsentChunks report(long nowNanos) {
     if (nowNanos - reportedNanos >= RECHECK_TIME.toNanos()) {
       release();

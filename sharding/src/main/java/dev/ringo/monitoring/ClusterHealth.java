@@ -117,9 +117,14 @@ public record ClusterHealth(
       Supplier<List<CatalogEntry>> catalog) {
     List<NodeHealth> reports = members.stream().flatMap(m -> m.health().stream()).toList();
     List<MissingNode> missingNodes = missingNodes(members, reports, missingLocally);
+    // A node that stops without a handover is off the ring, but still represents its chunks.
+    boolean areChunksOmitted =
+        sum(reports, NodeHealth::chunks)
+            < reports.stream().mapToLong(NodeHealth::known).min().orElse(0);
     List<NodeName> unreachable =
         members.stream()
-            .filter(m -> m.onRing() && (!m.reachable() || m.health().isEmpty()))
+            .filter(m -> m.onRing() || (areChunksOmitted && !m.joining()))
+            .filter(m -> !m.reachable() || m.health().isEmpty())
             .map(MemberReport::node)
             .toList();
     int nodes = (int) members.stream().filter(MemberReport::onRing).count();
@@ -225,11 +230,17 @@ public record ClusterHealth(
     return reports.stream().mapToLong(number).sum();
   }
 
-  /** Several replicas may report the same chunk, so the sum is limited to the number of chunks. */
+  /** Counts the chunks that are incomplete on any node. The result is an upper bound while catalogs
+   * differ, or during a rolling upgrade. */
   private static long incomplete(List<NodeHealth> reports) {
     long known = reports.stream().mapToLong(NodeHealth::known).reduce(1, Math::max);
     long chunks = Math.max(known, sum(reports, NodeHealth::chunks));
-    return Math.min(sum(reports, NodeHealth::incomplete), chunks);
+    List<NodeHealth> affected = reports.stream().filter(it -> it.incomplete() > 0).toList();
+    long complete = AbsentChunks.onAll(affected.stream().map(NodeHealth::complete).toList());
+    // An incomplete chunk may not be in the catalog yet.
+    long atLeast = affected.stream().mapToLong(NodeHealth::incomplete).max().orElse(0);
+    long distinct = Math.max(Math.min(atLeast, chunks), chunks - complete);
+    return Math.min(sum(reports, NodeHealth::incomplete), distinct);
   }
 
   /**

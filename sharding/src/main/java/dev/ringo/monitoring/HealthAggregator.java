@@ -45,10 +45,16 @@ final class HealthAggregator {
   private final NavigableMap<Integer, Integer> targets = new TreeMap<>();
 
   private final ChunkPresence presence = new ChunkPresence();
+  private final Set<ChunkId> incomplete = new HashSet<>();
+
+  /** Holds the incomplete chunks, so that those of several nodes can be counted once. */
+  private final ChunkPresence incompleteIds = new ChunkPresence();
+
   private final RebuildMeter rebuild = new RebuildMeter();
   private final SizeTotals sizes;
   private Topology topology = new Topology(Ring.of(Map.of(), 1), Map.of());
   private Set<ChunkId> unread = Set.of();
+  private Set<ChunkId> behind = Set.of();
   private long refreshedNanos;
 
   HealthAggregator(NodeId self, HealthSource source) {
@@ -63,12 +69,17 @@ final class HealthAggregator {
   }
 
   /** Brings the totals up to date. */
-  void refresh(Topology current, long nowNanos) {
+  void refresh(Topology seen, long nowNanos) {
+    // A stopping node no longer sees itself, but the others count on it while it answers them.
+    Topology current = topology.reaches(self) && !seen.reaches(self) ? topology : seen;
     Set<ChunkId> due = new HashSet<>((current.isSameAs(topology) ? unsettled : replicas).keySet());
     topology = current;
     due.addAll(unread);
     unread = source.unread();
     due.addAll(unread);
+    due.addAll(behind);
+    behind = Set.copyOf(source.behind());
+    due.addAll(behind);
     // A mark is removed before the state is read, so that no concurrent change is lost.
     for (ChunkId chunk : List.copyOf(changed)) {
       changed.remove(chunk);
@@ -87,9 +98,25 @@ final class HealthAggregator {
         source.replicaOf(chunk).map(replica -> add(chunk, replica, isKnown));
     boolean isUseful = after.filter(health -> health.is(Flag.USEFUL)).isPresent();
     presence.update(chunk, isKnown, isUseful || unread.contains(chunk));
+    updateIncomplete(chunk, isKnown, after);
     before
         .filter(health -> isKnown && health.is(Flag.REPRESENTATIVE))
         .ifPresent(health -> rebuild.completed(health.bytes() * rebuilt(health, after)));
+  }
+
+  private void updateIncomplete(ChunkId chunk, boolean isKnown, Optional<ReplicaHealth> replica) {
+    boolean isIncomplete =
+        unread.contains(chunk)
+            || (isKnown && behind.contains(chunk))
+            || replica
+                .filter(it -> it.is(Flag.UNDER_REPLICATED) || it.is(Flag.INCOMPLETE))
+                .isPresent();
+    incompleteIds.update(chunk, isKnown, isIncomplete);
+    if (isIncomplete) {
+      incomplete.add(chunk);
+    } else {
+      incomplete.remove(chunk);
+    }
   }
 
   /** Returns how many replicas of a chunk were completed. A node that returns completes none. */
@@ -170,7 +197,7 @@ final class HealthAggregator {
     return new NodeHealth(
         presence.known(),
         count(Flag.REPRESENTATIVE),
-        count(Flag.UNDER_REPLICATED) + count(Flag.INCOMPLETE) + unread.size() + awaitingOwners(),
+        incomplete.size(),
         count(Flag.UNAVAILABLE),
         count(Flag.FORCED),
         targets.isEmpty() ? 0 : targets.lastKey(),
@@ -184,19 +211,10 @@ final class HealthAggregator {
         Map.of(),
         OutdatedReplicas.NONE,
         presence.report(refreshedNanos),
+        incomplete.isEmpty() ? AbsentChunks.NONE : incompleteIds.snapshot(),
         Outage.NONE,
         index,
         rebuild.sample(refreshedNanos));
-  }
-
-  /** Counts the lost and lagging replicas of existing chunks that no other total includes. */
-  private int awaitingOwners() {
-    return (int)
-        source.behind().stream()
-            .filter(chunk -> source.isKnown(chunk) && !unread.contains(chunk))
-            .map(replicas::get)
-            .filter(it -> it == null || !(it.is(Flag.INCOMPLETE) || it.is(Flag.UNDER_REPLICATED)))
-            .count();
   }
 
   private int misplacedOwners() {

@@ -18,8 +18,8 @@ import java.util.Set;
  *
  * @param known chunks in the catalog, counted before the replicas
  * @param chunks chunks that a local replica represents
- * @param incomplete represented chunks that are under-replicated, plus local replicas that are
- *     missing entries
+ * @param incomplete represented chunks that are under-replicated, and chunks with a replica that
+ *     this node knows to be missing entries
  * @param unavailable represented chunks without a reachable majority, which reject writes
  * @param forced represented chunks that underwent forced recovery, so that a missing node may have
  *     more entries
@@ -30,6 +30,7 @@ import java.util.Set;
  * @param behind total lag of the local replicas, in entries
  * @param moving the replicas with the highest lag, worst first
  * @param badSince when this node entered each of its current unhealthy states
+ * @param complete the known chunks that are not counted in {@code incomplete}; none if that is 0
  * @param rebuild the replicas of the represented chunks that are still to be copied
  */
 public record NodeHealth(
@@ -49,6 +50,7 @@ public record NodeHealth(
     Map<State, Instant> badSince,
     OutdatedReplicas outdated,
     AbsentChunks absent,
+    AbsentChunks complete,
     Outage outage,
     IndexProgress index,
     RebuildProgress rebuild)
@@ -58,6 +60,7 @@ public record NodeHealth(
 
   /** Nodes of earlier releases report no progress. */
   public NodeHealth {
+    complete = Objects.requireNonNullElse(complete, AbsentChunks.NONE);
     outage = Objects.requireNonNullElse(outage, Outage.NONE);
     index = Objects.requireNonNullElse(index, IndexProgress.NONE);
     rebuild = Objects.requireNonNullElse(rebuild, RebuildProgress.NONE);
@@ -96,6 +99,7 @@ public record NodeHealth(
         times,
         replicas,
         absent,
+        complete,
         current,
         index,
         rebuild);

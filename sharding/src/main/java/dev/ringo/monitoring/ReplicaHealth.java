@@ -29,10 +29,7 @@ record ReplicaHealth(
     long bytes) {
 
   enum Flag {
-    /**
-     * The replica represents its chunk in the totals, as the first reachable one. A node that is
-     * shutting down sees no members, so its replicas represent nothing.
-     */
+    /** The replica represents its chunk in the totals, as the first reachable one. */
     REPRESENTATIVE,
     /** The represented chunk has too few reachable replicas. */
     UNDER_REPLICATED,

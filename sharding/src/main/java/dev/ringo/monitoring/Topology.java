@@ -24,6 +24,10 @@ record Topology(Ring ring, Map<NodeId, Long> reachableStores) {
     return Long.valueOf(replica.store()).equals(reachableStores.get(replica.node()));
   }
 
+  boolean reaches(NodeId node) {
+    return reachableStores.containsKey(node);
+  }
+
   boolean isSameAs(Topology other) {
     return ring.hosts().equals(other.ring.hosts()) && reachableStores.equals(other.reachableStores);
   }

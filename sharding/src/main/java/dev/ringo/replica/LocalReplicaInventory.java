@@ -183,7 +183,7 @@ public final class LocalReplicaInventory implements Extension, PublishedReplicas
     return suspect;
   }
 
-  /** Returns the suspects whose local replica is known to be lost or behind; a live view. */
+  /** Returns the chunks with a replica, here or elsewhere, that is lost or behind; a live view. */
   public Set<ChunkId> behind() {
     return Collections.unmodifiableSet(behind.keySet());
   }

@@ -85,4 +85,14 @@ final class InventoryDiffTest {
     assertThat(other.isAheadOf(Optional.empty(), node(2), STORE)).isTrue();
     assertThat(other.isAheadOf(Optional.empty(), node(3), STORE)).isFalse();
   }
+
+  @Test
+  void aProbeReturnsOnlyItsChunk() {
+    for (ChunkId chunk : theirs.keySet()) {
+      InventoryDiff.Page probe = InventoryDiff.probe(node(3), chunk);
+      assertThat(InventoryDiff.compare(probe, tail(theirs, probe.after())).replicas())
+          .extracting(replica -> replica.info().id())
+          .containsExactly(chunk);
+    }
+  }
 }

@@ -437,7 +437,7 @@ final class HealthAggregatorTest {
   private void changeAtRandom(Node node, Random random) {
     ChunkInfo info = chunk("d" + random.nextInt(3)).at(random.nextInt(4));
     switch (random.nextInt(8)) {
-      case 0 -> toggle(down, node(1 + random.nextInt(4)));
+      case 0 -> toggle(down, node(List.of(1, 3, 4).get(random.nextInt(3))));
       case 1 -> toggle(node.unread, info.id());
       case 2 -> {
         toggle(known, info.id());
@@ -509,5 +509,34 @@ final class HealthAggregatorTest {
 
     node.behind.remove(chunk("short").id());
     assertThat(node.health().incomplete()).isZero();
+  }
+
+  @Test
+  void aChunkThatIsIncompleteOnSeveralNodesCountsOnce() {
+    Node first = withChunks(10_000, List.of(1, 2, 3));
+    Node second = new Node(ring(3), 2);
+    IntStream.range(0, 3000).forEach(i -> first.behind.add(chunk("d").at(i).id()));
+    IntStream.range(2000, 4000).forEach(i -> second.behind.add(chunk("d").at(i).id()));
+    assertThat(cluster(List.of(first.health(), second.health())).incomplete()).isEqualTo(4000);
+    second.behind.remove(chunk("d").at(3999).id());
+    assertThat(cluster(List.of(first.health(), second.health())).incomplete()).isEqualTo(3999);
+  }
+
+  @Test
+  void anUnderReplicatedChunkWithALaggingRepresentativeCountsOnce() {
+    PublishedReplica lagging = replica(chunk("d"), 1, List.of(1, 2), 1, 5000, false);
+    assertThat(sum(ring(3), 1, lagging).incomplete()).isEqualTo(1);
+  }
+
+  @Test
+  void aStoppingNodeReportsItsChunksOrIsNamed() {
+    Node stopping = withChunks(5, List.of(1, 2, 3));
+    stopping.health();
+    NodeName name = new NodeName(node(1), "host");
+    MemberReport silent = new MemberReport(name, false, false, true, Optional.empty());
+    assertThat(cluster(List.of(sum(ring(3), 2)), silent).unreachable()).containsExactly(name);
+    assertThat(cluster(List.of(stopping.health()), silent).unreachable()).isEmpty();
+    down.addAll(List.of(node(1), node(2), node(3)));
+    assertThat(stopping.health().chunks()).isEqualTo(5);
   }
 }

@@ -46,8 +46,8 @@ function Cluster() {
       ${health.error && html`<${ConnectionAlert} ...${health} />`}
       ${health.value ? html`<${Health} health=${health.value} />` : !health.error && html`<p role="status">Loading …</p>`}
       ${nodes.value && html`<${Nodes} nodes=${nodes.value} health=${health.value} load=${minute.value} onChoose=${choose} />`}
-      ${opened ? html`<${Domain} key=${path} listed=${opened} path=${key} />`
-        : html`<${Domains} key=${node} all=${domains.value} error=${domains.error} refresh=${domains.refresh} node=${node} onAnyNode=${() => setNode(null)} />`}
+      ${opened ? html`<${Domain} key=${path} listed=${opened} path=${key} health=${health.value} />`
+        : html`<${Domains} key=${node} all=${domains.value} health=${health.value} error=${domains.error} refresh=${domains.refresh} node=${node} onAnyNode=${() => setNode(null)} />`}
       ${hour.value && html`<${Charts} nodes=${hour.value} />`}
     </main>`;
 }

@@ -1,7 +1,7 @@
 // The page of a domain or table: its keys, a key's values, a put form, and its replicas.
 
 import * as api from './api.js';
-import { linkTo } from './domains.js';
+import { linkTo, replicasOf } from './domains.js';
 import { bytes, count, counted, nameIn, nameOf, nodeName } from './format.js';
 import { Check, Field, Form, usePoll, errorMessage } from './components.js';
 import { html, useEffect, useRef, useState } from './preact.js';
@@ -140,7 +140,7 @@ function Replicas({ domain }) {
     <${ReplicaPage} key=${last} ...${{ domain, first, last }} />`;
 }
 
-export function Domain({ listed, path }) {
+export function Domain({ listed, path, health }) {
   // A long list of domains is refreshed too rarely for this page.
   const { value: domain = listed } = usePoll(() => api.domain(listed.path), 10000);
   const heading = useRef();
@@ -163,7 +163,7 @@ export function Domain({ listed, path }) {
       <nav aria-label="Breadcrumb"><a href="#/">Domains and tables</a></nav>
       <h2 id="domain" tabindex="-1" ref=${heading}><bdi>${name}</bdi>${path && html` <span class="dim">/</span> <bdi>${nameIn(path)}</bdi>`}</h2>
       <p class="dim">${domain.table ? 'Table' : 'Domain'}${domain.size !== undefined && `, ${counted(domain.entries, domain.table ? 'key' : 'entry', domain.table ? 'keys' : 'entries')}, ${bytes(domain.size)}`},
-        ${domain.replicas === 'all' ? ' a replica on every node' : ` ${counted(domain.replicas, 'replica', 'replicas')}`}</p>
+        ${` replicas: ${replicasOf(domain, health)}`}</p>
       <div class="split">
         <${Keys} domain=${domain} chosen=${path} changes=${changes} />
         <div>

@@ -13,7 +13,13 @@ const ORDERS = {
   entries: (one, other) => (other.entries ?? -1) - (one.entries ?? -1),
 };
 
-const replicasOf = (domain) => (domain.replicas === 'all' ? 'every node' : count(domain.replicas));
+/** Describes a domain's replicas. Only a healthy cluster is known to have the configured number. */
+export function replicasOf(domain, health) {
+  const configured = domain.replicas === 'all' ? 'every node' : count(domain.replicas);
+  if (health?.state === 'ok') return configured;
+  const up = health && health.nodes + health.leaving_nodes - health.unreachable.length;
+  return up < domain.replicas ? `at most ${count(up)} of ${configured}` : `up to ${configured}`;
+}
 
 export const linkTo = (domain, key) => `#/${domain.path}${key === undefined ? '' : `/${key}`}`;
 
@@ -54,14 +60,14 @@ const New = ({ onCreated }) => html`
     <//>
   </details>`;
 
-function Row({ domain }) {
+function Row({ domain, health }) {
   const name = nameOf(domain.domain, domain.path);
   return html`
     <tr>
       <th scope="row"><div class="name"><a href=${linkTo(domain)} title=${name}><bdi>${name}</bdi></a>${domain.table && html`<span class="tag">table</span>`}</div></th>
       <td>${domain.size === undefined ? '–' : bytes(domain.size)}</td>
       <td class="wide">${domain.entries === undefined ? '–' : count(domain.entries)}</td>
-      <td>${replicasOf(domain)}</td>
+      <td>${replicasOf(domain, health)}</td>
     </tr>`;
 }
 
@@ -71,7 +77,7 @@ function useOnNode(node) {
   return { value: useMemo(() => new Set(value), [value]), error };
 }
 
-export function Domains({ all, error, node, onAnyNode, refresh }) {
+export function Domains({ all, health, error, node, onAnyNode, refresh }) {
   const [find, setFind] = useState('');
   const [order, setOrder] = useState('name');
   const { value: here, error: nodeError } = useOnNode(node);
@@ -97,7 +103,7 @@ export function Domains({ all, error, node, onAnyNode, refresh }) {
       ${found.length > 0 && html`
         <table class="domains">
           <thead><tr>${head('Name', 'name')}${head('Size', 'size')}${head('Entries', 'entries', true)}<th scope="col">Replicas</th></tr></thead>
-          <tbody>${shown.map((domain) => html`<${Row} key=${domain.path} domain=${domain} />`)}</tbody>
+          <tbody>${shown.map((domain) => html`<${Row} key=${domain.path} domain=${domain} health=${health} />`)}</tbody>
         </table>`}
       ${more}
       <p role="status">${nodeError ? errorMessage(nodeError) : error ? `The list is not up to date: ${errorMessage(error)}`

@@ -116,6 +116,7 @@ final class StatusTest {
             Map.of(),
             OutdatedReplicas.NONE,
             AbsentChunks.NONE,
+            AbsentChunks.NONE,
             Outage.NONE,
             new IndexProgress(7, 2, 900, 4096),
             new RebuildProgress(3, 1000, 40));

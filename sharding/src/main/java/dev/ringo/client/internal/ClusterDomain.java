@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import java.nio.ByteBuffer;
 import akka.NotUsed;
 import akka.japi.Pair;
 import akka.stream.javadsl.Flow;
@@ -159,7 +160,7 @@ final class ClusterDomain<K, V> implements Domain<K, V> {
       int parallelism, Function<Pair<K, V>, PutOptions> options) {
     return Flow.<Pair<K, V>>create()
         .map(pair -> request(pair, options.apply(pair), NotUsed.getInstance()))
-        .via(RequestFlow.puts(parallelism))
+        .via(RequestFlow.appends(parallelism))
         .map(Pair::first);
   }
 
@@ -177,7 +178,7 @@ final class ClusterDomain<K, V> implements Domain<K, V> {
             .map(
                 element ->
                     request(element.first(), options.apply(element.first()), element.second()))
-            .via(RequestFlow.puts(parallelism)));
+            .via(RequestFlow.appends(parallelism)));
   }
 
   private <C> RequestFlow.Request<PutResult, C> request(
@@ -190,7 +191,7 @@ final class ClusterDomain<K, V> implements Domain<K, V> {
             new RequestFlow.Request<>(
                 (long) bytes.first().length + bytes.second().length,
                 options.timeout(),
-                Optional.empty(),
+                Optional.of(ByteBuffer.wrap(bytes.first())),
                 remaining ->
                     reader
                         .client()

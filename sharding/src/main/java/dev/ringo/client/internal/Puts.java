@@ -187,6 +187,9 @@ final class Puts {
                 put.deadlineNanos()),
             outcome -> {
               if (outcome.equals(Optional.of(PutStatus.STORED))) {
+                // After a restart, the id dates the idempotency key, so it must not predate a long
+                // upload.
+                put.reassignId(idOf(options));
                 send(domain, options, put);
               } else {
                 put.result().complete(new NotStored(failureOf(outcome)));

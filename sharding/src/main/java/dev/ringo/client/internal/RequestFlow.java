@@ -75,6 +75,9 @@ final class RequestFlow<R, C> extends GraphStage<FlowShape<RequestFlow.Request<R
   private final int parallelism;
   private final long maxBytes;
 
+  /** Whether a request that waits for its group also holds back those of other groups. */
+  private final boolean sendsInOrder;
+
   /**
    * Creates a stage.
    *
@@ -83,11 +86,21 @@ final class RequestFlow<R, C> extends GraphStage<FlowShape<RequestFlow.Request<R
    * @param maxBytes bytes in flight at which the stage stops pulling
    */
   RequestFlow(int parallelism, long maxBytes) {
+    this(parallelism, maxBytes, false);
+  }
+
+  private RequestFlow(int parallelism, long maxBytes, boolean sendsInOrder) {
     if (parallelism < 1) {
       throw new IllegalArgumentException("the parallelism must be at least 1, not " + parallelism);
     }
     this.parallelism = parallelism;
     this.maxBytes = maxBytes;
+    this.sendsInOrder = sendsInOrder;
+  }
+
+  /** Like {@link #puts}, but makes the first attempts in the order of the stream. */
+  public static <R, C> Flow<Request<R, C>, Pair<R, C>, NotUsed> appends(int parallelism) {
+    return Flow.fromGraph(new RequestFlow<>(parallelism, MAX_PUT_BYTES, true));
   }
 
   public static <R, C> Flow<Request<R, C>, Pair<R, C>, NotUsed> puts(int parallelism) {
@@ -162,6 +175,7 @@ final class RequestFlow<R, C> extends GraphStage<FlowShape<RequestFlow.Request<R
         createAsyncCallback(this::onCompletion);
     private long requests;
     private int inFlight;
+    private int awaitingGroup;
     private long bytes;
 
     /** The number of parked requests that may be sent now. */
@@ -204,6 +218,7 @@ final class RequestFlow<R, C> extends GraphStage<FlowShape<RequestFlow.Request<R
       Optional<Slot> before = request.group().map(group -> lastByGroup.put(group, slot));
       if (before.isPresent()) {
         before.get().next = slot;
+        awaitingGroup++;
       } else {
         send(slot);
       }
@@ -234,6 +249,7 @@ final class RequestFlow<R, C> extends GraphStage<FlowShape<RequestFlow.Request<R
         bytes -= slot.request.bytes();
         if (slot.next != null) {
           parked.add(slot.next);
+          awaitingGroup--;
         } else {
           slot.request.group().ifPresent(lastByGroup::remove);
         }
@@ -270,7 +286,10 @@ final class RequestFlow<R, C> extends GraphStage<FlowShape<RequestFlow.Request<R
     }
 
     private boolean hasCapacity() {
-      return parked.isEmpty() && slots.size() < parallelism && bytes < maxBytes;
+      return parked.isEmpty()
+          && !(sendsInOrder && awaitingGroup > 0)
+          && slots.size() < parallelism
+          && bytes < maxBytes;
     }
   }
 }

@@ -138,14 +138,13 @@ abstract class WriteBatcher<T> extends Batcher<T, PendingWrite<T>> {
   }
 
   /**
-   * Handles a write to a chunk that no node has. If its domain or table was deleted, an earlier
-   * attempt does not matter any more.
+   * Handles a write to a chunk that no node has. If its domain or table was deleted, the outcome
+   * of an unanswered attempt stays unknown, so that it is not repeated in a successor of that name.
    */
   protected final boolean onNoReplica(PendingWrite<T> write, DomainName internalName) {
     if (!messenger().isDeleted(internalName)) {
       return retryLater();
     }
-    write.markNotStored();
     return refuse(write, Failure.NO_SUCH_DOMAIN);
   }
 

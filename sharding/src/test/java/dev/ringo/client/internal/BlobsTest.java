@@ -1,5 +1,8 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.format.EntryId;
+import dev.ringo.replica.LocalReplicaInventory;
+import java.time.Instant;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -152,14 +155,14 @@ final class BlobsTest {
   }
 
   @Test
-  void aParallelismOfOneKeepsBlobsInTheirOrder() throws Exception {
+  void aStreamKeepsTheValuesOfAKeyInTheirOrder() throws Exception {
     Domain<byte[], byte[]> domain =
         domain(1, cluster.create("order", CreateOptions.within(AWAIT_TIMEOUT)));
     List<byte[]> values = List.of(value(1_000_000), bytes("short"), value(300_000), bytes("last"));
     await(
         Source.from(values)
             .map(value -> Pair.create(bytes("k"), value))
-            .via(domain.puts(1))
+            .via(domain.puts())
             .runWith(Sink.ignore(), cluster.system(1)));
     assertThat(await(domain.values(bytes("k")).runWith(Sink.seq(), cluster.system(1))))
         .containsExactlyElementsOf(values);
@@ -207,5 +210,22 @@ final class BlobsTest {
                       .put(name, bytes("k"), value.finish(), PutOptions.within(AWAIT_TIMEOUT))))
           .isInstanceOf(Stored.class);
     }
+  }
+
+  /** A restarted node expires an idempotency key by the time in its entry's id. */
+  @Test
+  void aBlobIsDatedByTheEndOfItsUpload() throws Exception {
+    DomainName name = cluster.create("slow upload", CreateOptions.within(AWAIT_TIMEOUT));
+    long now = Instant.now().getEpochSecond();
+    IncomingBlob upload =
+        LocalReplicaInventory.get(cluster.system(1))
+            .blobs()
+            .orElseThrow()
+            .files()
+            .receive(EntryId.at(now - 3600));
+    upload.add(ByteBuffer.wrap(value(300_000)));
+    PutOptions options = PutOptions.within(AWAIT_TIMEOUT).withIdempotencyKey("once");
+    PutResult result = await(cluster.client(1).put(name, bytes("k"), upload.finish(), options));
+    assertThat(((PutResult.Stored) result).entry().seconds()).isGreaterThanOrEqualTo(now);
   }
 }

@@ -78,7 +78,7 @@ final class TableWriteBatcherTest {
   }
 
   @Test
-  void anUncertainWriteToADeletedTableFails() {
+  void anUncertainWriteToADeletedTableStaysUnknown() {
     put(100);
     batcher.trySend(1, now);
     batcher.tick(now + SECOND.toNanos() + 1, SECOND);
@@ -88,6 +88,16 @@ final class TableWriteBatcherTest {
     batcher.trySend(2, now + SECOND.toNanos());
     refuse(2);
     assertThat(batcher.isIdle()).isTrue();
+    assertThat(result).isCompletedWithValueMatching(UnknownWrite.class::isInstance);
+  }
+
+  /** Only this outcome lets the client repeat the write in a recreated table. */
+  @Test
+  void aWriteThatADeletedTableRefusedIsNotWritten() {
+    messenger.deleted.add(TABLE);
+    put(100);
+    batcher.trySend(1, now);
+    refuse(1);
     assertThat(result)
         .isCompletedWithValueMatching(
             outcome ->

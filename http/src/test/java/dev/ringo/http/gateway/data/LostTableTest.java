@@ -48,6 +48,7 @@ final class LostTableTest {
             Map.of(),
             OutdatedReplicas.NONE,
             AbsentChunks.NONE,
+            AbsentChunks.NONE,
             Outage.NONE,
             IndexProgress.NONE,
             RebuildProgress.NONE);
