@@ -1,14 +1,18 @@
 package dev.ringo.spark;
 
+import java.time.Instant;
+import org.apache.spark.sql.connector.distributions.Distribution;
+import org.apache.spark.sql.connector.distributions.Distributions;
+import org.apache.spark.sql.connector.expressions.Expression;
+import org.apache.spark.sql.connector.expressions.Expressions;
+import org.apache.spark.sql.connector.expressions.SortOrder;
+import org.apache.spark.sql.connector.write.RequiresDistributionAndOrdering;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.connector.write.BatchWrite;
-import org.apache.spark.sql.connector.write.DataWriter;
 import org.apache.spark.sql.connector.write.DataWriterFactory;
 import org.apache.spark.sql.connector.write.LogicalWriteInfo;
 import org.apache.spark.sql.connector.write.PhysicalWriteInfo;
-import org.apache.spark.sql.connector.write.Write;
 import org.apache.spark.sql.connector.write.WriterCommitMessage;
 import org.apache.spark.sql.connector.write.streaming.StreamingDataWriterFactory;
 import org.apache.spark.sql.connector.write.streaming.StreamingWrite;
@@ -18,12 +22,12 @@ import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.StructType;
 
 /** Writes a query's rows to a domain exactly once. See {@link StagedRows} for task retries. */
-record DomainWrite(Gateways gateways, StructType columns, String query)
-    implements Write, BatchWrite, StreamingWrite, DataWriterFactory, StreamingDataWriterFactory {
+record DomainWrite(LogicalWriteInfo query, Gateways gateways, Instant runStarted)
+    implements RequiresDistributionAndOrdering, BatchWrite, StreamingWrite {
 
   private static final Set<String> NAMES = Set.of("key", "value");
 
-  static DomainWrite of(Gateways gateways, LogicalWriteInfo info) {
+  static DomainWrite of(Gateways gateways, LogicalWriteInfo info, Instant runStarted) {
     StructType columns = info.schema();
     boolean isValid =
         columns.length() == NAMES.size()
@@ -35,7 +39,7 @@ record DomainWrite(Gateways gateways, StructType columns, String query)
               + columns.toDDL()
               + ": choose them with select");
     }
-    return new DomainWrite(gateways, columns, info.queryId());
+    return new DomainWrite(info, gateways, runStarted);
   }
 
   private static boolean isText(DataType type) {
@@ -58,24 +62,39 @@ record DomainWrite(Gateways gateways, StructType columns, String query)
     return false;
   }
 
+  /** Sends equal rows to one task, so that their numbers do not depend on the partitioning. */
+  @Override
+  public Distribution requiredDistribution() {
+    return Distributions.clustered(new Expression[] {Expressions.column("key")});
+  }
+
+  @Override
+  public SortOrder[] requiredOrdering() {
+    return new SortOrder[0];
+  }
+
   @Override
   public DataWriterFactory createBatchWriterFactory(PhysicalWriteInfo info) {
-    return this;
+    return writers(FirstAttempt.now());
   }
 
   @Override
   public StreamingDataWriterFactory createStreamingWriterFactory(PhysicalWriteInfo info) {
-    return this;
+    return writers(
+        FirstAttempt.checkpointOf(query.options())
+            .map(checkpoint -> FirstAttempt.ofBatch(checkpoint, runStarted))
+            .orElseGet(FirstAttempt::now));
   }
 
-  @Override
-  public DataWriter<InternalRow> createWriter(int partition, long task) {
-    return createWriter(partition, task, 0);
+  private TaskWriters writers(FirstAttempt first) {
+    TaskWriters.Duplicates duplicates = TaskWriters.Duplicates.of(query.options());
+    return new TaskWriters(gateways, query.schema(), query.queryId(), duplicates, first);
   }
 
+  /** Omits the options, which may contain a token. */
   @Override
-  public DataWriter<InternalRow> createWriter(int partition, long task, long epoch) {
-    return new StagedRows(gateways, columns, query + "/" + epoch + "/" + partition);
+  public String toString() {
+    return "write to " + gateways;
   }
 
   @Override

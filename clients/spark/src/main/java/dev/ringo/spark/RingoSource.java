@@ -1,5 +1,6 @@
 package dev.ringo.spark;
 
+import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
 import org.apache.spark.sql.connector.catalog.SupportsRead;
@@ -52,10 +53,10 @@ public final class RingoSource implements TableProvider, DataSourceRegister {
   public Table getTable(
       StructType schema, Transform[] partitioning, Map<String, String> properties) {
     CaseInsensitiveStringMap options = new CaseInsensitiveStringMap(properties);
-    return new DomainTable(ReadOptions.required(options, "domain", "events"), options);
+    return new DomainTable(ReadOptions.required(options, "domain", "events"), options, Instant.now());
   }
 
-  private record DomainTable(String name, CaseInsensitiveStringMap options)
+  private record DomainTable(String name, CaseInsensitiveStringMap options, Instant opened)
       implements SupportsRead, SupportsWrite {
 
     @Override
@@ -82,7 +83,7 @@ public final class RingoSource implements TableProvider, DataSourceRegister {
 
     @Override
     public WriteBuilder newWriteBuilder(LogicalWriteInfo info) {
-      DomainWrite write = DomainWrite.of(Gateways.of(options), info);
+      DomainWrite write = DomainWrite.of(Gateways.of(options), info, opened);
       return new WriteBuilder() {
         @Override
         public Write build() {

@@ -1,5 +1,8 @@
 package dev.ringo.spark;
 
+import java.time.Instant;
+import java.util.stream.Stream;
+import dev.ringo.spark.TaskWriters.Duplicates;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.ringo.httpclient.Domain;
@@ -39,7 +42,7 @@ import org.apache.spark.sql.types.StructType;
  *
  * <p>Each attempt at a task puts the same rows with the same idempotency keys, so they are stored
  * once. The keys are digests of the rows, as Spark may give them in another order. Identical rows
- * are numbered.
+ * are numbered. Once the keys may have expired, a repeated task reads the domain instead.
  */
 final class StagedRows implements DataWriter<InternalRow> {
 
@@ -47,11 +50,17 @@ final class StagedRows implements DataWriter<InternalRow> {
   private static final Duration TIMEOUT = Duration.ofMinutes(11);
 
   private static final Duration BACKOFF = Duration.ofSeconds(1);
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
   private static final int BATCH_ROWS = 500;
   private static final int BATCH_BYTES = 1 << 20;
   private static final int DIGEST_BYTES = 18;
 
-  private record Row(Item<byte[], byte[]> item, String idempotencyKey) {}
+  private record Row(Item<byte[], byte[]> item, String digest, int number) {
+
+    String idempotencyKey() {
+      return digest + number;
+    }
+  }
 
   private enum Done implements WriterCommitMessage {
     INSTANCE
@@ -59,23 +68,29 @@ final class StagedRows implements DataWriter<InternalRow> {
 
   private final Domain<byte[], byte[]> domain;
   private final StructType columns;
-  private final byte[] partition;
+  private final TaskWriters write;
+  private final byte[] scope;
   private final int key;
   private final int value;
   private final Path file;
   private final DataOutputStream out;
   private final Map<String, Integer> equalRows = new HashMap<>();
+
+  /** How often the domain has each row of the task, by digest; empty until it is needed. */
+  private final Map<String, Integer> storedRows = new HashMap<>();
+
   private long rows;
 
   /**
    * Opens the file.
    *
-   * @param partition names the query, the batch and the partition
+   * @param scope names the query and the batch
    */
-  StagedRows(Gateways gateways, StructType columns, String partition) {
-    this.domain = gateways.open();
-    this.columns = columns;
-    this.partition = partition.getBytes(UTF_8);
+  StagedRows(TaskWriters write, String scope) {
+    this.write = write;
+    this.domain = write.gateways().open();
+    this.columns = write.columns();
+    this.scope = scope.getBytes(UTF_8);
     this.key = columns.fieldIndex("key");
     this.value = columns.fieldIndex("value");
     try {
@@ -105,8 +120,7 @@ final class StagedRows implements DataWriter<InternalRow> {
   @Override
   public WriterCommitMessage commit() throws IOException {
     out.close();
-    try (DataInputStream in =
-        new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
+    try (DataInputStream in = openFile()) {
       List<Row> batch = new ArrayList<>();
       long bytes = 0;
       for (long row = 0; row < rows; row++) {
@@ -117,11 +131,50 @@ final class StagedRows implements DataWriter<InternalRow> {
           batch.clear();
           bytes = item.value().length;
         }
-        batch.add(new Row(item, idempotencyKey(item)));
+        String digest = digest(item.key(), item.value());
+        batch.add(new Row(item, digest, equalRows.merge(digest, 1, Integer::sum)));
       }
       put(batch);
     }
     return Done.INSTANCE;
+  }
+
+  private DataInputStream openFile() throws IOException {
+    return new DataInputStream(new BufferedInputStream(Files.newInputStream(file)));
+  }
+
+  /** Returns the rows to put. In a late repetition, applies the policy to those that are stored. */
+  private List<Row> withoutDuplicates(List<Row> batch) throws IOException {
+    if (write.duplicates() == Duplicates.STORE || !write.first().isRepeatedLate()) {
+      return batch;
+    }
+    if (storedRows.isEmpty()) {
+      countStoredRows();
+    }
+    List<Row> missing =
+        batch.stream().filter(row -> row.number() > storedRows.get(row.digest())).toList();
+    if (missing.size() < batch.size() && write.duplicates() == Duplicates.FAIL) {
+      throw new IOException(
+          "the domain already has rows of this task, and its first attempt was too long ago to tell"
+              + " whether it stored them: set the option duplicates to skip to omit such rows, or"
+              + " to store to add them again");
+    }
+    return missing;
+  }
+
+  private void countStoredRows() throws IOException {
+    try (DataInputStream in = openFile()) {
+      for (long row = 0; row < rows; row++) {
+        storedRows.put(digest(read(in), read(in)), 0);
+      }
+    }
+    Instant since = write.first().time().minus(MAX_CLOCK_SKEW);
+    try (Stream<Domain.Entry<byte[], byte[]>> entries = domain.since(since).entries()) {
+      entries.forEach(
+          entry ->
+              storedRows.computeIfPresent(
+                  digest(entry.key(), entry.value()), (row, count) -> count + 1));
+    }
   }
 
   private static byte[] read(DataInputStream in) throws IOException {
@@ -130,16 +183,15 @@ final class StagedRows implements DataWriter<InternalRow> {
     return bytes;
   }
 
-  private String idempotencyKey(Item<byte[], byte[]> item) {
+  private String digest(byte[] rowKey, byte[] rowValue) {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      for (byte[] part : List.of(partition, item.key(), item.value())) {
+      for (byte[] part : List.of(scope, rowKey, rowValue)) {
         digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(part.length).flip());
         digest.update(part);
       }
       byte[] begin = Arrays.copyOf(digest.digest(), DIGEST_BYTES);
-      String row = Base64.getEncoder().encodeToString(begin);
-      return row + equalRows.merge(row, 1, Integer::sum);
+      return Base64.getEncoder().encodeToString(begin);
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException(e);
     }
@@ -151,7 +203,12 @@ final class StagedRows implements DataWriter<InternalRow> {
     List<Row> left = batch;
     while (!left.isEmpty()) {
       List<Row> open = new ArrayList<>();
+      left = withoutDuplicates(left);
+      long sent = System.nanoTime();
       List<PutResult> results = results(left);
+      if (results.stream().anyMatch(Unknown.class::isInstance)) {
+        end = Math.min(end, sent + FirstAttempt.DEDUPLICATION_WINDOW.toNanos());
+      }
       for (int i = 0; i < results.size(); i++) {
         Optional<Failure> failure = failure(results.get(i));
         if (failure.isPresent()) {

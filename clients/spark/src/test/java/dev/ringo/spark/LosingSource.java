@@ -1,5 +1,6 @@
 package dev.ringo.spark;
 
+import java.time.Instant;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Set;
@@ -64,7 +65,7 @@ public final class LosingSource implements TableProvider {
 
     @Override
     public WriteBuilder newWriteBuilder(LogicalWriteInfo info) {
-      LosingWrite write = new LosingWrite(DomainWrite.of(Gateways.of(options), info));
+      LosingWrite write = new LosingWrite(DomainWrite.of(Gateways.of(options), info, Instant.now()));
       return new WriteBuilder() {
         @Override
         public Write build() {
@@ -74,7 +75,7 @@ public final class LosingSource implements TableProvider {
     }
   }
 
-  private record LosingWrite(DomainWrite write) implements Write, BatchWrite, DataWriterFactory {
+  private record LosingWrite(DomainWrite write) implements Write, BatchWrite {
 
     @Override
     public BatchWrite toBatch() {
@@ -88,12 +89,9 @@ public final class LosingSource implements TableProvider {
 
     @Override
     public DataWriterFactory createBatchWriterFactory(PhysicalWriteInfo info) {
-      return this;
-    }
-
-    @Override
-    public DataWriter<InternalRow> createWriter(int partition, long task) {
-      return new LosingWriter(write.createWriter(partition, task), partition);
+      DataWriterFactory writers = write.createBatchWriterFactory(info);
+      return (partition, task) ->
+          new LosingWriter(writers.createWriter(partition, task), partition);
     }
 
     @Override

@@ -1,5 +1,9 @@
 package dev.ringo.spark;
 
+import java.time.Instant;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import dev.ringo.spark.TaskWriters.Duplicates;
 import dev.ringo.httpclient.ValueResult;
 import org.apache.spark.sql.connector.read.streaming.Offset;
 import org.awaitility.Awaitility;
@@ -120,15 +124,16 @@ final class StreamAndWriteIT {
     assertThat(keysIn("lost")).containsExactlyInAnyOrderElementsOf(numbers(0, ROWS));
   }
 
-  /** After a shuffle, the next attempt may get its rows in another order. */
+  /** After a shuffle, the next attempt may get its rows in another order and partition. */
   @Test
   void anAttemptAfterOneThatCommittedStoresNothingAgainInWhateverOrder() throws Exception {
     domain("repeated").create();
     Gateways gateways = new Gateways("repeated", nodes.urls(), "", "");
     List<String> keys = List.of("a", "b", "a", "c", "a");
     for (List<String> order : List.of(keys.subList(0, 3), List.of("c", "a", "a", "b", "a"))) {
-      DomainWrite write = new DomainWrite(gateways, COLUMNS, "query");
-      try (DataWriter<InternalRow> task = write.createWriter(0, 0, 7)) {
+      TaskWriters write =
+          new TaskWriters(gateways, COLUMNS, "query", Duplicates.FAIL, FirstAttempt.now());
+      try (DataWriter<InternalRow> task = write.createWriter(order.size(), 0, 7)) {
         for (String key : order) {
           String value = key.equals("b") ? "long".repeat(500_000) : "value";
           task.write(
@@ -159,6 +164,16 @@ final class StreamAndWriteIT {
     Files.deleteIfExists(commits.resolve(".1.crc"));
     copyNewEntries();
     assertThat(commits.resolve("1")).exists();
+
+    // The same crash, with a restart after the idempotency keys have expired.
+    Files.delete(commits.resolve("1"));
+    Files.deleteIfExists(commits.resolve(".1.crc"));
+    Path batch = commits.resolveSibling("offsets").resolve("1");
+    Files.deleteIfExists(batch.resolveSibling(".1.crc"));
+    Files.writeString(
+        batch, Files.readString(batch).replaceFirst("(?<=batchTimestampMs\":)\\d+", "1000000"));
+    assertThatThrownBy(StreamAndWriteIT::copyNewEntries)
+        .hasStackTraceContaining("set the option duplicates");
     assertThat(keysIn("to")).containsExactlyInAnyOrderElementsOf(numbers(0, ROWS + 500));
   }
 
@@ -221,5 +236,52 @@ final class StreamAndWriteIT {
         .flatMap(partition -> ((DomainScan.PartOfDomain) partition).part().entries())
         .map(entry -> entry.keyText())
         .toList();
+  }
+
+  @Test
+  void aLateRepetitionStoresOnlyTheMissingRows() throws Exception {
+    domain("late").create();
+    domain("late").put("a", "a");
+    Gateways gateways = new Gateways("late", nodes.urls(), "", "");
+    FirstAttempt first = new FirstAttempt(Instant.now().minusSeconds(3600), true);
+    try (DataWriter<InternalRow> task =
+        new TaskWriters(gateways, COLUMNS, "query", Duplicates.SKIP, first).createWriter(0, 0)) {
+      for (String key : List.of("a", "b", "a")) {
+        UTF8String text = UTF8String.fromString(key);
+        task.write(new GenericInternalRow(new Object[] {text, text}));
+      }
+      task.commit();
+    }
+    assertThat(keysIn("late")).containsExactly("a", "b", "a");
+  }
+
+  /** Most of the strings are not valid UTF-8. Each row comes twice, in different partitions. */
+  @ParameterizedTest
+  @ValueSource(strings = {"binary", "string"})
+  void randomRowsAreWrittenAndReadUnchanged(String type) throws Exception {
+    domain(type).create();
+    Dataset<Row> rows =
+        spark
+            .range(0, 1000, 1, 4)
+            .selectExpr("id % 500 as n", "unhex(sha2(cast(id % 500 as string), 256)) as bytes")
+            .selectExpr(
+                "cast(substr(bytes, 1, 1 + n % 3) as " + type + ") as key",
+                "cast(substr(bytes, 4, n % 20) as " + type + ") as value");
+    write(rows, type);
+    spark
+        .readStream()
+        .format("ringo")
+        .option("domain", type)
+        .option("url", nodes.urls())
+        .load()
+        .writeStream()
+        .format("memory")
+        .queryName("read_" + type)
+        .trigger(Trigger.AvailableNow())
+        .start()
+        .awaitTermination(LocalNodes.GENEROUS.toMillis());
+    String[] hex = {"hex(key)", "hex(value)"};
+    assertThat(spark.table("read_" + type).selectExpr(hex).collectAsList())
+        .containsExactlyInAnyOrderElementsOf(rows.selectExpr(hex).collectAsList());
   }
 }
