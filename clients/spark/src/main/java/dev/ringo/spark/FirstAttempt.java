@@ -1,22 +1,12 @@
 package dev.ringo.spark;
 
-import java.io.IOException;
-import java.io.InputStream;
+import org.apache.spark.sql.execution.streaming.OffsetSeqLog;
 import java.io.Serializable;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
-import org.apache.hadoop.fs.FileStatus;
-import org.apache.hadoop.fs.FileSystem;
-import org.apache.hadoop.fs.Path;
 import org.apache.spark.TaskContext;
 
 /**
@@ -28,8 +18,6 @@ record FirstAttempt(Instant time, boolean isOfEarlierRun) implements Serializabl
 
   /** How long a task relies on an idempotency key: ten minutes, less a margin. */
   static final Duration DEDUPLICATION_WINDOW = Duration.ofMinutes(9);
-
-  private static final Pattern BATCH_TIME = Pattern.compile("\"batchTimestampMs\":(\\d+)");
 
   static FirstAttempt now() {
     return new FirstAttempt(Instant.now(), false);
@@ -51,25 +39,10 @@ record FirstAttempt(Instant time, boolean isOfEarlierRun) implements Serializabl
    * a sink that it replays a batch. Runs on the driver.
    */
   static FirstAttempt ofBatch(String checkpoint, Instant runStarted) {
-    Path log = new Path(checkpoint, "offsets");
-    try {
-      FileSystem files = log.getFileSystem(SparkSession.active().sessionState().newHadoopConf());
-      Path newest =
-          Stream.of(files.listStatus(log, file -> file.getName().matches("\\d+")))
-              .map(FileStatus::getPath)
-              .max(Comparator.comparingLong(file -> Long.parseLong(file.getName())))
-              .orElseThrow(() -> new IOException("it is empty"));
-      try (InputStream in = files.open(newest)) {
-        Matcher time = BATCH_TIME.matcher(new String(in.readAllBytes(), StandardCharsets.UTF_8));
-        if (!time.find()) {
-          throw new IOException("it has no batchTimestampMs");
-        }
-        long millis = Long.parseLong(time.group(1));
-        return new FirstAttempt(Instant.ofEpochMilli(millis), millis < runStarted.toEpochMilli());
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot read the time of the batch from " + log, e);
-    }
+    OffsetSeqLog log = new OffsetSeqLog(SparkSession.active(), checkpoint + "/offsets");
+    // Spark logs a batch before it runs it.
+    long millis = log.getLatest().get()._2().metadata().get().batchTimestampMs();
+    return new FirstAttempt(Instant.ofEpochMilli(millis), millis < runStarted.toEpochMilli());
   }
 
   /** Whether the current task is a repetition, and its first idempotency keys may have expired. */

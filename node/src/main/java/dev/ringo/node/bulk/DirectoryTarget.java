@@ -1,6 +1,7 @@
 package dev.ringo.node.bulk;
 
-import dev.ringo.http.exchange.PercentEncoding;
+import java.util.LinkedHashMap;
+import java.util.Locale;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.Connections;
 import java.io.IOException;
@@ -31,18 +32,23 @@ final class DirectoryTarget implements ExportTarget {
 
   private static final int MAX_ADDED = 10_000;
 
+  /** Number of values that share one sync of the state file. */
+  private static final int MAX_STAGED = 256;
+
   private final Path directory;
   private final boolean isTable;
-  private final Path part;
+  private final StateFile stateFile;
+
+  /** The names for the values in temporary files, in their order and by their lower case. */
+  private final Map<String, String> staged = new LinkedHashMap<>();
 
   /** The files since the last sync. */
   private final List<Path> added = new ArrayList<>();
 
-  DirectoryTarget(Path directory, boolean isTable) {
+  DirectoryTarget(Path directory, boolean isTable, StateFile stateFile) {
     this.directory = directory;
     this.isTable = isTable;
-    // No key has this name, as two hex digits follow a percent sign.
-    this.part = directory.resolve("%part");
+    this.stateFile = stateFile;
   }
 
   @Override
@@ -58,36 +64,91 @@ final class DirectoryTarget implements ExportTarget {
   public void resume(Map<?, ?> state, List<? extends Map<?, ?>> records) throws IOException {
     Files.createDirectories(directory);
     for (Map<?, ?> record : records) {
-      Files.deleteIfExists(directory.resolve(String.valueOf(record.get(FILE))));
+      Path file = directory.resolve(String.valueOf(record.get(FILE)));
+      Files.deleteIfExists(file);
+      // The deletion must be durable before its record is removed.
+      added.add(file);
     }
   }
 
   @Override
-  public void add(Entry entry, StateFile state) throws IOException {
+  public void add(Entry entry) throws IOException {
+    String name;
+    try {
+      name = reserve(entry.key());
+    } catch (FileSystemException e) {
+      throw explained(e);
+    }
+    Path part = part(staged.size());
     try (OutputStream out = Files.newOutputStream(part)) {
       entry.value().transferTo(out);
     }
-    try {
-      String name = free(entry.key());
-      state.record(Map.of(FILE, name));
-      Path file = directory.resolve(name);
-      if (!isTable) {
-        // The id of a table's entry is its version, and has no time.
-        Files.setLastModifiedTime(part, FileTime.from(entry.id().seconds(), TimeUnit.SECONDS));
-      }
-      Files.move(part, file);
-      added.add(file);
-    } catch (FileSystemException e) {
-      if (!String.valueOf(e.getReason()).contains("too long")) {
-        throw e;
-      }
-      throw CommandFailure.failed(
-          "the value of %s cannot be a file here (%s): export to JSON lines instead"
-              .formatted(PercentEncoding.encode(entry.key()), e.getMessage()));
+    if (!isTable) {
+      // The id of a table's entry is its version, and has no time.
+      Files.setLastModifiedTime(part, FileTime.from(entry.id().seconds(), TimeUnit.SECONDS));
     }
-    if (added.size() == MAX_ADDED) {
+    staged.put(folded(name), name);
+    if (staged.size() == MAX_STAGED) {
+      publish();
+    }
+    if (added.size() >= MAX_ADDED) {
       sync();
     }
+  }
+
+  /** No key has this name, as two hex digits follow a percent sign. */
+  private Path part(int number) {
+    return directory.resolve("%part" + number);
+  }
+
+  /** The file system may ignore case. */
+  private static String folded(String name) {
+    return name.toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns a free name. If a staged name may be in its way, lets the file system decide. */
+  private String reserve(byte[] key) throws IOException {
+    String path = folded(FileNames.of(key));
+    for (int slash = path.indexOf('/'); slash >= 0; slash = path.indexOf('/', slash + 1)) {
+      if (staged.containsKey(path.substring(0, slash))) {
+        publish();
+      }
+    }
+    String name = free(key);
+    if (!staged.containsKey(folded(name))) {
+      return name;
+    }
+    publish();
+    return free(key);
+  }
+
+  /**
+   * Gives the staged values their names. These are recorded durably first, so that a resumed export
+   * finds every file after its position, even after a power failure.
+   */
+  private void publish() throws IOException {
+    List<String> names = List.copyOf(staged.values());
+    staged.clear();
+    for (String name : names) {
+      stateFile.record(Map.of(FILE, name));
+    }
+    stateFile.sync();
+    try {
+      for (int i = 0; i < names.size(); i++) {
+        added.add(Files.move(part(i), directory.resolve(names.get(i))));
+      }
+    } catch (FileSystemException e) {
+      throw explained(e);
+    }
+  }
+
+  private static CommandFailure explained(FileSystemException failure) throws IOException {
+    if (!String.valueOf(failure.getReason()).contains("too long")) {
+      throw failure;
+    }
+    return CommandFailure.failed(
+        "a value cannot be a file here (%s): export to JSON lines instead"
+            .formatted(failure.getMessage()));
   }
 
   /** Returns an unused file name for a value of a key, and creates the directories above it. */
@@ -128,11 +189,13 @@ final class DirectoryTarget implements ExportTarget {
   }
 
   private boolean isTaken(String name) {
-    return Files.exists(directory.resolve(name), LinkOption.NOFOLLOW_LINKS);
+    return name.equals(staged.get(folded(name)))
+        || Files.exists(directory.resolve(name), LinkOption.NOFOLLOW_LINKS);
   }
 
   @Override
   public Map<String, Object> sync() throws IOException {
+    publish();
     Set<Path> directories = new HashSet<>();
     try (Connections<Path> syncs =
         new Connections<>(SYNC_PARALLELISM, file -> addDirectories(file, directories))) {
@@ -166,6 +229,8 @@ final class DirectoryTarget implements ExportTarget {
 
   @Override
   public void close() throws IOException {
-    Files.deleteIfExists(part);
+    for (int i = 0; i < MAX_STAGED; i++) {
+      Files.deleteIfExists(part(i));
+    }
   }
 }

@@ -1,5 +1,13 @@
 package dev.ringo.node.bulk;
 
+import com.fasterxml.jackson.jr.ob.JSON;
+import dev.ringo.client.PutResult.Stored;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.ringo.http.exchange.PercentEncoding;
@@ -40,6 +48,9 @@ final class DomainPuts implements Puts {
   private final Stored stored;
   private final Retries retries = new Retries(Retries.LIMIT, BUSY_RETRY_LIMIT);
 
+  /** The time of the first attempt that may have stored a pending item. */
+  private Optional<Instant> uncertainSince = Optional.empty();
+
   DomainPuts(GatewayClient gateway, String domain, String importId, Stored stored) {
     this.gateway = gateway;
     this.domain = domain;
@@ -47,17 +58,33 @@ final class DomainPuts implements Puts {
     this.stored = stored;
   }
 
+  /** Sends at most one value of a key per request, so that retries cannot reorder its values. */
   @Override
   public void batch(List<Item> items) throws IOException {
+    Map<ByteBuffer, Item> byKey = new LinkedHashMap<>();
+    for (Item item : items) {
+      ByteBuffer key = ByteBuffer.wrap(item.key());
+      if (byKey.containsKey(key)) {
+        putAll(byKey.values());
+        byKey.clear();
+      }
+      byKey.put(key, item);
+    }
+    putAll(byKey.values());
+  }
+
+  private void putAll(Collection<Item> items) throws IOException {
     List<Item> pending = new ArrayList<>(items);
+    uncertainSince = Optional.empty();
     while (!pending.isEmpty()) {
+      Instant sent = Instant.now();
       int before = pending.size();
       CommandFailure failure = send(pending);
       if (pending.size() < before) {
         retries.reset();
       }
       if (!pending.isEmpty()) {
-        retries.backOff(failure);
+        backOff(failure, sent);
       }
     }
   }
@@ -65,7 +92,9 @@ final class DomainPuts implements Puts {
   /** Puts one item in a request of its own, as a batch takes no value above 1 MiB. */
   @Override
   public void single(Item item) throws IOException {
+    uncertainSince = Optional.empty();
     while (true) {
+      Instant sent = Instant.now();
       Request request =
           gateway
               .post(Paths.domain(domain) + "/" + PercentEncoding.encode(item.key()))
@@ -77,8 +106,19 @@ final class DomainPuts implements Puts {
         stored.item(item);
         return;
       } catch (CommandFailure e) {
-        retries.backOff(e.withSubject(item.name()));
+        backOff(e.withSubject(item.name()), sent);
       }
+    }
+  }
+
+  /** Waits for the next attempt, unless it could store an item twice. */
+  private void backOff(CommandFailure failure, Instant sent) {
+    retries.backOff(failure);
+    if (uncertainSince.isEmpty() && !failure.isBusy()) {
+      uncertainSince = Optional.of(sent);
+    }
+    if (uncertainSince.filter(DuplicateCheck::isExpired).isPresent()) {
+      throw failure.withHint("; run the same command again to check what was stored");
     }
   }
 

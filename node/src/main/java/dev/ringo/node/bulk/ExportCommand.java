@@ -204,7 +204,7 @@ public final class ExportCommand implements Callable<Integer> {
       if (file.typeMismatches() > 0) {
         System.err.printf(
             "ringo export: columns are null in %d places, where a value is not a JSON object"
-                + " or a field has another type%n",
+                + " or a field does not fit its type exactly%n",
             file.typeMismatches());
       }
       json.report("exported: " + done + " entries", Json.object("exported", done));
@@ -235,13 +235,14 @@ public final class ExportCommand implements Callable<Integer> {
     Path path = Path.of(target).toAbsolutePath().normalize();
     Path file = stateFile == null ? stateBeside(path) : stateFile.toAbsolutePath().normalize();
     relativeTarget = file.getParent().relativize(path).toString();
-    ExportTarget to = to(path);
+    StateFile state = new StateFile(Optional.of(file));
+    ExportTarget to = to(path, state);
     creation = DomainCommands.creationOf(domain, gateway);
     Files.createDirectories(file.getParent());
     CommandLock lock = lock(file);
     try (lock;
         to;
-        StateFile state = new StateFile(Optional.of(file))) {
+        state) {
       export(begin, path, to, state);
     }
   }
@@ -295,10 +296,10 @@ public final class ExportCommand implements Callable<Integer> {
     copy(position, Reply.number(last, "entries"), to, state, before);
   }
 
-  private ExportTarget to(Path path) {
+  private ExportTarget to(Path path, StateFile state) {
     String name = String.valueOf(path.getFileName()).toLowerCase(Locale.ROOT);
     if (Files.isDirectory(path) || target.endsWith("/")) {
-      return new DirectoryTarget(path, tableSize.isPresent());
+      return new DirectoryTarget(path, tableSize.isPresent(), state);
     }
     if (name.matches(OTHER_FILE)) {
       requireDirectoryOf(path);
@@ -316,7 +317,7 @@ public final class ExportCommand implements Callable<Integer> {
                   + " directory of that name")
               .formatted(target));
     }
-    return new DirectoryTarget(path, tableSize.isPresent());
+    return new DirectoryTarget(path, tableSize.isPresent(), state);
   }
 
   /** Copies the entries from a position on to the target, which holds those before it. */
@@ -339,7 +340,7 @@ public final class ExportCommand implements Callable<Integer> {
           save(entries.position(), done, to, state);
           savedNanos = System.nanoTime();
         }
-        to.add(entry.get(), state);
+        to.add(entry.get());
         progress.update(++done);
       }
       if (tableSize.isEmpty()) {

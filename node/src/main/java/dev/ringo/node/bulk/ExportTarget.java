@@ -13,7 +13,7 @@ interface ExportTarget extends AutoCloseable {
   /** Removes the entries that were added, and recorded, after a state from {@link #sync}. */
   void resume(Map<?, ?> state, List<? extends Map<?, ?>> records) throws IOException;
 
-  void add(Entry entry, StateFile state) throws IOException;
+  void add(Entry entry) throws IOException;
 
   /** Makes all entries durable. Returns the state for {@link #resume}. */
   Map<String, Object> sync() throws IOException;

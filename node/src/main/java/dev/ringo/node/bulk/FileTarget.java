@@ -61,7 +61,7 @@ final class FileTarget implements ExportTarget {
   }
 
   @Override
-  public void add(Entry entry, StateFile state) throws IOException {
+  public void add(Entry entry) throws IOException {
     if (delimiter.isEmpty()) {
       EntryLine.writeExport(entry, isTable, out);
       return;

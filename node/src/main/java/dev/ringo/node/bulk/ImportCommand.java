@@ -57,6 +57,14 @@ public final class ImportCommand implements Callable<Integer> {
       description = "The progress file to use instead of SOURCE.ringo-import.")
   private Path stateFile;
 
+  @Option(
+      names = "--duplicates",
+      paramLabel = "fail|skip|store",
+      description =
+          "What to do with items that are already in the domain, after a late resume or without"
+              + " the progress file; by default fail.")
+  private DuplicateCheck.Policy onDuplicate = DuplicateCheck.Policy.FAIL;
+
   @Mixin private SourceOptions options;
   @Mixin private GatewayClient gateway;
   @Mixin private JsonOption json;
@@ -131,6 +139,10 @@ public final class ImportCommand implements Callable<Integer> {
           (reason + ": delete %s to import everything again")
               .formatted(domain, state.existingPath().orElseThrow()));
     }
+    DuplicateCheck duplicates = new DuplicateCheck(destination, onDuplicate);
+    if (state.isMissing()) {
+      duplicates.onMissingState();
+    }
     ImportSource from = options.open(path);
     try {
       if (!saved.isEmpty() && !resume(path, from, saved)) {
@@ -138,7 +150,7 @@ public final class ImportCommand implements Callable<Integer> {
         from.close();
         from = options.open(path);
       }
-      run(new Importer(destination, name, from, state, saved), state);
+      run(new Importer(destination, name, from, state, duplicates, saved), state);
     } finally {
       from.close();
     }

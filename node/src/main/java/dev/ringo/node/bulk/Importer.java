@@ -1,5 +1,6 @@
 package dev.ringo.node.bulk;
 
+import java.time.Instant;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.Progress;
@@ -15,11 +16,11 @@ import java.util.UUID;
 /** The import of a source's items. Records acknowledged items before it sends further ones. */
 final class Importer {
 
-  private static final int BATCH_ITEMS = 500;
+  static final int BATCH_ITEMS = 500;
   private static final int BATCH_BYTES = 4 << 20;
   private static final long SAVE_INTERVAL_NANOS = 1_000_000_000;
-  private static final long DEDUPLICATION_WINDOW_SECONDS = 600;
 
+  private static final long LONG_AGO = 1;
   private static final String IMPORT = "import";
   private static final String OK = "ok";
   private static final String SENT = "sent";
@@ -32,6 +33,7 @@ final class Importer {
   private final ImportSource source;
   private final StateFile state;
   private final Puts puts;
+  private final DuplicateCheck duplicates;
   private final Progress progress;
 
   /** Digests of the items that were stored after the saved position, by the items' names. */
@@ -48,6 +50,7 @@ final class Importer {
   private Map<String, Object> beginning = Map.of();
 
   private long changed;
+  private long skipped;
 
   /** Continues after the saved lines of the state file, or begins if there are none. */
   Importer(
@@ -55,12 +58,14 @@ final class Importer {
       String sourceName,
       ImportSource source,
       StateFile state,
+      DuplicateCheck duplicates,
       List<? extends Map<?, ?>> saved) {
     this.domain = destination.name();
     this.creation = destination.creation();
     this.sourceName = sourceName;
     this.source = source;
     this.state = state;
+    this.duplicates = duplicates;
     Object savedId = saved.isEmpty() ? null : saved.get(0).get(IMPORT);
     this.importId = savedId == null ? UUID.randomUUID().toString() : savedId.toString();
     this.puts = destination.puts(importId, this::stored);
@@ -94,12 +99,8 @@ final class Importer {
         sent = sent == 0 ? time : Math.min(sent, time);
       }
     }
-    if (sent > 0 && now() - sent > DEDUPLICATION_WINDOW_SECONDS) {
-      System.err.println(
-          "ringo import: up to "
-              + BATCH_ITEMS
-              + " items were in flight when the import was interrupted more than ten minutes ago;"
-              + " any that were stored but not acknowledged will be duplicated");
+    if (sent > 0 && DuplicateCheck.isExpired(Instant.ofEpochSecond(sent))) {
+      duplicates.onExpiredRequest();
     }
   }
 
@@ -118,6 +119,9 @@ final class Importer {
       save();
     } finally {
       progress.clear();
+      if (skipped > 0) {
+        System.err.printf("ringo import: skipped %d items that were already stored%n", skipped);
+      }
       if (changed > 0) {
         System.err.println(
             "ringo import: "
@@ -144,7 +148,10 @@ final class Importer {
       return;
     }
     changed += contents == null ? 0 : 1;
-    if (item.isLarge()) {
+    if (duplicates.skips(item)) {
+      skip(item);
+      return;
+    } else if (item.isLarge()) {
       sendBatch();
       recordSent(now());
       puts.single(item);
@@ -162,6 +169,27 @@ final class Importer {
     }
   }
 
+  private void skip(Item item) throws IOException {
+    skipped++;
+    if (!beginning.isEmpty() && batch.isEmpty()) {
+      // No state is written yet, so a run that is interrupted here still looks like a lost one.
+      beginning = source.position();
+      done++;
+      progress.update(source.done());
+    } else {
+      // Marks the following items as doubtful, in case the run is interrupted.
+      createState();
+      state.record(Map.of(SENT, LONG_AGO));
+      stored(item);
+    }
+  }
+
+  private void createState() throws IOException {
+    if (!beginning.isEmpty()) {
+      write(beginning);
+    }
+  }
+
   private void sendBatch() throws IOException {
     if (!batch.isEmpty()) {
       recordSent(now());
@@ -174,10 +202,11 @@ final class Importer {
 
   /** Records the send time of the request in flight, or 0 if there is none. */
   private void recordSent(long time) throws IOException {
-    if (!beginning.isEmpty()) {
-      write(beginning);
-    }
+    createState();
     state.record(Map.of(SENT, time));
+    if (time > 0) {
+      state.sync();
+    }
   }
 
   private void stored(Item item) throws IOException {
@@ -210,7 +239,7 @@ final class Importer {
   }
 
   long imported() {
-    return done - before;
+    return done - before - skipped;
   }
 
   long total() {

@@ -63,6 +63,11 @@ final class SourceOptions {
   /** Opens a file or directory, or standard input if no path is given. */
   ImportSource open(Optional<Path> path) throws IOException {
     if (path.isPresent() && Files.isDirectory(path.get())) {
+      if (!encoded && Files.exists(Path.of(path.get() + ".ringo-export"))) {
+        System.err.println(
+            "ringo import: the directory is an export: without --encoded, keys keep the %XX and #N"
+                + " of its file names");
+      }
       return new DirectorySource(path.get(), encoded);
     }
     Format sourceFormat =

@@ -73,7 +73,7 @@ final class StateFile implements AutoCloseable {
     }
   }
 
-  /** Appends a record. A crash of the machine may lose it. */
+  /** Appends a record. A crash of the machine may lose it before the next {@link #sync}. */
   void record(Map<String, ?> record) throws IOException {
     if (file.isEmpty()) {
       return;
@@ -83,6 +83,20 @@ final class StateFile implements AutoCloseable {
     }
     records.get().write(Json.text(record) + '\n');
     records.get().flush();
+  }
+
+  /** Makes the records durable. */
+  void sync() throws IOException {
+    if (records.isPresent()) {
+      try (FileChannel channel = FileChannel.open(file.orElseThrow(), StandardOpenOption.WRITE)) {
+        channel.force(false);
+      }
+    }
+  }
+
+  /** Whether progress is saved to a file that does not exist yet. */
+  boolean isMissing() {
+    return file.isPresent() && existingPath().isEmpty();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.ringo.node.cli;
 
+import java.io.IOException;
 import java.io.BufferedOutputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,10 @@ public final class StandardOutput extends OutputStream {
 
   private static final int BUFFER_BYTES = 1 << 16;
 
+  // S_IFMT and S_IFCHR of stat(2).
+  private static final int FILE_TYPE_MASK = 0xF000;
+  private static final int CHARACTER_DEVICE = 0x2000;
+
   private StandardOutput() {}
 
   public static OutputStream open() {
@@ -21,6 +26,16 @@ public final class StandardOutput extends OutputStream {
 
   public static byte[] line(String text) {
     return (text + '\n').getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Whether the output goes to a terminal, as opposed to a file or a pipe. */
+  public static boolean isTerminal() {
+    try {
+      int mode = (Integer) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode");
+      return (mode & FILE_TYPE_MASK) == CHARACTER_DEVICE;
+    } catch (IOException | UnsupportedOperationException e) {
+      return false;
+    }
   }
 
   /** Whether output to a file was truncated. A closed pipe does not count. */

@@ -31,7 +31,11 @@ public final class Entries {
   }
 
   public Entries entry(String key, byte[] value) {
-    bytes.writeBytes(Frame.encode(id(key), 0, utf8(key), value));
+    return entry(id(key), utf8(key), value);
+  }
+
+  Entries entry(EntryId id, byte[] key, byte[] value) {
+    bytes.writeBytes(Frame.encode(id, 0, key, value));
     return this;
   }
 

@@ -1,5 +1,6 @@
 package dev.ringo.node.bulk;
 
+import java.util.stream.Collectors;
 import com.sun.net.httpserver.HttpExchange;
 import dev.ringo.node.FakeGateway;
 import dev.ringo.node.cli.Json;
@@ -17,6 +18,7 @@ import java.util.function.Function;
 /** A domain {@code d} that takes batches, detects repeated puts, and fails on demand. */
 final class FakeDomain {
 
+  private final FakeGateway gateway;
   private final Set<String> known = new HashSet<>();
   private final List<String> stored = new ArrayList<>();
   private final List<String> sent = new ArrayList<>();
@@ -24,6 +26,7 @@ final class FakeDomain {
   private int answersBeforeItBreaks = Integer.MAX_VALUE;
 
   FakeDomain(FakeGateway gateway) {
+    this.gateway = gateway;
     gateway.on("POST /mon/data/d?batch", this::batch);
     gateway.on("POST /mon/data/d/large.bin", this::put);
     gateway.on("GET /mon/data/d?keys&limit=1", this::firstKey);
@@ -92,6 +95,20 @@ final class FakeDomain {
     stored.clear();
   }
 
+  synchronized void expireIdempotencyKeys() {
+    known.clear();
+  }
+
+  private synchronized void get(HttpExchange exchange, String key) throws IOException {
+    String values =
+        stored.stream()
+            .filter(item -> item.startsWith(key + "="))
+            .map(item -> item.substring(key.length() + 1))
+            .map(value -> Entries.utf8(value).length + " ok " + value)
+            .collect(Collectors.joining());
+    FakeGateway.answer(exchange, 200, Entries.utf8(values));
+  }
+
   private synchronized void firstKey(HttpExchange exchange) throws IOException {
     answerFirstKey(exchange, stored.isEmpty());
   }
@@ -112,6 +129,7 @@ final class FakeDomain {
 
   private String store(String key, String idempotencyKey, String value) {
     sent.add(key);
+    gateway.on("GET /mon/data/d/" + key, exchange -> get(exchange, key));
     String code = refuse.apply(key);
     if (!code.isEmpty()) {
       return "[\"error\",\"" + code + "\",\"Refused.\"]";

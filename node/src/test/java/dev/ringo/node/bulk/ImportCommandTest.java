@@ -69,14 +69,50 @@ final class ImportCommandTest {
     return run.warnings();
   }
 
+  /** The first of several unanswered attempts decides whether its idempotency keys have expired. */
   @Test
-  void theFirstAttemptWithoutAnAnswerDecidesWhetherItemsMayComeTwice() throws IOException {
+  void aLateResumeStoresNothingTwice() throws IOException {
     Path source = file("in.jsonl", LINES);
-    assertThat(warningsOf(source, "5 items, 5")).doesNotContain("will be duplicated");
+    domain.refuse(key -> key.equals("k1") ? "value-too-large" : "");
+    assertThat(run(source).code()).isEqualTo(ExitCode.FAILED);
+    domain.refuse(key -> "");
+    domain.expireIdempotencyKeys();
     Path state = directory.resolve("in.jsonl.ringo-import");
-    String attempts = "{\"sent\":1}\n{\"sent\":" + System.currentTimeMillis() / 1000 + "}\n";
-    Files.writeString(state, Files.readString(state) + attempts);
-    assertThat(warningsOf(source, "0 items, 5")).contains("will be duplicated");
+    String attempts = "\n{\"sent\":1}\n{\"sent\":" + System.currentTimeMillis() / 1000 + "}\n";
+    Files.writeString(state, Files.readAllLines(state).get(0) + attempts);
+
+    assertThat(run(source).err()).contains("line 1 is already in d", "too long ago");
+    CommandRun resumed = run(source, "--duplicates", "skip");
+    assertThat(resumed.out()).isEqualTo("imported: 1 items, 5 in total\n");
+    assertThat(resumed.warnings()).contains("skipped 4 items");
+    assertThat(domain.stored()).containsExactlyInAnyOrderElementsOf(ALL);
+  }
+
+  @Test
+  void aLostStateFileStoresNothingTwice() throws IOException {
+    Path source = file("in.jsonl", LINES);
+    assertThat(run(source).code()).isZero();
+    Files.delete(directory.resolve("in.jsonl.ringo-import"));
+    Files.writeString(source, LINES + "{\"key\":\"k0\",\"text\":\"new\"}\n");
+
+    assertThat(run(source).err()).contains("line 1 is already in d", "no state file");
+    assertThat(run(source, "--duplicates=skip").out()).isEqualTo("imported: 1 items, 6 in total\n");
+    assertThat(run(source).out()).isEqualTo("imported: 0 items, 6 in total\n");
+    assertThat(domain.stored()).hasSize(6).endsWith("k0=new");
+  }
+
+  @Test
+  void aFirstImportNeedsNoPermissionToRead() throws IOException {
+    gateway.on("GET /mon/data/d/k0", 403, "{\"code\":\"forbidden\",\"message\":\"No.\"}");
+    assertThat(warningsOf(file("in.jsonl", LINES), "5 items, 5")).contains("cannot check whether");
+  }
+
+  @Test
+  void aRetryKeepsTheOrderOfAKeysValues() throws IOException {
+    Iterator<String> codes = List.of("busy").iterator();
+    domain.refuse(key -> codes.hasNext() ? codes.next() : "");
+    assertThat(run(file("a.csv", "key,value\nk,1\nk,2\nk,3\n")).code()).isZero();
+    assertThat(domain.stored()).containsExactly("k=1", "k=2", "k=3");
   }
 
   @Test
@@ -331,7 +367,7 @@ final class ImportCommandTest {
     assertThat(run(file).code()).isZero();
     Files.delete(directory.resolve("a.jsonl.ringo-import"));
     Files.writeString(file, LINES.replace("v4", "w4"));
-    assertThat(run(file).out()).isEqualTo("imported: 5 items, 5 in total\n");
+    assertThat(run(file, "--duplicates=store").out()).isEqualTo("imported: 5 items, 5 in total\n");
     assertThat(domain.stored()).hasSize(10).startsWith("k0=v0").endsWith("k3=v3", "k4=w4");
   }
 

@@ -101,7 +101,7 @@ final class BackupIT {
         assertThat(check.awaitExit()).as(check.err()).isZero();
         Launcher get = run(cluster, "table", "get", "sessions", "a");
         assertThat(get.awaitExit()).isZero();
-        assertThat(get.out()).isEqualTo("Ada\n");
+        assertThat(get.out()).isEqualTo("Ada");
       }
     }
   }

@@ -1,7 +1,8 @@
 package dev.ringo.http.gateway.data;
 
-import com.fasterxml.jackson.core.Base64Variant;
-import com.fasterxml.jackson.core.Base64Variants;
+import com.fasterxml.jackson.jr.ob.JSON;
+import java.util.Arrays;
+import java.util.Base64;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -29,7 +30,6 @@ public record JsonItem(byte[] key, byte[] value, Optional<String> idempotencyKey
               StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
           .build();
 
-  private static final Base64Variant BASE64 = Base64Variants.MIME_NO_LINEFEEDS.withPaddingAllowed();
 
   private static final Set<String> FIELDS =
       Set.of("key", "path", "value", "text", "idempotency_key");
@@ -82,21 +82,37 @@ public record JsonItem(byte[] key, byte[] value, Optional<String> idempotencyKey
   private static byte[] bytes(String field, JsonParser parser) throws IOException {
     try {
       return switch (field) {
-        case "value" -> parser.getBinaryValue(BASE64);
+        case "value" -> base64(parser.getText());
         case "path" -> PercentEncoding.decodeText(parser.getText());
         default -> Codec.utf8().encode(parser.getText());
       };
     } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException(
-          field.equals("value") ? "'value' must be base64: use 'text' for plain text" : NO_OBJECT,
-          e);
+      throw new IllegalArgumentException(NO_OBJECT, e);
     } catch (CodecException e) {
       throw new IllegalArgumentException(
           "an unpaired surrogate cannot be encoded as UTF-8; pass the bytes as 'path' and"
               + " 'value'",
           e);
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("in 'path', '%' must be followed by two hex digits", e);
+      throw new IllegalArgumentException(
+          field.equals("value")
+              ? "'value' must be base64: use 'text' for plain text"
+              : "in 'path', '%' must be followed by two hex digits",
+          e);
     }
+  }
+
+  /**
+   * Decodes base64 with optional padding and line breaks. Refuses spaces and unused bits (RFC 4648,
+   * section 3.5), which no encoder writes: they are signs of plain text.
+   */
+  private static byte[] base64(String text) {
+    String digits = text.replace("\n", "").replace("\r", "");
+    byte[] bytes = Base64.getDecoder().decode(digits);
+    int groups = bytes.length / 3;
+    byte[] rest = Arrays.copyOfRange(bytes, 3 * groups, bytes.length);
+    String canonical = Base64.getEncoder().withoutPadding().encodeToString(rest);
+    require(digits.startsWith(canonical, 4 * groups), "unused bits are set");
+    return bytes;
   }
 }

@@ -1,11 +1,16 @@
 package dev.ringo.node.bulk.parquet;
 
+import com.fasterxml.jackson.core.JsonToken;
+import dev.ringo.client.CodecException;
+import java.util.Optional;
+import dev.ringo.client.Codec;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.node.cli.Json;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -62,29 +67,43 @@ public record Column(String name, Type type) {
                                 .collect(Collectors.joining(", ")))));
   }
 
-  /** Returns the field's value in a parsed JSON object, or null. */
-  Object in(Object json) {
-    if (json instanceof Map<?, ?> fields && fields.containsKey(name)) {
-      return fields.get(name);
+  /** Returns the field's value in an object; JSON's null if it is absent. */
+  JsonValue in(JsonValue object) {
+    if (object.fields().containsKey(name)) {
+      return object.fields().get(name);
     }
-    Object found = json;
+    JsonValue found = object;
     for (String field : name.split("\\.", -1)) {
-      found = found instanceof Map<?, ?> fields ? fields.get(field) : null;
+      found = found.fields().getOrDefault(field, JsonValue.NULL);
     }
     return found;
   }
 
-  /** Whether a value fits the type of the column. All values can be written as text. */
-  boolean accepts(Object value) {
-    return switch (type) {
-      case TEXT -> true;
-      case LONG -> value instanceof Integer || value instanceof Long;
-      case DOUBLE -> value instanceof Number;
-      case BOOLEAN -> value instanceof Boolean;
-    };
+  /** Returns UTF-8 bytes, a Long, a Double or a Boolean; empty if that would change the value. */
+  Optional<?> convert(JsonValue value) {
+    String text = value.text().toString();
+    JsonToken token = value.token();
+    try {
+      return switch (type) {
+        case TEXT -> Optional.of(Codec.utf8().encode(text));
+        case LONG -> token.isNumeric() ? Optional.of(Long.valueOf(text)) : Optional.empty();
+        case DOUBLE -> token.isNumeric() ? toDouble(text) : Optional.empty();
+        case BOOLEAN -> token.isBoolean() ? Optional.of(Boolean.valueOf(text)) : Optional.empty();
+      };
+    } catch (CodecException | NumberFormatException e) {
+      // An unpaired surrogate, a fraction, or a number out of range.
+      return Optional.empty();
+    }
   }
 
-  static String text(Object value) {
-    return value instanceof Map || value instanceof List ? Json.text(value) : value.toString();
+  /** Returns the nearest double if it has all the digits of the number, as it does for 0.1. */
+  private static Optional<Double> toDouble(String text) {
+    double nearest = Double.parseDouble(text);
+    BigDecimal number = new BigDecimal(text);
+    MathContext digits = new MathContext(number.precision(), RoundingMode.HALF_EVEN);
+    boolean isSame =
+        BigDecimal.valueOf(nearest).compareTo(number) == 0
+            || new BigDecimal(nearest, digits).compareTo(number) == 0;
+    return isSame ? Optional.of(nearest) : Optional.empty();
   }
 }

@@ -1,5 +1,6 @@
 package dev.ringo.node.bulk.parquet;
 
+import java.util.Optional;
 import static org.apache.parquet.schema.LogicalTypeAnnotation.stringType;
 import static org.apache.parquet.schema.LogicalTypeAnnotation.timestampType;
 
@@ -7,10 +8,8 @@ import dev.ringo.client.Codec;
 import dev.ringo.client.CodecException;
 import dev.ringo.format.EntryId;
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.node.cli.Json;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +45,7 @@ public final class ParquetFile implements Closeable {
    *
    * @param json the parsed value if columns come from it, or else null
    */
-  private record Row(EntryId id, byte[] key, byte[] value, Object json) {}
+  private record Row(EntryId id, byte[] key, byte[] value, JsonValue json) {}
 
   private final List<Column> columns;
   private final boolean isBinary;
@@ -146,16 +145,10 @@ public final class ParquetFile implements Closeable {
   }
 
   /** Parses a value. A value that is not a JSON object has no columns. */
-  private Object parse(byte[] value) {
-    try {
-      if (Json.parse(new String(value, StandardCharsets.UTF_8)) instanceof Map<?, ?> fields) {
-        return fields;
-      }
-    } catch (IOException e) {
-      // The value is counted below.
-    }
-    typeMismatches++;
-    return Map.of();
+  private JsonValue parse(byte[] value) {
+    Optional<JsonValue> object = JsonValue.parseObject(value);
+    typeMismatches += object.isEmpty() ? 1 : 0;
+    return object.orElse(JsonValue.NULL);
   }
 
   /**
@@ -199,10 +192,11 @@ public final class ParquetFile implements Closeable {
         field(VALUE, index, () -> out.addBinary(Binary.fromConstantByteArray(row.value())));
       }
       for (Column column : columns) {
-        Object found = column.in(row.json());
-        if (found != null && column.accepts(found)) {
-          field(column.name(), index, () -> add(column.type(), found));
-        } else if (found != null) {
+        JsonValue found = column.in(row.json());
+        Optional<?> cell = found.isNull() ? Optional.empty() : column.convert(found);
+        if (cell.isPresent()) {
+          field(column.name(), index, () -> add(column.type(), cell.get()));
+        } else if (!found.isNull()) {
           typeMismatches++;
         }
         index++;
@@ -218,7 +212,7 @@ public final class ParquetFile implements Closeable {
 
     private void add(Column.Type type, Object value) {
       switch (type) {
-        case TEXT -> out.addBinary(Binary.fromString(Column.text(value)));
+        case TEXT -> out.addBinary(Binary.fromConstantByteArray((byte[]) value));
         case LONG -> out.addLong(((Number) value).longValue());
         case DOUBLE -> out.addDouble(((Number) value).doubleValue());
         case BOOLEAN -> out.addBoolean((Boolean) value);

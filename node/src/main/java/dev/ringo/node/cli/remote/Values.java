@@ -1,11 +1,11 @@
 package dev.ringo.node.cli.remote;
 
+import dev.ringo.node.cli.StandardOutput;
 import dev.ringo.httpclient.ReadException;
 import dev.ringo.httpclient.ValueListDecoder;
 import dev.ringo.node.cli.CommandFailure;
 import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -17,16 +17,26 @@ final class Values {
 
   private Values() {}
 
-  /** Copies values in the format {@code <decimal length> ok <bytes>}, each to a line. */
-  static void copy(InputStream from, OutputStream out) throws IOException {
+  /** Copies values in the format {@code <decimal length> ok <bytes>}, each to a line. A key's only
+   * value gets no line feed in a file or pipe. */
+  static void copy(BufferedInputStream from, OutputStream out) throws IOException {
     ValueListDecoder values = new ValueListDecoder(from);
     try {
-      while (values.transferNext(out)) {
-        out.write('\n');
+      for (boolean isFirst = true; values.transferNext(out); isFirst = false) {
+        if (!isFirst || hasMore(from) || StandardOutput.isTerminal()) {
+          out.write('\n');
+        }
       }
     } catch (ReadException e) {
       throw CommandFailure.failed(e.failure().message());
     }
+  }
+
+  private static boolean hasMore(BufferedInputStream from) throws IOException {
+    from.mark(1);
+    boolean hasMore = from.read() >= 0;
+    from.reset();
+    return hasMore;
   }
 
   /** Copies lines of JSON. Fails unless the last line marks them as complete. */

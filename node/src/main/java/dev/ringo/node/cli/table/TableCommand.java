@@ -135,7 +135,7 @@ public final class TableCommand {
     try (InputStream body = request.body();
         OutputStream out = StandardOutput.open()) {
       body.transferTo(out);
-      if (!raw || json.isEnabled()) {
+      if (json.isEnabled() || (!raw && StandardOutput.isTerminal())) {
         out.write('\n');
       }
     }

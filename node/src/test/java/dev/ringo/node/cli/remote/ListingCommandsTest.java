@@ -150,7 +150,15 @@ final class ListingCommandsTest {
   @Test
   void aTimeRangeIsPassedToTheGateway() {
     gateway.on("GET /mon/data/d/k?since=2026-12-01T08%3A00%3A00Z&until=9", 200, "2 ok hi");
-    assertThat(run("get d k --since 2026-12-01T08:00:00Z --until 9").out()).isEqualTo("hi\n");
+    assertThat(run("get d k --since 2026-12-01T08:00:00Z --until 9").out()).isEqualTo("hi");
+  }
+
+  @Test
+  void oneValueIsWrittenExactlyAndSeveralAsLines() {
+    gateway.on("GET /mon/data/d/k", 200, "3 ok hi\n");
+    assertThat(run("get d k").out()).isEqualTo("hi\n");
+    gateway.on("GET /mon/data/d/k", 200, "0 ok 1 ok b");
+    assertThat(run("get d k").out()).isEqualTo("\nb\n");
   }
 
   @Test

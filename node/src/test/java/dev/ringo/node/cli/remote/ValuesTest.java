@@ -1,5 +1,6 @@
 package dev.ringo.node.cli.remote;
 
+import java.io.BufferedInputStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,7 +16,7 @@ final class ValuesTest {
 
   private static String read(String answer) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    Values.copy(new ByteArrayInputStream(answer.getBytes(StandardCharsets.UTF_8)), out);
+    Values.copy(new BufferedInputStream(new ByteArrayInputStream(answer.getBytes(StandardCharsets.UTF_8))), out);
     return out.toString(StandardCharsets.UTF_8);
   }
 

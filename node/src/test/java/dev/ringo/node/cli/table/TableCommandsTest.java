@@ -108,7 +108,7 @@ final class TableCommandsTest {
   @Test
   void aGetPrintsTheValue() {
     gateway.on("GET " + ITEM, 200, "Ada");
-    assertThat(run("get", "t", "k/1").out()).isEqualTo("Ada\n");
+    assertThat(run("get", "t", "k/1").out()).isEqualTo("Ada");
     assertThat(run("get", "t", "k/1", "--raw").out()).isEqualTo("Ada");
   }
 

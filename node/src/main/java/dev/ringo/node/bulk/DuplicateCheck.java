@@ -1,0 +1,138 @@
+package dev.ringo.node.bulk;
+
+import dev.ringo.format.Digests;
+import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.httpclient.ValueListDecoder;
+import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.ExitCode;
+import dev.ringo.node.cli.remote.Request;
+import dev.ringo.node.cli.remote.Retries;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import dev.ringo.node.cli.remote.Paths;
+
+/**
+ * Looks up items that an earlier run of an import may have stored, when idempotency keys cannot
+ * tell: they have expired, or were lost with the state file. An equal value may also be a
+ * legitimate repetition, so the user decides what happens to it.
+ */
+final class DuplicateCheck {
+
+  /** What to do with an item whose key already has its value. */
+  enum Policy {
+    FAIL,
+    SKIP,
+    STORE
+  }
+
+  /** How long an import relies on an idempotency key: ten minutes, less a margin. */
+  private static final Duration DEDUPLICATION_WINDOW = Duration.ofMinutes(9);
+
+  private final Destination destination;
+  private final Policy policy;
+
+  /** The number of further items to look up. */
+  private int doubtful;
+
+  private boolean isResumed;
+
+  DuplicateCheck(Destination destination, Policy policy) {
+    this.destination = destination;
+    // Setting a table's key again creates no duplicate.
+    this.policy = destination.isTable() ? Policy.STORE : policy;
+    this.doubtful = this.policy == Policy.SKIP ? Importer.BATCH_ITEMS : 0;
+  }
+
+  /** Whether the idempotency keys of a request may have expired. */
+  static boolean isExpired(Instant sent) {
+    return Duration.between(sent, Instant.now()).abs().compareTo(DEDUPLICATION_WINDOW) > 0;
+  }
+
+  /** Checks the first item, because a lost state file looks like a first run. */
+  void onMissingState() {
+    doubtful = Math.max(doubtful, 1);
+  }
+
+  /** Checks the items that may have been in flight when the import was interrupted. */
+  void onExpiredRequest() {
+    doubtful = Importer.BATCH_ITEMS;
+    isResumed = true;
+  }
+
+  /** Whether to skip the next item. Fails if it may be a duplicate and no policy was chosen. */
+  boolean skips(Item item) throws IOException {
+    if (policy == Policy.STORE || doubtful == 0) {
+      return false;
+    }
+    doubtful--;
+    if (!isStored(item)) {
+      return false;
+    } else if (policy == Policy.SKIP) {
+      doubtful = Importer.BATCH_ITEMS;
+      return true;
+    }
+    throw CommandFailure.temporary(
+        ("%s is already in %s, and %s: run the command with --duplicates skip to omit such items,"
+                + " or with --duplicates store to add them again")
+            .formatted(
+                item.name(),
+                destination.name(),
+                isResumed
+                    ? "the import was interrupted too long ago to tell whether it stored it"
+                    : "there is no state file of an earlier import"));
+  }
+
+  private boolean isStored(Item item) throws IOException {
+    boolean isRequired = isResumed || policy == Policy.SKIP;
+    try {
+      return isRequired ? new Retries().retry(() -> lookUp(item)) : lookUp(item);
+    } catch (CommandFailure e) {
+      if (e.exitCode() == ExitCode.NOT_FOUND) {
+        return false;
+      }
+      String message =
+          "cannot check whether %s is already stored (%s); --duplicates store omits the check"
+              .formatted(item.name(), e.getMessage());
+      if (isRequired) {
+        throw CommandFailure.temporary(message);
+      }
+      // A token may have permission to append but not to read.
+      System.err.println("ringo import: " + message);
+      return false;
+    }
+  }
+
+  private boolean lookUp(Item item) throws IOException {
+    MessageDigest digest = Digests.sha256();
+    String path = Paths.domain(destination.name()) + "/" + PercentEncoding.encode(item.key());
+    Request request = destination.gateway().get(path);
+    try (OutputStream hashed = new DigestOutputStream(OutputStream.nullOutputStream(), digest)) {
+      if (item.file().isPresent()) {
+        Files.copy(item.file().get(), hashed);
+      }
+      byte[] expected = digest.digest(item.value());
+      try (InputStream body = new BufferedInputStream(request.body())) {
+        ValueListDecoder values = new ValueListDecoder(body);
+        while (values.transferNext(hashed)) {
+          if (Arrays.equals(digest.digest(), expected)) {
+            return true;
+          }
+        }
+      } catch (IOException e) {
+        throw CommandFailure.temporary(CommandFailure.reason(e));
+      }
+    }
+    if (request.header("Ringo-Incomplete") != null) {
+      throw CommandFailure.failed("missing nodes may have more values of its key");
+    }
+    return false;
+  }
+}
