@@ -51,6 +51,27 @@ groups:
         annotations:
           summary: The disk of {{ $labels.instance }} has I/O errors or unrepaired corruption.
           runbook: docs/run/damaged-data.md
+      - alert: RingoCertificateExpiresSoon
+        expr: min(ringo_cluster_certificate_remaining_seconds) < 14 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The certificate of a node expires within two weeks.
+          runbook: docs/run/certificates.md
+      - alert: RingoCertificateExpires
+        expr: min(ringo_cluster_certificate_remaining_seconds) < 86400
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The certificate of a node has expired, or expires within a day.
+          runbook: docs/run/certificates.md
+      - alert: RingoBackupTooOld
+        expr: min(abs(ringo_cluster_backup_age_seconds)) > 36 * 3600
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: No backup has succeeded in the last 36 hours.
+          runbook: docs/run/backup.md
       - alert: RingoRequestsFail
         expr: >-
           sum(rate(ringo_http_request_duration_seconds_count{code=~"408|5.."}[5m]))

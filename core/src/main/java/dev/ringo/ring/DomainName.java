@@ -1,6 +1,7 @@
 package dev.ringo.ring;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 
 /**
  * The name of a domain: 1 to 1,024 bytes of any value, held as the Latin-1 string of these bytes.
@@ -54,6 +55,17 @@ public record DomainName(String latin1) {
   public DomainName baseName() {
     int end = baseNameLength(latin1);
     return end == latin1.length() ? this : new DomainName(latin1.substring(0, end));
+  }
+
+  /** Returns the greatest possible name before this one, after which a listing starts with it. */
+  public Optional<DomainName> previousInOrder() {
+    String name = baseName().latin1();
+    char last = name.charAt(name.length() - 1);
+    String head = name.substring(0, name.length() - 1);
+    String padding = String.valueOf((char) 0xff).repeat(MAX_BYTES - name.length());
+    return Optional.of(last == 0 ? head : head + (char) (last - 1) + padding)
+        .filter(before -> !before.isEmpty())
+        .map(DomainName::new);
   }
 
   private static int baseNameLength(String latin1) {

@@ -26,6 +26,13 @@ public record Advice(String works, String todo, String command, String page) {
           "./ringo scrub",
           "run/damaged-data");
 
+  static final Advice RENEW =
+      new Advice(
+          "Open connections continue. Clients and other nodes cannot open new ones to this node.",
+          "Replace tls.key and tls.crt, or rotate the CA if it has expired. No restart is needed.",
+          "openssl x509 -noout -enddate -in DIRECTORY/tls.crt",
+          "run/certificates");
+
   static final Advice REPORT =
       new Advice(
           ALL,

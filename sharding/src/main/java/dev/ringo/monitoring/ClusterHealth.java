@@ -1,10 +1,9 @@
 package dev.ringo.monitoring;
 
 import dev.ringo.catalog.CatalogEntry;
-import dev.ringo.ring.DomainName;
-import java.util.function.Supplier;
 import dev.ringo.cluster.MissingNode;
 import dev.ringo.monitoring.NodeHealth.CatchUpProgress;
+import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeName;
 import java.time.Instant;
 import java.util.Comparator;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
@@ -32,6 +32,7 @@ import java.util.stream.Stream;
  * @param missingNodes current or former members that are gone without having left gracefully
  * @param onDisk whether any responding node has a disk
  * @param badSince when each unhealthy state was first entered on any node
+ * @param certificate the first to expire among the nodes that responded; empty without TLS
  */
 public record ClusterHealth(
     int targetReplicas,
@@ -59,7 +60,8 @@ public record ClusterHealth(
     Map<State, Instant> badSince,
     Outage outage,
     IndexProgress index,
-    RebuildProgress rebuild) {
+    RebuildProgress rebuild,
+    Optional<CertificateExpiry> certificate) {
 
   /** The states, from good to bad. */
   public enum State {
@@ -67,6 +69,8 @@ public record ClusterHealth(
     OK("ok"),
     /** All data can be read and written, but replicas are missing or damaged. */
     UNDER_REPLICATED("under-replicated"),
+    /** A node's certificate has expired, so clients and nodes cannot connect to it. */
+    CERTIFICATE_EXPIRED("certificate expired"),
     /** All data can be read, but some nodes reject writes. */
     READ_ONLY("read-only"),
     /** Some domains cannot be read or written. */
@@ -159,9 +163,11 @@ public record ClusterHealth(
         badSince(reports),
         reports.stream()
             .map(NodeHealth::outage)
-            .reduce(new Outage(lostTables, List.of(), List.of(), false), Outage::plus),
+            .reduce(new Outage(lostTables, List.of(), List.of(), false,
+        0), Outage::plus),
         reports.stream().map(NodeHealth::index).reduce(IndexProgress.NONE, IndexProgress::plus),
-        RebuildProgress.sum(reports.stream().map(NodeHealth::rebuild).toList()));
+        RebuildProgress.sum(reports.stream().map(NodeHealth::rebuild).toList()),
+        reports.stream().flatMap(report -> report.certificate().stream()).min(Comparator.comparing(CertificateExpiry::time)));
   }
 
   /** Returns the names that {@code ringo forget} accepts. */
@@ -189,6 +195,9 @@ public record ClusterHealth(
 
   /** Returns the time when a bad state began, as far as the nodes that answered know. */
   public Optional<Instant> since() {
+    if (state() == State.CERTIFICATE_EXPIRED) {
+      return certificate.map(CertificateExpiry::time);
+    }
     State state = state() == State.UNAVAILABLE ? State.SOME_UNAVAILABLE : state();
     Optional<Instant> lastLoss =
         missingNodes.stream().map(MissingNode::since).max(Comparator.naturalOrder());

@@ -214,7 +214,8 @@ final class HealthAggregator {
         incomplete.isEmpty() ? AbsentChunks.NONE : incompleteIds.snapshot(),
         Outage.NONE,
         index,
-        rebuild.sample(refreshedNanos));
+        rebuild.sample(refreshedNanos),
+        Optional.empty());
   }
 
   private int misplacedOwners() {

@@ -1,26 +1,27 @@
 package dev.ringo.monitoring;
 
-import dev.ringo.cluster.Membership;
-import dev.ringo.ring.NodeId;
-import java.util.Map;
-import akka.cluster.typed.Cluster;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.typed.Cluster;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.Membership;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.StoreHealth;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.ControlMessage;
+import dev.ringo.rpc.tls.Certificates;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -99,6 +100,7 @@ public final class HealthHost {
   private final LocalReplicaInventory local;
   private final Catalog catalog;
   private final StoreHealth store;
+  private final Optional<Certificates> certificates;
   private final LaggingReplicas lagging = new LaggingReplicas();
   private final BadStateTimes badSince = new BadStateTimes();
   private final Cached<NodeHealth> health = new Cached<>(this::sum);
@@ -109,6 +111,7 @@ public final class HealthHost {
     view = ClusterView.get(system);
     local = LocalReplicaInventory.get(system);
     catalog = Catalog.get(system);
+    certificates = Certificates.of(system.settings().config());
     store = StoreHealth.get(system);
     long storeId = Membership.storeOf(Cluster.get(system).selfMember().getRoles()).orElse(0L);
     ownStore = Map.of(view.self().orElseThrow().id(), storeId);
@@ -182,7 +185,8 @@ public final class HealthHost {
     return now.with(
         badSince.update(now.badStates(), Instant.now()),
         isCompared ? totals.outdated() : OutdatedReplicas.UNKNOWN,
-        totals.outage(view));
+        totals.outage(view),
+        certificates.map(tls -> CertificateExpiry.of(view.self().orElseThrow(), tls.expiry(), Instant.now())));
   }
 
   private final class LocalSource implements HealthSource {

@@ -10,6 +10,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -32,6 +33,7 @@ import java.util.Set;
  * @param badSince when this node entered each of its current unhealthy states
  * @param complete the known chunks that are not counted in {@code incomplete}; none if that is 0
  * @param rebuild the replicas of the represented chunks that are still to be copied
+ * @param certificate empty without TLS
  */
 public record NodeHealth(
     long known,
@@ -53,7 +55,8 @@ public record NodeHealth(
     AbsentChunks complete,
     Outage outage,
     IndexProgress index,
-    RebuildProgress rebuild)
+    RebuildProgress rebuild,
+    Optional<CertificateExpiry> certificate)
     implements ControlMessage {
 
   public static final int MAX_MOVING = 20;
@@ -61,6 +64,7 @@ public record NodeHealth(
   /** Nodes of earlier releases report no progress. */
   public NodeHealth {
     complete = Objects.requireNonNullElse(complete, AbsentChunks.NONE);
+    certificate = Objects.requireNonNullElse(certificate, Optional.empty());
     outage = Objects.requireNonNullElse(outage, Outage.NONE);
     index = Objects.requireNonNullElse(index, IndexProgress.NONE);
     rebuild = Objects.requireNonNullElse(rebuild, RebuildProgress.NONE);
@@ -81,7 +85,7 @@ public record NodeHealth(
     return states;
   }
 
-  NodeHealth with(Map<State, Instant> times, OutdatedReplicas replicas, Outage current) {
+  NodeHealth with(Map<State, Instant> times, OutdatedReplicas replicas, Outage current, Optional<CertificateExpiry> expiry) {
     return new NodeHealth(
         known,
         chunks,
@@ -102,7 +106,8 @@ public record NodeHealth(
         complete,
         current,
         index,
-        rebuild);
+        rebuild,
+        expiry);
   }
 
   /** A replica that is catching up, with the number of entries it has and is missing. */

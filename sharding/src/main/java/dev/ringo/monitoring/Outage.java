@@ -2,6 +2,7 @@ package dev.ringo.monitoring;
 
 import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.Voter;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
@@ -13,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import dev.ringo.membership.KnownNode;
+
 /**
  * What an operator needs to know to continue without lost nodes.
  *
@@ -23,10 +24,12 @@ import dev.ringo.membership.KnownNode;
  * @param forgotten the names of the forgotten nodes that have not returned
  * @param hasUnseenNodes whether a node has been missing since all nodes started, so that its
  *     domains may be unknown
+ * @param forgetVersion changes whenever a node is forgotten, but not when it returns; 0 before
  */
-public record Outage(List<DomainName> tables, List<AwaitedStore> awaited, List<String> forgotten, boolean hasUnseenNodes) {
+public record Outage(List<DomainName> tables, List<AwaitedStore> awaited, List<String> forgotten, boolean hasUnseenNodes, long forgetVersion) {
 
-  public static final Outage NONE = new Outage(List.of(), List.of(), List.of(), false);
+  public static final Outage NONE = new Outage(List.of(), List.of(), List.of(), false,
+        0);
 
   private static final int MAX_TABLES = 100;
 
@@ -61,7 +64,8 @@ public record Outage(List<DomainName> tables, List<AwaitedStore> awaited, List<S
             .flatMap(store -> awaited(store, view).stream())
             .toList(),
         view.forgottenNodes(),
-        view.mayBeMissingDomains(1));
+        view.mayBeMissingDomains(1),
+        view.known().forgetVersion());
   }
 
   /** Omits forgotten stores, and those that are listed as missing for as long as they are down. */
@@ -94,7 +98,8 @@ public record Outage(List<DomainName> tables, List<AwaitedStore> awaited, List<S
         concat(tables, other.tables),
         concat(awaited, other.awaited),
         concat(forgotten, other.forgotten),
-        hasUnseenNodes || other.hasUnseenNodes);
+        hasUnseenNodes || other.hasUnseenNodes,
+        Math.max(forgetVersion, other.forgetVersion));
   }
 
   private static <T> List<T> concat(List<T> first, List<T> second) {

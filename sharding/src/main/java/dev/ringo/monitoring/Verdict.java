@@ -16,7 +16,7 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
   }
 
   static Verdict on(ClusterHealth health) {
-    Verdict verdict = worst(health);
+    Verdict verdict = worst(health).withCertificate(health.certificate());
     if (health.missingNodes().isEmpty()) {
       return verdict;
     }
@@ -24,6 +24,17 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
         verdict.state(),
         verdict.advice().orElseGet(() -> Advice.restart(health)),
         verdict.summary() + " Missing: " + names(health.missingNodes()));
+  }
+
+  private Verdict withCertificate(Optional<CertificateExpiry> certificate) {
+    Optional<String> warning = certificate.flatMap(CertificateExpiry::warning);
+    if (warning.isEmpty()) {
+      return this;
+    }
+    boolean isWorst = certificate.orElseThrow().hasPassed() && state.compareTo(State.CERTIFICATE_EXPIRED) < 0;
+    return isWorst
+        ? new Verdict(State.CERTIFICATE_EXPIRED, Advice.RENEW, warning.get() + " " + summary)
+        : new Verdict(state, advice, summary + " " + warning.get());
   }
 
   private static String names(List<?> nodes) {

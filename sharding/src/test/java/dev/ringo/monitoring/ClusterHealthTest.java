@@ -46,7 +46,8 @@ final class ClusterHealthTest {
         AbsentChunks.NONE,
         Outage.NONE,
         IndexProgress.NONE,
-        RebuildProgress.NONE);
+        RebuildProgress.NONE,
+        Optional.empty());
   }
 
   private static NodeHealth on(Report disk) {
@@ -70,7 +71,8 @@ final class ClusterHealthTest {
         AbsentChunks.NONE,
         Outage.NONE,
         IndexProgress.NONE,
-        RebuildProgress.NONE);
+        RebuildProgress.NONE,
+        Optional.empty());
   }
 
   private static NodeHealth catchingUp(int replicas, long behind) {
@@ -99,7 +101,8 @@ final class ClusterHealthTest {
         AbsentChunks.NONE,
         Outage.NONE,
         IndexProgress.NONE,
-        RebuildProgress.NONE);
+        RebuildProgress.NONE,
+        Optional.empty());
   }
 
   private static MemberReport member(int number, boolean reachable, Optional<NodeHealth> health) {
@@ -185,7 +188,8 @@ final class ClusterHealthTest {
             AbsentChunks.NONE,
             Outage.NONE,
             IndexProgress.NONE,
-            RebuildProgress.NONE);
+            RebuildProgress.NONE,
+        Optional.empty());
     NodeHealth other = of(1, 0, 0, 0);
     assertThat(health(forced, other, other).state()).isEqualTo(State.OK);
     MissingNode missing = new MissingNode("b", Instant.EPOCH);
@@ -210,7 +214,8 @@ final class ClusterHealthTest {
             AbsentChunks.NONE,
             Outage.NONE,
             IndexProgress.NONE,
-            RebuildProgress.NONE);
+            RebuildProgress.NONE,
+        Optional.empty());
     says(
         health(forced, misses, other),
         State.UNDER_REPLICATED,
@@ -243,7 +248,8 @@ final class ClusterHealthTest {
             AbsentChunks.NONE,
             Outage.NONE,
             IndexProgress.NONE,
-            RebuildProgress.NONE);
+            RebuildProgress.NONE,
+        Optional.empty());
     ClusterHealth health =
         ClusterHealth.of(
             List.of(
@@ -294,7 +300,8 @@ final class ClusterHealthTest {
             AbsentChunks.NONE,
             Outage.NONE,
             IndexProgress.NONE,
-            RebuildProgress.NONE);
+            RebuildProgress.NONE,
+        Optional.empty());
     says(
         health(moves, of(9, 2, 0, 0)),
         State.OK,
@@ -331,8 +338,8 @@ final class ClusterHealthTest {
   private static ClusterHealth since(Map<State, Instant> one, Map<State, Instant> other) {
     return ClusterHealth.of(
         List.of(
-            member(0, true, Optional.of(of(1, 1, 1, 0).with(one, OutdatedReplicas.NONE, Outage.NONE))),
-            member(1, true, Optional.of(of(1, 0, 0, 0).with(other, OutdatedReplicas.NONE, Outage.NONE)))),
+            member(0, true, Optional.of(of(1, 1, 1, 0).with(one, OutdatedReplicas.NONE, Outage.NONE, Optional.empty()))),
+            member(1, true, Optional.of(of(1, 0, 0, 0).with(other, OutdatedReplicas.NONE, Outage.NONE, Optional.empty())))),
         List.of(new MissingNode("b", Instant.EPOCH.plusSeconds(7))));
   }
 

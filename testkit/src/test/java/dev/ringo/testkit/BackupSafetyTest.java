@@ -6,6 +6,7 @@ import dev.ringo.node.Main;
 import dev.ringo.reader.DomainReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -60,6 +62,12 @@ final class BackupSafetyTest {
     Stream.of(keys).forEach(key -> ringo(cluster, "put", domain, key, key));
   }
 
+  private static String get(String path) throws IOException {
+    try (InputStream reply = first.node(0).gateway().resolve(path).toURL().openStream()) {
+      return new String(reply.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
   private List<Path> files(String folder) throws IOException {
     try (Stream<Path> files = Files.list(target.resolve(folder))) {
       return files.toList();
@@ -78,6 +86,12 @@ final class BackupSafetyTest {
     ringo(first, "put", "archive", "wednesday", "3");
     assertThat(ringo(first, "backup", target, "--keep", 1)).contains(" 1 entries read");
     assertThat(files("backups")).hasSize(1);
+    Awaitility.await()
+        .untilAsserted(
+            () -> {
+              assertThat(get("/mon/ring/health")).containsPattern("\"age_seconds\":\\d{1,2}}");
+              assertThat(get("/metrics")).containsPattern("backup_age_seconds \\d{1,2}\\.0");
+            });
     assertThat(ringo(second, "restore", target, "archive")).contains("3 entries");
     assertThat(ringo(second, "get", "archive", "monday")).isEqualTo("monday\n");
   }

@@ -25,6 +25,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
@@ -112,6 +113,12 @@ public final class Metrics {
           health -> health.rebuild().bytesPerSecond(),
           gauge("ringo_cluster_rebuild_remaining_seconds", "Time left, NaN without progress"),
           health -> secondsLeft(health.rebuild()));
+
+  private final Gauge certificateRemaining =
+      gauge("ringo_cluster_certificate_remaining_seconds", "Time until the first certificate of a node expires, +Inf without TLS");
+
+  private final Gauge backupAge =
+      gauge("ringo_cluster_backup_age_seconds", "Time since the start of the last backup without errors, +Inf if none is known");
 
   private final Map<Gauge, ToDoubleFunction<NodeStats>> nodeGauges =
       Map.of(
@@ -209,9 +216,15 @@ public final class Metrics {
   }
 
   /** Replies in the format that the request accepts: the one of Prometheus or OpenMetrics. */
-  CompletionStage<HttpResponse> reply(Call call, Duration timeout) {
+  CompletionStage<HttpResponse> reply(Call call, CompletionStage<Optional<Instant>> lastBackup, Duration timeout) {
     return client
         .health(timeout)
+        .thenCombine(
+            lastBackup,
+            (health, backup) -> {
+              backupAge.set(backup.map(time -> (double) LastBackup.ageOf(time)).orElse(Double.POSITIVE_INFINITY));
+              return health;
+            })
         .thenCombine(
             client.thisNode(timeout),
             (health, node) -> {
@@ -228,6 +241,7 @@ public final class Metrics {
         state.setFalse(each.label());
       }
     }
+    certificateRemaining.set(health.certificate().map(first -> (double) first.secondsLeft()).orElse(Double.POSITIVE_INFINITY));
     clusterGauges.forEach((gauge, value) -> gauge.set(value.applyAsDouble(health)));
     progressGauges.forEach((gauge, value) -> gauge.set(value.applyAsDouble(health)));
     node.ifPresent(

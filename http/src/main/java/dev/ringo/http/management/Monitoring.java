@@ -17,11 +17,13 @@ import dev.ringo.http.exchange.Route;
 import dev.ringo.http.exchange.Timeouts;
 import dev.ringo.monitoring.LoadSpan;
 import dev.ringo.rpc.tls.CertificateAuthority;
+import dev.ringo.rpc.tls.Certificates;
 import dev.ringo.rpc.tls.Invitation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +39,8 @@ public final class Monitoring {
   private final Status status;
   private final Metrics metrics;
   private final String certificates;
+  private final Optional<Certificates> tls;
+  private final LastBackup lastBackup;
   private final Console console = new Console();
 
   /**
@@ -49,6 +53,8 @@ public final class Monitoring {
     this.metrics = metrics;
     this.replicas = new ReplicaRequests(client);
     this.certificates = config.getString("ringo.tls.directory");
+    this.tls = Certificates.of(config);
+    this.lastBackup = new LastBackup(client);
     boolean isOpen = certificates.isEmpty() || !hasTokens;
     this.status = new Status(client, config.getBoolean("ringo.tls.insecure") && isOpen);
   }
@@ -57,7 +63,7 @@ public final class Monitoring {
     Duration timeout = call.timeout(Timeouts::monitoring);
     boolean detail = call.parameters().flag("detail");
     return switch (call.route()) {
-      case METRICS -> () -> metrics.reply(call, timeout);
+      case METRICS -> () -> metrics.reply(call, lastBackup.time(), timeout);
       case ALIVE -> Operation.reply(Replies.ALIVE);
       case READY -> () -> ready(timeout);
       case OPEN_API -> Operation.reply(Replies.OPEN_API);
@@ -71,7 +77,7 @@ public final class Monitoring {
         int spans = call.parameters().spans(span);
         yield () -> status.load(span, spans, timeout);
       }
-      case HEALTH -> () -> status.health(call.caller(), timeout);
+      case HEALTH -> () -> status.health(call.caller(), lastBackup.time(), timeout);
       case INVITATION -> Operation.reply(invitation(call));
       case LEAVE ->
           call.isGet()
@@ -111,6 +117,11 @@ public final class Monitoring {
   }
 
   private CompletionStage<HttpResponse> ready(Duration timeout) {
+    Optional<Instant> expired = tls.map(Certificates::expiry).filter(Instant.now()::isAfter);
+    if (expired.isPresent()) {
+      return CompletableFuture.completedFuture(
+          ErrorCode.UNAVAILABLE.reply("This node's certificate expired at " + expired.get() + ". Replace it."));
+    }
     return client
         .isReady(timeout)
         .thenApply(

@@ -1,6 +1,5 @@
 package dev.ringo.http.management;
 
-import java.util.LinkedHashMap;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCode;
 import dev.ringo.client.NodeReport;
@@ -11,6 +10,7 @@ import dev.ringo.http.exchange.Caller;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.maintenance.repair.Scrubber;
+import dev.ringo.monitoring.CertificateExpiry;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.ClusterHealth.Moving;
 import dev.ringo.monitoring.LoadReport;
@@ -24,9 +24,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
@@ -189,11 +191,11 @@ public record Status(RingoClient client, boolean isInsecure) {
   }
 
   /** Returns the health of the cluster, and names only domains that the caller may read. */
-  public CompletionStage<HttpResponse> health(Caller caller, Duration timeout) {
-    return client.health(timeout).thenApply(found -> Replies.ok(health(found, caller)));
+  public CompletionStage<HttpResponse> health(Caller caller, CompletionStage<Optional<Instant>> lastBackup, Duration timeout) {
+    return client.health(timeout).thenCombine(lastBackup, (found, backup) -> Replies.ok(health(found, backup, caller)));
   }
 
-  private Map<String, Object> health(ClusterHealth health, Caller caller) {
+  private Map<String, Object> health(ClusterHealth health, Optional<Instant> lastBackup, Caller caller) {
     Map<String, Object> reply = numbers(health);
     reply.put(
         "moving",
@@ -203,6 +205,8 @@ public record Status(RingoClient client, boolean isInsecure) {
             .toList());
     reply.put("index", health.index());
     reply.put("rebuild", rebuild(health.rebuild()));
+    health.certificate().ifPresent(first -> reply.put("certificate", certificate(first)));
+    lastBackup.ifPresent(time -> reply.put("backup", backup(time)));
     if (isInsecure) {
       reply.put("insecure", true);
     }
@@ -210,6 +214,14 @@ public record Status(RingoClient client, boolean isInsecure) {
     health.since().ifPresent(since -> reply.put("since", seconds(since)));
     health.advice().ifPresent(advice -> reply.put("advice", advice));
     return reply;
+  }
+
+  private static Map<String, Object> certificate(CertificateExpiry first) {
+    return Replies.object("node", first.node(), "expires", seconds(first.time()), "seconds_left", first.secondsLeft());
+  }
+
+  private static Map<String, Object> backup(Instant time) {
+    return Replies.object("time", seconds(time), "age_seconds", LastBackup.ageOf(time));
   }
 
   private static Map<String, Object> rebuild(RebuildProgress progress) {
@@ -231,6 +243,9 @@ public record Status(RingoClient client, boolean isInsecure) {
     }
     if (!health.outage().forgotten().isEmpty()) {
       fields.put("forgotten_nodes", health.outage().forgotten());
+    }
+    if (health.outage().forgetVersion() != 0) {
+      fields.put("forget_version", Long.toString(health.outage().forgetVersion()));
     }
     if (!health.forgettable().isEmpty()) {
       List<String> risks = RemovalSafety.risksOfForgetting(health, tables);

@@ -7,6 +7,7 @@ const HEADLINES = {
   ok: 'The cluster is healthy.',
   'node missing': 'All data is fully replicated, but a node is missing.',
   'under-replicated': 'All data is available, but some is under-replicated.',
+  'certificate expired': 'The certificate of a node has expired.',
   'read-only': 'All data can be read, but some nodes reject writes.',
   'some domains unavailable': 'Some domains cannot be read or written.',
   unavailable: 'No domain can be read or written.',
@@ -58,6 +59,7 @@ export function Health({ health }) {
       </div>
       <${Rebuild} rebuild=${health.rebuild} />
       <${Indexing} index=${health.index} />
+      ${health.backup && html`<p><b>Last good backup:</b> ${ago(health.backup.time)}.</p>`}
       ${state !== 'ok' && html`
         <dl>
           ${health.since && html`<dt>Since</dt><dd>${ago(health.since)}</dd>`}

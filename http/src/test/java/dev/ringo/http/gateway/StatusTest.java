@@ -1,6 +1,5 @@
 package dev.ringo.http.gateway;
 
-import dev.ringo.monitoring.Outage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.NodeReport;
@@ -10,6 +9,7 @@ import dev.ringo.monitoring.IndexProgress;
 import dev.ringo.monitoring.LoadReport;
 import dev.ringo.monitoring.NodeHealth;
 import dev.ringo.monitoring.NodeHealth.CatchUpProgress;
+import dev.ringo.monitoring.Outage;
 import dev.ringo.monitoring.OutdatedReplicas;
 import dev.ringo.monitoring.RebuildProgress;
 import dev.ringo.replica.StoreHealth.Report;
@@ -119,7 +119,8 @@ final class StatusTest {
             AbsentChunks.NONE,
             Outage.NONE,
             new IndexProgress(7, 2, 900, 4096),
-            new RebuildProgress(3, 1000, 40));
+            new RebuildProgress(3, 1000, 40),
+        Optional.empty());
     gateway.ringo.health = List.of(new MemberReport(A, true, false, true, Optional.of(health)));
     assertThat(gateway.get("/mon/ring/health").text().replace('"', '\''))
         .isEqualTo(

@@ -1,18 +1,19 @@
 package dev.ringo.http.management;
 
-import dev.ringo.http.exchange.Route;
-import dev.ringo.monitoring.Outage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.cluster.MissingNode;
+import dev.ringo.http.exchange.Route;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.IndexProgress;
+import dev.ringo.monitoring.Outage;
 import dev.ringo.monitoring.RebuildProgress;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class RemovalSafetyTest {
@@ -53,7 +54,8 @@ final class RemovalSafetyTest {
         Map.of(),
         outage,
         IndexProgress.NONE,
-        RebuildProgress.NONE);
+        RebuildProgress.NONE,
+        Optional.empty());
   }
 
   private String down() {
@@ -89,7 +91,8 @@ final class RemovalSafetyTest {
     missing = 0;
     unavailable = 3;
     assertThat(down()).contains("a majority of their replicas are lost: 3");
-    outage = new Outage(List.of(Route.TOKEN_TABLE), List.of(), List.of(), true);
+    outage = new Outage(List.of(Route.TOKEN_TABLE), List.of(), List.of(), true,
+        0);
     assertThat(down())
         .contains("last writes: ringo.tokens", "revoked token", "only on the missing nodes");
   }

@@ -182,7 +182,11 @@ final class Archiver {
               .map(gap -> gap.from().cursor())
               .collect(Collectors.joining(", "));
       String more = gaps.size() > MAX_NAMED ? " and " + (gaps.size() - MAX_NAMED) + " more" : "";
-      throw gaps.get(0).cause().withHint(" (at " + ranges + more + ")");
+      CommandFailure cause = gaps.get(0).cause();
+      if (cause.code().equals("incomplete")) {
+        cause = CommandFailure.failed("missing nodes may have more; restart or forget them");
+      }
+      throw cause.withHint(" (at " + ranges + more + ")");
     }
   }
 

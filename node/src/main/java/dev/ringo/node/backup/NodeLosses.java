@@ -1,13 +1,12 @@
 package dev.ringo.node.backup;
 
-import dev.ringo.node.cli.remote.Reply;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
+import dev.ringo.node.cli.remote.Reply;
 import dev.ringo.node.cli.remote.Retries;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /**
  * What the health of a cluster says about lost nodes and their consequences.
@@ -21,11 +20,10 @@ record NodeLosses(boolean hasAllNodes, String recoveries, String removalPaused) 
   static NodeLosses of(GatewayClient gateway) {
     try {
       Map<?, ?> health = new Retries().retry(() -> gateway.get(Paths.HEALTH).map());
-      List<?> forgotten = health.get("forgotten_nodes") instanceof List<?> all ? all : List.of();
       return new NodeLosses(
           List.of().equals(health.get("unreachable"))
               && List.of().equals(health.get("missing_nodes")),
-          forgotten.stream().map(String::valueOf).sorted().collect(Collectors.joining(",")),
+          Reply.text(health, "forget_version"),
           Reply.text(health, "removal_paused"));
     } catch (CommandFailure e) {
       return new NodeLosses(false, "unknown", "the health is unknown: " + e.getMessage());

@@ -4,6 +4,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import com.typesafe.config.Config;
 import dev.ringo.http.auth.TokenSettings;
+import dev.ringo.monitoring.CertificateExpiry;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.InvitedNode;
 import dev.ringo.node.server.tls.OwnCertificates;
@@ -13,7 +14,6 @@ import dev.ringo.rpc.tls.Invitation;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -29,7 +29,6 @@ public final class TlsBootstrap {
 
   private static final Logger LOG = LoggerFactory.getLogger(TlsBootstrap.class);
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
-  private static final Duration WARN_BEFORE = Duration.ofDays(14);
   private static final Duration WARN_INTERVAL = Duration.ofDays(1);
 
   private final Path directory;
@@ -137,10 +136,11 @@ public final class TlsBootstrap {
     } catch (IOException | RuntimeException e) {
       LOG.error("The certificate in {} cannot be renewed: {}", directory, e.toString());
     }
-    X509Certificate current = Certificates.in(directory).certificate();
-    Instant end = current.getNotAfter().toInstant();
+    Certificates certificates = Certificates.in(directory);
+    certificates.reload();
+    Instant end = certificates.expiry();
     Instant now = Instant.now();
-    if (now.plus(WARN_BEFORE).isAfter(end) && now.minus(WARN_INTERVAL).isAfter(warned)) {
+    if (now.plus(CertificateExpiry.WARN_BEFORE).isAfter(end) && now.minus(WARN_INTERVAL).isAfter(warned)) {
       warned = now;
       LOG.warn("The certificate in {} expires at {}: replace it", directory, end);
     }

@@ -82,7 +82,7 @@ final class ErasureCommandsTest {
   @Test
   void backupsAreUnknownAfterNodesWereForgotten() {
     gateway.on("GET /mon/table/ringo.backups", 200, "{\"end\":true}\n");
-    gateway.on("GET /mon/ring/health", 200, "{\"forgotten_nodes\":[\"n\"]}");
+    gateway.on("GET /mon/ring/health", 200, "{\"forget_version\":\"1\"}");
     assertThat(run("erase d k")).contains("unknown", "--confirm-targets");
     assertThat(run("erasures")).contains("unknown").doesNotContain("none");
   }

@@ -7,6 +7,7 @@ import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -105,6 +106,11 @@ public final class Certificates {
     return current().certificate();
   }
 
+  /** Returns when the certificate in use or one of its issuers expires. Reads no file. */
+  public Instant expiry() {
+    return loaded.expiry();
+  }
+
   public Signer signer() {
     KeyFiles.Loaded now = current();
     return new Signer(now.files().certificate(), now.key());
@@ -122,7 +128,8 @@ public final class Certificates {
     return loaded;
   }
 
-  private synchronized void reload() {
+  /** Loads the files if they have changed. Blocks. */
+  public synchronized void reload() {
     checkedNanos = System.nanoTime();
     try {
       KeyFiles files = KeyFiles.read(directory);

@@ -12,6 +12,8 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -49,8 +51,9 @@ record KeyFiles(Path directory, String certificate, String key, String authoriti
    *
    * @param certificate of the node itself, which comes first
    * @param context with the key and the trusted CAs
+   * @param expiry when the certificate, an intermediate one or their CA expires
    */
-  record Loaded(KeyFiles files, X509Certificate certificate, PrivateKey key, SSLContext context) {}
+  record Loaded(KeyFiles files, X509Certificate certificate, PrivateKey key, SSLContext context, Instant expiry) {}
 
   /** Parses the contents. The exception names the invalid file. */
   Loaded load() throws IOException {
@@ -63,12 +66,28 @@ record KeyFiles(Path directory, String certificate, String key, String authoriti
       KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
       keys.init(own, NO_PASSWORD);
       SSLContext context = SSLContext.getInstance("TLS");
+      List<X509Certificate> trusted = certificates(AUTHORITIES, authorities);
       context.init(
-          keys.getKeyManagers(), Trust.managers(certificates(AUTHORITIES, authorities)), null);
-      return new Loaded(this, chain.get(0), privateKey, context);
+          keys.getKeyManagers(), Trust.managers(trusted), null);
+      return new Loaded(this, chain.get(0), privateKey, context, expiryOf(chain, trusted));
     } catch (GeneralSecurityException e) {
       throw new IOException(directory + ": " + e.getMessage(), e);
     }
+  }
+
+  /** Follows the chain up to a trusted issuer, which may be listed again after a renewal. */
+  private static Instant expiryOf(List<X509Certificate> chain, List<X509Certificate> trusted) {
+    if (chain.isEmpty()) {
+      return Instant.MAX;
+    }
+    X509Certificate first = chain.get(0);
+    Instant ofIssuers =
+        trusted.stream()
+            .filter(ca -> ca.getSubjectX500Principal().equals(first.getIssuerX500Principal()))
+            .map(ca -> ca.getNotAfter().toInstant())
+            .max(Instant::compareTo)
+            .orElseGet(() -> expiryOf(chain.subList(1, chain.size()), trusted));
+    return Collections.min(List.of(first.getNotAfter().toInstant(), ofIssuers));
   }
 
   private List<X509Certificate> certificates(String file, String text) throws IOException {

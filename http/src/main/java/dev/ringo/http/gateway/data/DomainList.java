@@ -45,7 +45,7 @@ record DomainList(
     return StreamedReply.chunked(
         MediaTypes.TEXT_PLAIN.toContentTypeWithMissingCharset(),
         Page.from(
-            () -> confirm().thenCompose(end -> page(only.flatMap(DomainList::predecessor), 0, end))));
+            () -> confirm().thenCompose(end -> page(only.flatMap(DomainName::previousInOrder), 0, end))));
   }
 
   /** Updates the catalog if that was requested, and returns further fields of the last line. */
@@ -63,17 +63,6 @@ record DomainList(
             isRead ->
                 Replies.object(
                     "confirmed", isRead, "deletions", catalog.current(only.get()).deletions()));
-  }
-
-  /** Returns the greatest possible name before a name. */
-  private static Optional<DomainName> predecessor(DomainName domain) {
-    String name = domain.baseName().latin1();
-    char last = name.charAt(name.length() - 1);
-    String head = name.substring(0, name.length() - 1);
-    String padding = String.valueOf((char) 0xff).repeat(DomainName.MAX_BYTES - name.length());
-    return Optional.of(last == 0 ? head : head + (char) (last - 1) + padding)
-        .filter(before -> !before.isEmpty())
-        .map(DomainName::new);
   }
 
   private boolean isSelected(CatalogEntry domain) {

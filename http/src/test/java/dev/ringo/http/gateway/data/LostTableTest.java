@@ -1,6 +1,5 @@
 package dev.ringo.http.gateway.data;
 
-import dev.ringo.monitoring.Outage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.Failure;
@@ -12,6 +11,7 @@ import dev.ringo.monitoring.AbsentChunks;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.IndexProgress;
 import dev.ringo.monitoring.NodeHealth;
+import dev.ringo.monitoring.Outage;
 import dev.ringo.monitoring.OutdatedReplicas;
 import dev.ringo.monitoring.RebuildProgress;
 import dev.ringo.replica.StoreHealth.Report;
@@ -51,7 +51,8 @@ final class LostTableTest {
             AbsentChunks.NONE,
             Outage.NONE,
             IndexProgress.NONE,
-            RebuildProgress.NONE);
+            RebuildProgress.NONE,
+        Optional.empty());
     NodeName node = NodeName.parse("ringo-0000000000000000000000000000000a@one");
     return ClusterHealth.of(
         List.of(new ClusterHealth.MemberReport(node, true, false, true, Optional.of(health))),

@@ -61,6 +61,12 @@ public final class ClusterCommands {
       if (health.get("index") instanceof Map<?, ?> index) {
         ProgressLines.index(index).ifPresent(System.out::println);
       }
+      if (health.get("certificate") instanceof Map<?, ?> first) {
+        System.out.println("certificate: valid until " + first.get("expires") + " on " + first.get("node"));
+      }
+      if (health.get("backup") instanceof Map<?, ?> backup) {
+        System.out.println(ProgressLines.backup(backup));
+      }
       printStats(health);
     }
     return "ok".equals(state) ? ExitCode.OK : ExitCode.FAILED;

@@ -50,6 +50,11 @@ final class ProgressLines {
             bytes(Reply.number(index, "bytes"))));
   }
 
+  static String backup(Map<?, ?> backup) {
+    Duration age = Duration.ofSeconds(Reply.number(backup, "age_seconds"));
+    return "last good backup: %s, %s %s".formatted(backup.get("time"), time(age.abs()), age.isNegative() ? "in the future" : "ago");
+  }
+
   /** Formats a size such as {@code 1.5 GiB}. */
   static String bytes(long bytes) {
     return bytes < 1024 ? bytes + " B" : Status.size(bytes).replaceFirst("\\D$", " $0iB");
