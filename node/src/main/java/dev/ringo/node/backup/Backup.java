@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -41,8 +40,8 @@ record Backup(
    * @param recoveries see {@link NodeLosses#recoveries}
    * @param lost the identities of the parts that vanished from the cluster without a deletion
    */
-  record History(String run, String recoveries, Set<String> lost) {
-    static final History NONE = new History("", "", Set.of());
+  record History(String run, String recoveries, Set<String> forgotten, Set<String> lost) {
+    static final History NONE = new History("", "", Set.of(), Set.of());
   }
 
   Backup(Generation generation, List<Part> parts) {
@@ -201,6 +200,7 @@ record Backup(
             "erasures", generation.start().digest(),
             "run", history.run(),
             "recoveries", history.recoveries(),
+            "forgotten", history.forgotten().stream().sorted().toList(),
             "lost", history.lost().stream().sorted().toList());
     new BackupManifest(generation.begin(), erased, incomplete, origin, datasets).writeTo(out);
   }
@@ -209,7 +209,6 @@ record Backup(
     try {
       BackupManifest manifest = BackupManifest.read(name, in);
       Map<?, ?> origin = manifest.origin();
-      List<?> lost = origin.get("lost") instanceof List<?> some ? some : List.of();
       return new Backup(
           new Generation(
               Reply.text(origin, "cluster"),
@@ -217,7 +216,8 @@ record Backup(
           new History(
               Reply.text(origin, "run"),
               Reply.text(origin, "recoveries"),
-              lost.stream().map(String::valueOf).collect(Collectors.toSet())),
+              Reply.texts(origin, "forgotten"),
+              Reply.texts(origin, "lost")),
           manifest.erased(),
           manifest.incomplete(),
           manifest.datasets().stream().map(Part::of).toList());

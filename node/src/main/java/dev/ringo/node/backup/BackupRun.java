@@ -97,7 +97,10 @@ final class BackupRun {
     Optional<Archive.Named> named = archive.last(isOwn);
     Generation fresh = new Generation(cluster, start);
     Backup base = named.map(Archive.Named::backup).orElse(new Backup(fresh, List.of()));
-    ReusablePieces reusable = reusable(named, isOwn, fresh);
+    ReusablePieces reusable =
+        named.isPresent() && lossesBefore.hasReunitedSince(base.history())
+            ? reusableAfterReunion(base, isOwn, fresh)
+            : reusable(named, isOwn, fresh);
     Generation generation = reusable.generation();
     String time = archive.timeAfterLast(start.time());
     if (registry.isPresent()) {
@@ -115,7 +118,7 @@ final class BackupRun {
     Backup backup =
         new Backup(
             generation,
-            new Backup.History(archive.nextRun(generation, time), losses.recoveries(), lost),
+            new Backup.History(archive.nextRun(generation, time), losses.recoveries(), losses.forgotten(), lost),
             ledger.seconds(),
             List.copyOf(incomplete.keySet()),
             List.copyOf(parts.values()));
@@ -142,6 +145,14 @@ final class BackupRun {
         .map(last -> last.backup().generation().cluster())
         .filter(cluster -> !cluster.isEmpty())
         .orElseGet(() -> UUID.randomUUID().toString());
+  }
+
+  /** Starts a new generation, or resumes the one that an interrupted backup has started. */
+  private ReusablePieces reusableAfterReunion(Backup base, Predicate<Backup> isOwn, Generation fresh)
+      throws IOException {
+    notices.accept("forgotten nodes may have returned with other entries: making a full backup");
+    Predicate<Backup> isNewer = it -> it.generation().begin().isAfter(base.generation().begin());
+    return reusable(Optional.empty(), isOwn.and(isNewer), fresh);
   }
 
   private ReusablePieces reusable(

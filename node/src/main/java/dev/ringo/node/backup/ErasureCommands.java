@@ -155,7 +155,7 @@ public final class ErasureCommands {
           Reply.list(erasure.get("done")).size(),
           Reply.list(erasure.get("working")).size(),
           Reply.list(erasure.get("unreachable")).size(),
-          backups.isEmpty() ? "none" : String.join("; ", backups));
+          backups.isEmpty() ? "none recorded" : String.join("; ", backups));
     }
     json.print(table, rows);
     exposure.doubt().ifPresent(why -> System.err.println("ringo erasures: backups are unknown: " + why));

@@ -111,6 +111,7 @@ public final class RestoreCommand implements Callable<Integer> {
           missing.add("the entries of " + part.path() + " that the backup could not read");
         }
       }
+      erased.affected().forEach(path -> printNotice("omitted the erased values of " + path));
       if (!archive.damaged().isEmpty()) {
         missing.add("the entries after the damage in " + String.join(", ", archive.damaged()));
       }

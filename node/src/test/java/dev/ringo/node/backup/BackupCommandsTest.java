@@ -405,6 +405,20 @@ final class BackupCommandsTest {
   }
 
   @Test
+  void sealedChunksAreReadAgainAfterAForgottenNodeHasReturned() throws IOException {
+    threeChunks("");
+    backup(3);
+    String health = "{\"forget_version\":\"1\",\"forgotten_nodes\":[%s]}";
+    gateway.on("GET /mon/ring/health", 200, health.formatted("\"n\""));
+    backup(0);
+    gateway.on("GET /mon/ring/health", 200, health.formatted(""));
+    entries("1:1&to=2", "2:1", "b", "x");
+    assertThat(tryBackup().err()).contains("making a full backup");
+    assertThat(keys()).isEqualTo("abxc");
+    backup(0);
+  }
+
+  @Test
   void aTokenWithoutAllPermissionsMakesNoBackup() {
     gateway.on("GET /mon/table/ringo.tokens?backup", 403, "{\"code\":\"forbidden\"}");
     assertThat(tryBackup().code()).isEqualTo(ExitCode.FAILED);

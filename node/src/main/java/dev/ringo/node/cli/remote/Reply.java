@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** A reader of the gateway's JSON. Fails if a reply has an unexpected shape. */
 public final class Reply {
@@ -115,6 +117,13 @@ public final class Reply {
   /** Returns a field as text, which is empty if the field is missing. */
   public static String text(Map<?, ?> fields, String name) {
     return Objects.toString(fields.get(name), "");
+  }
+
+  /** Returns the elements of a list as text; none if the field is missing. */
+  public static Set<String> texts(Map<?, ?> fields, String name) {
+    return fields.get(name) instanceof List<?> all
+        ? all.stream().map(String::valueOf).collect(Collectors.toSet())
+        : Set.of();
   }
 
   /** Returns an integer field. Fails if the field is missing or has another type. */
