@@ -93,7 +93,7 @@ final class BackupSafetyTest {
               assertThat(get("/metrics")).containsPattern("backup_age_seconds \\d{1,2}\\.0");
             });
     assertThat(ringo(second, "restore", target, "archive")).contains("3 entries");
-    assertThat(ringo(second, "get", "archive", "monday")).isEqualTo("monday\n");
+    assertThat(ringo(second, "get", "archive", "monday", "--single")).isEqualTo("monday");
   }
 
   @Test
