@@ -186,7 +186,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
     } else if (request instanceof Read get && get.upTo() > 0) {
       read(get, get.upTo());
     } else if (request instanceof Read get) {
-      reads.addRead(get, () -> read(get, ownership.committed()));
+      reads.addRead(get, () -> readConfirmed(get));
     } else if (request instanceof GetReplicaNodes ask) {
       ask.replyTo().tell(nodes(ask));
     } else {
@@ -233,9 +233,37 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
     return chunk.limits().keys().get() - keys;
   }
 
+  /**
+   * Reads all committed entries. The next chunk accepts puts before this log records it, so between
+   * the seal and that record, a majority of the catalog has to say whether it exists.
+   */
+  private void readConfirmed(Read get) {
+    if (!ownership.isSealCommitted() || ownership.isClosed()) {
+      read(get, ownership.committed());
+      return;
+    }
+    ActorRef<OwnerMessage> self = chunk.actor().getSelf();
+    Catalog.get(chunk.actor().getSystem())
+        .refresh(info.domain())
+        .thenAccept(hasQuorum -> self.tell(new ChunkOwner.Callback(() -> readSealed(get, hasQuorum))));
+  }
+
+  private void readSealed(Read get, boolean isCatalogCurrent) {
+    if (sealing.isListed()) {
+      read(get, ownership.committed(), info.number() + 2);
+    } else if (isCatalogCurrent) {
+      read(get, ownership.committed());
+    } else {
+      get.refuse(ReadStatus.UNAVAILABLE, chunk.self());
+    }
+  }
+
   private void read(Read get, long upTo) {
     // A reply that ends before the seal does not report later chunks.
-    long chunks = ownership.isAllUpTo(upTo) ? sealing.chunks() : info.number() + 1;
+    read(get, upTo, ownership.isAllUpTo(upTo) ? sealing.chunks() : info.number() + 1);
+  }
+
+  private void read(Read get, long upTo, long chunks) {
     List<ReplicaId> reachable = chunk.holders(upTo);
     Optional<PublishedReplica> local =
         chunk

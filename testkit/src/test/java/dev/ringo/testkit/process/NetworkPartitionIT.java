@@ -204,7 +204,7 @@ final class NetworkPartitionIT {
       long cut = System.nanoTime();
       for (String domain : domains) {
         GatewayClient client = clientOf(nodes.get(4), domain, history, BRIEF);
-        Awaitility.await("puts to resume").atMost(HEALED).until(() -> putOne(client));
+        Awaitility.await("puts to resume").atMost(LIMIT).until(() -> putOne(client));
       }
       System.out.printf("puts resumed after %.1f s%n", (System.nanoTime() - cut) / 1e9);
       TimeUnit.NANOSECONDS.sleep(cut + PARTITION_DURATION.toNanos() - System.nanoTime());
