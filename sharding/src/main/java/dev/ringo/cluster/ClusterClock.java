@@ -1,5 +1,8 @@
 package dev.ringo.cluster;
 
+import java.util.Objects;
+import dev.ringo.retention.ExpectedTime;
+import java.util.function.Function;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -28,7 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The time according to a majority of the nodes. Entry timestamps, value expiry and lock expiry use
- * it, so that one skewed clock does no harm. Thread-safe.
+ * it, so that one skewed clock does no harm. A {@link ClockGuard} detects when most clocks jump
+ * together. Thread-safe.
  */
 public final class ClusterClock implements Extension {
 
@@ -54,15 +58,29 @@ public final class ClusterClock implements Extension {
     PAUSE
   }
 
-  /** A request for the time of a node. */
-  record GetTime(ActorRef<NodeTime> replyTo) implements ControlMessage {}
+  /**
+   * A request for the time of a node.
+   *
+   * @param expected the sender's expectation, which spreads an operator's confirmation
+   */
+  record GetTime(ActorRef<NodeTime> replyTo, Optional<ExpectedTime> expected)
+      implements ControlMessage {
+    GetTime {
+      expected = Objects.requireNonNullElse(expected, Optional.empty());
+    }
+  }
 
   /**
    * A node's wall-clock time.
    *
    * @param millis milliseconds since the epoch
+   * @param expected empty on a new node, and from earlier releases
    */
-  record NodeTime(long millis) implements ControlMessage {}
+  record NodeTime(long millis, Optional<ExpectedTime> expected) implements ControlMessage {
+    NodeTime {
+      expected = Objects.requireNonNullElse(expected, Optional.empty());
+    }
+  }
 
   /**
    * The clocks of a majority of the nodes, as they were when this object was created.
@@ -97,12 +115,14 @@ public final class ClusterClock implements Extension {
   }
 
   private final ClusterView view;
+  private final ClockGuard guard;
   private final long startNanos = System.nanoTime();
   private volatile Optional<Reading> last = Optional.empty();
   private boolean isSkewed;
 
   private ClusterClock(ActorSystem<?> system) {
     view = ClusterView.get(system);
+    guard = ClockGuard.of(system);
     PermanentActor.start(system, Behaviors.withTimers(this::run), NAME, Props.empty());
   }
 
@@ -110,9 +130,28 @@ public final class ClusterClock implements Extension {
     return ID.apply(system);
   }
 
-  /** Returns the local time, corrected if a majority of the nodes disagrees. */
+  /** Returns the local time, corrected if a majority of the nodes disagrees or it jumped back. */
   public Instant now() {
-    return correct(Instant.now());
+    return guard.notBackdated(correct(Instant.now()), age());
+  }
+
+  /** Returns the outcome of the last plausibility check; empty before the first one. */
+  public Optional<ClockStatus> status() {
+    return guard.status(age());
+  }
+
+  /**
+   * Declares the time of a majority of the clocks to be right, and tells the nodes. Returns false if
+   * no majority responds. Takes up to four seconds, and never fails.
+   */
+  public CompletionStage<Boolean> confirm() {
+    return read(nodes())
+        .thenCompose(
+            done -> {
+              Optional<Instant> clock = majorityAtStart();
+              clock.ifPresent(time -> guard.confirm(time, age()));
+              return read(nodes()).thenApply(told -> clock.isPresent());
+            });
   }
 
   private Instant correct(Instant localTime) {
@@ -121,12 +160,16 @@ public final class ClusterClock implements Extension {
 
   /**
    * Returns the time that a majority of the nodes' clocks has reached. Empty for a few seconds
-   * after a membership change, and longer if no majority responds.
+   * after a membership change, and longer if no majority responds or the time is implausible.
    */
   public Optional<Instant> reached() {
+    return majorityAtStart().filter(guard::trusts).map(clock -> clock.plus(age()));
+  }
+
+  private Optional<Instant> majorityAtStart() {
     return reading()
         .filter(reading -> reading.isOf(nodes()))
-        .map(reading -> reading.span().plus(age()).earliest());
+        .map(reading -> reading.span().earliest());
   }
 
   /**
@@ -163,6 +206,7 @@ public final class ClusterClock implements Extension {
     return reading()
         .filter(reading -> reading.isOf(nodes()))
         .filter(reading -> age().minus(reading.age()).compareTo(READING_TTL) < 0)
+        .filter(reading -> guard.trusts(reading.span().earliest()))
         .isEmpty();
   }
 
@@ -171,11 +215,12 @@ public final class ClusterClock implements Extension {
     return Behaviors.receive(
         (context, message) -> {
           if (message instanceof GetTime ask) {
-            ask.replyTo().tell(new NodeTime(System.currentTimeMillis()));
+            ask.expected().map(this::atStart).ifPresent(it -> guard.learnConfirmation(it, age()));
+            ask.replyTo().tell(new NodeTime(System.currentTimeMillis(), guard.expectedAt(age())));
           } else if (message == Step.CHECK && isDue()) {
             context.pipeToSelf(read(nodes()), (done, failure) -> Step.PAUSE);
           } else {
-            timers.startSingleTimer(Step.CHECK, last.isEmpty() ? STARTUP_INTERVAL : PAUSE);
+            timers.startSingleTimer(Step.CHECK, status().isEmpty() ? STARTUP_INTERVAL : PAUSE);
           }
           return Behaviors.same();
         });
@@ -183,20 +228,35 @@ public final class ClusterClock implements Extension {
 
   private CompletionStage<Void> read(Set<NodeId> nodes) {
     Queue<Instant> clocks = new ConcurrentLinkedQueue<>();
+    Queue<ExpectedTime> expected = new ConcurrentLinkedQueue<>();
+    Function<ActorRef<NodeTime>, GetTime> request =
+        replyTo -> new GetTime(replyTo, guard.expectedAt(age()));
     return CompletableFuture.allOf(
             nodes.stream()
                 .map(
                     node ->
-                        view.<GetTime, NodeTime>ask(node, NAME, GetTime::new, REPLY_TIMEOUT)
+                        view.<GetTime, NodeTime>ask(node, NAME, request, REPLY_TIMEOUT)
                             .thenAccept(
                                 reply -> {
                                   reply.map(this::atStart).ifPresent(clocks::add);
+                                  reply.flatMap(NodeTime::expected).map(this::atStart).ifPresent(expected::add);
                                   // Other nodes may not answer.
                                   learn(nodes, clocks);
                                 })
                             .toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
+        .thenRun(() -> check(nodes, expected, clocks.size() == nodes.size()))
         .thenRun(this::warn);
+  }
+
+  private void check(Set<NodeId> nodes, Collection<ExpectedTime> expected, boolean allReplied) {
+    reading()
+        .filter(reading -> reading.isOf(nodes))
+        .ifPresent(reading -> guard.update(reading.span().earliest(), expected, allReplied, age()));
+  }
+
+  private ExpectedTime atStart(ExpectedTime time) {
+    return time.plus(-age().toMillis());
   }
 
   private Instant atStart(NodeTime time) {
@@ -215,7 +275,7 @@ public final class ClusterClock implements Extension {
         .ifPresent(fresh -> last = Optional.of(fresh));
   }
 
-  private void warn() {
+  private synchronized void warn() {
     Instant localTime = Instant.now();
     Instant correct = correct(localTime);
     if (isSkewed == localTime.equals(correct)) {

@@ -1,0 +1,82 @@
+package dev.ringo.cluster;
+
+import dev.ringo.format.file.CheckedFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import dev.ringo.retention.ExpectedTime;
+
+/** Keeps a node's {@link ExpectedTime} across restarts, in the file {@code clock}. Thread-safe. */
+final class ClockFile {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ClockFile.class);
+  private static final Duration SAVE_INTERVAL = Duration.ofMinutes(10);
+
+  private record Saved(ExpectedTime time, boolean allowsDowntime) {
+    boolean isCloseTo(Saved other) {
+      return allowsDowntime == other.allowsDowntime
+          && time.confirmations() == other.time.confirmations()
+          && Math.abs(time.millis() - other.time.millis()) < SAVE_INTERVAL.toMillis();
+    }
+  }
+
+  private final Path file;
+  private final Duration maxDowntime;
+  private final Executor disk;
+  private final AtomicReference<Saved> pending = new AtomicReference<>();
+  private volatile Optional<Saved> written = Optional.empty();
+
+  ClockFile(Path directory, Duration maxDowntime, Executor disk) {
+    this.file = directory.resolve("clock");
+    this.maxDowntime = maxDowntime;
+    this.disk = disk;
+  }
+
+  /**
+   * Reads the file; empty on a new node. Blocks. A node that stopped with an untrusted clock gets no
+   * allowance for its downtime, so that a restart does not confirm the time.
+   */
+  Optional<ExpectedTime> load() {
+    if (!Files.exists(file)) {
+      return Optional.empty();
+    }
+    long downtime = maxDowntime.plus(SAVE_INTERVAL).toMillis();
+    try {
+      String[] fields = CheckedFile.read(file).split(" ", -1);
+      return Optional.of(
+          new ExpectedTime(
+              Long.parseLong(fields[0]),
+              Long.parseLong(fields[1]),
+              Boolean.parseBoolean(fields[2]) ? downtime : 0));
+    } catch (IOException | NumberFormatException | IndexOutOfBoundsException e) {
+      LOG.warn("{} is unreadable, so another node or an operator must confirm the time", file, e);
+      return Optional.of(new ExpectedTime(0, 0, downtime));
+    }
+  }
+
+  /** Writes the file in the background, unless it is recent enough. */
+  void save(ExpectedTime time, boolean allowsDowntime) {
+    Saved next = new Saved(time, allowsDowntime);
+    if (written.filter(next::isCloseTo).isEmpty() && pending.getAndSet(next) == null) {
+      disk.execute(this::write);
+    }
+  }
+
+  private synchronized void write() {
+    Saved next = pending.getAndSet(null);
+    try {
+      CheckedFile.replace(
+          file, next.time().confirmations() + " " + next.time().millis() + " " + next.allowsDowntime());
+      written = Optional.of(next);
+    } catch (IOException e) {
+      // Health reports disk errors. An outdated file only makes the next start more cautious.
+      LOG.debug("{} cannot be written: {}", file, e.toString());
+    }
+  }
+}
