@@ -1,5 +1,8 @@
 package dev.ringo.retention;
 
+import dev.ringo.membership.Voter;
+import dev.ringo.replication.LogPosition;
+import java.time.ZoneOffset;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +18,18 @@ public record PolicyChange(String rule, long value) {
   static final String HOLD = "hold ";
   static final String FIRST = "first";
   static final String CHUNK = "chunk ";
+
+  /** The rules for which 0 means unlimited. */
+  static final List<String> LIMITS = List.of(KEEP, KEEP_SIZE);
+
+  /** Prefix of a store that was forgotten while a key was erased, held or locked. */
+  static final String WITHOUT = "without ";
+
+  /** The number of recently expired chunks whose last log position is recorded. */
+  private static final int EXPIRED_LOGS = 64;
+
+  /** How far ahead a compliance lock may end. It cannot be shortened, so a typo is permanent. */
+  public static final int MAX_COMPLIANCE_YEARS = 100;
 
   /**
    * The epoch second of the newest entry that has expired in the chunks before {@link
@@ -80,6 +95,38 @@ public record PolicyChange(String rule, long value) {
   boolean onlyGrows() {
     return List.of(COMPLIANCE, FIRST, SEEN_SECOND, SEEN_BEFORE, EXPIRED_END).contains(rule)
         || rule.startsWith(CHUNK)
+        || rule.startsWith(WITHOUT)
         || rule.startsWith(NEWEST);
+  }
+
+  /** Records the end of an expiring chunk's log: a hash of chunk and epoch, and the index. */
+  public static PolicyChange expiredLog(long chunk, LogPosition last) {
+    long hash = Long.hashCode(31 * (31 * chunk + last.epoch().number()) + last.epoch().claimant());
+    return new PolicyChange("log " + chunk % EXPIRED_LOGS, (hash << Integer.SIZE) + last.index());
+  }
+
+  /** Records that an erasure, a lock or a hold was decided without a forgotten store. */
+  public static PolicyChange decidedWithout(Voter store) {
+    return new PolicyChange(WITHOUT + store.node() + " " + store.store(), 1);
+  }
+
+  /** Whether users can weaken a rule, or the rule of a marker. */
+  static boolean canWeaken(String rule) {
+    return rule.startsWith(KEEP) || rule.startsWith(LOCK) || rule.startsWith(HOLD);
+  }
+
+  boolean setsLimit() {
+    return LIMITS.contains(rule);
+  }
+
+  /** Whether this change sets a lock or a hold. */
+  public boolean protects() {
+    return value > 0 && (rule.equals(LOCK) || rule.equals(COMPLIANCE) || rule.startsWith(HOLD));
+  }
+
+  /** Whether this is a compliance lock of more than {@link #MAX_COMPLIANCE_YEARS}. */
+  public boolean locksTooLong(Instant now) {
+    return rule.equals(COMPLIANCE)
+        && value > now.atOffset(ZoneOffset.UTC).plusYears(MAX_COMPLIANCE_YEARS).toEpochSecond();
   }
 }

@@ -1,5 +1,9 @@
 package dev.ringo.retention;
 
+import dev.ringo.membership.Voter;
+import dev.ringo.replication.LogPosition;
+import dev.ringo.ring.NodeId;
+import java.util.stream.Stream;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -61,12 +65,70 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
     registers = Collections.unmodifiableSortedMap(new TreeMap<>(registers));
   }
 
-  private Register register(String rule) {
+  Register register(String rule) {
     return registers.getOrDefault(rule, Register.UNSET);
   }
 
-  private long value(String rule) {
-    return register(rule).value();
+  long value(String rule) {
+    Register last = register(rule);
+    return last.version() > 0 && PolicyChange.canWeaken(rule)
+        ? conflicts().strictest(rule, last)
+        : last.value();
+  }
+
+  SortedMap<String, Register> startingWith(String prefix) {
+    return registers.subMap(prefix, prefix + Character.MAX_VALUE);
+  }
+
+  public PolicyConflicts conflicts() {
+    return new PolicyConflicts(this);
+  }
+
+  /** Returns a number that increases whenever a rule is set that these changes could weaken. */
+  public long versionOf(List<PolicyChange> changes) {
+    return changes.stream()
+        .filter(change -> !change.onlyGrows())
+        .mapToLong(change -> register(change.rule()).version())
+        .sum();
+  }
+
+  /** Returns this policy in a form that has no effect unless a certain creation succeeds. */
+  public RetentionPolicy stagedFor(long creation) {
+    SortedMap<String, Register> staged = new TreeMap<>();
+    registers.forEach((rule, register) -> staged.put(stagePrefix(creation) + rule, register));
+    return new RetentionPolicy(staged);
+  }
+
+  /** Returns this policy with the rules that were {@link #stagedFor staged for} a creation. */
+  public RetentionPolicy activatedFor(long creation) {
+    String prefix = stagePrefix(creation);
+    SortedMap<String, Register> active = new TreeMap<>();
+    startingWith(prefix)
+        .forEach((rule, register) -> active.put(rule.substring(prefix.length()), register));
+    return active.isEmpty() ? this : merge(new RetentionPolicy(active));
+  }
+
+  private static String stagePrefix(long creation) {
+    return "if " + Long.toHexString(creation) + " ";
+  }
+
+  /** Returns the stores of {@link PolicyChange#decidedWithout}. */
+  public Stream<Voter> decidedWithout() {
+    return startingWith(PolicyChange.WITHOUT).keySet().stream()
+        .map(rule -> rule.split(" ", -1))
+        .map(words -> new Voter(NodeId.parse(words[1]), Long.parseLong(words[2])));
+  }
+
+  /**
+   * Whether a log is a prefix of the one that expired by size. Its timestamps then do not matter:
+   * they may be in the future, or belong to entries that were erased in the other replica.
+   */
+  public boolean coversLog(long chunk, LogPosition last) {
+    PolicyChange own = PolicyChange.expiredLog(chunk, last);
+    long expired = value(own.rule());
+    return retentionBytes().isPresent()
+        && expired >> Integer.SIZE == own.value() >> Integer.SIZE
+        && expired >= own.value();
   }
 
   /** Returns a policy with the changes of both. */
@@ -105,7 +167,7 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
             chunk -> {
               long value = chunk < first() ? Math.min(strength, strength(rule, chunk)) : strength;
               Register marker = register(rule + FROM + chunk);
-              if (value != marker.value()) {
+              if (value != value(rule + FROM + chunk)) {
                 markers.put(rule + FROM + chunk, new Register(marker.version() + 1, value));
               }
             });
@@ -173,7 +235,7 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
   public List<byte[]> holds() {
     return registers.tailMap(PolicyChange.HOLD).entrySet().stream()
         .takeWhile(rule -> rule.getKey().startsWith(PolicyChange.HOLD))
-        .filter(rule -> rule.getValue().value() > 0)
+        .filter(rule -> value(rule.getKey()) > 0)
         .map(rule -> rule.getKey().substring(PolicyChange.HOLD.length()))
         .map(key -> key.getBytes(StandardCharsets.ISO_8859_1))
         .toList();
@@ -266,6 +328,7 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
     long second = now.getEpochSecond();
     return second < end
         || retentionSeconds == FOREVER
+        || conflicts().overridesLimits()
         || LongStream.of(newest.getEpochSecond(), value(PolicyChange.NEWEST + chunk))
             .filter(entry -> entry <= second)
             .anyMatch(entry -> second - entry < retentionSeconds || isUnseen(chunk, entry, second));

@@ -1,5 +1,10 @@
 package dev.ringo.catalog;
 
+import dev.ringo.cluster.Feature;
+import dev.ringo.ring.BuiltInTables;
+import dev.ringo.cluster.ClockStatus;
+import dev.ringo.membership.KnownNode;
+import dev.ringo.retention.PolicyConflicts;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.actor.typed.ActorRef;
@@ -35,7 +40,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -140,13 +144,10 @@ public final class Catalog extends CatalogView implements Extension {
             DECISION_TIMEOUT,
             found::set)
         .thenApply(
-            isRead ->
-                Optional.of(
-                        found
-                            .get()
-                            .domains()
-                            .getOrDefault(internalName.latin1(), RetentionPolicy.NONE))
-                    .filter(policies -> isRead));
+            isRead -> {
+              learn(internalName, found.get().of(internalName));
+              return Optional.of(found.get().of(internalName)).filter(policy -> isRead);
+            });
   }
 
   /** Whether a chunk is permanently removed: its domain or table was deleted, or it has expired. */
@@ -303,8 +304,22 @@ public final class Catalog extends CatalogView implements Extension {
     } else if (data instanceof PolicySet policies) {
       policies.domains().forEach((name, policy) -> learn(new DomainName(name), policy));
     } else {
-      ((GSet<String>) data).getElements().forEach(name -> delete(new DomainName(name)));
+      Set<String> names = ((GSet<String>) data).getElements();
+      for (String name : names) {
+        delete(new DomainName(name), names.contains(PolicyConflicts.revocableMarker(name)));
+      }
     }
+  }
+
+  @Override
+  void onRestored(DomainName internalName) {
+    shared.ifPresent(
+        data ->
+            data.read(
+                SharedKeys.DOMAINS.of(internalName),
+                Replicator.readLocal(),
+                DECISION_TIMEOUT,
+                this::learn));
   }
 
   /**
@@ -375,14 +390,14 @@ public final class Catalog extends CatalogView implements Extension {
         ? localChanges().delete(visibleName, false, isTable)
         : requestChange(
             visibleName,
-            (internalName, replyTo) -> new CatalogHost.Delete(internalName, isTable, replyTo),
+            internalName -> replyTo -> new CatalogHost.Delete(internalName, isTable, replyTo),
             timeout);
   }
 
   /** Sends a change with the domain's current internal name, so that it is safe to resend. */
   private CompletionStage<Decision> requestChange(
       DomainName visibleName,
-      BiFunction<DomainName, ActorRef<CatalogHost.Reply<Decision>>, CatalogHost.Command> change,
+      Function<DomainName, Function<ActorRef<CatalogHost.Reply<Decision>>, CatalogHost.Command>> change,
       Duration timeout) {
     long startNanos = System.nanoTime();
     AtomicInteger sent = new AtomicInteger();
@@ -390,12 +405,13 @@ public final class Catalog extends CatalogView implements Extension {
         .thenCompose(
             internalName -> {
               Duration remaining = timeout.minusNanos(System.nanoTime() - startNanos);
-              return internalName.isEmpty()
+              var request = internalName.map(change);
+              return request.isEmpty()
                   ? completedFuture(Decision.UNAVAILABLE)
                   : this.<Decision>askAny(
                           replyTo -> {
                             sent.incrementAndGet();
-                            return change.apply(internalName.get(), replyTo);
+                            return request.get().apply(replyTo);
                           },
                           remaining,
                           ATTEMPT_TIMEOUT)
@@ -416,12 +432,74 @@ public final class Catalog extends CatalogView implements Extension {
       DomainName visibleName, List<PolicyChange> changes, Duration timeout) {
     boolean isExact = !changes.isEmpty();
     return isStoredLocally()
-        ? localChanges().change(visibleName, false, changes)
+        ? localChanges().change(visibleName, false, changes, Optional.empty())
         : requestChange(
             visibleName,
-            (internalName, replyTo) ->
-                new CatalogHost.ChangePolicy(internalName, isExact, changes, replyTo),
+            internalName -> {
+              Optional<Long> basedOn = Optional.of(policy(internalName).versionOf(changes));
+              return replyTo ->
+                  new CatalogHost.ChangePolicy(internalName, isExact, changes, basedOn, replyTo);
+            },
             timeout);
+  }
+
+  /**
+   * Stores the policy of a domain that is about to be created. It takes effect if and when this
+   * creation succeeds, so that the domain never exists without it. Never fails.
+   */
+  public CompletionStage<Decision> stagePolicy(
+      ChunkInfo first, List<PolicyChange> changes, Duration timeout) {
+    return changes.isEmpty()
+        ? completedFuture(Decision.DONE)
+        : onAnyNode(replyTo -> new CatalogHost.StagePolicy(first, changes, replyTo), timeout);
+  }
+
+  /**
+   * Follows a successful creation. Rewrites a staged policy for earlier releases and for readers of
+   * the files, and pins the domain or table if absent nodes may use its name. Never fails.
+   */
+  public CompletionStage<Decision> completeCreation(
+      ChunkInfo first, boolean hasPolicy, Duration timeout) {
+    return hasPolicy || (mayBeSplit() && !BuiltInTables.ALL.contains(first.domain().baseName()))
+        ? onAnyNode(replyTo -> new CatalogHost.CompleteCreation(first, replyTo), timeout)
+        : completedFuture(Decision.DONE);
+  }
+
+  private CompletionStage<Decision> onAnyNode(
+      Function<ActorRef<CatalogHost.Reply<Decision>>, CatalogHost.Command> request,
+      Duration timeout) {
+    if (!isStoredLocally() && !nodes.allSupport(Feature.POLICY_CONFLICTS)) {
+      return completedFuture(Decision.UNAVAILABLE);
+    }
+    return nodes
+        .self()
+        .map(self -> nodes.ask(self.id(), NAME, request, timeout))
+        .orElseGet(() -> nodes.askRoundRobin(NAME, request, timeout, ATTEMPT_TIMEOUT))
+        .thenApply(reply -> reply.map(CatalogHost.Reply::value).orElse(Decision.UNAVAILABLE));
+  }
+
+  /** Whether absent nodes may be running as a separate cluster. */
+  boolean mayBeSplit() {
+    return !nodes.missing().isEmpty() || !nodes.forgottenNodes().isEmpty();
+  }
+
+  /** Returns the changes that record which stores an operator has forgotten. */
+  public List<PolicyChange> forgottenStores() {
+    return nodes
+        .known()
+        .in(KnownNode.State.FORGOTTEN)
+        .map(node -> PolicyChange.decidedWithout(node.store()))
+        .toList();
+  }
+
+  /** Explains why the removal of data is paused and what to do; empty if it is not. */
+  public Optional<String> removalPause() {
+    return nodes.reachesMajorityOfKnownNodes()
+        ? clock.status().flatMap(ClockStatus::problem)
+        : Optional.of(
+            "a majority of the nodes must be reachable to delete, erase or expire data, or to change"
+                + " a retention policy. Start the missing nodes, or run 'ringo forget' if they are"
+                + " lost");
   }
 
   /**
@@ -445,7 +523,7 @@ public final class Catalog extends CatalogView implements Extension {
           .thenCompose(
               hasQuorum ->
                   hasQuorum && policy(internalName).equals(seen)
-                      ? localChanges().update(internalName, changes)
+                      ? localChanges().expire(internalName, changes, seen)
                       : completedFuture(false))
           .whenComplete((isDone, failure) -> expiring.remove(internalName));
     }

@@ -1,5 +1,14 @@
 package dev.ringo.catalog;
 
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.ring.NodeId;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import dev.ringo.retention.PolicyConflicts;
 import static dev.ringo.catalog.Catalog.DECISION_TIMEOUT;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -18,10 +27,12 @@ import java.util.concurrent.CompletionStage;
  */
 record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
 
+  private static final Logger LOG = LoggerFactory.getLogger(Catalog.class);
+
   /** Looks up a domain or table on a majority of the nodes, and checks its kind. */
   private CompletionStage<Decision> lookUp(DomainName visibleName, boolean isTable) {
     return catalog
-        .refreshName(visibleName, DECISION_TIMEOUT)
+        .refreshName(catalog.current(visibleName), DECISION_TIMEOUT)
         .thenCompose(
             hasQuorum ->
                 hasQuorum
@@ -59,33 +70,57 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
   private CompletionStage<Decision> deleteIfAllowed(DomainName internalName) {
     return catalog
         .timeFor(internalName, DECISION_TIMEOUT)
-        .thenApply(now -> catalog.policy(internalName).checkRemoval(Optional.empty(), now))
         .thenCompose(
-            allowed ->
-                allowed == Decision.DONE ? markDeleted(internalName) : completedFuture(allowed));
+            now -> {
+              RetentionPolicy seen = catalog.policy(internalName);
+              Decision allowed = seen.checkRemoval(Optional.empty(), now);
+              if (allowed != Decision.DONE) {
+                return completedFuture(allowed);
+              } else if (!nodes.reachesMajorityOfKnownNodes()) {
+                return completedFuture(Decision.UNAVAILABLE);
+              } else if (!seen.conflicts().isPinned()) {
+                return markDeleted(internalName);
+              }
+              return update(internalName, any -> seen.conflicts().unpin())
+                  .thenCompose(
+                      isDone -> isDone ? markDeleted(internalName) : completedFuture(Decision.UNKNOWN));
+            });
   }
 
   private CompletionStage<Decision> markDeleted(DomainName internalName) {
+    String name = internalName.latin1();
     return shared
         .update(
             SharedKeys.DELETED.of(internalName.baseName()),
             GSet.<String>create(),
             new WriteMajority(DECISION_TIMEOUT),
             DECISION_TIMEOUT,
-            names -> names.add(internalName.latin1()))
+            names ->
+                names.contains(name) ? names : names.add(PolicyConflicts.revocableMarker(name)).add(name))
         .thenCompose(
             isWritten -> {
-              catalog.delete(internalName);
-              return isWritten
-                  ? CatalogHost.broadcastDeletion(nodes, internalName)
-                      .thenApply(announced -> Decision.DONE)
-                  : completedFuture(Decision.UNKNOWN);
+              catalog.delete(internalName, true);
+              return isWritten ? announceDeletion(internalName) : completedFuture(Decision.UNKNOWN);
             });
   }
 
-  /** Changes the retention policy of a domain, unless a lock forbids it. */
+  /** Reads the policy once more, because a concurrent lock or hold revokes the deletion. */
+  private CompletionStage<Decision> announceDeletion(DomainName internalName) {
+    return catalog
+        .refreshName(internalName, DECISION_TIMEOUT)
+        .thenCompose(
+            any -> CatalogHost.broadcastDeletion(nodes, internalName, catalog.policy(internalName)))
+        .thenApply(announced -> catalog.isDeleted(internalName) ? Decision.DONE : Decision.LOCKED);
+  }
+
+  /**
+   * Changes the retention policy of a domain, unless a lock forbids it.
+   *
+   * @param basedOn the {@link RetentionPolicy#versionOf version} that the sender has read. A resent
+   *     change is refused if that is outdated, because it would undo a later change
+   */
   CompletionStage<Decision> change(
-      DomainName visibleName, boolean isExact, List<PolicyChange> changes) {
+      DomainName visibleName, boolean isExact, List<PolicyChange> changes, Optional<Long> basedOn) {
     return lookUp(visibleName, false)
         .thenCompose(
             found -> {
@@ -97,20 +132,113 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
                   found == Decision.DONE ? catalog.policy(internalName).check(changes) : found;
               return changes.isEmpty() || allowed != Decision.DONE
                   ? completedFuture(allowed)
-                  : update(internalName, changes)
-                      .thenApply(isDone -> isDone ? Decision.DONE : Decision.UNKNOWN);
+                  : apply(internalName, changes, basedOn);
             });
   }
 
-  CompletionStage<Boolean> update(DomainName internalName, List<PolicyChange> changes) {
+  private CompletionStage<Decision> apply(
+      DomainName internalName, List<PolicyChange> changes, Optional<Long> basedOn) {
+    if (!nodes.reachesMajorityOfKnownNodes()) {
+      return completedFuture(Decision.UNAVAILABLE);
+    }
+    AtomicBoolean isOutdated = new AtomicBoolean();
+    return update(
+            internalName,
+            before -> {
+              isOutdated.set(
+                  catalog.isDeleted(internalName)
+                      || basedOn.filter(version -> version < before.versionOf(changes)).isPresent());
+              return isOutdated.get() ? before : changed(before, changes);
+            })
+        .thenApply(
+            isDone -> {
+              Decision written = isDone ? Decision.DONE : Decision.UNKNOWN;
+              return isOutdated.get() ? Decision.UNAVAILABLE : written;
+            });
+  }
+
+  private RetentionPolicy changed(RetentionPolicy before, List<PolicyChange> changes) {
+    RetentionPolicy after = before.conflicts().change(changes, self());
+    return changes.stream().anyMatch(PolicyChange::protects)
+        ? after.with(catalog.forgottenStores())
+        : after;
+  }
+
+  private NodeId self() {
+    return nodes.self().orElseThrow().id();
+  }
+
+  /** See {@link Catalog#stagePolicy}. */
+  CompletionStage<Decision> stage(ChunkInfo first, List<PolicyChange> changes) {
+    return lookUp(first.domain(), false)
+        .thenCompose(
+            found -> {
+              if (catalog.find(first.domain()).isPresent()) {
+                // The creation will fail.
+                return completedFuture(Decision.DONE);
+              } else if (found == Decision.UNAVAILABLE || !nodes.reachesMajorityOfKnownNodes()) {
+                return completedFuture(Decision.UNAVAILABLE);
+              }
+              RetentionPolicy policy = RetentionPolicy.NONE.conflicts().change(changes, self());
+              return update(first.domain(), any -> policy.stagedFor(first.creation()))
+                  .thenApply(isDone -> isDone ? Decision.DONE : Decision.UNAVAILABLE);
+            });
+  }
+
+  /** See {@link Catalog#completeCreation}. */
+  CompletionStage<Decision> complete(ChunkInfo first) {
+    DomainName name = first.domain();
+    return catalog
+        .refreshName(name, DECISION_TIMEOUT)
+        .thenCompose(
+            any -> update(name, before -> catalog.isDeleted(name) ? before : created(before, first)))
+        .thenApply(isDone -> isDone ? Decision.DONE : Decision.UNKNOWN);
+  }
+
+  private RetentionPolicy created(RetentionPolicy before, ChunkInfo first) {
+    RetentionPolicy active = before.activatedFor(first.creation());
+    return catalog.mayBeSplit() ? active.conflicts().created(self()) : active;
+  }
+
+  /** Applies and logs an expiry, unless the policy on which it is based has changed. */
+  CompletionStage<Boolean> expire(
+      DomainName internalName, List<PolicyChange> changes, RetentionPolicy seen) {
+    RetentionPolicy after = seen.with(changes);
+    long[] expired = seen.live(0, after.first()).filter(after::isExpired).toArray();
+    if (expired.length > 0 && catalog.removalPause().isPresent()) {
+      return completedFuture(false);
+    }
+    return update(
+        internalName,
+        before -> {
+          if (!before.equals(seen)) {
+            return before;
+          }
+          for (long chunk : expired) {
+            LOG.info(
+                "Chunk {} of {} expired (keep: {} s, keep-size: {} bytes; 0 is unlimited)",
+                chunk,
+                internalName,
+                seen.retentionTime().map(Duration::toSeconds).orElse(0L),
+                seen.retentionBytes().orElse(0));
+          }
+          return after;
+        });
+  }
+
+  /** Merges the result of a function into a policy. The function runs in the replicator. */
+  CompletionStage<Boolean> update(DomainName internalName, UnaryOperator<RetentionPolicy> change) {
     return shared.update(
         SharedKeys.POLICIES.of(internalName.baseName()),
         PolicySet.EMPTY,
         new WriteMajority(DECISION_TIMEOUT),
         DECISION_TIMEOUT,
         policies -> {
-          PolicySet changed = policies.with(internalName, changes);
-          catalog.learn(changed);
+          // Only the view has the rules of a creation that has not been completed.
+          catalog.learn(internalName, policies.of(internalName));
+          RetentionPolicy before = policies.of(internalName).merge(catalog.policy(internalName));
+          PolicySet changed = policies.plus(internalName, change.apply(before));
+          catalog.learn(internalName, changed.of(internalName));
           return changed;
         });
   }

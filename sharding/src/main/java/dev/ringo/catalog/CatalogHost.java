@@ -1,5 +1,7 @@
 package dev.ringo.catalog;
 
+import dev.ringo.replication.ChunkInfo;
+import java.util.Objects;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -32,7 +34,7 @@ final class CatalogHost {
   private static final Duration BROADCAST_TIMEOUT = Duration.ofSeconds(2);
 
   sealed interface Command
-      permits ListDomains, ResolveName, Delete, ChangePolicy, LearnDeletion, DataChanged {
+      permits ListDomains, ResolveName, Delete, ChangePolicy, StagePolicy, CompleteCreation, LearnDeletion, DataChanged {
     void run(Catalog catalog);
   }
 
@@ -61,6 +63,7 @@ final class CatalogHost {
     public void run(Catalog catalog) {
       catalog
           .resolveName(visibleName, Catalog.DECISION_TIMEOUT)
+          .thenApply(found -> found.map(any -> catalog.oldestLive(visibleName.baseName())))
           .thenApply(
               internalName ->
                   internalName.map(
@@ -89,28 +92,62 @@ final class CatalogHost {
    * A request to change a retention policy.
    *
    * @param isExact whether {@code visibleName} is the internal name, as in {@link Delete}
+   * @param basedOn see {@link CatalogChanges#change}; empty from earlier releases
    */
   record ChangePolicy(
       DomainName visibleName,
       boolean isExact,
       List<PolicyChange> changes,
+      Optional<Long> basedOn,
       ActorRef<Reply<Decision>> replyTo)
       implements Command, ControlMessage {
+    ChangePolicy {
+      basedOn = Objects.requireNonNullElse(basedOn, Optional.empty());
+    }
+
     @Override
     public void run(Catalog catalog) {
       catalog
           .localChanges()
-          .change(visibleName, isExact, changes)
+          .change(visibleName, isExact, changes, basedOn)
           .thenAccept(decision -> replyTo.tell(new Outcome(decision)));
     }
   }
 
-  /** The announcement that a domain or table was deleted. */
-  record LearnDeletion(DomainName internalName, ActorRef<Reply<Decision>> replyTo)
+  /** See {@link Catalog#stagePolicy}. */
+  record StagePolicy(ChunkInfo first, List<PolicyChange> changes, ActorRef<Reply<Decision>> replyTo)
       implements Command, ControlMessage {
     @Override
     public void run(Catalog catalog) {
-      catalog.delete(internalName);
+      catalog.localChanges().stage(first, changes).thenApply(Outcome::new).thenAccept(replyTo::tell);
+    }
+  }
+
+  /** See {@link Catalog#completeCreation}. */
+  record CompleteCreation(ChunkInfo first, ActorRef<Reply<Decision>> replyTo)
+      implements Command, ControlMessage {
+    @Override
+    public void run(Catalog catalog) {
+      catalog.localChanges().complete(first).thenApply(Outcome::new).thenAccept(replyTo::tell);
+    }
+  }
+
+  /**
+   * The announcement that a domain or table was deleted.
+   *
+   * @param policy has the pins that the deletion revoked; empty from earlier releases
+   */
+  record LearnDeletion(
+      DomainName internalName, Optional<RetentionPolicy> policy, ActorRef<Reply<Decision>> replyTo)
+      implements Command, ControlMessage {
+    LearnDeletion {
+      policy = Objects.requireNonNullElse(policy, Optional.empty());
+    }
+
+    @Override
+    public void run(Catalog catalog) {
+      policy.ifPresent(revoked -> catalog.learn(internalName, revoked));
+      catalog.delete(internalName, policy.isPresent());
       replyTo.tell(new Outcome(Decision.DONE));
     }
   }
@@ -138,9 +175,9 @@ final class CatalogHost {
   private CatalogHost() {}
 
   /** Announces a deletion to all reachable nodes, so that none uses the old name any more. */
-  static CompletionStage<Void> broadcastDeletion(ClusterView nodes, DomainName deleted) {
+  static CompletionStage<Void> broadcastDeletion(ClusterView nodes, DomainName deleted, RetentionPolicy policy) {
     Function<ActorRef<Reply<Decision>>, Command> notification =
-        replyTo -> new LearnDeletion(deleted, replyTo);
+        replyTo -> new LearnDeletion(deleted, Optional.of(policy), replyTo);
     return CompletableFuture.allOf(
         nodes.membership().reachable().stream()
             .map(
@@ -155,8 +192,9 @@ final class CatalogHost {
     return Behaviors.setup(
         context -> {
           SharedKeys.DOMAINS.all().forEach(key -> subscribe(context, replicator, key));
-          SharedKeys.DELETED.all().forEach(key -> subscribe(context, replicator, key));
+          // Pins have to be known before the tombstones that they revoke.
           SharedKeys.POLICIES.all().forEach(key -> subscribe(context, replicator, key));
+          SharedKeys.DELETED.all().forEach(key -> subscribe(context, replicator, key));
           return Behaviors.receiveMessage(
               command -> {
                 command.run(catalog);

@@ -1,5 +1,10 @@
 package dev.ringo.catalog;
 
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -19,8 +24,21 @@ import java.util.stream.LongStream;
 /** The catalog as one node knows it, sorted by name. Thread-safe. */
 class CatalogView {
 
-  /** Keyed by user-visible name. */
-  private final ConcurrentNavigableMap<String, CatalogEntry> byName = new ConcurrentSkipListMap<>();
+  /** Matches the name under which a {@link #displaced} domain is available. */
+  private static final Pattern ALIAS = Pattern.compile("(.+)~([1-9]\\d{0,8})", Pattern.DOTALL);
+
+  /**
+   * The generations of each user-visible name, oldest first. There is only one, unless an earlier
+   * one is pinned.
+   */
+  private final ConcurrentNavigableMap<String, List<CatalogEntry>> byName =
+      new ConcurrentSkipListMap<>();
+
+  /** Like {@link #deletions}, for those that no pin can revoke. */
+  private final Map<DomainName, Integer> finalDeletions = new HashMap<>();
+
+  /** The domains whose deletion does not apply, because it has not seen one of their pins. */
+  private final Set<DomainName> survivors = ConcurrentHashMap.newKeySet();
 
   private final Map<ChunkId, DomainName> byChunk = new ConcurrentHashMap<>();
   private final List<Consumer<ChunkId>> chunkListeners = new ArrayList<>();
@@ -51,12 +69,30 @@ class CatalogView {
   }
 
   private boolean isNew(CatalogEntry entry) {
-    CatalogEntry before = byName.get(entry.domain().baseName().latin1());
-    boolean isStale =
-        before != null
-            && (before.domain().deletions() > entry.domain().deletions()
-                || (before.domain().equals(entry.domain()) && before.merge(entry).equals(before)));
-    return !isStale && !isDeleted(entry.domain());
+    DomainName name = entry.domain();
+    boolean isKnown = find(name).filter(before -> before.merge(entry).equals(before)).isPresent();
+    return !isKnown && !isDeleted(name) && (!hasSuccessor(name) || isPinned(name));
+  }
+
+  private List<CatalogEntry> generations(DomainName name) {
+    return byName.getOrDefault(name.baseName().latin1(), List.of());
+  }
+
+  private boolean hasSuccessor(DomainName name) {
+    return generations(name).stream().anyMatch(it -> it.domain().deletions() > name.deletions());
+  }
+
+  private boolean isPinned(DomainName name) {
+    return policy(name).conflicts().isPinned();
+  }
+
+  private void replace(DomainName name, Optional<CatalogEntry> entry) {
+    List<CatalogEntry> all =
+        Stream.concat(
+                generations(name).stream().filter(it -> !it.domain().equals(name)), entry.stream())
+            .sorted(Comparator.comparingInt(it -> it.domain().deletions()))
+            .toList();
+    byName.compute(name.baseName().latin1(), (key, before) -> all.isEmpty() ? null : all);
   }
 
   /**
@@ -69,11 +105,16 @@ class CatalogView {
     }
     CatalogEntry merged = find(entry.domain()).map(entry::merge).orElse(entry);
     // Forgets an earlier domain of this name, which was deleted, and a table with other partitions.
-    Optional.ofNullable(byName.get(entry.domain().baseName().latin1()))
-        .filter(before -> before.table() || !before.domain().equals(merged.domain()))
-        .ifPresent(replaced -> forget(replaced.domain()));
+    for (CatalogEntry before : generations(entry.domain())) {
+      DomainName name = before.domain();
+      boolean isEarlier = name.deletions() < entry.domain().deletions();
+      if ((isEarlier && !isPinned(name)) || (before.table() && name.equals(entry.domain()))) {
+        forget(name);
+      }
+    }
+    policy.computeIfPresent(entry.domain(), (name, it) -> it.activatedFor(entry.creation()));
     long known = find(entry.domain()).map(CatalogEntry::chunks).orElse(0L);
-    byName.put(entry.domain().baseName().latin1(), merged);
+    replace(entry.domain(), Optional.of(merged));
     index(merged, LongStream.range(known, merged.chunks()));
     changed(entry.domain());
     return true;
@@ -112,11 +153,17 @@ class CatalogView {
     byChunk.keySet().forEach(listener);
   }
 
-  /** Merges an update into a domain's retention policy. */
+  /** Merges an update into a domain's retention policy, which may revoke or restore a deletion. */
   synchronized void learn(DomainName internalName, RetentionPolicy update) {
     RetentionPolicy before = policy(internalName);
-    if (!isDeleted(internalName) && !before.merge(update).equals(before)) {
-      RetentionPolicy merged = policy.merge(internalName, update, RetentionPolicy::merge);
+    RetentionPolicy both = before.merge(update);
+    if (!both.equals(before) && (!isDeleted(internalName) || both.conflicts().wasEverPinned())) {
+      RetentionPolicy merged =
+          find(internalName).map(entry -> both.activatedFor(entry.creation())).orElse(both);
+      policy.put(internalName, merged);
+      if (internalName.deletions() < deletionsOf(internalName)) {
+        applyTombstone(internalName);
+      }
       find(internalName)
           .ifPresent(
               entry ->
@@ -135,21 +182,68 @@ class CatalogView {
   }
 
   /** Records a domain's internal name, which implies that all earlier generations were deleted. */
-  void deleteUpTo(DomainName internalName) {
+  synchronized void deleteUpTo(DomainName internalName) {
     if (internalName.deletions() > 0) {
-      delete(internalName.after(internalName.deletions() - 1));
+      delete(internalName.after(internalName.deletions() - 1), true);
+      survivorsOf(internalName)
+          .filter(name -> name.deletions() < internalName.deletions())
+          .forEach(name -> learn(name, policy(name).conflicts().unpin()));
     }
   }
 
-  /** Deletes a domain or table, and those that had its name before. */
-  synchronized void delete(DomainName internalName) {
-    for (int before = deletionsOf(internalName); before <= internalName.deletions(); before++) {
-      DomainName name = internalName.after(before);
-      deletions.put(internalName.baseName(), before + 1);
-      policy.remove(name);
-      forget(name);
-      changed(name);
+  /** Deletes a domain or table for good, and those that had its name before. */
+  void delete(DomainName internalName) {
+    delete(internalName, false);
+  }
+
+  /** Records a tombstone. A revocable one has no effect on a domain while that is pinned. */
+  synchronized void delete(DomainName internalName, boolean isRevocable) {
+    if (!isRevocable) {
+      finalDeletions.merge(internalName.baseName(), internalName.deletions() + 1, Math::max);
+      survivorsOf(internalName).forEach(this::applyTombstone);
     }
+    for (int before = deletionsOf(internalName); before <= internalName.deletions(); before++) {
+      applyTombstone(internalName.after(before));
+    }
+  }
+
+  private void applyTombstone(DomainName name) {
+    boolean survives =
+        isPinned(name) && name.deletions() >= finalDeletions.getOrDefault(name.baseName(), 0);
+    // Readers take no lock, and must never see a survivor as deleted.
+    if (survives) {
+      survivors.add(name);
+    }
+    deletions.merge(name.baseName(), name.deletions() + 1, Math::max);
+    if (!survives) {
+      survivors.remove(name);
+      // Revoked pins are remembered, so that a stale policy cannot restore the domain.
+      policy.computeIfPresent(name, (key, it) -> it.conflicts().wasEverPinned() ? it : null);
+      forget(name);
+    } else if (find(name).isEmpty()) {
+      onRestored(name);
+    }
+    changed(name);
+  }
+
+  /** Called when a deleted domain turns out to be pinned. Its entry has to be learned again. */
+  void onRestored(DomainName internalName) {}
+
+  private Stream<DomainName> survivorsOf(DomainName name) {
+    return survivors.stream().filter(survivor -> survivor.baseName().equals(name.baseName()));
+  }
+
+  /**
+   * Returns the domains and tables that were created after a deletion that was then revoked. The
+   * earlier one has the name, so they are available as {@code NAME~DELETIONS}.
+   */
+  public List<DomainName> displaced() {
+    return survivors.stream()
+        .flatMap(survivor -> generations(survivor).stream())
+        .map(CatalogEntry::domain)
+        .filter(name -> !name.equals(oldestLive(name.baseName())))
+        .distinct()
+        .toList();
   }
 
   private int deletionsOf(DomainName name) {
@@ -160,13 +254,13 @@ class CatalogView {
     find(internalName)
         .ifPresent(
             entry -> {
-              byName.remove(internalName.baseName().latin1(), entry);
+              replace(internalName, Optional.empty());
               LongStream.range(0, entry.chunks()).mapToObj(entry::chunk).forEach(this::unlist);
             });
   }
 
   public boolean isDeleted(DomainName internalName) {
-    return internalName.deletions() < deletionsOf(internalName);
+    return internalName.deletions() < deletionsOf(internalName) && !survivors.contains(internalName);
   }
 
   /**
@@ -175,12 +269,35 @@ class CatalogView {
    * first.
    */
   public DomainName current(DomainName visibleName) {
-    return isDeleted(visibleName) ? visibleName.after(deletionsOf(visibleName)) : visibleName;
+    return survivors.isEmpty()
+        ? oldestLive(visibleName)
+        : resolveAlias(visibleName).orElseGet(() -> oldestLive(visibleName));
+  }
+
+  /** Like {@link #current}, without aliases. */
+  DomainName oldestLive(DomainName name) {
+    return isDeleted(name)
+        ? survivorsOf(name)
+            .min(Comparator.comparingInt(DomainName::deletions))
+            .orElseGet(() -> name.after(deletionsOf(name)))
+        : name;
+  }
+
+  private Optional<DomainName> resolveAlias(DomainName name) {
+    Matcher alias = ALIAS.matcher(name.latin1());
+    return alias.matches() && generations(name).isEmpty()
+        ? Optional.of(new DomainName(alias.group(1)).after(Integer.parseInt(alias.group(2))))
+            .filter(displaced()::contains)
+        : Optional.empty();
   }
 
   public Optional<CatalogEntry> find(DomainName domain) {
-    return Optional.ofNullable(byName.get(domain.baseName().latin1()))
-        .filter(entry -> entry.domain().equals(domain));
+    for (CatalogEntry entry : generations(domain)) {
+      if (entry.domain().equals(domain)) {
+        return Optional.of(entry);
+      }
+    }
+    return Optional.empty();
   }
 
   /** Finds the domain of a chunk. */
@@ -200,6 +317,7 @@ class CatalogView {
         .orElse(byName)
         .values()
         .stream()
+        .map(generations -> generations.get(0))
         .limit(max)
         .toList();
   }

@@ -1,12 +1,11 @@
 package dev.ringo.catalog;
 
+import java.util.Map;
 import akka.cluster.ddata.AbstractReplicatedData;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
-import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -28,15 +27,6 @@ final class PolicySet extends AbstractReplicatedData<PolicySet> {
     return domains;
   }
 
-  PolicySet with(DomainName internalName, List<PolicyChange> changes) {
-    SortedMap<String, RetentionPolicy> changed = new TreeMap<>(domains);
-    changed.merge(
-        internalName.latin1(),
-        RetentionPolicy.NONE.with(changes),
-        (before, none) -> before.with(changes));
-    return new PolicySet(changed);
-  }
-
   @Override
   public PolicySet mergeData(PolicySet other) {
     SortedMap<String, RetentionPolicy> all = new TreeMap<>(domains);
@@ -52,5 +42,13 @@ final class PolicySet extends AbstractReplicatedData<PolicySet> {
   @Override
   public int hashCode() {
     return domains.hashCode();
+  }
+
+  RetentionPolicy of(DomainName internalName) {
+    return domains.getOrDefault(internalName.latin1(), RetentionPolicy.NONE);
+  }
+
+  PolicySet plus(DomainName internalName, RetentionPolicy policy) {
+    return mergeData(new PolicySet(new TreeMap<>(Map.of(internalName.latin1(), policy))));
   }
 }

@@ -1,5 +1,7 @@
 package dev.ringo.client;
 
+import dev.ringo.retention.PolicyChange;
+import java.util.List;
 import dev.ringo.replication.ChunkInfo;
 import java.time.Duration;
 import java.util.OptionalInt;
@@ -10,18 +12,25 @@ import java.util.OptionalInt;
  * @param replicas total number of replicas, 1 to {@link #MAX_REPLICAS}; by default {@code
  *     ringo.domain.replicas}
  * @param keycache accepted for compatibility with the original Ringo; has no effect
+ * @param policy the retention policy; the domain is created with all of it or not at all
  * @param timeout request timeout, including retries
  */
 public record CreateOptions(
-    OptionalInt replicas, boolean keycache, boolean noindex, Duration timeout) {
+    OptionalInt replicas, boolean keycache, boolean noindex, List<PolicyChange> policy, Duration timeout) {
 
   public static final int MAX_REPLICAS = ChunkInfo.MAX_REPLICAS;
 
   public CreateOptions {
+    policy = List.copyOf(policy);
     if (replicas.isPresent() && (replicas.getAsInt() < 1 || replicas.getAsInt() > MAX_REPLICAS)) {
       throw new IllegalArgumentException(
           "replicas is a whole number from 1 to " + MAX_REPLICAS + ", not " + replicas.getAsInt());
     }
+  }
+
+  /** Creates the options of a domain that keeps all values. */
+  public CreateOptions(OptionalInt replicas, boolean keycache, boolean noindex, Duration timeout) {
+    this(replicas, keycache, noindex, List.of(), timeout);
   }
 
   public static CreateOptions within(Duration timeout) {
@@ -29,6 +38,10 @@ public record CreateOptions(
   }
 
   public CreateOptions withReplicas(int newReplicas) {
-    return new CreateOptions(OptionalInt.of(newReplicas), keycache, noindex, timeout);
+    return new CreateOptions(OptionalInt.of(newReplicas), keycache, noindex, policy, timeout);
+  }
+
+  public CreateOptions withPolicy(PolicyChange... rules) {
+    return new CreateOptions(replicas, keycache, noindex, List.of(rules), timeout);
   }
 }

@@ -23,6 +23,9 @@ public enum Feature {
   /** The announcement of a key that is about to be erased. */
   ERASURE_HINTS(1),
 
+  /** Creation with a retention policy, and the protection of locks and holds after a split. */
+  POLICY_CONFLICTS(2),
+
   /** Gossip about the known and the forgotten nodes. */
   KNOWN_NODES(2),
 

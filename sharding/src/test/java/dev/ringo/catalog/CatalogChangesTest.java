@@ -130,7 +130,7 @@ final class CatalogChangesTest {
     }
   }
 
-  /** Deletes as one side of a network partition would, with a stale policy. */
+  /** Deletes as an earlier release would on one side of a network partition. */
   @Test
   void theReplicasOfADeletedDomainStayWhileALockOrAHoldProtectsThem() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
@@ -154,7 +154,7 @@ final class CatalogChangesTest {
       assertThat(names.subList(0, 2)).allMatch(hasReplica);
 
       await(
-          node.localChanges().update(names.get(0), List.of(PolicyChange.hold(bytes("k"), false))));
+          node.localChanges().update(names.get(0), it -> it.with(List.of(PolicyChange.hold(bytes("k"), false)))));
       Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> !hasReplica.test(names.get(0)));
       assertThat(names.get(1)).matches(hasReplica);
     }

@@ -208,7 +208,7 @@ final class RetentionPolicyTest {
               case 1 -> PolicyChange.complianceLock(Instant.ofEpochSecond(random.nextInt(5)));
               default -> PolicyChange.hold(KEY, random.nextBoolean());
             };
-        nodes.set(node, nodes.get(node).with(NAME, List.of(change)));
+        nodes.set(node, nodes.get(node).plus(NAME, nodes.get(node).of(NAME).with(List.of(change))));
         seen.add(nodes.get(node));
         if (random.nextBoolean()) {
           nodes.set(node, nodes.get(node).mergeData(nodes.get((node + 1) % 3)));
@@ -223,8 +223,8 @@ final class RetentionPolicyTest {
   @Test
   void thePolicyIsPersisted() throws Exception {
     PolicySet policy =
-        PolicySet.EMPTY.with(
-            NAME, List.of(PolicyChange.retentionTime(Duration.ofDays(1)), PolicyChange.first(3)));
+        PolicySet.EMPTY.plus(
+            NAME, policy(PolicyChange.retentionTime(Duration.ofDays(1)), PolicyChange.first(3)));
     ObjectMapper json = new ObjectMapper();
     String text = json.writeValueAsString(policy);
     assertThat(text)

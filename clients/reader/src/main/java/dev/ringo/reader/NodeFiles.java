@@ -1,5 +1,6 @@
 package dev.ringo.reader;
 
+import dev.ringo.retention.PolicyConflicts;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
@@ -20,7 +21,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -82,7 +82,7 @@ record NodeFiles(List<Path> nodes) {
         .toList();
   }
 
-  /** Returns the chunks of the newest domain of a name, unless it is deleted. */
+  /** Returns the chunks of the domain that has a name now; empty if it is deleted. */
   private List<ChunkInfo> chunksOf(DomainName baseName) throws IOException {
     List<ChunkInfo> found = new ArrayList<>();
     for (Path node : nodes) {
@@ -92,17 +92,28 @@ record NodeFiles(List<Path> nodes) {
             .ifPresent(found::add);
       }
     }
-    Optional<DomainName> newest =
-        found.stream().map(ChunkInfo::domain).max(Comparator.comparing(DomainName::deletions));
-    boolean isDeleted = newest.isPresent() && isDeleted(newest.get());
-    return found.stream().filter(info -> !isDeleted && info.domain().equals(newest.get())).toList();
+    List<DomainName> names =
+        found.stream()
+            .map(ChunkInfo::domain)
+            .distinct()
+            .sorted(Comparator.comparing(DomainName::deletions))
+            .toList();
+    for (DomainName name : names) {
+      boolean isNewest = name.equals(names.get(names.size() - 1));
+      if ((isNewest || retentionPolicyOf(name).conflicts().isPinned()) && !isDeleted(name)) {
+        return found.stream().filter(info -> info.domain().equals(name)).toList();
+      }
+    }
+    return List.of();
   }
 
   private boolean isDeleted(DomainName internalName) throws IOException {
+    String marker = PolicyConflicts.revocableMarker(internalName.latin1());
     for (Path node : nodes) {
       for (Object names : objectIn(node.resolve("deleted")).values()) {
         if (((Collection<?>) names).contains(internalName.latin1())) {
-          return true;
+          return !((Collection<?>) names).contains(marker)
+              || !retentionPolicyOf(internalName).conflicts().isPinned();
         }
       }
     }

@@ -163,7 +163,12 @@ final class ClusterClient extends StatusClient implements Extension {
             options.keycache(),
             options.noindex(),
             ThreadLocalRandom.current().nextLong());
-    return requests.create(info, deadline).thenApply(reply -> resultOf(info, reply));
+    return new DomainChanges(this, catalog)
+        .create(
+            info,
+            options.policy(),
+            deadline,
+            () -> requests.create(info, deadline).thenApply(reply -> resultOf(info, reply)));
   }
 
   private CreateResult resultOf(ChunkInfo info, Optional<CreateReply> response) {

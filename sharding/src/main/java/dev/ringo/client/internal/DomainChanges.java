@@ -1,5 +1,11 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.cluster.ClusterClock;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.retention.RetentionPolicy;
+import java.time.Instant;
+import dev.ringo.client.CreateResult;
+import dev.ringo.client.CreateResult.CreateFailed;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.client.DeleteResult;
 import dev.ringo.client.DeleteResult.Deleted;
@@ -19,10 +25,56 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Sends deletions and retention policy changes, and retries them until their timeout. */
+/** Sends creations, deletions and retention policy changes, and retries them until their timeout. */
 record DomainChanges(StatusClient client, Catalog catalog) {
 
   private static final Duration RETRY_BACKOFF = Duration.ofMillis(600);
+
+  /** Runs the creation of a domain, which gets all of a policy or is not created. */
+  CompletionStage<CreateResult> create(
+      ChunkInfo first,
+      List<PolicyChange> policy,
+      long deadline,
+      Supplier<CompletionStage<CreateResult>> creation) {
+    Optional<Failure> invalid = validate(policy);
+    if (invalid.isPresent()) {
+      return CompletableFuture.completedFuture(new CreateFailed(invalid.get()));
+    }
+    return this.<CreateResult>withRetries(
+            first.domain(),
+            deadline,
+            remaining ->
+                catalog
+                    .stagePolicy(first, policy, remaining)
+                    .thenCompose(
+                        staged ->
+                            staged == Decision.DONE
+                                ? creation.get()
+                                : CompletableFuture.completedFuture(
+                                    new CreateFailed(Refusals.of(staged)))),
+            CreateFailed::new)
+        .thenCompose(
+            result ->
+                result instanceof CreateResult.Created
+                    ? catalog
+                        .completeCreation(first, !policy.isEmpty(), Erasures.remaining(deadline))
+                        .thenApply(any -> result)
+                    : CompletableFuture.completedFuture(result));
+  }
+
+  private Optional<Failure> validate(List<PolicyChange> changes) {
+    Instant now = ClusterClock.get(client.system).now();
+    if (changes.stream().anyMatch(change -> change.locksTooLong(now))) {
+      return Optional.of(
+          new Failure(
+              Failure.Reason.INVALID,
+              "a compliance lock must end within %s years, because it can never be shortened"
+                  .formatted(PolicyChange.MAX_COMPLIANCE_YEARS)));
+    }
+    return Optional.of(RetentionPolicy.NONE.check(changes))
+        .filter(decision -> decision != Decision.DONE)
+        .map(Refusals::of);
+  }
 
   CompletionStage<DeleteResult> delete(DomainName name, boolean isTable, Duration timeout) {
     return withRetries(
@@ -45,6 +97,10 @@ record DomainChanges(StatusClient client, Catalog catalog) {
 
   CompletionStage<PolicyResult> changePolicy(
       DomainName domain, List<PolicyChange> changes, Duration timeout) {
+    Optional<Failure> invalid = validate(changes);
+    if (invalid.isPresent()) {
+      return CompletableFuture.completedFuture(new PolicyResult.NotFound(invalid.get()));
+    }
     long deadline = System.nanoTime() + timeout.toNanos();
     return withRetries(
         domain,
@@ -88,9 +144,13 @@ record DomainChanges(StatusClient client, Catalog catalog) {
                     .exceptionally(error -> failed.apply(ReadException.failureOf(error)));
               }
               boolean hasTime = Erasures.remaining(deadline).compareTo(RETRY_BACKOFF) > 0;
-              return hasTime && hasNoMajority(result)
+              if (!hasNoMajority(result)) {
+                return CompletableFuture.completedFuture(result);
+              }
+              return hasTime
                   ? retry.get()
-                  : CompletableFuture.completedFuture(result);
+                  : CompletableFuture.completedFuture(
+                      Refusals.ofPause(catalog).map(failed).orElse(result));
             });
   }
 

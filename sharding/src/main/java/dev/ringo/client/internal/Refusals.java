@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.catalog.Catalog;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.retention.Decision;
@@ -42,5 +43,12 @@ final class Refusals {
               Reason.TIMEOUT,
               "timed out waiting for a majority of the nodes to confirm the change");
     };
+  }
+
+  /** Returns the failure of a request that was refused while removal is paused. */
+  static Optional<Failure> ofPause(Catalog catalog) {
+    return catalog
+        .removalPause()
+        .map(reason -> new Failure(Reason.UNAVAILABLE, "nothing was changed: " + reason));
   }
 }

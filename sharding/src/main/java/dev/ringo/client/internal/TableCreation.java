@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.catalog.Catalog;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.ringo.client.CreateTableResult;
@@ -29,7 +30,7 @@ import java.util.stream.IntStream;
  * </pre>
  */
 record TableCreation(
-    RequestSender requests, DomainName name, int partitions, int replicas, long deadlineNanos) {
+    RequestSender requests, Catalog catalog, DomainName name, int partitions, int replicas, long deadlineNanos) {
 
   private static final int PARALLELISM = 16;
 
@@ -87,7 +88,9 @@ record TableCreation(
                 return completedFuture(notCreated(mismatch.get()));
               }
               if (from == 0) {
-                return completedFuture(new TableCreated(partitions, replicas));
+                return catalog
+                    .completeCreation(info(0), false, Erasures.remaining(deadlineNanos))
+                    .thenApply(any -> new TableCreated(partitions, replicas));
               }
               return createFrom(to < partitions ? to : 0);
             });

@@ -213,12 +213,18 @@ final class DomainExpiry {
     // have read a later time.
     Instant dropped = reached.get().plus(isGraceOver ? Duration.ZERO : GRACE);
     RetentionPolicy policy = catalog.policy(replica.info().domain());
-    if (policy.protects(replica.info().number(), newest(replica), dropped)
+    if (isProtected(replica, policy, dropped)
         || (isGraceOver && hasHeldKey(replica, policy))) {
       decide(replica, replica.info().number(), true, policy);
       return false;
     }
     return isGraceOver;
+  }
+
+  private static boolean isProtected(PublishedReplica replica, RetentionPolicy policy, Instant now) {
+    long chunk = replica.info().number();
+    boolean isCovered = policy.coversLog(chunk, replica.log().lastPosition());
+    return policy.protects(chunk, isCovered ? Instant.EPOCH : newest(replica), now);
   }
 
   /**
@@ -243,7 +249,8 @@ final class DomainExpiry {
           chunk.domain(),
           chunk.id().directoryName());
     }
-    return allowed == Decision.DONE;
+    // The stored policy may have revoked the deletion.
+    return allowed == Decision.DONE && catalog.isDeleted(chunk.domain());
   }
 
   /** Expires a chunk if it is due. Returns whether the chunk has to be closed first. */
@@ -256,7 +263,9 @@ final class DomainExpiry {
           && (replica.info().number() < policy.first() || isOpenTooLong(replica, policy));
     }
     firstEntrySeconds.remove(replica.info().id());
-    if (!clock.reached().orElse(Instant.EPOCH).isBefore(policy.lockEnd())) {
+    if (!view.reachesMajorityOfKnownNodes()) {
+      effects.examineAfter(RECHECK_INTERVAL);
+    } else if (clock.reached().filter(now -> !now.isBefore(policy.lockEnd())).isPresent()) {
       expire(replica, policy);
     } else {
       effects.examineAt(policy.lockEnd());
@@ -352,7 +361,7 @@ final class DomainExpiry {
     if ((search != null && search.isValidUnder(policy)) || !isDue(replica, policy)) {
       return;
     }
-    if (clock.reached().filter(now -> !policy.protects(number, newest(replica), now)).isEmpty()) {
+    if (clock.reached().filter(now -> !isProtected(replica, policy, now)).isEmpty()) {
       effects.examineAfter(RECHECK_INTERVAL);
     } else if (hasHeldKey(replica, policy)) {
       searched.put(replica.info().id(), new Search(policy, replica.stored().isDamaged()));
@@ -378,6 +387,9 @@ final class DomainExpiry {
     List<PolicyChange> changes = new ArrayList<>(policy.expire(chunk, isRetained, newest));
     if (chunk >= policy.first() && chunk == replica.info().number()) {
       endOfEntries(replica).ifPresent(end -> changes.add(PolicyChange.expiredEnd(chunk, end)));
+      if (policy.retentionBytes().isPresent()) {
+        changes.add(PolicyChange.expiredLog(chunk, replica.log().lastPosition()));
+      }
     }
     catalog.expire(domain, changes, policy);
     // The change may fail.

@@ -1,0 +1,99 @@
+package dev.ringo.retention;
+
+import dev.ringo.ring.NodeId;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import dev.ringo.retention.RetentionPolicy.Register;
+
+/**
+ * Resolves concurrent changes of a {@link RetentionPolicy}, as on two sides of a network partition,
+ * in favor of the data. A change replaces only the values that it has seen, and of concurrent
+ * values the strictest applies. Likewise, a lock, a hold or a creation <em>pins</em> a domain, and
+ * a deletion applies only if it has seen and revoked all pins.
+ */
+public record PolicyConflicts(RetentionPolicy policy) {
+
+  private static final String PIN = "pin";
+
+  /** A pin that also stands for unlimited retention, which a new domain has by default. */
+  private static final String CREATED = "created";
+
+  private ObservedWrites writes(String rule) {
+    return ObservedWrites.of(policy, rule);
+  }
+
+  /** Returns the value of a rule that can be weakened. */
+  long strictest(String rule, Register last) {
+    ObservedWrites writes = writes(rule);
+    if (last.version() > writes.last()) {
+      // An earlier release wrote last, and could not revoke anything.
+      return last.value();
+    }
+    boolean isUnlimited =
+        PolicyChange.LIMITS.contains(rule)
+            && (writes(CREATED).isLive() || writes.liveValues().anyMatch(limit -> limit == 0));
+    return isUnlimited ? 0 : writes.liveValues().max().orElse(last.value());
+  }
+
+  /** Applies a user's changes on a node. */
+  public RetentionPolicy change(List<PolicyChange> changes, NodeId node) {
+    RetentionPolicy before = policy;
+    List<PolicyChange> all = changes;
+    boolean endsDefault = writes(CREATED).isLive() && changes.stream().anyMatch(PolicyChange::setsLimit);
+    if (endsDefault) {
+      before = policy.merge(writes(CREATED).revocation());
+      all = Stream.concat(currentLimits().stream(), changes.stream()).toList();
+    }
+    RetentionPolicy changed = before.with(all);
+    RetentionPolicy after = changed;
+    for (Map.Entry<String, Register> rule : changed.registers().entrySet()) {
+      Register now = rule.getValue();
+      if (!now.equals(before.register(rule.getKey())) && PolicyChange.canWeaken(rule.getKey())) {
+        after = after.merge(writes(rule.getKey()).write(node, now.version(), now.value()));
+      }
+    }
+    return endsDefault || changes.stream().anyMatch(PolicyChange::protects)
+        ? after.merge(writes(PIN).raiseFlag(node))
+        : after;
+  }
+
+  private List<PolicyChange> currentLimits() {
+    return PolicyChange.LIMITS.stream()
+        .map(rule -> new PolicyChange(rule, policy.value(rule)))
+        .toList();
+  }
+
+  /** Protects a new domain or table from what absent nodes do to another one of its name. */
+  public RetentionPolicy created(NodeId node) {
+    return currentLimits().stream().allMatch(limit -> limit.value() == 0)
+        ? policy.merge(writes(CREATED).raiseFlag(node))
+        : change(currentLimits(), node).merge(writes(PIN).raiseFlag(node));
+  }
+
+  /** Whether all retention limits belong to another domain of the same name. */
+  boolean overridesLimits() {
+    return writes(CREATED).isLive() && currentLimits().stream().allMatch(it -> it.value() == 0);
+  }
+
+  public boolean isPinned() {
+    return writes(PIN).isLive() || writes(CREATED).isLive();
+  }
+
+  public boolean wasEverPinned() {
+    return writes(PIN).last() + writes(CREATED).last() > 0;
+  }
+
+  /** Revokes the known pins, before a deletion. */
+  public RetentionPolicy unpin() {
+    return policy.merge(writes(PIN).revocation()).merge(writes(CREATED).revocation());
+  }
+
+  /**
+   * Returns the name that accompanies a tombstone to show that its writer has revoked the pins that
+   * it knew. The tombstones of earlier releases lack it, and are final.
+   */
+  public static String revocableMarker(String internalName) {
+    return "\0?" + Integer.toHexString(internalName.hashCode());
+  }
+}
