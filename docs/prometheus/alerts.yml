@@ -44,6 +44,27 @@ groups:
         annotations:
           summary: The disk of {{ $labels.instance }} will be full within three days.
           runbook: docs/run/disk-full.md
+      - alert: RingoClockJumped
+        expr: max(ringo_clock_untrusted) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: The clocks jumped, so no value expires and no lock ends.
+          runbook: docs/run/keep.md
+      - alert: RingoRemovalPaused
+        expr: max(ringo_removal_paused - ringo_clock_untrusted) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Most nodes are missing, so nothing is deleted, erased or expired.
+          runbook: docs/run/keep.md
+      - alert: RingoRemovalConflict
+        expr: max(ringo_removal_conflicts) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A deletion or an erasure conflicts with the other side of a healed split.
+          runbook: docs/run/keep.md
       - alert: RingoDamage
         expr: ringo_damaged_regions > 0 or ringo_disk_error > 0
         for: 1h

@@ -73,13 +73,24 @@ export class Ringo {
   );
 
   /**
-   * Creates a domain.
+   * Creates a domain, with all of its retention policy or not at all.
    *
    * @throws RingoError with `domain-exists` if the name is taken
    */
   create(
     domain: Name,
-    options?: Timeout & { /** Total number of replicas, 3 by default. */ replicas?: number },
+    options?: Timeout & {
+      /** Total number of replicas, 3 by default. */
+      replicas?: number;
+      /** The age at which values expire, like `90d`. */
+      keep?: string;
+      /** The size above which the oldest values expire, like `500GB`. */
+      keepSize?: string;
+      /** The UTC date before which nothing is removed, like `2030-12-31`. */
+      lock?: string;
+      /** Like `lock`, but it can never be shortened. */
+      compliance?: string;
+    },
   ): Promise<void>;
 
   /**

@@ -26,8 +26,8 @@ export class Ringo {
     this.#timeout = timeout;
   }
 
-  async create(domain, { replicas, timeout } = {}) {
-    const query = { create: true, replicas };
+  async create(domain, { replicas, keep, keepSize, lock, compliance, timeout } = {}) {
+    const query = { create: true, replicas, keep, 'keep-size': keepSize, lock, compliance };
     await this.#acknowledged('POST', data(domain), query, { timeout });
   }
 

@@ -128,6 +128,7 @@ class NodeTest(unittest.TestCase):
             (Refused, "bad-key", lambda: self.ringo.get(self.domain, "k" * 4097)),
             (Refused, "domain-too-long", lambda: self.ringo.get("d" * 1025, "key")),
             (Refused, "bad-parameter", lambda: self.ringo.create("other", replicas=101)),
+            (Refused, "bad-parameter", lambda: self.ringo.create("other", keep_size="much")),
             (Refused, "bad-idempotency-key", lambda: self.ringo.put(self.domain, "k", b"", idempotency_key="k" * 129)),
         ]
         for kind, code, call in cases:

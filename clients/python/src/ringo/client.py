@@ -97,19 +97,28 @@ class Ringo:
         replicas: Optional[int] = None,
         keycache: bool = False,
         noindex: bool = False,
+        keep: Optional[str] = None,
+        keep_size: Optional[str] = None,
+        lock: Optional[str] = None,
+        compliance: Optional[str] = None,
         timeout: Optional[float] = None,
     ) -> Created:
-        """Creates a domain.
+        """Creates a domain, with all of its retention policy or not at all.
 
         :param replicas: total number of replicas, 1 to 100; defaults to the cluster's setting
+        :param keep: the age at which values expire, like ``90d``
+        :param keep_size: the size above which the oldest values expire, like ``500GB``
+        :param lock: the UTC date before which nothing is removed, like ``2030-12-31``
+        :param compliance: like ``lock``, but it can never be shortened
         :raises DomainExists: it already exists, possibly because an earlier attempt's response was lost
         """
         flags = [flag for flag, is_set in (("keycache", keycache), ("noindex", noindex)) if is_set]
+        policy = {"keep": keep, "keep-size": keep_size, "lock": lock, "compliance": compliance}
         deadline = self._transport.deadline(timeout, WRITE_TIMEOUT)
 
         def attempt() -> Created:
             target = with_query(
-                domain_path(domain), "create", *flags, replicas=replicas, timeout=deadline.server_timeout_ms()
+                domain_path(domain), "create", *flags, replicas=replicas, **policy, timeout=deadline.server_timeout_ms()
             )
             # A pooled connection could be closed with the request in flight, leaving the outcome unknown.
             owner = self._transport.request_ok("POST", target, deadline, fresh=True)[0]

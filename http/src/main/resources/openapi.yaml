@@ -126,6 +126,11 @@ paths:
         - $ref: '#/components/parameters/nrepl'
         - $ref: '#/components/parameters/keycache'
         - $ref: '#/components/parameters/noindex'
+        - $ref: '#/components/parameters/keep'
+        - $ref: '#/components/parameters/keepSize'
+        - $ref: '#/components/parameters/lock'
+        - $ref: '#/components/parameters/compliance'
+        - $ref: '#/components/parameters/hold'
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/unusedKey'
@@ -651,6 +656,27 @@ paths:
       responses:
         '202':
           description: JSON
+          content:
+            text/plain: {}
+        default:
+          $ref: '#/components/responses/Error'
+  /mon/ring/clock:
+    get:
+      summary: Returns the cluster's time, and whether it is trusted
+      responses:
+        '200':
+          description: 'time, expected and trusted'
+          content:
+            text/plain: {}
+        default:
+          $ref: '#/components/responses/Error'
+    post:
+      summary: Confirms the cluster's time after a jump, so that values expire and locks end again
+      parameters:
+        - $ref: '#/components/parameters/command'
+      responses:
+        '200':
+          description: 'time, expected and trusted'
           content:
             text/plain: {}
         default:
@@ -1185,7 +1211,7 @@ components:
     command:
       in: header
       name: Ringo-Command
-      description: 'leave or scrub'
+      description: 'leave, forget, scrub or confirm'
       schema:
         type: string
   responses:

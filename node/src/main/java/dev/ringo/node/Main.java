@@ -75,7 +75,7 @@ public final class Main {
   private static final List<String> NAMES =
       List.of(
           ("start start-nodes create-node invite config create retention delete put get head ls keys status"
-                  + " erase erasures prove check-proof ring leave forget scrub domains table token cat tail import export"
+                  + " erase erasures prove check-proof ring leave forget scrub clock domains table token cat tail import export"
                   + " backup backups verify-backup restore verify info completion")
               .split(" ", -1));
 
@@ -140,7 +140,7 @@ public final class Main {
       case "verify-backup" -> method(ReadBackupCommands.class, "verify");
       case "cat", "tail" -> method(ReadCommands.class, name);
       case "erase", "erasures" -> method(ErasureCommands.class, name);
-      case "retention", RETENTION_ALIAS -> method(RetentionCommands.class, "retention");
+      case "retention", "clock", RETENTION_ALIAS -> method(RetentionCommands.class, name);
       case "domains" -> method(DomainsCommand.class, name);
       case "status", "ring", "leave", "forget", "scrub" -> method(ClusterCommands.class, name);
       default -> method(DomainCommands.class, name);

@@ -222,6 +222,15 @@ public interface RingoClient {
    */
   void scrub();
 
+  /** Returns whether deletion, erasure and expiry are paused. Sends no request. */
+  RemovalStatus removalStatus();
+
+  /**
+   * Declares the nodes' clocks to be right after they jumped, so that values expire and locks end by
+   * them. Returns false if no majority responds within four seconds. Never fails.
+   */
+  CompletionStage<Boolean> confirmTime();
+
   /** Returns the progress of scrubbing, in ring order; only nodes with replicas on disk answer. */
   CompletionStage<List<NodeReport<Scrubber.Progress>>> scrubStatus(Duration timeout);
 

@@ -75,6 +75,15 @@ final class CatalogChangesTest {
       assertThat(node.policy(NAME.after(2))).isEqualTo(RetentionPolicy.NONE);
       assertThat(List.of(deletion, change)).containsOnly(Decision.UNKNOWN);
 
+      // A release that arrives late must not undo the hold that was set in between.
+      List<PolicyChange> hold = List.of(PolicyChange.hold(bytes("k"), true));
+      List<PolicyChange> release = List.of(PolicyChange.hold(bytes("k"), false));
+      meanwhile = () -> node.changePolicy(NAME, hold, AWAIT_TIMEOUT);
+      assertThat(await(member.changePolicy(NAME, release, AWAIT_TIMEOUT)))
+          .isEqualTo(Decision.UNAVAILABLE);
+      assertThat(node.policy(NAME.after(2)).holds()).hasSize(1);
+      await(node.changePolicy(NAME, release, AWAIT_TIMEOUT));
+
       meanwhile = () -> node.delete(NAME, false, AWAIT_TIMEOUT);
       assertThat(await(member.delete(NAME, false, AWAIT_TIMEOUT))).isEqualTo(Decision.DONE);
       assertThat(await(member.delete(NAME, false, AWAIT_TIMEOUT)))

@@ -1,5 +1,8 @@
 package dev.ringo.http.exchange;
 
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import akka.http.javadsl.model.HttpResponse;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.GetOptions.Read;
@@ -22,7 +25,7 @@ import java.util.function.Function;
 /**
  * The parameters of a request. A malformed one counts as missing and sets {@link #refusal}, which
  * has to be checked before the values are used. As in the Erlang gateway, the first of two
- * parameters of the same name counts, and unknown ones are ignored.
+ * parameters of the same name counts, and unknown ones are ignored, unless {@link #allowOnly} is used.
  */
 public final class Parameters {
 
@@ -30,10 +33,12 @@ public final class Parameters {
   private static final int MAX_DIGITS = 18;
 
   private final Map<String, String> values = new HashMap<>();
+  private final String query;
   private HttpResponse refusal;
 
   /** Parses a percent-encoded query. */
   public Parameters(String query) {
+    this.query = query;
     for (String parameter : query.split("&", -1)) {
       String[] parts = parameter.split("=", 2);
       values.putIfAbsent(parts[0], parts.length < 2 ? "" : parts[1]);
@@ -47,6 +52,20 @@ public final class Parameters {
 
   public void refuse(ErrorCode code, String message) {
     refusal = refusal().orElseGet(() -> code.reply(message));
+  }
+
+  /** Refuses the request if it has another parameter than these, or one of them twice. */
+  public void allowOnly(List<String> allowed) {
+    Set<String> unused = new HashSet<>(allowed);
+    for (String parameter : query.split("&", -1)) {
+      String name = parameter.split("=", 2)[0];
+      if (!parameter.isEmpty() && !unused.remove(name)) {
+        refuse(
+            ErrorCode.BAD_PARAMETER,
+            "%s is unknown or repeated. The parameters are %s."
+                .formatted(name, String.join(", ", allowed)));
+      }
+    }
   }
 
   public boolean flag(String name) {

@@ -40,6 +40,7 @@ public enum Route {
   LEAVE("/mon/ring/leave", GET, HEAD, POST),
   FORGET("/mon/ring/forget", POST),
   SCRUB("/mon/ring/scrub", GET, HEAD, POST),
+  CLOCK("/mon/ring/clock", GET, HEAD, POST),
   INVITATION("/mon/ring/invitation", GET, HEAD),
   REPLICAS_ON_NODE("/mon/domains/node", GET, HEAD, POST),
   REPLICAS("/mon/domains/domain", GET, HEAD, POST),
@@ -162,7 +163,7 @@ public enum Route {
       case TABLE -> ofName(call, Call.TABLES, ADMIN);
       case ENTRY -> ofName(call, Call.TABLES, WRITE);
       case MEMBERS, SHARDS, CLUSTER_EVENTS -> RequiredPermission.TOKEN;
-      case LEAVE, FORGET, SCRUB, MEMBER ->
+      case LEAVE, FORGET, SCRUB, CLOCK, MEMBER ->
           call.isGet() ? RequiredPermission.TOKEN : RequiredPermission.forAll(ADMIN);
       case REPLICAS -> replicas(call);
       case REPLICAS_ON_NODE -> RequiredPermission.forAll(READ);

@@ -1,5 +1,6 @@
 package dev.ringo.http.management;
 
+import dev.ringo.client.RemovalStatus;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpResponse;
 import dev.ringo.client.NodeStatus;
@@ -119,6 +120,14 @@ public final class Metrics {
 
   private final Gauge backupAge =
       gauge("ringo_cluster_backup_age_seconds", "Time since the start of the last backup without errors, +Inf if none is known");
+  private final Map<Gauge, ToDoubleFunction<RemovalStatus>> removalGauges =
+      Map.of(
+          gauge("ringo_removal_paused", "1 without a trusted clock or a majority of the nodes"),
+          status -> status.pause().isPresent() ? 1 : 0,
+          gauge("ringo_clock_untrusted", "1 after an implausible jump of the clocks"),
+          status -> status.clock().filter(clock -> !clock.trusted()).isPresent() ? 1 : 0,
+          gauge("ringo_removal_conflicts", "Conflicting removals by the sides of a split cluster"),
+          status -> status.conflicts().size());
 
   private final Map<Gauge, ToDoubleFunction<NodeStats>> nodeGauges =
       Map.of(
@@ -242,6 +251,8 @@ public final class Metrics {
       }
     }
     certificateRemaining.set(health.certificate().map(first -> (double) first.secondsLeft()).orElse(Double.POSITIVE_INFINITY));
+    RemovalStatus removal = client.removalStatus();
+    removalGauges.forEach((gauge, value) -> gauge.set(value.applyAsDouble(removal)));
     clusterGauges.forEach((gauge, value) -> gauge.set(value.applyAsDouble(health)));
     progressGauges.forEach((gauge, value) -> gauge.set(value.applyAsDouble(health)));
     node.ifPresent(

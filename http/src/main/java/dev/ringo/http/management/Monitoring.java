@@ -83,6 +83,10 @@ public final class Monitoring {
           call.isGet()
               ? () -> leaving(call.caller(), StatusCodes.OK, client.leaveStatus().leaving())
               : requireCommandHeader(call, "leave", () -> leave(call.caller()));
+      case CLOCK ->
+          call.isGet()
+              ? Operation.reply(new RemovalReplies(client).clock())
+              : requireCommandHeader(call, "confirm", new RemovalReplies(client)::confirmTime);
       case SCRUB ->
           call.isGet()
               ? () -> status.scrubs(StatusCodes.OK, timeout)

@@ -203,6 +203,7 @@ public record Status(RingoClient client, boolean isInsecure) {
             .filter(moving -> caller.mayRead(moving.replica().info().domain()))
             .map(Status::moving)
             .toList());
+    reply.putAll(new RemovalReplies(client).healthFields(caller));
     reply.put("index", health.index());
     reply.put("rebuild", rebuild(health.rebuild()));
     health.certificate().ifPresent(first -> reply.put("certificate", certificate(first)));

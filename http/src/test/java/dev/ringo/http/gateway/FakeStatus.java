@@ -1,5 +1,6 @@
 package dev.ringo.http.gateway;
 
+import dev.ringo.client.RemovalStatus;
 import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.client.ChunkReplicas;
 import dev.ringo.client.ChunkStatus;
@@ -72,6 +73,16 @@ abstract class FakeStatus extends AbstractRingoClient {
   @Override
   public LeaveStatus leaveStatus() {
     return new LeaveStatus(leaving, 2, List.of("chunk 0 of a domain"));
+  }
+
+  @Override
+  public RemovalStatus removalStatus() {
+    return new RemovalStatus(Optional.empty(), Optional.empty(), List.of());
+  }
+
+  @Override
+  public CompletionStage<Boolean> confirmTime() {
+    return CompletableFuture.completedFuture(false);
   }
 
   @Override

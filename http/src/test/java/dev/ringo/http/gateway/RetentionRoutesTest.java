@@ -1,5 +1,6 @@
 package dev.ringo.http.gateway;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.http.exchange.ByteBudget;
@@ -75,6 +76,21 @@ final class RetentionRoutesTest {
     replies.release(replies.limit());
     assertThat(refused.status()).isEqualTo(503);
     assertThat(refused.text()).startsWith("{\"code\":\"busy\"");
+  }
+
+  @Test
+  void aDomainIsCreatedWithAllOfItsPolicyOrNotAtAll() {
+    String create = "/mon/data/whole?create&keep=90d&";
+    for (String wrong :
+        List.of("keep-size=much", "compliance=2999-01-01", "kep=1d", "keep=1d", "release=k")) {
+      assertThat(post(create + wrong).status()).as(wrong).isEqualTo(400);
+    }
+    assertThat(post("/mon/table/whole?create&keep=90d").status()).isEqualTo(400);
+    assertThat(post(create + "compliance=2099-01-01&hold=k").text()).startsWith("[\"ok\"");
+    assertThat(post("/mon/data/whole?create&keep=1s").text()).contains("already exists");
+    assertThat(post("/mon/retention/whole?compliance=2999-01-01").text()).contains("100 years");
+    assertThat(node.send("GET", "/mon/retention/whole", "").text())
+        .contains("\"keep\":\"90d\"", "\"compliance\":\"2099-01-01T", "\"holds\":[\"k\"]");
   }
 
   @Test

@@ -83,9 +83,12 @@ record Erasures(StatusClient client) {
         .exceptionally(failed -> new NotErased(ReadException.failureOf(failed)));
   }
 
-  private static void checkLocks(PolicyResult.Found found, byte[] key) {
+  private void checkLocks(PolicyResult.Found found, byte[] key) {
     Decision allowed = found.policy().checkRemoval(Optional.of(key), found.now());
-    if (allowed != Decision.DONE) {
+    if (allowed == Decision.UNAVAILABLE || !client.view.reachesMajorityOfKnownNodes()) {
+      throw new ReadException(
+          Refusals.ofPause(client.catalog).orElse(Refusals.of(Decision.UNAVAILABLE)));
+    } else if (allowed != Decision.DONE) {
       throw new ReadException(Refusals.of(allowed, found.policy(), Optional.of(key)));
     }
   }
@@ -192,7 +195,13 @@ record Erasures(StatusClient client) {
     return Eraser.table(client)
         .create(Eraser.options(remaining(deadline)))
         .thenApply(FailedResult::orThrow)
-        .thenCompose(created -> prepare(newest, key))
+        // Counting may take long, and a lock or a hold may have been set meanwhile.
+        .thenCompose(
+            created ->
+                client.changePolicy(
+                    newest.domain(), client.catalog.forgottenStores(), remaining(deadline)))
+        .thenAccept(policy -> checkLocks((PolicyResult.Found) FailedResult.orThrow(policy), key))
+        .thenCompose(allowed -> prepare(newest, key))
         .thenCompose(
             creations -> {
               DomainName domain = newest.domain();

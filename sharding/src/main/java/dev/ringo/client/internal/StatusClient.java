@@ -1,5 +1,7 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.cluster.ClusterClock;
+import dev.ringo.client.RemovalStatus;
 import static java.util.function.Function.identity;
 import static java.util.stream.Collectors.toMap;
 
@@ -134,6 +136,19 @@ abstract class StatusClient extends AbstractRingoClient {
         view.nameOf(neighbours.get(1)),
         view.versionOf(node),
         report.report());
+  }
+
+  @Override
+  public final RemovalStatus removalStatus() {
+    return new RemovalStatus(
+        catalog.removalPause(),
+        ClusterClock.get(system).status(),
+        catalog.displaced().stream().map(RemovalStatus.Conflict::displaced).toList());
+  }
+
+  @Override
+  public final CompletionStage<Boolean> confirmTime() {
+    return ClusterClock.get(system).confirm();
   }
 
   @Override

@@ -102,9 +102,7 @@ final class ExpiryTest {
   }
 
   private static DomainName create(String name, PolicyChange... rules) throws Exception {
-    DomainName domain = cluster.create(name, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(3));
-    change(domain, rules);
-    return domain;
+    return cluster.create(name, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(3).withPolicy(rules));
   }
 
   private static RetentionPolicy change(DomainName domain, PolicyChange... changes)

@@ -1,5 +1,7 @@
 package dev.ringo.testkit.shell;
 
+import org.awaitility.core.ConditionFactory;
+import java.util.concurrent.Callable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.format.EntryId;
@@ -132,8 +134,9 @@ final class ClockIT {
       assertThat(first).contains("\"ok\"");
       for (int shift : new int[] {HOUR / 3, 8 * HOUR, -8 * HOUR, BEFORE_1970, 0}) {
         shiftClock(shift);
+        confirmTime(domain);
         assertThat(put(domain, "K", "order")).isEqualTo(first);
-        // A machine that wakes up has such a step, too. A clock that was set back counts soon.
+        // A machine that wakes up has such a step, too. A confirmed earlier time counts soon.
         Awaitility.await()
             .atMost(Duration.ofSeconds(30))
             .pollInterval(Duration.ofSeconds(1))
@@ -145,6 +148,46 @@ final class ClockIT {
                 });
       }
       assertThat(get(domain, "order")).isEqualTo("3 ok one");
+    }
+  }
+
+  private void confirmTime(URI gateway) throws Exception {
+    HttpRequest request =
+        HttpRequest.newBuilder(gateway.resolve("/mon/ring/clock"))
+            .header("Ringo-Command", "confirm")
+            .POST(BodyPublishers.noBody())
+            .build();
+    assertThat(http.send(request, BodyHandlers.ofString()).body()).contains("\"trusted\":true");
+  }
+
+  @Test
+  void nothingExpiresAndNoLockEndsAfterAJumpUntilTheTimeIsConfirmed() throws Exception {
+    Programs.assumeInstalled("cc");
+    shiftClock(0);
+    try (Launcher node = start(withShiftedClock(), PortRange.firstOf(3))) {
+      URI domain = domain(node, "invoices");
+      Instant lockEnd = Instant.now().plus(Duration.ofDays(180));
+      post(URI.create(domain + "?create&keep=90d&compliance=" + lockEnd));
+      put(domain, "K", "order");
+      Callable<String> health = () -> get(domain.resolve("/mon/ring"), "health");
+      ConditionFactory eventually = Awaitility.await().atMost(Duration.ofSeconds(90));
+
+      shiftClock(YEAR);
+      eventually.until(health, reply -> reply.contains("\"removal_paused\":\"the clocks jumped"));
+      HttpRequest delete =
+          HttpRequest.newBuilder(URI.create(domain + "?timeout=500")).DELETE().build();
+      assertThat(http.send(delete, BodyHandlers.ofString()).body()).contains("the clocks jumped");
+      HttpRequest metrics = HttpRequest.newBuilder(domain.resolve("/metrics")).build();
+      assertThat(http.send(metrics, BodyHandlers.ofString()).body())
+          .contains("ringo_clock_untrusted 1.0");
+      shiftClock(0);
+      eventually.until(health, reply -> !reply.contains("removal_paused"));
+      assertThat(get(domain, "order")).isEqualTo("3 ok one");
+
+      shiftClock(YEAR);
+      assertThat(run("clock", "--confirm", "--url", domain.resolve("/").toString()))
+          .startsWith("trusted");
+      eventually.until(node::err, log -> log.contains("Chunk 0 of invoices expired"));
     }
   }
 

@@ -143,14 +143,20 @@ public final class DomainRequests {
             parameters.replicas(),
             parameters.flag("keycache"),
             parameters.flag("noindex"),
+            RetentionRequests.changes(
+                parameters, "create", "replicas", "nrepl", "keycache", "noindex"),
             call.timeout(Timeouts::create));
-    return () -> client.create(domain, options).thenApply(DomainRequests::created);
+    return () -> client.create(domain, options).thenApply(result -> created(result, options));
   }
 
-  private static HttpResponse created(CreateResult result) {
+  private static HttpResponse created(CreateResult result, CreateOptions options) {
     if (result instanceof Created created) {
       List<String> where = List.of(created.owner().toString(), created.chunk().toString());
       HttpResponse reply = Replies.ok(List.of("ok", where));
+      if (!options.policy().isEmpty()) {
+        // Earlier releases ignore the policy, and do not send this header.
+        reply = reply.addHeader(RawHeader.create("Ringo-Retention", "set"));
+      }
       return created.replicas() < created.targetReplicas()
           ? reply.addHeader(
               RawHeader.create(

@@ -1,5 +1,6 @@
 package dev.ringo.http.gateway.data;
 
+import java.util.stream.Stream;
 import akka.http.javadsl.model.HttpResponse;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -45,13 +46,19 @@ public record RetentionRequests(RingoClient client) {
     if (domain.isEmpty()) {
       return Operation.reply(Replies.INVALID_REQUEST);
     }
-    List<PolicyChange> changes = call.isGet() ? List.of() : changes(call.parameters());
+    List<PolicyChange> changes = call.isGet() ? List.of() : changes(call.parameters(), "release");
     Duration timeout = call.timeout(Timeouts::create);
     return () ->
         client.changePolicy(domain.get(), changes, timeout).thenApply(RetentionRequests::reply);
   }
 
-  private static List<PolicyChange> changes(Parameters parameters) {
+  /** Reads the rules in a request, and refuses all parameters but these and {@code others}. */
+  static List<PolicyChange> changes(Parameters parameters, String... others) {
+    parameters.allowOnly(
+        Stream.concat(
+                Stream.of(others),
+                Stream.of("keep", "keep-size", "lock", "compliance", "hold", "timeout"))
+            .toList());
     List<PolicyChange> changes = new ArrayList<>();
     read(parameters, "keep", Age::parse, Duration.ZERO, Age.FORMAT + ", or 'off'")
         .map(PolicyChange::retentionTime)

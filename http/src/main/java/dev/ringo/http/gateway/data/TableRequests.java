@@ -1,5 +1,6 @@
 package dev.ringo.http.gateway.data;
 
+import java.util.List;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
@@ -155,6 +156,7 @@ public final class TableRequests {
                   + Call.TABLES
                   + "/<table>/<key>."));
     }
+    parameters.allowOnly(List.of("create", "partitions", "replicas", "nrepl", "timeout"));
     TableOptions options =
         new TableOptions(
             parameters.partitions(), parameters.replicasOfTable(), call.timeout(Timeouts::create));

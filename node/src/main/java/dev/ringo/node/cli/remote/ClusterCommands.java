@@ -54,6 +54,7 @@ public final class ClusterCommands {
                 .collect(Collectors.joining(", ", "unavailable tables: ", "")));
       }
       printAdvice(health);
+      printRemoval(health);
       printNodes(gateway.get(Paths.NODES).rows(), missing(health));
       if (health.get("rebuild") instanceof Map<?, ?> rebuild) {
         ProgressLines.rebuild(rebuild).ifPresent(System.out::println);
@@ -80,6 +81,15 @@ public final class ClusterCommands {
       System.out.println("impact: " + advice.get("works"));
       System.out.println("action: " + advice.get("todo"));
       System.out.println("    " + advice.get("command"));
+    }
+  }
+
+  private static void printRemoval(Map<?, ?> health) {
+    if (health.get("removal_paused") != null) {
+      System.out.println("removal paused: " + health.get("removal_paused"));
+    }
+    if (health.get("removal_conflicts") instanceof List<?> conflicts) {
+      conflicts.forEach(conflict -> System.out.println("conflict: " + conflict));
     }
   }
 

@@ -58,9 +58,12 @@ public final class DomainCommands {
                 + "?create"
                 + (replicas == null ? "" : "&replicas=" + replicas)
                 + (keycache ? "&keycache" : "")
-                + (noindex ? "&noindex" : ""));
+                + (noindex ? "&noindex" : "")
+                + retention.query());
     List<?> created = Reply.list(Reply.ok(request.text()).get(0));
-    retention.apply(domain, gateway);
+    if (!retention.query().isEmpty() && request.header("Ringo-Retention") == null) {
+      retention.apply(domain, gateway);
+    }
     String replicaHeader = request.header("Ringo-Replicas");
     json.report(
         "created: chunk %s, owner %s%s"

@@ -1,18 +1,16 @@
 package dev.ringo.node.cli.remote;
 
+import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.JsonOption;
-import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Map.Entry;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The command for the retention policy of a domain. */
+/** The commands for retention policies, and for the clock on which they depend. */
 public final class RetentionCommands {
 
   /** The retention options, shared with 'ringo create'. */
@@ -30,15 +28,37 @@ public final class RetentionCommands {
         description = "The oldest values expire when the domain exceeds this size, like 500GB.")
     private String size;
 
-    /** Sets the retention policy of a new domain. Has no effect without these options. */
+      @Option(
+              names = "--lock",
+              paramLabel = "DATE",
+              description = "Nothing is removed before this date, unless you change it.")
+    private String lock;
+
+      @Option(
+              names = "--compliance",
+              paramLabel = "DATE",
+              description = "Like --lock, but not even an administrator can shorten it.")
+    private String compliance;
+
+      @Option(names = "--hold", paramLabel = "KEY", description = "Puts a key under a legal hold.")
+    private String hold;
+
+    /** Returns the options as query parameters, each preceded by an ampersand. */
+    String query() {
+      return parameter("keep", age)
+          + parameter("keep-size", size)
+          + parameter("lock", lock)
+          + parameter("compliance", compliance)
+          + parameter("hold", hold);
+    }
+
+    /** Sets the policy of a domain that a node of an earlier release has created without it. */
     void apply(String domain, GatewayClient gateway) {
-      if (age != null || size != null) {
-        try {
-          gateway.post(path(domain, this, Map.of())).map();
-        } catch (CommandFailure e) {
-          throw e.withHint(
-              " (the domain is created, but keeps all values: 'ringo retention' changes that)");
-        }
+      try {
+        gateway.post(path(domain, query())).map();
+      } catch (CommandFailure e) {
+        throw e.withHint(
+            " (the domain is created, but has no retention policy: 'ringo retention' sets it)");
       }
     }
   }
@@ -60,30 +80,14 @@ public final class RetentionCommands {
       @Parameters(paramLabel = "DOMAIN", description = "An existing domain.") String domain,
       @Mixin RetentionOptions keep,
       @Option(
-              names = "--lock",
-              paramLabel = "DATE",
-              description = "Nothing is removed before this date, unless you change it.")
-          String lock,
-      @Option(
-              names = "--compliance",
-              paramLabel = "DATE",
-              description = "Like --lock, but not even an administrator can shorten it.")
-          String compliance,
-      @Option(names = "--hold", paramLabel = "KEY", description = "Puts a key under a legal hold.")
-          String hold,
-      @Option(
               names = "--release",
               paramLabel = "KEY",
               description = "Releases the legal hold on a key.")
           String release,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json) {
-    Map<String, String> others = new LinkedHashMap<>();
-    others.put("lock", lock);
-    others.put("compliance", compliance);
-    others.put("hold", hold);
-    others.put("release", release);
-    String path = path(domain, keep, others);
+    String path = path(domain, keep.query() + parameter("release", release));
+    String hold = keep.hold;
     Map<?, ?> policy = (path.endsWith("?") ? gateway.get(path) : gateway.post(path)).map();
     json.report(
         policy.entrySet().stream()
@@ -97,19 +101,37 @@ public final class RetentionCommands {
     }
   }
 
-  private static String path(String domain, RetentionOptions keep, Map<String, String> others) {
-    Map<String, String> parameters = new LinkedHashMap<>(others);
-    parameters.put("keep", keep.age);
-    parameters.put("keep-size", keep.size);
-    parameters.values().removeIf(Objects::isNull);
-    return Paths.retention(domain)
-        + "?"
-        + parameters.entrySet().stream()
-            .map(RetentionCommands::text)
-            .collect(Collectors.joining("&"));
+  @Command(
+      name = "clock",
+      description =
+          "Prints the cluster's time. After the clocks jump, no value expires and no lock ends until"
+              + " they are corrected or confirmed, and the exit code is 1.",
+      footer = {"  ringo clock", "  ringo clock --confirm"})
+  static int clock(
+      @Option(
+              names = "--confirm",
+              description = "Declares the time to be right. What is due by it expires at once.")
+          boolean confirm,
+      @Mixin GatewayClient gateway,
+      @Mixin JsonOption json) {
+    String path = "/mon/ring/clock";
+    Map<?, ?> clock =
+        (confirm ? gateway.post(path).with("Ringo-Command", "confirm") : gateway.get(path)).map();
+    boolean isTrusted = Reply.is(clock, "trusted");
+    json.report(
+        isTrusted
+            ? "trusted: " + clock.get("time")
+            : "not trusted: %s, expected %s. Correct the clocks, or add --confirm if they are right."
+                .formatted(clock.get("time"), clock.get("expected")),
+        clock);
+    return isTrusted ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  private static String text(Entry<String, String> parameter) {
-    return parameter.getKey() + "=" + Paths.encode(parameter.getKey(), parameter.getValue());
+  private static String path(String domain, String query) {
+    return Paths.retention(domain) + "?" + query.replaceFirst("^&", "");
+  }
+
+  private static String parameter(String name, String value) {
+    return value == null ? "" : "&" + name + "=" + Paths.encode(name, value);
   }
 }

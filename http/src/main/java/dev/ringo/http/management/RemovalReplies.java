@@ -1,0 +1,52 @@
+package dev.ringo.http.management;
+
+import akka.http.javadsl.model.HttpResponse;
+import dev.ringo.client.RingoClient;
+import dev.ringo.http.exchange.Caller;
+import dev.ringo.http.exchange.ErrorCode;
+import dev.ringo.http.exchange.Replies;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import dev.ringo.client.RemovalStatus;
+/** Reports whether the cluster trusts its clocks and may remove data. */
+record RemovalReplies(RingoClient client) {
+
+  private static final HttpResponse NO_TIME =
+      ErrorCode.UNAVAILABLE.reply("A majority of the nodes must report their time. Try again.");
+
+  /** Returns the fields for the health reply, which are present only if there is a problem. */
+  Map<String, Object> healthFields(Caller caller) {
+    RemovalStatus status = client.removalStatus();
+    Map<String, Object> fields = new LinkedHashMap<>();
+    status.pause().ifPresent(reason -> fields.put("removal_paused", reason));
+    List<String> conflicts =
+        status.conflicts().stream()
+            .filter(conflict -> caller.mayRead(conflict.domain()))
+            .map(RemovalStatus.Conflict::description)
+            .toList();
+    if (!conflicts.isEmpty()) {
+      fields.put("removal_conflicts", conflicts);
+    }
+    return fields;
+  }
+
+  HttpResponse clock() {
+    return client
+        .removalStatus()
+        .clock()
+        .map(
+            clock ->
+                Replies.ok(
+                    Replies.object(
+                        "time", clock.time().toString(),
+                        "expected", clock.expected().toString(),
+                        "trusted", clock.trusted())))
+        .orElse(NO_TIME);
+  }
+
+  CompletionStage<HttpResponse> confirmTime() {
+    return client.confirmTime().thenApply(isConfirmed -> isConfirmed ? clock() : NO_TIME);
+  }
+}
