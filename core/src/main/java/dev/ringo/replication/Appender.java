@@ -43,6 +43,11 @@ public final class Appender {
       return -1;
     }
 
+    /** Whether an erasure that is now suspended may have left only a placeholder of an entry. */
+    default boolean mayBePlaceholder(Frame entry) {
+      return false;
+    }
+
     /** Whether the keys of earlier chunks are overdue, so that unused keys do not wait for them. */
     default boolean areEarlierKeysOverdue() {
       return false;
@@ -107,6 +112,9 @@ public final class Appender {
 
   private final Ownership ownership;
   private final Chunk chunk;
+
+  /** Entries after this index were appended after their erasure was suspended. */
+  private long lastPlaceholder = Long.MAX_VALUE;
   private final long keySeconds;
 
   /** The idempotency keys of the domain's earlier chunks; empty until they are read. */
@@ -144,6 +152,9 @@ public final class Appender {
     /** Whether the entry is in the log but outside the deduplication window. */
     boolean isFound;
 
+    /** Whether the log lacks the entry's content, although the window may know its id. */
+    boolean isContentLost;
+
     /** Whether the entry may be appended before the keys of earlier chunks are known. */
     boolean skipsEarlierKeys;
 
@@ -176,6 +187,12 @@ public final class Appender {
             && chunk.deduplicationWindow().indexOf(item.id, item.contentHash)
                 < DeduplicationWindow.NEW
             && chunk.isStored(entry);
+    if (isMerged && chunk.mayBePlaceholder(entry)) {
+      lastPlaceholder = Math.min(lastPlaceholder, ownership.log().last());
+      item.isContentLost =
+          chunk.deduplicationWindow().indexOf(item.id, item.contentHash) <= lastPlaceholder
+              && !chunk.isStored(entry);
+    }
     return item;
   }
 
@@ -265,6 +282,17 @@ public final class Appender {
     return missing.toByteArray();
   }
 
+  /** Returns the entries of which the log {@link Chunk#mayBePlaceholder may have placeholders}. */
+  byte[] possiblyErased(byte[] entries) {
+    ByteArrayOutputStream found = new ByteArrayOutputStream();
+    for (EntryScan scan = new EntryScan(entries, 0); scan.next(); ) {
+      if (chunk.mayBePlaceholder(scan.frame())) {
+        found.write(entries, scan.start(), scan.end() - scan.start());
+      }
+    }
+    return found.toByteArray();
+  }
+
   private PutStatus admission(int bytes) {
     return ownership.isSealed() ? PutStatus.SEALED : chunk.admission(bytes);
   }
@@ -283,7 +311,9 @@ public final class Appender {
     Optional<DeduplicationWindow.Known> before =
         checksEarlierChunks ? item.key.flatMap(key -> earlier(key, item, now)) : Optional.empty();
     long index = entries.indexOf(item.id, item.contentHash);
-    if (index > 0) {
+    if (item.isContentLost) {
+      item.status = admission;
+    } else if (index > 0) {
       item.index = index;
     } else if (item.id.seconds() <= item.erasedUpTo) {
       if (checksEarlierChunks) {

@@ -25,6 +25,9 @@ public record PolicyChange(String rule, long value) {
   /** Prefix of a store that was forgotten while a key was erased, held or locked. */
   static final String WITHOUT = "without ";
 
+  /** Records that a store of {@link #decidedWithout} has returned. */
+  public static final PolicyChange REUNITED = new PolicyChange("reunited", 1);
+
   /** The number of recently expired chunks whose last log position is recorded. */
   private static final int EXPIRED_LOGS = 64;
 

@@ -112,6 +112,11 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
     return "if " + Long.toHexString(creation) + " ";
   }
 
+  /** See {@link PolicyChange#REUNITED}. */
+  public boolean wasReunited() {
+    return value(PolicyChange.REUNITED.rule()) > 0;
+  }
+
   /** Returns the stores of {@link PolicyChange#decidedWithout}. */
   public Stream<Voter> decidedWithout() {
     return startingWith(PolicyChange.WITHOUT).keySet().stream()

@@ -140,7 +140,8 @@ public final class Main {
       case "verify-backup" -> method(ReadBackupCommands.class, "verify");
       case "cat", "tail" -> method(ReadCommands.class, name);
       case "erase", "erasures" -> method(ErasureCommands.class, name);
-      case "retention", "clock", RETENTION_ALIAS -> method(RetentionCommands.class, name);
+      case "retention", RETENTION_ALIAS -> method(RetentionCommands.class, "retention");
+      case "clock" -> method(RetentionCommands.class, name);
       case "domains" -> method(DomainsCommand.class, name);
       case "status", "ring", "leave", "forget", "scrub" -> method(ClusterCommands.class, name);
       default -> method(DomainCommands.class, name);

@@ -274,6 +274,13 @@ public final class Catalog extends CatalogView implements Extension {
                     : completedFuture(isRead));
   }
 
+  /** Reads a policy from all reachable nodes. Returns false if one does not respond in time. */
+  public CompletionStage<Boolean> refreshPolicy(DomainName internalName) {
+    return shared
+        .orElseThrow()
+        .readReachable(SharedKeys.POLICIES.of(internalName.baseName()), DECISION_TIMEOUT, this::learn);
+  }
+
   /** Reads a domain's internal name and retention policy from a majority of the nodes. */
   CompletionStage<Boolean> refreshName(DomainName visibleName, Duration timeout) {
     return refreshNames(List.of(visibleName), timeout);
@@ -490,6 +497,11 @@ public final class Catalog extends CatalogView implements Extension {
         .in(KnownNode.State.FORGOTTEN)
         .map(node -> PolicyChange.decidedWithout(node.store()))
         .toList();
+  }
+
+  /** Applies {@link PolicyChange#REUNITED} in the background. For storage nodes only. */
+  public void markReunited(DomainName internalName) {
+    localChanges().update(internalName, policy -> policy.with(List.of(PolicyChange.REUNITED)));
   }
 
   /** Explains why the removal of data is paused and what to do; empty if it is not. */

@@ -154,7 +154,7 @@ class CatalogView {
   }
 
   /** Merges an update into a domain's retention policy, which may revoke or restore a deletion. */
-  synchronized void learn(DomainName internalName, RetentionPolicy update) {
+  public synchronized void learn(DomainName internalName, RetentionPolicy update) {
     RetentionPolicy before = policy(internalName);
     RetentionPolicy both = before.merge(update);
     if (!both.equals(before) && (!isDeleted(internalName) || both.conflicts().wasEverPinned())) {

@@ -18,6 +18,15 @@ public record RemovalStatus(
   /** A conflict about a domain or table, with a sentence for the operator. */
   public record Conflict(DomainName domain, String description) {
 
+    /** Describes a domain with suspended erasures. */
+    public static Conflict suspendedErasure(DomainName domain) {
+      return new Conflict(
+          domain,
+          ("an erasure in '%s' is suspended until a lock or a legal hold ends, because the sides of"
+                  + " a split cluster may have decided them independently")
+              .formatted(domain));
+    }
+
     /** Describes a domain that lost its name, because the deletion of an earlier one was revoked. */
     public static Conflict displaced(DomainName internalName) {
       return new Conflict(

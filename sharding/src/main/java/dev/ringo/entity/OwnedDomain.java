@@ -326,6 +326,11 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   }
 
   @Override
+  public boolean mayBePlaceholder(Frame entry) {
+    return returned.mayBePlaceholder(entry);
+  }
+
+  @Override
   public boolean isStored(Frame entry) {
     return returned.isStored(entry);
   }

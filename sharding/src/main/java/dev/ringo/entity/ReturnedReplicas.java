@@ -1,5 +1,10 @@
 package dev.ringo.entity;
 
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import dev.ringo.replica.ErasureConflicts.Suspended;
+import dev.ringo.replica.ErasureConflicts;
 import akka.actor.typed.ActorRef;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.entity.ChunkOwner.Reconcile;
@@ -65,6 +70,11 @@ final class ReturnedReplicas implements DivergentLogMerge.Effects {
 
   private Optional<ActorRef<BlobTransfer.Command>> transfer = Optional.empty();
 
+  /** The reviews of conflicting erasures, which precede the merge of each replica. */
+  private final Map<ReplicaId, CompletableFuture<Optional<Suspended>>> reviews = new HashMap<>();
+
+  private Suspended suspended = Suspended.NONE;
+
   ReturnedReplicas(ChunkContext chunk, Appender appender) {
     this.chunk = chunk;
     this.id = chunk.info().id();
@@ -80,7 +90,32 @@ final class ReturnedReplicas implements DivergentLogMerge.Effects {
 
   /** Whether the replica that a node reports may be dropped. */
   boolean mayDrop(Reconcile report) {
+    if (!chunk.ownership().tracked().contains(report.replica()) && !isReviewed(report.replica())) {
+      return false;
+    }
     return merge.mayDrop(report.replica(), report.promised(), report.log(), report.forced());
+  }
+
+  /** Whether all nodes have suspended the erasures that the replica's entries may have survived. */
+  private boolean isReviewed(ReplicaId returned) {
+    ErasureConflicts conflicts = ErasureConflicts.get(chunk.actor().getSystem());
+    CompletableFuture<Optional<Suspended>> review =
+        reviews.computeIfAbsent(
+            returned, any -> conflicts.suspendEverywhere(chunk.info().domain()).toCompletableFuture());
+    if (!review.isDone()) {
+      return false;
+    }
+    review.join().ifPresentOrElse(found -> suspended = found, () -> reviews.remove(returned));
+    return review.join().isPresent();
+  }
+
+  @Override
+  public boolean hasSuspendedErasures() {
+    return !suspended.hashes().isEmpty();
+  }
+
+  boolean mayBePlaceholder(Frame entry) {
+    return suspended.mayCover(chunk.info(), entry);
   }
 
   boolean isBusy() {

@@ -84,6 +84,19 @@ public final class ErasedKeys extends ErasureList implements Extension {
     return isNew;
   }
 
+  /** Stops applying an erasure. If it is added again, it is unfinished again. */
+  synchronized void withdraw(Erasure erasure) {
+    remove(erasure);
+    unfinished.removeIf(other -> other.key().equals(erasure.key()));
+  }
+
+  /** Rewrites the file without the withdrawn erasures. Must not overlap with a pass. */
+  void saveWithdrawals() throws IOException {
+    List<Erasure> known = all().toList();
+    Set<String> pending = unfinished().stream().map(Erasure::key).collect(Collectors.toSet());
+    markFinished(known.stream().filter(it -> !pending.contains(it.key())).toList(), Set.of());
+  }
+
   /** Adds a listener that receives the domain of each new or extended erasure. Must not block. */
   public void onNewErasure(Consumer<DomainName> listener) {
     listeners.add(listener);

@@ -1,5 +1,8 @@
 package dev.ringo.format.file;
 
+import java.util.Collections;
+import java.util.Optional;
+import java.util.Set;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.Frame;
 import dev.ringo.replication.ChunkInfo;
@@ -49,6 +52,23 @@ public class ErasureList {
   /** Adds an erasure. Returns whether it covers entries that no known erasure did. */
   public boolean add(Erasure erasure) {
     return domains.computeIfAbsent(erasure.domain(), fresh -> new DomainErasures()).add(erasure);
+  }
+
+  /** Removes the erasure of a key, however far it reaches. */
+  protected final void remove(Erasure erasure) {
+    Optional.ofNullable(domains.get(erasure.domain())).ifPresent(it -> it.byKey.remove(erasure.key()));
+  }
+
+  /** Whether an erasure adds nothing to the known ones. */
+  public final boolean covers(Erasure erasure) {
+    return Optional.ofNullable(domains.get(erasure.domain()))
+        .map(domain -> domain.byKey.get(erasure.key()))
+        .filter(known -> known.upTo() >= erasure.upTo())
+        .isPresent();
+  }
+
+  public final Set<DomainName> domains() {
+    return Collections.unmodifiableSet(domains.keySet());
   }
 
   public final Stream<Erasure> all() {

@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.replica.ErasureConflicts;
 import akka.stream.javadsl.Sink;
 import dev.ringo.client.EraseResult;
 import dev.ringo.client.EraseResult.Erased;
@@ -289,7 +290,8 @@ record Erasures(StatusClient client) {
 
   private ErasureReport report(
       TableItem<String, ErasedKey> erasure, List<NodeReport<Eraser.Progress>> reports) {
-    long version = erasure.version();
+    boolean isSuspended = ErasureConflicts.get(client.system).isSuspended(erasure.key());
+    long version = isSuspended ? Long.MAX_VALUE : erasure.version();
     return new ErasureReport(
         erasure.key(),
         new DomainName(erasure.value().domain()),

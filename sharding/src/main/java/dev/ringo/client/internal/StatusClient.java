@@ -1,5 +1,7 @@
 package dev.ringo.client.internal;
 
+import java.util.stream.Stream;
+import dev.ringo.replica.ErasureConflicts;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.client.RemovalStatus;
 import static java.util.function.Function.identity;
@@ -143,7 +145,14 @@ abstract class StatusClient extends AbstractRingoClient {
     return new RemovalStatus(
         catalog.removalPause(),
         ClusterClock.get(system).status(),
-        catalog.displaced().stream().map(RemovalStatus.Conflict::displaced).toList());
+        Stream.concat(
+                catalog.displaced().stream().map(RemovalStatus.Conflict::displaced),
+                ErasureConflicts.get(system)
+                    .suspended()
+                    .map(erasure -> erasure.domain())
+                    .distinct()
+                    .map(RemovalStatus.Conflict::suspendedErasure))
+            .toList());
   }
 
   @Override

@@ -1,5 +1,7 @@
 package dev.ringo.maintenance.erasure;
 
+import java.util.stream.Stream;
+import dev.ringo.replica.ErasureConflicts;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -102,6 +104,7 @@ public final class Eraser {
 
   private final ActorSystem<?> system;
   private final ErasedKeys erased;
+  private final ErasureConflicts conflicts;
   private final ActorRef<ReplicaHost.Command> host;
   private final long startNanos = System.nanoTime();
   private final KeyHints hints = new KeyHints();
@@ -121,6 +124,7 @@ public final class Eraser {
     this.system = system;
     this.host = host;
     this.erased = ErasedKeys.get(system);
+    this.conflicts = ErasureConflicts.get(system);
   }
 
   /** Starts the eraser of a node that stores replicas. */
@@ -144,7 +148,7 @@ public final class Eraser {
   }
 
   private Behavior<Command> onPrepare(Prepare request) {
-    Set<Long> creations = ErasurePass.creationsOf(system, request.domain());
+    Set<Long> creations = ErasureConflicts.creationsOf(system, request.domain());
     creations.forEach(creation -> hints.add(creation, request.key()));
     hints.add(request.creation(), request.key());
     request.replyTo().tell(new Prepared(List.copyOf(creations)));
@@ -166,6 +170,7 @@ public final class Eraser {
   private void check() {
     Catalog catalog = Catalog.get(system);
     hints.removeExpired();
+    conflicts.reviewAll();
     if (catalog.find(BuiltInTables.ERASURES).isPresent()
         || catalog.isDeleted(BuiltInTables.ERASURES)) {
       follow();
@@ -226,12 +231,12 @@ public final class Eraser {
       DomainName domain = new DomainName(put.value().domain());
       Erasure erasure = new Erasure(domain, put.key(), put.value().upTo(), put.version());
       listed.add(erasure);
-      erased.add(erasure);
+      return conflicts.admit(erasure).thenApply(any -> Done.getInstance());
     } else if (change instanceof TableChange.CaughtUp<String, ErasedKey>) {
       erased.readUpTo(listed.stream().mapToLong(Erasure::version).max().orElse(0));
       hasCaughtUp = true;
       wakeUps.release();
-      return Source.fromJavaStream(erased::all)
+      return Source.fromJavaStream(() -> Stream.concat(erased.all(), conflicts.suspended()))
           .filterNot(listed::contains)
           .mapAsync(PARALLELISM, erasure -> resubmit(erasure, table))
           .runWith(Sink.ignore(), system);

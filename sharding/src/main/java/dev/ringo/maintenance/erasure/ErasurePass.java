@@ -1,5 +1,6 @@
 package dev.ringo.maintenance.erasure;
 
+import dev.ringo.replica.ErasureConflicts;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -109,17 +110,7 @@ final class ErasurePass {
         .collect(Collectors.groupingBy(Erasure::domain))
         .forEach(
             (domain, erasures) ->
-                domains.put(domain, new KeysToErase(erasures, creationsOf(system, domain), hints)));
-  }
-
-  /** Returns the creation ids of a domain in this node's replicas and catalog. */
-  static Set<Long> creationsOf(ActorSystem<?> system, DomainName domain) {
-    return Stream.concat(
-            LocalReplicaInventory.get(system).ofDomain(domain).values().stream()
-                .map(PublishedReplica::info),
-            Catalog.get(system).find(domain).map(CatalogEntry::firstChunk).stream())
-        .map(ChunkInfo::creation)
-        .collect(Collectors.toSet());
+                domains.put(domain, new KeysToErase(erasures, ErasureConflicts.creationsOf(system, domain), hints)));
   }
 
   /**

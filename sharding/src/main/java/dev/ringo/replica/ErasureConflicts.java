@@ -1,0 +1,273 @@
+package dev.ringo.replica;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import akka.actor.typed.Props;
+import akka.actor.typed.javadsl.Behaviors;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.catalog.CatalogEntry;
+import dev.ringo.cluster.ClusterClock;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.Feature;
+import dev.ringo.extension.OnePerSystem;
+import dev.ringo.extension.PermanentActor;
+import dev.ringo.format.Frame;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import dev.ringo.rpc.ControlMessage;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import dev.ringo.format.file.Erasure;
+
+/**
+ * Suspends the erasures that conflict with a lock or a hold after a split cluster has reunited.
+ * Both sides can make such decisions only after an operator has forgotten one of them, which the
+ * domain's policy records. If such a store returns, the erasures of protected keys are withdrawn
+ * from {@link ErasedKeys} until the protection ends. Thread-safe.
+ */
+public final class ErasureConflicts implements Extension {
+
+  private static final ExtensionId<ErasureConflicts> ID = new OnePerSystem<>(ErasureConflicts::new);
+  private static final Logger LOG = LoggerFactory.getLogger(ErasureConflicts.class);
+  private static final String NAME = "ringo-erasure-conflicts";
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(5);
+
+  /** Asks a node to suspend the erasures that conflict with a policy. */
+  record Review(DomainName domain, RetentionPolicy policy, ActorRef<Suspended> replyTo)
+      implements ControlMessage {}
+
+  /** The suspended erasures of a domain, by the hash codes of their ids. */
+  public record Suspended(Set<Integer> hashes) implements ControlMessage {
+
+    public static final Suspended NONE = new Suspended(Set.of());
+
+    /** Whether an entry may have been erased by one of these erasures. */
+    public boolean mayCover(ChunkInfo chunk, Frame entry) {
+      return !hashes.isEmpty()
+          && !entry.has(Frame.SKIP)
+          && hashes.contains(Erasure.hash(chunk.creation(), entry.key()).hashCode());
+    }
+
+    private Suspended plus(Suspended other) {
+      Set<Integer> both = new HashSet<>(hashes);
+      both.addAll(other.hashes);
+      return new Suspended(both);
+    }
+  }
+
+  /** All that decides which erasures of a domain are suspended. */
+  private record Grounds(RetentionPolicy policy, boolean isLocked, boolean isListed) {}
+
+  private final ActorSystem<?> system;
+  private final ClusterView view;
+  private final Catalog catalog;
+  private final ErasedKeys erased;
+  private final Map<String, Erasure> suspended = new ConcurrentHashMap<>();
+  private final Map<DomainName, Grounds> reviewed = new ConcurrentHashMap<>();
+  private final AtomicBoolean hasUnsaved = new AtomicBoolean();
+  private volatile Instant lastTrustedTime = Instant.EPOCH;
+
+  private ErasureConflicts(ActorSystem<?> system) {
+    this.system = system;
+    this.view = ClusterView.get(system);
+    this.catalog = Catalog.get(system);
+    this.erased = ErasedKeys.get(system);
+    PermanentActor.start(system, Behaviors.<Review>receiveMessage(this::onReview), NAME, Props.empty());
+  }
+
+  public static ErasureConflicts get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  /** Returns the creation ids of a domain in this node's replicas and catalog. */
+  public static Set<Long> creationsOf(ActorSystem<?> system, DomainName domain) {
+    return Stream.concat(
+            LocalReplicaInventory.get(system).ofDomain(domain).values().stream()
+                .map(PublishedReplica::info),
+            Catalog.get(system).find(domain).map(CatalogEntry::firstChunk).stream())
+        .map(ChunkInfo::creation)
+        .collect(Collectors.toSet());
+  }
+
+  public Stream<Erasure> suspended() {
+    return suspended.values().stream();
+  }
+
+  public boolean isSuspended(String erasureId) {
+    return suspended.containsKey(erasureId);
+  }
+
+  /**
+   * Adds an erasure to {@link ErasedKeys}, or suspends it. If its key is protected, all reachable
+   * nodes are asked for the policy first, and the result fails if one does not respond.
+   */
+  public CompletionStage<Void> admit(Erasure erasure) {
+    DomainName domain = erasure.domain();
+    CompletionStage<Boolean> isCurrent =
+        erased.covers(erasure) || isSuspended(erasure.key())
+            ? CompletableFuture.completedFuture(true)
+            : catalog
+                .storedPolicy(domain)
+                .thenCompose(
+                    stored ->
+                        protection(domain).test(erasure)
+                            ? catalog.refreshPolicy(domain)
+                            : CompletableFuture.completedFuture(stored.isPresent()));
+    return isCurrent.thenAccept(
+        isRead -> {
+          if (!isRead) {
+            throw new IllegalStateException("the retention policy of " + domain + " is not known");
+          }
+          place(erasure);
+        });
+  }
+
+  private synchronized void place(Erasure erasure) {
+    DomainName domain = erasure.domain();
+    review(domain);
+    if (isSuspended(erasure.key()) || (isContested(domain) && protection(domain).test(erasure))) {
+      suspend(erasure);
+    } else {
+      erased.add(erasure);
+    }
+  }
+
+  private void suspend(Erasure erasure) {
+    if (!isSuspended(erasure.key())) {
+      LOG.warn("Erasure {} in {} is suspended by a lock or a hold", erasure.key(), erasure.domain());
+      erased.withdraw(erasure);
+      hasUnsaved.set(true);
+    }
+    suspended.merge(erasure.key(), erasure, (one, other) -> one.upTo() > other.upTo() ? one : other);
+  }
+
+  /** Suspends and resumes erasures as policies change. Blocks; must not overlap with a pass. */
+  public void reviewAll() {
+    Stream.concat(erased.domains().stream(), reviewed.keySet().stream()).forEach(this::review);
+    if (hasUnsaved.getAndSet(false)) {
+      try {
+        erased.saveWithdrawals();
+      } catch (IOException e) {
+        hasUnsaved.set(true);
+        LOG.debug("Suspended erasures will be saved later: {}", e.toString());
+      }
+    }
+  }
+
+  private synchronized void review(DomainName domain) {
+    if (!isContested(domain)) {
+      return;
+    }
+    RetentionPolicy policy = catalog.policy(domain);
+    Grounds grounds = new Grounds(policy, isLocked(policy), catalog.find(domain).isPresent());
+    if (grounds.equals(reviewed.put(domain, grounds))) {
+      return;
+    }
+    if (!policy.wasReunited()) {
+      // The conflict has to outlast the membership of the store that returned.
+      catalog.markReunited(domain);
+    }
+    Predicate<Erasure> isProtected = protection(domain);
+    Predicate<Erasure> isInDomain = erasure -> erasure.domain().equals(domain);
+    erased.all().filter(isInDomain.and(isProtected)).toList().forEach(this::suspend);
+    for (Erasure resumed : suspended().filter(isInDomain.and(isProtected.negate())).toList()) {
+      erased.add(resumed);
+      suspended.remove(resumed.key());
+    }
+  }
+
+  private boolean isContested(DomainName domain) {
+    RetentionPolicy policy = catalog.policy(domain);
+    return policy.wasReunited()
+        || reviewed.containsKey(domain)
+        || policy.decidedWithout().anyMatch(view.membership()::contains);
+  }
+
+  private boolean isLocked(RetentionPolicy policy) {
+    ClusterClock.get(system).reached().ifPresent(now -> lastTrustedTime = now);
+    return lastTrustedTime.isBefore(policy.lockEnd());
+  }
+
+  /** Returns a test of whether a lock or a hold protects the key of an erasure. */
+  private Predicate<Erasure> protection(DomainName domain) {
+    RetentionPolicy policy = catalog.policy(domain);
+    boolean isLocked = isLocked(policy);
+    if (isLocked || policy.holds().isEmpty()) {
+      return any -> isLocked;
+    }
+    Set<String> held =
+        creationsOf(system, domain).stream()
+            .flatMap(creation -> policy.holds().stream().map(key -> Erasure.hash(creation, key)))
+            .collect(Collectors.toSet());
+    // Until the domain's creation is known, any hash may be that of a held key.
+    return erasure -> held.isEmpty() || held.contains(erasure.key());
+  }
+
+  /**
+   * Has all reachable nodes suspend a domain's conflicting erasures, so that they store the entries
+   * that a returned replica still has. Empty if one does not respond. Never fails.
+   */
+  public CompletionStage<Optional<Suspended>> suspendEverywhere(DomainName domain) {
+    RetentionPolicy known = catalog.policy(domain);
+    CompletionStage<Optional<Suspended>> none =
+        CompletableFuture.completedFuture(Optional.of(Suspended.NONE));
+    if (!isContested(domain) && !isLocked(known) && known.holds().isEmpty()) {
+      return none;
+    }
+    return catalog
+        .refreshPolicy(domain)
+        .thenCompose(
+            isRead -> {
+              if (!isRead) {
+                return CompletableFuture.completedFuture(Optional.empty());
+              }
+              return view.membership().reachable().stream()
+                  .filter(node -> isContested(domain) && view.supports(node, Feature.POLICY_CONFLICTS))
+                  .map(node -> requestReview(node, domain))
+                  .reduce(none, (all, one) -> all.thenCombine(one, ErasureConflicts::union));
+            });
+  }
+
+  private static Optional<Suspended> union(Optional<Suspended> one, Optional<Suspended> other) {
+    return one.flatMap(first -> other.map(first::plus));
+  }
+
+  private CompletionStage<Optional<Suspended>> requestReview(NodeId node, DomainName domain) {
+    RetentionPolicy policy = catalog.policy(domain);
+    return view.ask(node, NAME, replyTo -> new Review(domain, policy, replyTo), REPLY_TIMEOUT);
+  }
+
+  /** Does not reply until this node has seen the return, too. */
+  private Behavior<Review> onReview(Review request) {
+    catalog.learn(request.domain(), request.policy());
+    if (isContested(request.domain())) {
+      review(request.domain());
+      Set<Integer> hashes =
+          suspended()
+              .filter(erasure -> erasure.domain().equals(request.domain()))
+              .map(erasure -> erasure.key().hashCode())
+              .collect(Collectors.toSet());
+      request.replyTo().tell(new Suspended(hashes));
+    }
+    return Behaviors.same();
+  }
+}

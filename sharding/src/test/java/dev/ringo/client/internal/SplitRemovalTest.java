@@ -1,0 +1,172 @@
+package dev.ringo.client.internal;
+
+import dev.ringo.catalog.Catalog;
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.CreateResult;
+import dev.ringo.client.DeleteResult;
+import dev.ringo.client.EraseResult;
+import dev.ringo.client.FailedResult;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.PolicyResult;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult;
+import dev.ringo.monitoring.ClusterHealth;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.NodeDirectory;
+import dev.ringo.retention.PolicyChange;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static dev.ringo.client.internal.LocalCluster.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Two nodes protect data that the third removes without them. The sides run one after the other,
+ * and the first member of the cluster holds no replicas.
+ */
+@Tag("system")
+final class SplitRemovalTest {
+
+  private static final Duration BRIEF = Duration.ofMillis(500);
+  private static final DomainName LOCKED = DomainName.of("locked");
+  private static final DomainName HELD = DomainName.of("held");
+  private static final DomainName TWICE = DomainName.of("twice");
+  private static final DomainName FREE = DomainName.of("free");
+  private static final byte[] KEY = bytes("k");
+  private static final PolicyChange HOLD = PolicyChange.hold(KEY, true);
+  private static final PolicyChange RELEASE = PolicyChange.hold(KEY, false);
+
+  @TempDir private Path root;
+
+  @AutoClose
+  private final LocalCluster cluster =
+      LocalCluster.start(0, 1, Map.of("ringo.ring.rebalance-delay", "1 s"));
+
+  private RingoClient node() {
+    return cluster.client(1);
+  }
+
+  private void create(DomainName domain, String value) throws Exception {
+    assertThat(await(node().create(domain, CreateOptions.within(AWAIT_TIMEOUT))))
+        .isInstanceOf(CreateResult.Created.class);
+    assertThat(await(node().put(domain, KEY, bytes(value), PutOptions.within(AWAIT_TIMEOUT))))
+        .isInstanceOf(PutResult.Stored.class);
+  }
+
+  private void change(DomainName domain, PolicyChange change) throws Exception {
+    assertThat(await(node().changePolicy(domain, List.of(change), AWAIT_TIMEOUT)))
+        .isInstanceOf(PolicyResult.Found.class);
+  }
+
+  private void delete(DomainName domain) throws Exception {
+    assertThat(await(node().delete(domain, AWAIT_TIMEOUT))).isInstanceOf(DeleteResult.Deleted.class);
+  }
+
+  private static ConditionFactory eventually() {
+    return Awaitility.await().atMost(AWAIT_TIMEOUT);
+  }
+
+  private void awaitValues(DomainName domain, String... expected) {
+    for (int member = 1; member < cluster.size(); member++) {
+      RingoClient client = cluster.client(member);
+      eventually()
+          .alias(domain.toString())
+          .untilAsserted(
+              () -> {
+                var result = await(client.get(domain, KEY, GetOptions.within(Duration.ofSeconds(3))));
+                assertThat(result).isInstanceOf(ValuesResult.Found.class);
+                assertThat(((ValuesResult.Found<Value>) result).values())
+                    .extracting(value -> new String(value.bytes(), StandardCharsets.UTF_8))
+                    .containsExactly(expected);
+              });
+    }
+  }
+
+  private void awaitHealthy() {
+    eventually().until(() -> await(node().health(AWAIT_TIMEOUT)), it -> it.state() == ClusterHealth.State.OK);
+  }
+
+  @Test
+  void neitherAMinorityNorAForgettingSideOverridesTheOtherSide() throws Exception {
+    List<NodeDirectory> directories = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      directories.add(NodeDirectory.create(root, NodeId.random()));
+      cluster.join(directories.get(i));
+    }
+    for (DomainName domain : List.of(LOCKED, HELD, FREE)) {
+      create(domain, "common");
+    }
+    awaitHealthy();
+
+    cluster.crash(3);
+    change(LOCKED, PolicyChange.lock(Instant.now().plus(Duration.ofDays(1))));
+    change(HELD, HOLD);
+    create(TWICE, "majority");
+    cluster.crash(1, 1);
+    cluster.join(directories.get(2));
+    aMinorityRemovesNothing();
+    cluster.forgetMissing(1, 2);
+    removeEverything();
+
+    cluster.join(directories.get(0));
+    cluster.join(directories.get(1));
+    awaitValues(LOCKED, "common");
+    awaitValues(TWICE, "majority");
+    awaitValues(DomainName.of("locked~1"), "successor");
+    awaitHealthy();
+    awaitValues(HELD, "common");
+    assertThat(await(node().erasures(AWAIT_TIMEOUT)).get(0).done()).isEmpty();
+    assertThat(node().removalStatus().conflicts()).hasSize(2);
+    eventually().until(() -> Catalog.get(cluster.system(2)).isDeleted(FREE));
+
+    change(HELD, RELEASE);
+    delete(DomainName.of("locked~1"));
+    awaitValues(HELD);
+    awaitValues(LOCKED, "common");
+    eventually().until(() -> node().removalStatus().conflicts().isEmpty());
+  }
+
+  private void aMinorityRemovesNothing() throws Exception {
+    eventually().until(() -> Catalog.get(cluster.system(1)).find(FREE).isPresent());
+    List<CompletionStage<?>> requests =
+        List.of(
+            node().delete(FREE, BRIEF),
+            node().erase(FREE, KEY, BRIEF),
+            node().changePolicy(FREE, List.of(RELEASE), BRIEF));
+    for (CompletionStage<?> request : requests) {
+      assertThat(((FailedResult) await(request)).failure().message()).contains("ringo forget");
+    }
+  }
+
+  private void removeEverything() throws Exception {
+    change(HELD, HOLD);
+    change(HELD, RELEASE);
+    assertThat(await(node().erase(HELD, KEY, AWAIT_TIMEOUT))).isInstanceOf(EraseResult.Erased.class);
+    awaitValues(HELD);
+    create(TWICE, "minority");
+    for (DomainName domain : List.of(LOCKED, TWICE, FREE)) {
+      delete(domain);
+    }
+    LocalReplicaInventory local = LocalReplicaInventory.get(cluster.system(1));
+    eventually().until(() -> local.ofDomain(LOCKED).isEmpty() && local.ofDomain(TWICE).isEmpty());
+    create(LOCKED, "successor");
+  }
+}
