@@ -90,19 +90,25 @@ final class ReturnedReplicas implements DivergentLogMerge.Effects {
 
   /** Whether the replica that a node reports may be dropped. */
   boolean mayDrop(Reconcile report) {
-    if (!chunk.ownership().tracked().contains(report.replica()) && !isReviewed(report.replica())) {
+    if (!chunk.ownership().tracked().contains(report.replica()) && !isReviewed(report)) {
       return false;
     }
     return merge.mayDrop(report.replica(), report.promised(), report.log(), report.forced());
   }
 
   /** Whether all nodes have suspended the erasures that the replica's entries may have survived. */
-  private boolean isReviewed(ReplicaId returned) {
+  private boolean isReviewed(Reconcile report) {
+    ReplicaId returned = report.replica();
+    boolean isFirst = !reviews.containsKey(returned);
     ErasureConflicts conflicts = ErasureConflicts.get(chunk.actor().getSystem());
     CompletableFuture<Optional<Suspended>> review =
         reviews.computeIfAbsent(
             returned, any -> conflicts.suspendEverywhere(chunk.info().domain()).toCompletableFuture());
     if (!review.isDone()) {
+      if (isFirst) {
+        ActorRef<OwnerMessage> self = chunk.actor().getSelf();
+        review.thenRun(() -> self.tell(report));
+      }
       return false;
     }
     review.join().ifPresentOrElse(found -> suspended = found, () -> reviews.remove(returned));
@@ -119,7 +125,7 @@ final class ReturnedReplicas implements DivergentLogMerge.Effects {
   }
 
   boolean isBusy() {
-    return merge.isBusy();
+    return merge.isBusy() || reviews.values().stream().anyMatch(review -> !review.isDone());
   }
 
   private void mergePage(ReplicaReader.Fetched page) {

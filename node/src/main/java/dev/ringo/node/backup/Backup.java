@@ -1,5 +1,9 @@
 package dev.ringo.node.backup;
 
+import dev.ringo.retention.PolicyChange;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
 import dev.ringo.format.backup.BackupManifest;
 import dev.ringo.format.backup.BackupManifest.Dataset;
 import dev.ringo.format.backup.BackupManifest.InvalidManifestException;
@@ -50,6 +54,8 @@ record Backup(
 
   /** The field with the retention policy of a domain. */
   static final String RETENTION_FIELD = "rules";
+
+  private static final Set<Object> RULES = Set.of("keep", "keep-size", "lock", "compliance");
 
   /** Fields of a domain's line that are not options of its creation. */
   private static final Set<String> DESCRIPTION =
@@ -164,12 +170,18 @@ record Backup(
             (setting, value) -> {
               if (value instanceof List<?> holds) {
                 holds.forEach(key -> queries.add("?hold=" + key));
-              } else if (!existing.contains(setting)) {
-                queries.add("?" + setting + "=" + value);
+              } else if (RULES.contains(setting) && !existing.contains(setting)) {
+                queries.add("?" + setting + "=" + (setting.equals("compliance") ? capped(value) : value));
               }
             });
       }
       return queries;
+    }
+
+    /** Earlier releases allowed longer compliance locks. The ordinary lock keeps the full date. */
+    private static Instant capped(Object complianceEnd) {
+      Instant max = Instant.now().plus(Duration.ofDays(365L * PolicyChange.MAX_COMPLIANCE_YEARS));
+      return Collections.min(List.of(Instant.parse(complianceEnd.toString()), max));
     }
 
     long entries() {

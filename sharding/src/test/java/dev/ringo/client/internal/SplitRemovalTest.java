@@ -49,6 +49,8 @@ final class SplitRemovalTest {
   private static final DomainName LOCKED = DomainName.of("locked");
   private static final DomainName HELD = DomainName.of("held");
   private static final DomainName TWICE = DomainName.of("twice");
+  private static final DomainName SEALED = DomainName.of("sealed");
+  private static final DomainName HELD_ALONE = DomainName.of("held-alone");
   private static final DomainName FREE = DomainName.of("free");
   private static final byte[] KEY = bytes("k");
   private static final PolicyChange HOLD = PolicyChange.hold(KEY, true);
@@ -58,7 +60,7 @@ final class SplitRemovalTest {
 
   @AutoClose
   private final LocalCluster cluster =
-      LocalCluster.start(0, 1, Map.of("ringo.ring.rebalance-delay", "1 s"));
+      LocalCluster.start(0, 1, Map.of("ringo.ring.rebalance-delay", "1 s", "ringo.domain.chunk-size", 100_000));
 
   private RingoClient node() {
     return cluster.client(1);
@@ -78,6 +80,11 @@ final class SplitRemovalTest {
 
   private void delete(DomainName domain) throws Exception {
     assertThat(await(node().delete(domain, AWAIT_TIMEOUT))).isInstanceOf(DeleteResult.Deleted.class);
+  }
+
+  private void erase(DomainName domain) throws Exception {
+    assertThat(await(node().erase(domain, KEY, AWAIT_TIMEOUT))).isInstanceOf(EraseResult.Erased.class);
+    awaitValues(domain);
   }
 
   private static ConditionFactory eventually() {
@@ -111,14 +118,21 @@ final class SplitRemovalTest {
       directories.add(NodeDirectory.create(root, NodeId.random()));
       cluster.join(directories.get(i));
     }
-    for (DomainName domain : List.of(LOCKED, HELD, FREE)) {
+    for (DomainName domain : List.of(LOCKED, HELD, SEALED, HELD_ALONE, FREE)) {
       create(domain, "common");
+    }
+    for (DomainName domain : List.of(LOCKED, SEALED, HELD_ALONE)) {
+      for (int i = 0; i < 3; i++) {
+        await(node().put(domain, bytes("filler"), new byte[60_000], PutOptions.within(AWAIT_TIMEOUT)));
+      }
     }
     awaitHealthy();
 
     cluster.crash(3);
     change(LOCKED, PolicyChange.lock(Instant.now().plus(Duration.ofDays(1))));
     change(HELD, HOLD);
+    change(SEALED, HOLD);
+    erase(HELD_ALONE);
     create(TWICE, "majority");
     cluster.crash(1, 1);
     cluster.join(directories.get(2));
@@ -132,14 +146,17 @@ final class SplitRemovalTest {
     awaitValues(TWICE, "majority");
     awaitValues(DomainName.of("locked~1"), "successor");
     awaitHealthy();
-    awaitValues(HELD, "common");
+    List<DomainName> held = List.of(HELD, SEALED, HELD_ALONE);
+    held.forEach(domain -> awaitValues(domain, "common"));
     assertThat(await(node().erasures(AWAIT_TIMEOUT)).get(0).done()).isEmpty();
-    assertThat(node().removalStatus().conflicts()).hasSize(2);
+    eventually().until(() -> node().removalStatus().conflicts().size() == held.size() + 1);
     eventually().until(() -> Catalog.get(cluster.system(2)).isDeleted(FREE));
 
-    change(HELD, RELEASE);
+    for (DomainName domain : held) {
+      change(domain, RELEASE);
+    }
     delete(DomainName.of("locked~1"));
-    awaitValues(HELD);
+    held.forEach(this::awaitValues);
     awaitValues(LOCKED, "common");
     eventually().until(() -> node().removalStatus().conflicts().isEmpty());
   }
@@ -159,8 +176,9 @@ final class SplitRemovalTest {
   private void removeEverything() throws Exception {
     change(HELD, HOLD);
     change(HELD, RELEASE);
-    assertThat(await(node().erase(HELD, KEY, AWAIT_TIMEOUT))).isInstanceOf(EraseResult.Erased.class);
-    awaitValues(HELD);
+    change(HELD_ALONE, HOLD);
+    erase(HELD);
+    erase(SEALED);
     create(TWICE, "minority");
     for (DomainName domain : List.of(LOCKED, TWICE, FREE)) {
       delete(domain);
