@@ -1,5 +1,6 @@
 package dev.ringo.maintenance.erasure;
 
+import dev.ringo.maintenance.repair.PlaceholderRepair;
 import java.util.stream.Stream;
 import dev.ringo.replica.ErasureConflicts;
 import akka.Done;
@@ -105,6 +106,7 @@ public final class Eraser {
   private final ActorSystem<?> system;
   private final ErasedKeys erased;
   private final ErasureConflicts conflicts;
+  private final PlaceholderRepair placeholders;
   private final ActorRef<ReplicaHost.Command> host;
   private final long startNanos = System.nanoTime();
   private final KeyHints hints = new KeyHints();
@@ -125,6 +127,7 @@ public final class Eraser {
     this.host = host;
     this.erased = ErasedKeys.get(system);
     this.conflicts = ErasureConflicts.get(system);
+    this.placeholders = new PlaceholderRepair(system);
   }
 
   /** Starts the eraser of a node that stores replicas. */
@@ -171,6 +174,7 @@ public final class Eraser {
     Catalog catalog = Catalog.get(system);
     hints.removeExpired();
     conflicts.reviewAll();
+    placeholders.runIfDue();
     if (catalog.find(BuiltInTables.ERASURES).isPresent()
         || catalog.isDeleted(BuiltInTables.ERASURES)) {
       follow();

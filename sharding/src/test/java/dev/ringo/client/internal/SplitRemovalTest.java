@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.client.ValueResult;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult;
@@ -52,6 +53,10 @@ final class SplitRemovalTest {
   private static final DomainName SEALED = DomainName.of("sealed");
   private static final DomainName HELD_ALONE = DomainName.of("held-alone");
   private static final DomainName FREE = DomainName.of("free");
+
+  /** Makes each value a blob. */
+  private static final String PADDING = " ".repeat(400_000);
+
   private static final byte[] KEY = bytes("k");
   private static final PolicyChange HOLD = PolicyChange.hold(KEY, true);
   private static final PolicyChange RELEASE = PolicyChange.hold(KEY, false);
@@ -60,7 +65,7 @@ final class SplitRemovalTest {
 
   @AutoClose
   private final LocalCluster cluster =
-      LocalCluster.start(0, 1, Map.of("ringo.ring.rebalance-delay", "1 s", "ringo.domain.chunk-size", 100_000));
+      LocalCluster.start(0, 1, Map.of("ringo.ring.rebalance-delay", "1 s", "ringo.domain.chunk-size", 1_000_000));
 
   private RingoClient node() {
     return cluster.client(1);
@@ -69,7 +74,7 @@ final class SplitRemovalTest {
   private void create(DomainName domain, String value) throws Exception {
     assertThat(await(node().create(domain, CreateOptions.within(AWAIT_TIMEOUT))))
         .isInstanceOf(CreateResult.Created.class);
-    assertThat(await(node().put(domain, KEY, bytes(value), PutOptions.within(AWAIT_TIMEOUT))))
+    assertThat(await(node().put(domain, KEY, bytes(value + PADDING), PutOptions.within(AWAIT_TIMEOUT))))
         .isInstanceOf(PutResult.Stored.class);
   }
 
@@ -88,7 +93,7 @@ final class SplitRemovalTest {
   }
 
   private static ConditionFactory eventually() {
-    return Awaitility.await().atMost(AWAIT_TIMEOUT);
+    return Awaitility.await().atMost(Duration.ofSeconds(75));
   }
 
   private void awaitValues(DomainName domain, String... expected) {
@@ -101,10 +106,17 @@ final class SplitRemovalTest {
                 var result = await(client.get(domain, KEY, GetOptions.within(Duration.ofSeconds(3))));
                 assertThat(result).isInstanceOf(ValuesResult.Found.class);
                 assertThat(((ValuesResult.Found<Value>) result).values())
-                    .extracting(value -> new String(value.bytes(), StandardCharsets.UTF_8))
+                    .extracting(value -> text(client, value))
                     .containsExactly(expected);
               });
     }
+  }
+
+  private static String text(RingoClient client, Value value) throws Exception {
+    ValueResult<byte[]> read = await(client.bytes(value, GetOptions.within(Duration.ofSeconds(3))));
+    return read instanceof ValueResult.Found<byte[]> found
+        ? new String(found.value(), StandardCharsets.UTF_8).strip()
+        : read.toString();
   }
 
   private void awaitHealthy() {
@@ -123,7 +135,7 @@ final class SplitRemovalTest {
     }
     for (DomainName domain : List.of(LOCKED, SEALED, HELD_ALONE)) {
       for (int i = 0; i < 3; i++) {
-        await(node().put(domain, bytes("filler"), new byte[60_000], PutOptions.within(AWAIT_TIMEOUT)));
+        await(node().put(domain, bytes("filler"), new byte[400_000], PutOptions.within(AWAIT_TIMEOUT)));
       }
     }
     awaitHealthy();
@@ -148,6 +160,7 @@ final class SplitRemovalTest {
     awaitHealthy();
     List<DomainName> held = List.of(HELD, SEALED, HELD_ALONE);
     held.forEach(domain -> awaitValues(domain, "common"));
+    awaitHealthy();
     assertThat(await(node().erasures(AWAIT_TIMEOUT)).get(0).done()).isEmpty();
     eventually().until(() -> node().removalStatus().conflicts().size() == held.size() + 1);
     eventually().until(() -> Catalog.get(cluster.system(2)).isDeleted(FREE));
