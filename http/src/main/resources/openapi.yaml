@@ -646,6 +646,9 @@ paths:
   /mon/ring/forget:
     post:
       summary: Makes the cluster continue without a lost node
+      description: >-
+        /mon/ring/health lists the accepted names in forget.nodes, what may be lost in forget.risks
+        and unavailable_tables, and the result in forgotten_nodes.
       parameters:
         - $ref: '#/components/parameters/command'
         - name: name

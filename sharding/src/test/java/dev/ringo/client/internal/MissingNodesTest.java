@@ -243,7 +243,19 @@ final class MissingNodesTest {
       }
       int holder = cluster.onlyHolderOf(CHUNK);
       NodeName lost = ClusterView.get(cluster.system(holder)).self().orElseThrow();
+      // A node that has only announced its handover is missing like any other.
+      cluster.suspend(holder, ReplicaReader.NAME);
+      ClusterView.get(cluster.system(holder)).leave();
+      for (int i = 0; i < 3; i++) {
+        ClusterView view = ClusterView.get(cluster.system(i));
+        Awaitility.await("every node to know of the handover")
+            .atMost(AWAIT_TIMEOUT)
+            .until(() -> !view.membership().ring().nodes().contains(lost.id()));
+      }
       cluster.crash(holder);
+      Awaitility.await("the node to be removed")
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> ClusterView.get(cluster.system(0)).membership().stores().size() == 2);
 
       Awaitility.await("a refusal that names the node")
           .atMost(AWAIT_TIMEOUT)

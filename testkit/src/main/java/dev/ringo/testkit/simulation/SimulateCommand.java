@@ -54,6 +54,11 @@ public final class SimulateCommand implements Callable<Integer> {
       description = "Simulate gets through the key index while chunks and indexes change.")
   private boolean lookups;
 
+  @Option(
+      names = "--table-recovery",
+      description = "Simulate tables whose lost replicas are forgotten, and then return.")
+  private boolean tableRecovery;
+
   @Option(names = "--trace", description = "Print each step.")
   private boolean trace;
 
@@ -84,7 +89,7 @@ public final class SimulateCommand implements Callable<Integer> {
     }
     double seconds = (System.nanoTime() - startNanos) / 1e9;
     out.printf("%,d seeds from %d, %,d broken, %,.0f seeds/s%n", run, first, broken, run / seconds);
-    if (!membership && !lookups) {
+    if (!membership && !lookups && !tableRecovery) {
       out.println(all);
     }
     out.flush();
@@ -92,6 +97,9 @@ public final class SimulateCommand implements Callable<Integer> {
   }
 
   private Optional<String> run(long seed, PrintWriter out, Counters all) {
+    if (tableRecovery) {
+      return RecoveryWorld.run(seed, traceTo(out)).map(failure -> "seed " + seed + ": " + failure);
+    }
     SimulationReport report = Simulation.run(seed, Rules.PRODUCTION, traceTo(out));
     all.addAll(report.counters());
     return report.failure().map(failure -> report.toString());

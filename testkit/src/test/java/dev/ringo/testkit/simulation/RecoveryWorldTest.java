@@ -1,0 +1,14 @@
+package dev.ringo.testkit.simulation;
+
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+final class RecoveryWorldTest {
+
+  @Test
+  void aTableContinuesFromItsLastReplicasAndForgottenOnesOverwriteNothing() {
+    for (long seed = 1; seed <= 300; seed++) {
+      assertThat(RecoveryWorld.run(seed, Trace.off())).as("seed %d", seed).isEmpty();
+    }
+  }
+}
