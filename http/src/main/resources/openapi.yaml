@@ -277,7 +277,8 @@ paths:
   /mon/proofs/{domain}:
     get:
       summary: >-
-        Returns a proof of a domain's contents and, given an earlier state, that it has only been appended to
+        Returns a proof of a domain's contents and, given an earlier state, that it has only been appended to.
+        A line with the field `incomplete` says why values may be missing
       parameters:
         - $ref: '#/components/parameters/domain'
         - $ref: '#/components/parameters/chunk'
@@ -294,7 +295,7 @@ paths:
     get:
       summary: >-
         Returns inclusion proofs for a key's values, one line of JSON per chunk, limited to the first 1,000 values per
-        chunk and 32 MiB in total
+        chunk and 32 MiB in total. A line with the field `incomplete` says why values may be missing
       parameters:
         - $ref: '#/components/parameters/domain'
         - $ref: '#/components/parameters/key'
@@ -1118,7 +1119,8 @@ components:
       name: restore
       description: >-
         Requires admin permission. Stores entries, as returned by a domain scan, with their original ids and timestamps.
-        For a single value, this is its entry id
+        For a single value, this is its entry id. An entry whose id is taken gets a new one. A locked domain that has
+        received ordinary puts answers 409
       allowEmptyValue: true
       schema:
         type: string

@@ -18,6 +18,7 @@ public final class EntryScan {
   private Frame frame;
   private Frame idempotencyFrame;
   private Frame blocks;
+  private Frame arrival;
 
   public EntryScan(byte[] bytes, int offset) {
     this.bytes = bytes;
@@ -32,9 +33,12 @@ public final class EntryScan {
     start = end;
     idempotencyFrame = null;
     blocks = null;
+    arrival = null;
     do {
       frame = Frame.at(bytes, end);
-      if (frame.has(Frame.BLOCKS)) {
+      if (frame.has(Frame.ARRIVAL)) {
+        arrival = frame;
+      } else if (frame.has(Frame.BLOCKS)) {
         blocks = frame;
       } else if (!frame.endsEntry()) {
         idempotencyFrame = frame;
@@ -85,6 +89,11 @@ public final class EntryScan {
     return Optional.ofNullable(idempotencyFrame).map(IdempotencyKey::of);
   }
 
+  /** Returns the arrival; empty if the entry's id tells it. Fails if it is unreadable. */
+  public Optional<Arrival> arrival() {
+    return Optional.ofNullable(arrival).map(Arrival::of);
+  }
+
   /** Whether the value is a blob, stored in a separate file. */
   public boolean isBlob() {
     return frame.has(Frame.EXTERNAL);
@@ -117,12 +126,14 @@ public final class EntryScan {
 
   /** Returns the frames that a reader needs. Fails if a CRC is wrong. */
   public byte[] forReader() {
-    if (!isBlob()) {
-      return frame.toByteArray();
+    byte[] frames = frame.toByteArray();
+    if (blobRef().isPresent()) {
+      frames = concat(blocks.toByteArray(), frames);
     }
-    blobRef();
-    byte[] first = blocks.toByteArray();
-    byte[] second = frame.toByteArray();
+    return arrival == null ? frames : concat(arrival.toByteArray(), frames);
+  }
+
+  private static byte[] concat(byte[] first, byte[] second) {
     byte[] both = Arrays.copyOf(first, first.length + second.length);
     System.arraycopy(second, 0, both, first.length, second.length);
     return both;

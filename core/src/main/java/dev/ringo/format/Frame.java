@@ -67,6 +67,9 @@ public final class Frame {
   /** With {@link #METADATA}: the length and the CRCs of a blob. */
   public static final int BLOCKS = 1024;
 
+  /** With {@link #METADATA} and {@link #BLOCKS}: the entry's {@link Arrival} instead. */
+  public static final int ARRIVAL = 65536;
+
   /** The size of a frame in bytes, excluding its key and value. */
   public static final int OVERHEAD = 40;
 

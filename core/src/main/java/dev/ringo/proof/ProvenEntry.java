@@ -41,10 +41,10 @@ public record ProvenEntry(
   }
 
   /**
-   * Returns the frame of the entry if this value belongs to it, and the entry to a chunk with this
+   * Returns the whole entry if this value belongs to it, and the entry to a chunk with this
    * root; empty if not.
    */
-  public Optional<Frame> check(InputStream value, ChunkRoot chunk) throws IOException {
+  public Optional<EntryScan> check(InputStream value, ChunkRoot chunk) throws IOException {
     byte[] known = Hex.bytes("entry", entry);
     try {
       byte[] whole = isComplete(known) ? known : withValue(known, value);
@@ -60,7 +60,7 @@ public record ProvenEntry(
                   ? whole == known && hasDigests(scan, value)
                   : known.length == valueAt)
               && isIn(chunk, MerkleTree.leaf(ErasedEntry.hash(whole, 0, whole.length)));
-      return isValid ? Optional.of(scan.frame()) : Optional.empty();
+      return isValid ? Optional.of(scan) : Optional.empty();
     } catch (DamagedEntryException e) {
       return Optional.empty();
     }

@@ -11,8 +11,9 @@ import java.util.Optional;
  * @param idempotencyKey 1 to 128 bytes: a put that repeats it within 10 minutes, through any
  *     client, stores nothing and gets the first put's result
  * @param timeout request timeout, including retries
- * @param id the id of a restored entry, which contains its time; empty for a new id. An entry that
- *     is restored after many newer ones gets a new id anyway
+ * @param id the id of a restored entry, which contains its time; empty for a new id. The entry
+ *     also records when it arrived. It gets a new id anyway if another entry has this one, or after
+ *     many newer ones. A locked domain that has received ordinary puts refuses it
  * @param sequence if set, this put is not stored once an earlier put of the sequence has failed
  * @param isKeyUnused see {@link #withUnusedKey}
  */

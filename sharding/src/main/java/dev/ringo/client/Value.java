@@ -1,5 +1,6 @@
 package dev.ringo.client;
 
+import dev.ringo.format.Arrival;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
 import dev.ringo.ring.ChunkId;
@@ -17,18 +18,31 @@ public final class Value {
   private final EntryId entry;
   private final byte[] bytes;
   private final BlobLocation blobLocation;
+  private final Optional<Arrival> arrival;
 
   public Value(EntryId entry, byte[] bytes) {
-    this.entry = entry;
-    this.bytes = bytes;
-    this.blobLocation = null;
+    this(entry, bytes, null, Optional.empty());
   }
 
   /** Creates a reference to a blob, which the chunk's replicas store in a separate file. */
   public Value(EntryId entry, ChunkId chunk, BlobRef value) {
+    this(entry, null, new BlobLocation(chunk, value), Optional.empty());
+  }
+
+  private Value(EntryId entry, byte[] bytes, BlobLocation blobLocation, Optional<Arrival> arrival) {
     this.entry = entry;
-    this.bytes = null;
-    this.blobLocation = new BlobLocation(chunk, value);
+    this.bytes = bytes;
+    this.blobLocation = blobLocation;
+    this.arrival = arrival;
+  }
+
+  public Value withArrival(Arrival actual) {
+    return new Value(entry, bytes, blobLocation, Optional.of(actual));
+  }
+
+  /** Returns when the entry reached the cluster, if its id has another time. */
+  public Optional<Arrival> arrival() {
+    return arrival;
   }
 
   public EntryId entry() {

@@ -31,6 +31,9 @@ public enum Feature {
 
   /** Reads of chunks whose tail is unresolved, and puts with unused idempotency keys. */
   UNRESOLVED_TAILS(2),
+
+  /** Reads that return the arrival times of restored entries. */
+  ARRIVAL_TIMES(2),
   ;
 
   /** The feature level of this release. */

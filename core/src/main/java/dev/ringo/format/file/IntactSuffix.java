@@ -12,7 +12,7 @@ import dev.ringo.format.Frame;
  */
 public record IntactSuffix(int from, int count) {
 
-  /** Size of a metadata frame that holds an idempotency key digest. */
+  /** Size of a metadata frame that holds an idempotency key digest or an arrival time. */
   private static final int IDEMPOTENCY_FRAME_BYTES = Frame.OVERHEAD + 16;
 
   /** Minimum size of a blob's metadata frame: length, block size and one CRC. */

@@ -109,7 +109,9 @@ public record Access(Tokens tokens) {
     if (!required.token()) {
       return CompletableFuture.completedFuture(dispatch.apply(call));
     } else if (!tokens.areEnabled()) {
-      return CompletableFuture.completedFuture(withoutTokens(call, dispatch));
+      Operation operation = withoutTokens(call, dispatch);
+      return CompletableFuture.completedFuture(
+          isRestore(call) ? mapReply(operation, reply -> audit("-", call, reply)) : operation);
     }
     Matcher bearer = BEARER.matcher(call.header("Authorization").orElse(""));
     return bearer.matches()
@@ -214,21 +216,31 @@ public record Access(Tokens tokens) {
   /** Returns the URI of a request without its key, which the log would keep after an erasure. */
   private static String uriForLog(Call call) {
     return call.route() == Route.VALUES
-        ? Call.DOMAINS + "/" + call.partsAfter(Call.DOMAINS + "/")[0] + "/..."
+        ? Call.DOMAINS + "/" + call.partsAfter(Call.DOMAINS + "/")[0] + "/..." + (isRestore(call) ? "?" + Call.RESTORE : "")
         : call.request().getHeader(RawRequestURI.class).map(RawRequestURI::uri).orElse("");
+  }
+
+  private static boolean isRestore(Call call) {
+    return call.is(HttpMethods.POST) && call.parameters().flag(Call.RESTORE);
+  }
+
+  /** Logs a request and its outcome, and returns the reply. */
+  private static HttpResponse audit(String caller, Call call, HttpResponse reply) {
+    AUDIT.info(
+        "{} {} {}{}: {}",
+        caller,
+        call.request().method().value(),
+        uriForLog(call),
+        reply.getAttribute(Replies.AUDIT_DETAIL).map(detail -> " (" + detail + ")").orElse(""),
+        reply.status().intValue());
+    return reply;
   }
 
   private HttpResponse onReply(
       Call call, RequiredPermission required, TokenHolder holder, HttpResponse reply) {
     // Deleted keys of tables are not logged: anyone who may delete many could flood the log.
     if (required.permission().filter(Permission.ADMIN::equals).isPresent() && !call.isGet()) {
-      AUDIT.info(
-          "{} {} {}{}: {}",
-          holder.name(),
-          call.request().method().value(),
-          uriForLog(call),
-          reply.getAttribute(Replies.AUDIT_DETAIL).map(detail -> " (" + detail + ")").orElse(""),
-          reply.status().intValue());
+      audit(holder.name(), call, reply);
     }
     OptionalLong length = reply.entity().getContentLengthOption();
     if (call.is(HttpMethods.HEAD)) {

@@ -1,6 +1,17 @@
 package dev.ringo.http.gateway;
 
 import java.util.List;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
+import dev.ringo.ring.DomainName;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import dev.ringo.format.Arrival;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.http.exchange.ByteBudget;
@@ -76,6 +87,78 @@ final class RetentionRoutesTest {
     replies.release(replies.limit());
     assertThat(refused.status()).isEqualTo(503);
     assertThat(refused.text()).startsWith("{\"code\":\"busy\"");
+  }
+
+  private static int restore(String domain, long second) {
+    byte[] frame = Frame.encode(EntryId.at(second), 0, new byte[] {'r'}, new byte[] {'v'});
+    try (Wire wire = node.connect()) {
+      String type = "Content-Type: application/octet-stream";
+      return wire.post("/mon/data/" + domain + "?restore", frame, type).status();
+    }
+  }
+
+  private static void lockForCompliance(String domain) {
+    LocalDate end = LocalDate.now(ZoneOffset.UTC).plusYears(1);
+    assertThat(post("/mon/retention/" + domain + "?compliance=" + end).status()).isEqualTo(200);
+  }
+
+  @Test
+  void aLockedDomainInUseRefusesBackdatedEntries() {
+    post("/mon/data/ledger?create");
+    post("/mon/data/ledger/invoice");
+    lockForCompliance("ledger");
+
+    assertThat(restore("ledger", 1_577_836_800)).isEqualTo(409);
+    assertThat(post("/mon/data/ledger/r?restore=5E0BE10000000007").text()).contains("in use");
+    assertThat(node.send("GET", "/mon/proofs/ledger/r", "").status()).isEqualTo(404);
+  }
+
+  @Test
+  void aLockedDomainCanBeRestoredInSeveralRunsUntilItsFirstPut() {
+    post("/mon/data/resumed?create");
+    lockForCompliance("resumed");
+    for (int second = 1; second <= 3; second++) {
+      assertThat(restore("resumed", second)).isEqualTo(200);
+    }
+    post("/mon/data/resumed/k");
+    assertThat(restore("resumed", 4)).isEqualTo(409);
+  }
+
+  @Test
+  void restoredEntriesAroundAPutDoNotHideThatADomainIsInUse() {
+    post("/mon/data/mixed?create");
+    assertThat(restore("mixed", 1)).isEqualTo(200);
+    post("/mon/data/mixed/k");
+    assertThat(restore("mixed", 2)).isEqualTo(200);
+    lockForCompliance("mixed");
+    assertThat(restore("mixed", 3)).isEqualTo(409);
+  }
+
+  @Test
+  void aPutThatAnErasureMovesIntoTheFutureKeepsItsArrival() {
+    post("/mon/data/ahead?create");
+    long start = Instant.now().getEpochSecond();
+    restore("ahead", start + 86_400);
+    node.send("DELETE", "/mon/data/ahead/r", "");
+    post("/mon/data/ahead/r");
+
+    GetOptions options = GetOptions.within(Duration.ofMinutes(1));
+    ValuesResult<Value> found =
+        node.client().get(DomainName.of("ahead"), new byte[] {'r'}, options).toCompletableFuture().join();
+    Arrival arrival = ((ValuesResult.Found<Value>) found).values().get(0).arrival().orElseThrow();
+    assertThat(arrival.isRestored()).isFalse();
+    assertThat(arrival.second()).isBetween(start, Instant.now().getEpochSecond());
+  }
+
+  @Test
+  void aProofThatOmitsValuesSaysSo() {
+    post("/mon/data/many?create");
+    String items = "{\"key\":\"k\",\"text\":\"v\"}\n".repeat(1000);
+    node.send("POST", "/mon/data/many?batch", items, "Content-Type: application/json");
+    assertThat(node.send("GET", "/mon/proofs/many/k", "").text()).hasLineCount(1);
+    post("/mon/data/many/k");
+    assertThat(node.send("GET", "/mon/proofs/many/k", "").text()).contains("\n{\"incomplete\":");
+    assertThat(node.send("GET", "/mon/proofs/many", "").text()).contains("signed").hasLineCount(1);
   }
 
   @Test

@@ -144,7 +144,7 @@ final class TokensTest {
     audit.detachAppender(log);
     assertThat(log.list)
         .extracting(line -> line.getFormattedMessage().replaceFirst(": \\d+$", ""))
-        .contains("admin POST /mon/data/audited/...", "admin DELETE /mon/data/audited/...");
+        .contains("admin POST /mon/data/audited/...?restore", "admin DELETE /mon/data/audited/...");
   }
 
   /** A suspension reaches the children of an actor a moment later. */

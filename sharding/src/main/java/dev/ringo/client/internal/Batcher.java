@@ -81,7 +81,7 @@ abstract class Batcher<T, P extends PendingRequest<T>> {
     if (sequence().filter(PutSequence::isBroken).isPresent()) {
       failAll(PutSequence.BROKEN);
     }
-    if (!batch.isEmpty() || queue.isEmpty() || now - pausedUntilNanos < 0) {
+    if (!batch.isEmpty() || queue.isEmpty() || now - pausedUntilNanos < 0 || !isReadyFor(queue.getFirst())) {
       return false;
     }
     batch = new ArrayList<>();
@@ -100,6 +100,11 @@ abstract class Batcher<T, P extends PendingRequest<T>> {
 
   private boolean fitsBatch(P next, long bytes) {
     return canAddToBatch(next) && bytes + next.bytes() <= messenger.settings().batchBytes();
+  }
+
+  /** Whether a batch may begin with this request. If not, the next tick asks again. */
+  protected boolean isReadyFor(P first) {
+    return true;
   }
 
   /** Begins a new batch with this request. */
@@ -162,7 +167,7 @@ abstract class Batcher<T, P extends PendingRequest<T>> {
   }
 
   /** Fails all in-flight and queued requests. */
-  private void failAll(Failure failure) {
+  protected final void failAll(Failure failure) {
     onNoReply(batch);
     Stream.concat(takeBatch().stream(), queue.stream())
         .filter(pending -> !pending.isDone())

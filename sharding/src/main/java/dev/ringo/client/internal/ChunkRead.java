@@ -163,8 +163,9 @@ sealed interface ChunkRead {
 
   private static Value valueOf(ReadRequest read, EntryScan scan) {
     EntryId id = scan.frame().id();
-    return scan.blobRef()
+    Value value = scan.blobRef()
         .map(blob -> new Value(id, read.chunk(), blob))
         .orElseGet(() -> new Value(id, scan.frame().value()));
+    return scan.arrival().map(value::withArrival).orElse(value);
   }
 }

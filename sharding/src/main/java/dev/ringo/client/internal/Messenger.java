@@ -33,6 +33,9 @@ public interface Messenger {
 
   RequestSettings settings();
 
+  /** Lets waiting batchers send before the next tick. Any thread may call this. */
+  default void wake() {}
+
   /** Runs the completion of a request soon, on a thread that may block. */
   void complete(Runnable completion);
 }

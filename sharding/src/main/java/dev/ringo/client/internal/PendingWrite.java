@@ -1,5 +1,7 @@
 package dev.ringo.client.internal;
 
+import java.nio.ByteBuffer;
+import dev.ringo.format.Arrival;
 import dev.ringo.entity.TableWrite;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
@@ -11,7 +13,7 @@ final class PendingWrite<T> extends PendingRequest<T> {
 
   private final Function<String, T> unknown;
   private final int flags;
-  private final byte[] metadata;
+  private byte[] metadata;
   private final long condition;
   private long second;
 
@@ -79,14 +81,19 @@ final class PendingWrite<T> extends PendingRequest<T> {
     encode(id, frame.key(), frame.value());
   }
 
-  /**
-   * Assigns a new id with a timestamp after the given epoch second, unless the entry already has
-   * one or may be stored under its old id.
-   */
-  void ensureIdAfter(long min) {
-    if (second <= min && !isUncertain() && !isDone()) {
-      reassignId(EntryId.at(min + 1));
+  /** Keeps the time of the current id in the entry, unless the entry has its arrival already. */
+  void recordArrival() {
+    if (!Frame.at(entry, 0).has(Frame.ARRIVAL)) {
+      Frame frame = Frame.at(entry, metadata.length);
+      byte[] arrival = new Arrival(second, false).metadataFrame();
+      metadata =
+          ByteBuffer.allocate(arrival.length + metadata.length).put(arrival).put(metadata).array();
+      encode(frame.id(), frame.key(), frame.value());
     }
+  }
+
+  EntryId id() {
+    return Frame.at(entry, metadata.length).id();
   }
 
   /** Returns the timestamp of the entry's id, in epoch seconds. */

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Batches a client's puts to the newest chunk of one domain that need the same acknowledgement. */
-final class PutBatcher extends WriteBatcher<PutResult> {
+sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
 
   /**
    * The key of a batcher.
@@ -98,7 +98,17 @@ final class PutBatcher extends WriteBatcher<PutResult> {
     return chunkOf(next) == number;
   }
 
-  private long chunkOf(PendingWrite<PutResult> put) {
+  @Override
+  protected void postdate(PendingWrite<PutResult> put, long second) {
+    // A proof would otherwise state a time that has not come yet.
+    if (second > put.second() + 1) {
+      put.recordArrival();
+    }
+    super.postdate(put, second);
+  }
+
+  /** Returns the number of the chunk to which a put has to be sent. */
+  protected long chunkOf(PendingWrite<PutResult> put) {
     return put.isUncertain() ? put.uncertainIn() : chunks.of(key.domain()) - 1;
   }
 

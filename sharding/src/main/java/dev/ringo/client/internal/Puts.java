@@ -1,6 +1,8 @@
 package dev.ringo.client.internal;
 
 import dev.ringo.cluster.Feature;
+
+import dev.ringo.format.Arrival;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Props;
@@ -51,6 +53,7 @@ final class Puts {
   private final LocalReplicaInventory local;
   private final RequestSender requests;
   private final KnownChunks chunks;
+  private final RestoreGuard restores;
   private final ValueLimits limits;
   private final Executor disk;
   private final AtomicLong blobPuts = new AtomicLong();
@@ -61,6 +64,7 @@ final class Puts {
     this.local = LocalReplicaInventory.get(system);
     this.requests = RequestSender.get(system);
     this.chunks = chunks;
+    this.restores = new RestoreGuard(system);
     // Without a disk, each value has to fit into a message.
     this.limits =
         local.blobs().isPresent() ? limits : new ValueLimits(limits.inline(), limits.inline());
@@ -239,11 +243,19 @@ final class Puts {
         deadline);
   }
 
-  private static byte[] metadata(PutOptions options) {
-    return options
+  private byte[] metadata(PutOptions options) {
+    if (options.id().isEmpty() && options.idempotencyKey().isEmpty()) {
+      return EMPTY;
+    }
+    ByteArrayOutputStream frames = new ByteArrayOutputStream();
+    if (options.id().isPresent()) {
+      frames.writeBytes(new Arrival(requests.newId().seconds(), true).metadataFrame());
+    }
+    options
         .idempotencyKey()
         .map(text -> IdempotencyKey.of(text.getBytes(StandardCharsets.UTF_8)).metadataFrame())
-        .orElse(EMPTY);
+        .ifPresent(frames::writeBytes);
+    return frames.toByteArray();
   }
 
   private CompletionStage<PutResult> send(
@@ -257,7 +269,10 @@ final class Puts {
                 && options.sequence().isEmpty()
                 && view.allSupport(Feature.UNRESOLVED_TAILS),
             options.sequence());
-    return requests.add(key, messenger -> new PutBatcher(key, chunks, messenger), put);
+    return requests.add(key, messenger ->
+            key.areRestored()
+                ? new RestoreBatcher(key, chunks, restores, messenger)
+                : new PutBatcher(key, chunks, messenger), put);
   }
 
   private Optional<Failure> check(DomainName domain, byte[] key, PutOptions options) {

@@ -206,6 +206,11 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
   }
 
   @Override
+  public void wake() {
+    getContext().getSelf().tell(Tick.INSTANCE);
+  }
+
+  @Override
   public void complete(Runnable completion) {
     completions.add(completion);
   }

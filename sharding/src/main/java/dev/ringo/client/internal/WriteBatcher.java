@@ -42,10 +42,17 @@ abstract class WriteBatcher<T> extends Batcher<T, PendingWrite<T>> {
   protected final void send(long requestId, List<PendingWrite<T>> writes) {
     ByteArrayOutputStream entries = new ByteArrayOutputStream(1024);
     for (PendingWrite<T> write : writes) {
-      write.ensureIdAfter(horizonSeconds);
+      if (write.second() <= horizonSeconds && !write.isUncertain() && !write.isDone()) {
+        postdate(write, horizonSeconds + 1);
+      }
       entries.writeBytes(write.entry());
     }
     send(requestId, writes, entries.toByteArray());
+  }
+
+  /** Gives a write that is certainly not stored a new id with a later epoch second. */
+  protected void postdate(PendingWrite<T> write, long second) {
+    write.reassignId(EntryId.at(second));
   }
 
   /** Sends the encoded entries with the given request id. */
@@ -133,7 +140,7 @@ abstract class WriteBatcher<T> extends Batcher<T, PendingWrite<T>> {
               Reason.TIMEOUT, "it took so long that the owner cannot tell whether it is stored"));
     }
     isFarAhead |= horizonSeconds > write.second() + FAR_AHEAD_SECONDS;
-    write.reassignId(EntryId.at(horizonSeconds + 1));
+    postdate(write, horizonSeconds + 1);
     return false;
   }
 

@@ -76,6 +76,7 @@ final class ChunkProver {
    * @param entries in the chunk, up to its seal; 0 if the node cannot answer now
    * @param earlierRoot the root over the earlier entries; empty for none
    * @param mayBeIncomplete whether an abandoned replica may come back with more entries
+   * @param isTruncated whether the chunk has more values of the key
    */
   record Proven(
       long created,
@@ -84,11 +85,16 @@ final class ChunkProver {
       byte[] earlierRoot,
       List<byte[]> consistency,
       List<ProvenEntry> values,
-      boolean mayBeIncomplete)
+      boolean mayBeIncomplete,
+      boolean isTruncated)
       implements ControlMessage {
 
     private static final byte[] EMPTY = {};
-    private static final Proven NONE = new Proven(0, 0, EMPTY, EMPTY, List.of(), List.of(), false);
+    private static final Proven NONE = none(false);
+
+    private static Proven none(boolean mayBeIncomplete) {
+      return new Proven(0, 0, EMPTY, EMPTY, List.of(), List.of(), mayBeIncomplete, false);
+    }
 
     ChunkRoot root(long chunk, String before) {
       return ChunkRoot.of(chunk, entries, root, before);
@@ -135,7 +141,10 @@ final class ChunkProver {
             // Until its damage is repaired, each attempt would read the whole replica in vain.
             .filter(replica -> !replica.stored().isDamaged());
     if (found.isEmpty()) {
-      request.replyTo().tell(Proven.NONE);
+      Optional<PublishedReplica> unusable = replicas.replicaOf(request.chunk());
+      request
+          .replyTo()
+          .tell(Proven.none(unusable.filter(PublishedReplica::hasUnresolvedTail).isPresent()));
       return Behaviors.same();
     }
     PublishedReplica replica = found.get();
@@ -154,7 +163,8 @@ final class ChunkProver {
                     Proven.EMPTY,
                     List.of(),
                     List.of(),
-                    replica.mayBeIncomplete()));
+                    replica.mayBeIncomplete(),
+                    false));
         return Behaviors.same();
       }
       LeafHashes leaves = leavesOf(replica);
@@ -194,33 +204,37 @@ final class ChunkProver {
   private Proven prove(
       Prove request, PublishedReplica replica, long entries, MerkleTree.Hashes hashes) {
     boolean hasGrown = request.earlier() > 0 && request.earlier() <= entries;
+    List<ProvenEntry> values = new ArrayList<>();
+    boolean isTruncated =
+        request.key().length > 0 && !addValues(values, request.key(), replica, entries, hashes);
     return new Proven(
         replica.info().creation(),
         entries,
         hashes.over(0, entries),
         hasGrown ? hashes.over(0, request.earlier()) : Proven.EMPTY,
         hasGrown ? MerkleTree.consistency(hashes, request.earlier(), entries) : List.of(),
-        request.key().length == 0 ? List.of() : valuesOf(request.key(), replica, entries, hashes),
-        replica.mayBeIncomplete());
+        values,
+        replica.mayBeIncomplete(),
+        isTruncated);
   }
 
-  private List<ProvenEntry> valuesOf(
-      byte[] key, PublishedReplica replica, long entries, MerkleTree.Hashes hashes) {
-    List<ProvenEntry> values = new ArrayList<>();
+  /** Adds the first values of a key to a list, and returns whether these are all. */
+  private boolean addValues(
+      List<ProvenEntry> values, byte[] key, PublishedReplica replica, long entries, MerkleTree.Hashes hashes) {
     long bytes = 0;
-    for (Map.Entry<Long, byte[]> found :
-        replica.stored().entriesOf(key, entries, MAX_VALUES).entrySet()) {
+    Map<Long, byte[]> first = replica.stored().entriesOf(key, entries, MAX_VALUES + 1);
+    for (Map.Entry<Long, byte[]> found : first.entrySet()) {
       if (!erased.without(replica.info(), List.of(found.getValue()), false).isEmpty()) {
         List<byte[]> path = MerkleTree.inclusion(hashes, found.getKey() - 1, entries);
         ProvenEntry value = ProvenEntry.of(found.getKey(), found.getValue(), path);
         bytes += bytesOf(value);
-        if (bytes > maxBytes) {
-          break;
+        if (bytes > maxBytes || values.size() == MAX_VALUES) {
+          return false;
         }
         values.add(value);
       }
     }
-    return values;
+    return first.size() <= MAX_VALUES;
   }
 
   /** Returns the approximate size of a proven entry as JSON, in bytes. */

@@ -77,6 +77,14 @@ final class ClosedRoots {
             });
   }
 
+  /** Overwrites the root of a chunk. Fails with a {@link ReadException}. */
+  CompletionStage<Void> replace(String created, ChunkRoot root, Duration timeout) {
+    return table
+        .withWriteTimeout(timeout)
+        .put(keyOf(created, root.chunk()), root)
+        .thenAccept(ClosedRoots::check);
+  }
+
   /** Removes the root of a chunk. Fails with a {@link ReadException}. */
   CompletionStage<Void> remove(String created, long chunk, Duration timeout) {
     return table

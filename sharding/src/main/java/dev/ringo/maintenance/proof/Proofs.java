@@ -1,5 +1,7 @@
 package dev.ringo.maintenance.proof;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
@@ -80,7 +82,25 @@ public final class Proofs implements Extension {
           + " domain again before they do";
 
   private static final String NOT_RECORDED =
-      "the root of a chunk that was just closed is not recorded yet: try again in a minute";
+      "the root of a closed chunk is not recorded yet: try again in a minute. If health reports a"
+          + " chunk without replicas, later chunks cannot be proven until it is back or expired";
+
+  private static final String ROOTS_DIFFER =
+      "the recorded root of a closed chunk differs from a replica, as after a recovery: try again"
+          + " in a minute, and run 'ringo scrub' if this persists";
+
+  private static final String TRUNCATED =
+      "it has reached its size limit, and the key may have more values";
+
+  /** The time that nodes have to report their divergent logs. */
+  private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
+
+  /**
+   * Proofs, and the reasons why they may not cover all values.
+   *
+   * @param gaps empty if the proofs are complete
+   */
+  public record Result<T>(List<T> proofs, List<String> gaps) {}
 
   /** The end of a domain's log. */
   private record LogEnd(DomainName domain, long chunk, long index) {
@@ -90,7 +110,7 @@ public final class Proofs implements Extension {
   }
 
   /** The proof of a key's values in one chunk; empty if the chunk has none. */
-  private record ChunkProof(Optional<ValuesProof> proof, boolean mayBeIncomplete) {
+  private record ChunkProof(Optional<ValuesProof> proof, boolean mayBeIncomplete, boolean isTruncated) {
     private long bytes() {
       return proof.stream()
           .flatMap(some -> some.values().stream())
@@ -124,7 +144,7 @@ public final class Proofs implements Extension {
    * Proves the first values of a key in each chunk: 1,000, or as many as fit into a message, up to
    * about 32 MiB in total. Empty if the key has no values.
    */
-  public CompletionStage<List<ValuesProof>> ofKey(DomainName domain, byte[] key, Duration timeout) {
+  public CompletionStage<Result<ValuesProof>> ofKey(DomainName domain, byte[] key, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
     AtomicLong bytes = new AtomicLong();
     return newest(domain, deadline)
@@ -140,21 +160,59 @@ public final class Proofs implements Extension {
   /**
    * Returns the proofs of all chunks, or fails if there are none and other nodes may have values.
    */
-  private CompletionStage<List<ValuesProof>> proofsIn(
+  private CompletionStage<Result<ValuesProof>> proofsIn(
       List<ChunkProof> chunks, DomainName internalName, long deadline) {
     List<ValuesProof> proofs = chunks.stream().flatMap(chunk -> chunk.proof().stream()).toList();
-    if (!proofs.isEmpty() || chunks.stream().noneMatch(ChunkProof::mayBeIncomplete)) {
-      return CompletableFuture.completedFuture(proofs);
+    List<String> gaps = new ArrayList<>();
+    if (chunks.stream().anyMatch(ChunkProof::isTruncated)
+        || chunks.stream().mapToLong(ChunkProof::bytes).sum() >= MAX_BYTES) {
+      gaps.add(TRUNCATED);
+    }
+    if (chunks.stream().noneMatch(ChunkProof::mayBeIncomplete)) {
+      return CompletableFuture.completedFuture(new Result<>(proofs, gaps));
     }
     return new UnmergedNodes(view)
         .of(internalName, remaining(deadline).plusMillis(1))
         .thenApply(
             nodes -> {
               if (!nodes.isEmpty()) {
-                throw new ReadException(UnmergedNodes.MAY_BE_INCOMPLETE.withMissing(nodes));
+                if (proofs.isEmpty()) {
+                  throw new ReadException(UnmergedNodes.MAY_BE_INCOMPLETE.withMissing(nodes));
+                }
+                gaps.add(gapOf(nodes));
               }
-              return proofs;
+              return new Result<>(proofs, gaps);
             });
+  }
+
+  private static String gapOf(List<String> nodes) {
+    return "nodes that are missing or have just rejoined may have more values: "
+        + String.join(", ", nodes);
+  }
+
+  /** Returns the reasons why a proof of a whole domain may not cover all acknowledged values. */
+  public CompletionStage<List<String>> gapsOf(DomainName domain, Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    return newest(domain, deadline)
+        .thenCompose(
+            newest ->
+                new UnmergedNodes(view)
+                    .of(newest.domain(), Collections.min(List.of(timeout, REPORT_TIMEOUT)))
+                    .thenCompose(nodes -> gapsOf(newest, nodes, deadline)));
+  }
+
+  private CompletionStage<List<String>> gapsOf(LogEnd newest, List<String> nodes, long deadline) {
+    if (nodes.isEmpty()) {
+      return CompletableFuture.completedFuture(List.of());
+    }
+    // The search for any key includes a recovered chunk, if there is one.
+    byte[] key = new byte[1];
+    return chunksThatMayHave(key, newest, deadline)
+        .mapAsync(PARALLELISM, chunk -> prove(newest, chunk, 0, key, deadline))
+        .filter(Proven::mayBeIncomplete)
+        .take(1)
+        .map(recovered -> gapOf(nodes))
+        .runWith(Sink.seq(), system);
   }
 
   private Source<Long, ?> chunksThatMayHave(byte[] key, LogEnd newest, long deadline) {
@@ -177,11 +235,11 @@ public final class Proofs implements Extension {
             proven ->
                 proven.values().isEmpty()
                     ? CompletableFuture.completedFuture(
-                        new ChunkProof(Optional.empty(), proven.mayBeIncomplete()))
+                        new ChunkProof(Optional.empty(), proven.mayBeIncomplete(), proven.isTruncated()))
                     : sign(newest, chunk, proven, deadline)
                         .thenApply(signed -> new ValuesProof(signed, proven.values()))
                         .thenApply(
-                            proof -> new ChunkProof(Optional.of(proof), proven.mayBeIncomplete())));
+                            proof -> new ChunkProof(Optional.of(proof), proven.mayBeIncomplete(), proven.isTruncated())));
   }
 
   /** Returns the current state of a domain, from which a later proof can start. */
@@ -249,7 +307,14 @@ public final class Proofs implements Extension {
             signed ->
                 closed(newest, earlier.chunk(), grown.created(), deadline)
                     .thenApply(
-                        closed -> GrowthProof.of(signed, earlier, grown.consistency(), closed)));
+                        closed -> GrowthProof.of(signed, earlier, grown.consistency(), closed)))
+        .thenCompose(
+            proof ->
+                proof.isValid()
+                    ? CompletableFuture.completedFuture(proof)
+                    : new RootChain(system, newest.domain(), grown.created(), deadline)
+                        .repairFrom(earlier.chunk())
+                        .thenCompose(any -> failed(Reason.BUSY, ROOTS_DIFFER)));
   }
 
   private CompletionStage<List<ChunkRoot>> closed(
@@ -309,7 +374,7 @@ public final class Proofs implements Extension {
         .thenCompose(
             response -> {
               if (response.isEmpty()) {
-                return CompletableFuture.failedFuture(new ReadException(TIMED_OUT));
+                return CompletableFuture.failedFuture(new ReadException(TIMED_OUT.withMissing(view.missing())));
               }
               ReadReply reply = response.get();
               if (reply.status() == ReadStatus.NO_SUCH_DOMAIN) {
@@ -326,7 +391,7 @@ public final class Proofs implements Extension {
   private CompletionStage<Proven> prove(
       LogEnd newest, long number, long earlier, byte[] key, long deadline) {
     if (remaining(deadline).isZero()) {
-      return CompletableFuture.failedFuture(new ReadException(TIMED_OUT));
+      return CompletableFuture.failedFuture(new ReadException(TIMED_OUT.withMissing(view.missing())));
     }
     ChunkId chunk = ChunkId.of(number, newest.domain());
     boolean isClosed = number < newest.chunk();

@@ -1,5 +1,10 @@
 package dev.ringo.maintenance.proof;
 
+import akka.actor.typed.ActorRef;
+import java.util.List;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.actor.typed.ActorSystem;
@@ -21,7 +26,7 @@ import java.util.stream.LongStream;
 
 /**
  * Reads and extends the chain of one domain's roots on behalf of one request. Any member may extend
- * the chain: a root is written only if it is absent, and only after the root to which it is
+ * the chain: a root is added only if it is absent, and only after the root to which it is
  * chained. Stages fail with a {@link dev.ringo.client.ReadException} if the table of roots is
  * unavailable.
  */
@@ -29,6 +34,9 @@ final class RootChain {
 
   /** Number of chunks that are hashed concurrently, usually on different nodes. */
   private static final int PARALLELISM = 4;
+
+  private static final int READ_PARALLELISM = 64;
+  private static final Logger LOG = LoggerFactory.getLogger(RootChain.class);
 
   private final ActorSystem<?> system;
   private final Catalog catalog;
@@ -79,6 +87,67 @@ final class RootChain {
                     root.isEmpty() && isExpired(chunk - 1)
                         ? Optional.of(ChunkRoot.NONE)
                         : root.map(ChunkRoot::chained));
+  }
+
+  /**
+   * Makes the recorded root of a chunk that of its closed replicas, whose log a recovery may have
+   * replaced, and chains the later roots to it. Reads no later chunk, and can be repeated after a
+   * failure. Returns false, and changes nothing, unless the replicas that answer agree.
+   */
+  CompletionStage<Boolean> repairFrom(long chunk) {
+    return find(chunk)
+        .thenCompose(recorded -> recorded.map(this::repair).orElse(completedFuture(true)));
+  }
+
+  private CompletionStage<Boolean> repair(ChunkRoot recorded) {
+    return provers
+        .askAll(rootRequest(recorded.chunk()), remaining().dividedBy(2).plusMillis(1))
+        .thenCompose(
+            replies -> {
+              List<ChunkRoot> actual =
+                  replies.stream()
+                      .filter(proven -> proven.created() == creation)
+                      .map(proven -> proven.root(recorded.chunk(), recorded.before()))
+                      .distinct()
+                      .toList();
+              if (actual.size() != 1) {
+                return completedFuture(false);
+              }
+              return replace(recorded, actual.get(0)).thenCompose(this::chainLaterRoots);
+            });
+  }
+
+  private CompletionStage<Boolean> chainLaterRoots(ChunkRoot first) {
+    return Source.fromJavaStream(() -> LongStream.range(first.chunk() + 1, Long.MAX_VALUE).boxed())
+        .mapAsync(READ_PARALLELISM, this::find)
+        .takeWhile(Optional::isPresent)
+        .map(Optional::orElseThrow)
+        .runFoldAsync(
+            first,
+            (last, next) ->
+                replace(
+                    next, new ChunkRoot(next.chunk(), next.entries(), next.root(), last.chained())),
+            system)
+        .thenApply(last -> true);
+  }
+
+  private CompletionStage<ChunkRoot> replace(ChunkRoot recorded, ChunkRoot actual) {
+    if (!recorded.root().equals(actual.root())) {
+      LOG.warn(
+          "The log of chunk {} of {} was replaced, so earlier proofs may not be extendable: its root"
+              + " was {} and is now {}",
+          actual.chunk(),
+          domain,
+          recorded.root(),
+          actual.root());
+    }
+    return recorded.equals(actual)
+        ? completedFuture(actual)
+        : roots.replace(created, actual, remaining()).thenApply(done -> actual);
+  }
+
+  private Function<ActorRef<Proven>, Prove> rootRequest(long number) {
+    return replyTo -> new Prove(ChunkId.of(number, domain), 0, true, 0, new byte[0], replyTo);
   }
 
   /** Returns the first of the consecutive live chunks that end with a chunk. */
@@ -133,9 +202,8 @@ final class RootChain {
   }
 
   private CompletionStage<Optional<Proven>> hash(long number) {
-    ChunkId chunk = ChunkId.of(number, domain);
     return provers
-        .ask(chunk, replyTo -> new Prove(chunk, 0, true, 0, new byte[0], replyTo), deadline)
+        .ask(ChunkId.of(number, domain), rootRequest(number), deadline)
         .thenApply(reply -> reply.filter(proven -> proven.created() == creation));
   }
 

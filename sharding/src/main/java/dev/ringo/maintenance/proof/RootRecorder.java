@@ -1,5 +1,8 @@
 package dev.ringo.maintenance.proof;
 
+import dev.ringo.replication.ReplicaId;
+import java.util.HashMap;
+import java.util.Objects;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
@@ -46,6 +49,14 @@ public final class RootRecorder {
 
   private final PendingRoots pending = new PendingRoots();
 
+  /** The closed replicas here that were recovered before their seal: another log may exist. */
+  private final Map<ChunkId, Recovered> recovered = new HashMap<>();
+
+  /** The chunks whose recorded roots may be outdated, and when to compare them, in nanoseconds. */
+  private final Map<ChunkInfo, Long> suspect = new HashMap<>();
+
+  private record Recovered(ChunkInfo chunk, ReplicaId replica) {}
+
   /** The table of roots and the ring's nodes at the last check. */
   private DomainName table = BuiltInTables.ROOTS;
 
@@ -79,19 +90,54 @@ public final class RootRecorder {
     if (!ring.hosts().equals(hosts)) {
       hosts = ring.hosts();
       changed.addAll(replicas.ofDomains().keySet());
+      // Returning nodes may bring the roots of their own logs.
+      recovered.values().forEach(it -> suspect.putIfAbsent(it.chunk(), System.nanoTime()));
     }
     for (ChunkId chunk : List.copyOf(changed)) {
       changed.remove(chunk);
+      trackRecovery(chunk);
       replicas
           .replicaOf(chunk)
           .ifPresentOrElse(replica -> onPublished(chunk, replica, ring), () -> onRemoved(chunk));
     }
+    suspect.keySet().stream()
+        .filter(chunk -> System.nanoTime() - suspect.get(chunk) >= 0)
+        .findAny()
+        .ifPresent(this::repair);
     for (ChunkInfo chunk : pending.due(System.nanoTime())) {
       if (catalog.isRemoved(chunk) || tryRecord(chunk)) {
         pending.complete(chunk.domain());
       } else {
         pending.postpone(chunk.domain(), System.nanoTime());
       }
+    }
+  }
+
+  /** Suspects a chunk's root when a recovered replica is closed, and when another log wins. */
+  private void trackRecovery(ChunkId id) {
+    Recovered now =
+        replicas
+            .replicaOf(id)
+            .filter(it -> it.isClosed() && it.hadForcedRecovery())
+            .filter(it -> it.replicaSetAt().forced().index() <= it.seal())
+            .map(it -> new Recovered(it.info(), it.replica()))
+            .orElse(null);
+    Recovered before = now == null ? recovered.remove(id) : recovered.put(id, now);
+    if (!Objects.equals(before, now)) {
+      suspect.put(Objects.requireNonNullElse(now, before).chunk(), System.nanoTime());
+    }
+  }
+
+  private void repair(ChunkInfo chunk) {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    RootChain chain = new RootChain(system, chunk.domain(), chunk.creation(), deadline);
+    suspect.put(chunk, deadline + TIMEOUT.toNanos());
+    try {
+      if (catalog.isRemoved(chunk) || await(chain.repairFrom(chunk.number()))) {
+        suspect.remove(chunk);
+      }
+    } catch (CompletionException e) {
+      LOG.debug("Cannot verify the root of {} yet: {}", chunk.id(), e.toString());
     }
   }
 

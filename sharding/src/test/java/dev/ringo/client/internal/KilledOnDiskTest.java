@@ -1,5 +1,10 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.entity.PutBatch;
+import dev.ringo.entity.PutReply;
+import dev.ringo.format.Frame;
+import dev.ringo.replication.Appender.Origin;
+import dev.ringo.replication.PutStatus;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -91,9 +96,17 @@ final class KilledOnDiskTest {
                 return made.receiveMessage(AWAIT_TIMEOUT).status()
                     != CreateChunk.CreateStatus.UNAVAILABLE;
               });
-      PutOptions old = put.withId(EntryId.at(1_000));
-      assertThat(await(cluster.client(0).put(DOMAIN, bytes("k"), bytes("v"), old)))
-          .isInstanceOf(Stored.class);
+      // A restore would have to look up the id in chunk 0.
+      byte[] old = Frame.encode(EntryId.at(1_000), 0, bytes("k"), bytes("v"));
+      TestProbe<PutReply> replies = TestProbe.create(cluster.system(0));
+      PutBatch batch = new PutBatch(1, second.id(), false, Origin.WRITER, old, replies.ref());
+      Awaitility.await()
+          .atMost(AWAIT_TIMEOUT)
+          .until(
+              () -> {
+                Owners.get(cluster.system(0)).tell(batch);
+                return replies.receiveMessage(AWAIT_TIMEOUT).statuses()[0] == PutStatus.STORED;
+              });
     }
     try (LocalCluster cluster = LocalCluster.start(0, 0, Map.of())) {
       cluster.join(directory);

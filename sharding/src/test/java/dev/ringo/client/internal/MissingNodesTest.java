@@ -181,7 +181,10 @@ final class MissingNodesTest {
     try (LocalCluster cluster = LocalCluster.start(0, 1, SOON)) {
       NodeDirectory missing = loseMajority(cluster, CreateOptions.within(AWAIT_TIMEOUT));
       Proofs proofs = Proofs.get(cluster.system(0));
-      assertThat(await(proofs.ofKey(DOMAIN, bytes("all"), AWAIT_TIMEOUT))).hasSize(1);
+      Proofs.Result<?> some = await(proofs.ofKey(DOMAIN, bytes("all"), AWAIT_TIMEOUT));
+      assertThat(some.proofs()).hasSize(1);
+      assertThat(some.gaps()).singleElement().asString().contains(missing.node().toString());
+      assertThat(await(proofs.gapsOf(DOMAIN, AWAIT_TIMEOUT))).isEqualTo(some.gaps());
       assertThatThrownBy(() -> await(proofs.ofKey(DOMAIN, bytes("two"), AWAIT_TIMEOUT)))
           .hasCauseInstanceOf(ReadException.class)
           .hasMessageContaining(missing.node().toString());

@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.format.EntryScan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.PutResult;
@@ -7,7 +8,6 @@ import dev.ringo.client.PutSequence;
 import dev.ringo.entity.PutBatch;
 import dev.ringo.entity.PutReply;
 import dev.ringo.format.EntryId;
-import dev.ringo.format.Frame;
 import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.retention.RetentionPolicy;
@@ -251,6 +251,8 @@ final class PutBatcherTest {
   }
 
   private EntryId idIn(int number) {
-    return Frame.at(sent(number).entries(), 0).id();
+    EntryScan first = new EntryScan(sent(number).entries(), 0);
+    first.next();
+    return first.frame().id();
   }
 }

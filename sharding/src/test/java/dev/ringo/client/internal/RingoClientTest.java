@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.proof.ValuesProof;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.awaitNotStored;
@@ -266,7 +267,10 @@ final class RingoClientTest {
             .mapToObj(i -> cluster.client(0).put(domain, key, bytes("v" + i), PUT))
             .toList();
     assertThat(await(RequestSender.all(puts))).allMatch(Stored.class::isInstance);
-    assertThat(await(Proofs.get(cluster.system(3)).ofKey(domain, key, AWAIT_TIMEOUT)))
+    Proofs.Result<ValuesProof> first =
+        await(Proofs.get(cluster.system(3)).ofKey(domain, key, AWAIT_TIMEOUT));
+    assertThat(first.gaps()).singleElement().asString().contains("size limit");
+    assertThat(first.proofs())
         .singleElement()
         .satisfies(proof -> assertThat(proof.values()).hasSizeBetween(100, 199));
 

@@ -1,5 +1,11 @@
 package dev.ringo.maintenance.proof;
 
+import dev.ringo.format.EntryId;
+import dev.ringo.format.EntryScan;
+import dev.ringo.proof.ChunkRoot;
+import java.time.Instant;
+import dev.ringo.format.Arrival;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -133,7 +139,7 @@ final class ProofAndErasureCostTest {
               assertThat(proofs.searchedChunks() - before).isEqualTo(2);
             });
 
-    ValuesProof proof = await(proofs.ofKey(domain(size), bytes(key), AWAIT_TIMEOUT)).get(0);
+    ValuesProof proof = await(proofs.ofKey(domain(size), bytes(key), AWAIT_TIMEOUT)).proofs().get(0);
     ByteArrayInputStream value = new ByteArrayInputStream(bytes("value of " + key));
     assertThat(proof.values().get(0).check(value, proof.signed().state().log())).isPresent();
   }
@@ -156,6 +162,57 @@ final class ProofAndErasureCostTest {
             () ->
                 assertThat(await(roots.find(created, LARGE - 1, AWAIT_TIMEOUT)))
                     .contains(proof.closed().get(LARGE - 1)));
+  }
+
+  @Order(2)
+  @Test
+  void theRootOfAReplacedLogIsCorrectedWithTheChainAfterIt() throws Exception {
+    Proofs proofs = Proofs.get(cluster.system(0));
+    GrowthProof right = await(proofs.since(domain(SMALL), 0, 1, AWAIT_TIMEOUT));
+    ClosedRoots roots = new ClosedRoots(cluster.system(0));
+    String before = ChunkRoot.NONE;
+    for (ChunkRoot root : right.closed()) {
+      String hash = root.chunk() == 0 ? "ab".repeat(32) : root.root();
+      ChunkRoot stale = new ChunkRoot(root.chunk(), root.entries(), hash, before);
+      await(roots.replace(right.signed().state().created(), stale, AWAIT_TIMEOUT));
+      before = stale.chained();
+    }
+
+    assertThatThrownBy(() -> await(proofs.since(domain(SMALL), 0, 1, AWAIT_TIMEOUT)))
+        .hasMessageContaining("differs from a replica");
+    assertThat(await(proofs.since(domain(SMALL), 0, 1, AWAIT_TIMEOUT)).closed())
+        .isEqualTo(right.closed());
+  }
+
+  @Order(2)
+  @Test
+  void aRestoredEntryCannotTakeTheIdOfAnotherAndIsProvenWithItsArrival() throws Exception {
+    DomainName domain = DomainName.of("restored");
+    await(client.create(domain, CreateOptions.within(AWAIT_TIMEOUT)));
+    long start = Instant.now().getEpochSecond();
+    EntryId id = EntryId.at(1_577_836_800);
+    PutOptions restore = PutOptions.within(AWAIT_TIMEOUT).withId(id);
+    List<EntryId> ids = new ArrayList<>();
+    // The blob fills the first chunk.
+    for (int length : List.of(1, 300_000, 2)) {
+      byte[] key = bytes("k" + length);
+      ids.add(((Stored) await(client.put(domain, key, new byte[length], restore))).entry());
+      ValuesProof proof =
+          await(Proofs.get(cluster.system(1)).ofKey(domain, key, AWAIT_TIMEOUT)).proofs().get(0);
+      ChunkRoot log = proof.signed().state().log();
+      Arrival arrival =
+          proof.values().get(0)
+              .check(new ByteArrayInputStream(new byte[length]), log)
+              .flatMap(EntryScan::arrival)
+              .orElseThrow();
+      assertThat(log.chunk()).isEqualTo(length == 2 ? 1 : 0);
+      assertThat(arrival.isRestored()).isTrue();
+      assertThat(arrival.second()).isBetween(start, Instant.now().getEpochSecond());
+    }
+    assertThat(ids).startsWith(id).doesNotHaveDuplicates();
+    EntryId unused = EntryId.at(id.seconds());
+    assertThat(await(client.put(domain, bytes("k"), new byte[1], restore.withId(unused))))
+        .isInstanceOfSatisfying(Stored.class, it -> assertThat(it.entry()).isEqualTo(unused));
   }
 
   @Order(3)

@@ -1,5 +1,7 @@
 package dev.ringo.http.gateway.data;
 
+import java.util.ArrayList;
+import java.util.Map;
 import akka.actor.typed.ActorSystem;
 import akka.http.javadsl.model.HttpResponse;
 import akka.util.ByteString;
@@ -42,7 +44,9 @@ public record ProofRequests(ActorSystem<?> system, ByteBudget replies) {
           (entries.isEmpty()
                   ? proofs.now(domain.get(), timeout)
                   : proofs.since(domain.get(), chunk.orElse(0L), entries.get(), timeout))
-              .thenApply(List::of));
+              .thenCombine(
+                  proofs.gapsOf(domain.get(), timeout),
+                  (proof, gaps) -> new Proofs.Result<>(List.of(proof), gaps)));
     };
   }
 
@@ -57,15 +61,17 @@ public record ProofRequests(ActorSystem<?> system, ByteBudget replies) {
     return parameters.read(name, parameters.latin1(name), Parameters::version, NUMBER);
   }
 
-  private CompletionStage<HttpResponse> reply(CompletionStage<? extends List<?>> proofs) {
+  private CompletionStage<HttpResponse> reply(CompletionStage<? extends Proofs.Result<?>> proofs) {
     return proofs
         .thenApply(this::lines)
         .exceptionally(failed -> Failures.coded(ReadException.failureOf(failed)));
   }
 
-  private HttpResponse lines(List<?> proofs) {
-    ByteString lines = Replies.linesOf(proofs.stream());
-    return proofs.isEmpty()
+  private HttpResponse lines(Proofs.Result<?> result) {
+    List<Object> objects = new ArrayList<>(result.proofs());
+    result.gaps().forEach(reason -> objects.add(Map.of("incomplete", reason)));
+    ByteString lines = Replies.linesOf(objects.stream());
+    return result.proofs().isEmpty()
         ? ErrorCode.NO_SUCH_KEY.reply("The key has no values.")
         : StreamedReply.inMemory(Replies.JSON_LINES, lines, lines.size(), replies);
   }

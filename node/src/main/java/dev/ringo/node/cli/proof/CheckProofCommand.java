@@ -1,6 +1,8 @@
 package dev.ringo.node.cli.proof;
 
-import dev.ringo.format.Frame;
+import dev.ringo.format.EntryScan;
+import java.util.Map;
+import dev.ringo.format.Arrival;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.cli.Json;
@@ -69,6 +71,7 @@ public final class CheckProofCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     ProofFile file = ProofFile.read(proof);
+    file.incomplete().forEach(ProofFile::warnIncomplete);
     if (value != null && file.values().isEmpty()) {
       throw CommandFailure.usage(
           "this is the proof of a whole domain: 'ringo prove DOMAIN KEY' creates one for a"
@@ -101,7 +104,7 @@ public final class CheckProofCommand implements Callable<Integer> {
     for (ValuesProof one : proofs) {
       for (ProvenEntry entry : one.values()) {
         try (InputStream bytes = new BufferedInputStream(Files.newInputStream(value))) {
-          Optional<Frame> found = entry.check(bytes, one.signed().state().log());
+          Optional<EntryScan> found = entry.check(bytes, one.signed().state().log());
           if (found.isPresent()) {
             report(found.get(), entry, one.signed());
             return;
@@ -112,22 +115,31 @@ public final class CheckProofCommand implements Callable<Integer> {
     throw notProven("the proof does not match this value, or one of them was changed");
   }
 
-  private void report(Frame entry, ProvenEntry proven, SignedState signed) throws IOException {
+  private void report(EntryScan entry, ProvenEntry proven, SignedState signed) throws IOException {
     DomainState state = signed.state();
     String signer = signer(signed);
-    String key = new String(entry.key(), StandardCharsets.UTF_8);
-    Instant put = Instant.ofEpochSecond(entry.id().seconds());
-    json.report(
-        "proven: '%s' in %s had this value at %s. It was put at %s.\n%s"
-            .formatted(key, nameIn(state), state.time(), put, signer),
+    String key = new String(entry.frame().key(), StandardCharsets.UTF_8);
+    Instant ofId = Instant.ofEpochSecond(entry.frame().id().seconds());
+    Instant arrived = entry.arrival().map(it -> Instant.ofEpochSecond(it.second())).orElse(ofId);
+    Map<String, Object> fields = Json.object("domain", nameIn(state), "key", key);
+    String origin;
+    if (entry.arrival().filter(Arrival::isRestored).isPresent()) {
+      origin = "It was restored at %s, with the claimed time %s.".formatted(arrived, ofId);
+      fields.putAll(Json.object("restored", arrived.toString(), "claimed", ofId.toString()));
+    } else {
+      origin = "It was put at %s.".formatted(arrived);
+      fields.put("put", arrived.toString());
+    }
+    fields.putAll(
         Json.object(
-            "domain", nameIn(state),
-            "key", key,
-            "put", put.toString(),
             "time", state.time(),
             "chunk", state.log().chunk(),
             "index", proven.index(),
             "signer", signer));
+    json.report(
+        "proven: '%s' in %s had this value at %s. %s\n%s"
+            .formatted(key, nameIn(state), state.time(), origin, signer),
+        fields);
   }
 
   private static String nameIn(DomainState state) {

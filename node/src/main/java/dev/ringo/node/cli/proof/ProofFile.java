@@ -1,5 +1,6 @@
 package dev.ringo.node.cli.proof;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -19,8 +20,11 @@ import java.util.List;
  *
  * @param values proofs of the values of a key, one for each chunk
  * @param growth proofs that entries of a domain were only added
+ * @param incomplete the reasons why the domain may have values that the proofs do not cover
  */
-record ProofFile(List<ValuesProof> values, List<GrowthProof> growth) {
+record ProofFile(List<ValuesProof> values, List<GrowthProof> growth, List<String> incomplete) {
+
+  private static final String INCOMPLETE = "incomplete";
 
   private static final ObjectMapper STRICT =
       JsonMapper.builder()
@@ -30,10 +34,13 @@ record ProofFile(List<ValuesProof> values, List<GrowthProof> growth) {
           .build();
 
   static ProofFile read(Path file) throws IOException {
-    ProofFile proofs = new ProofFile(new ArrayList<>(), new ArrayList<>());
+    ProofFile proofs = new ProofFile(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     try {
       for (String line : Files.readAllLines(file)) {
-        if (STRICT.readTree(line).has("values")) {
+        JsonNode fields = STRICT.readTree(line);
+        if (fields.has(INCOMPLETE)) {
+          proofs.incomplete.add(fields.get(INCOMPLETE).asText());
+        } else if (fields.has("values")) {
           proofs.values.add(STRICT.readValue(line, ValuesProof.class));
         } else {
           proofs.growth.add(STRICT.readValue(line, GrowthProof.class));
@@ -47,6 +54,18 @@ record ProofFile(List<ValuesProof> values, List<GrowthProof> growth) {
       throw CommandFailure.failed("not proven: " + file + " is empty");
     }
     return proofs;
+  }
+
+  /** Prints a reason, which is not signed and so must not be able to imitate other output. */
+  static void warnIncomplete(String reason) {
+    System.err.println("warning: the proof is incomplete: " + reason.replaceAll("\\p{C}", " "));
+  }
+
+  /** Prints a warning if a line of a proof marks it as incomplete. */
+  static void warnIfIncomplete(String line) throws IOException {
+    if (line.startsWith("{\"" + INCOMPLETE)) {
+      warnIncomplete(STRICT.readTree(line).path(INCOMPLETE).asText());
+    }
   }
 
   /** Returns the newest state in the file. */

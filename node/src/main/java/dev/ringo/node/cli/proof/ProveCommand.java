@@ -1,12 +1,14 @@
 package dev.ringo.node.cli.proof;
 
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.cli.StandardOutput;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.proof.ChunkRoot;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -49,9 +51,13 @@ public final class ProveCommand implements Callable<Integer> {
       ChunkRoot log = ProofFile.read(earlier).newest().state().log();
       path = Paths.proof(domain) + "?chunk=" + log.chunk() + "&entries=" + log.entries();
     }
-    try (InputStream proof = gateway.get(path).body();
+    try (BufferedReader proof =
+            new BufferedReader(new InputStreamReader(gateway.get(path).body(), StandardCharsets.UTF_8));
         OutputStream out = StandardOutput.open()) {
-      proof.transferTo(out);
+      for (String line = proof.readLine(); line != null; line = proof.readLine()) {
+        out.write((line + "\n").getBytes(StandardCharsets.UTF_8));
+        ProofFile.warnIfIncomplete(line);
+      }
     }
     return ExitCode.OK;
   }

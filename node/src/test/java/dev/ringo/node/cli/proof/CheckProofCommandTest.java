@@ -1,5 +1,6 @@
 package dev.ringo.node.cli.proof;
 
+import dev.ringo.format.Arrival;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -176,6 +177,29 @@ final class CheckProofCommandTest {
     both.writeBytes(metadata);
     both.writeBytes(head);
     assertThat(check(forged(11, both.toByteArray()), never).err()).contains("not proven");
+  }
+
+  @Test
+  void theTimeOfARestoredEntryIsOnlyAClaimAndItsArrivalCannotBeRemoved() throws IOException {
+    byte[] frame = Frame.encode(EntryId.at(1_577_836_800), 0, KEY, SHORT);
+    ByteArrayOutputStream restored = new ByteArrayOutputStream();
+    restored.writeBytes(new Arrival(1_798_761_600, true).metadataFrame());
+    restored.writeBytes(frame);
+    entries.add(restored.toByteArray());
+
+    assertThat(check(proofOf(12), SHORT).out())
+        .contains("restored at 2027-01-01T00:00:00Z, with the claimed time 2020-01-01T00:00:00Z")
+        .doesNotContain("put at");
+    assertThat(check(proofOf(ProvenEntry.of(12, frame, pathTo(12))), SHORT).err())
+        .contains("not proven");
+  }
+
+  @Test
+  void anIncompleteProofProvesItsValuesWithAWarning() throws IOException {
+    String proof = new String(proofOf(10), StandardCharsets.UTF_8) + "\n{\"incomplete\":\"why\"}";
+    CommandRun run = check(proof.getBytes(StandardCharsets.UTF_8), SHORT);
+    assertThat(run.code()).isZero();
+    assertThat(run.err()).contains("the proof is incomplete: why");
   }
 
   @Test

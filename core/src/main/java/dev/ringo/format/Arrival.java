@@ -1,0 +1,31 @@
+package dev.ringo.format;
+
+/**
+ * The time at which an entry reached the cluster. Only entries whose id has another time carry it,
+ * in a metadata frame that the entry's hash covers.
+ *
+ * @param second epoch second, by the cluster's clock
+ * @param isRestored whether the caller chose the id. Otherwise the id was moved into the future to
+ *     pass an erasure or the deduplication horizon
+ */
+public record Arrival(long second, boolean isRestored) {
+
+  /**
+   * Returns the frame, which must be the first of its entry. Earlier releases take it for block
+   * checksums, which they ignore for an inline value and replace with a blob's own.
+   */
+  public byte[] metadataFrame() {
+    return Frame.control(
+        Frame.METADATA | Frame.BLOCKS | Frame.ARRIVAL,
+        FieldWriter.encode(
+            out -> {
+              out.int64(second);
+              out.int64(isRestored ? 1 : 0);
+            }));
+  }
+
+  static Arrival of(Frame metadataFrame) {
+    FieldReader in = new FieldReader(metadataFrame.value());
+    return new Arrival(in.int64(), in.int64() != 0);
+  }
+}
