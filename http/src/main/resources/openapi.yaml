@@ -253,7 +253,8 @@ paths:
       responses:
         '200':
           description: >-
-            All nodes have erased the key. Lists the nodes, and the number of values counted within half the timeout
+            All nodes have erased the key. Lists the nodes, and the number of `values`, which is only a lower bound
+            if `values_exact` is false
           content:
             text/plain: {}
         '202':

@@ -34,7 +34,7 @@ public final class BlobRef {
   private BlobRef(byte[] link, byte[] blocks) {
     this.link = link;
     this.blocks = blocks;
-    name = new String(link, MD5_BYTES, link.length - MD5_BYTES, StandardCharsets.US_ASCII);
+    name = nameIn(link);
     length = blocks().getLong(0);
     blockBytes = blocks().getInt(Long.BYTES);
   }
@@ -76,6 +76,17 @@ public final class BlobRef {
     }
     blocks.put(sha256);
     return new BlobRef(link, blocks.array());
+  }
+
+  /** Returns the file name in the value of a user's frame. */
+  public static String nameIn(byte[] link) {
+    return new String(link, MD5_BYTES, link.length - MD5_BYTES, StandardCharsets.US_ASCII);
+  }
+
+  /** Returns the epoch second at which the upload of the blob with this valid name began. */
+  public static long uploadSecond(String name) {
+    String id = name.substring(name.indexOf('-') + 1, name.lastIndexOf('-'));
+    return new EntryId(Long.parseUnsignedLong(id, 16)).seconds();
   }
 
   /** Whether this is a valid blob file name. */

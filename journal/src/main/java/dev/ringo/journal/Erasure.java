@@ -16,7 +16,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,22 +37,50 @@ final class Erasure {
   private Erasure() {}
 
   /** Finds the user entries to erase, including those truncated from the log. */
-  static List<ErasedRange> find(Path data, long end, Predicate<Frame> isErased) throws IOException {
+  static List<ErasedRange> find(Path data, long end, ErasureFilter filter) throws IOException {
     List<ErasedRange> found = new ArrayList<>();
     try (FileChannel file = FileChannel.open(data, StandardOpenOption.READ)) {
       FrameReader frames = new FrameReader(file, 0, end);
       long metadataStart = NONE;
+      long intactEnd = 0;
       while (frames.next()) {
+        checkDamage(file, intactEnd, frames.start(), filter);
+        intactEnd = frames.end();
         long start =
             metadataStart == NONE || frames.skippedDamage() ? frames.start() : metadataStart;
         Frame frame = frames.frame();
         metadataStart = frame.endsEntry() ? NONE : start;
-        if (frame.endsEntry() && !frame.has(Frame.SKIP) && isErased.test(frame)) {
+        if (frame.endsEntry() && !frame.has(Frame.SKIP) && filter.isErased(frame)) {
           found.add(ErasedRange.of(start, Disk.read(file, start, (int) (frames.end() - start))));
         }
       }
+      checkDamage(file, intactEnd, end, filter);
     }
     return found;
+  }
+
+  /** Reports the bytes between two intact frames, unless they belong to frames that may stay. */
+  private static void checkDamage(FileChannel file, long from, long to, ErasureFilter filter)
+      throws IOException {
+    for (long at = from; at < to; ) {
+      long length =
+          to - at < Frame.OVERHEAD ? -1 : Frame.lengthAt(Disk.read(file, at, Frame.OVERHEAD), 0);
+      if (length < 0
+          || length > to - at
+          || !mayStay(new Frame(Disk.read(file, at, Math.toIntExact(length)), 0), filter)) {
+        filter.onUnerasableDamage();
+        return;
+      }
+      at += length;
+    }
+  }
+
+  private static boolean mayStay(Frame damaged, ErasureFilter filter) {
+    try {
+      return damaged.has(Frame.SKIP) || (damaged.key().length > 0 && !filter.isErased(damaged));
+    } catch (DamagedEntryException e) {
+      return false;
+    }
   }
 
   /**

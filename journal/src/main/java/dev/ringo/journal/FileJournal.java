@@ -5,7 +5,6 @@ import akka.dispatch.Futures;
 import akka.persistence.AtomicWrite;
 import akka.persistence.PersistentRepr;
 import akka.persistence.journal.japi.AsyncWriteJournal;
-import dev.ringo.format.Frame;
 import dev.ringo.format.file.Deletion;
 import dev.ringo.format.file.EventReader;
 import dev.ringo.format.file.EventReader.State;
@@ -22,7 +21,6 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.FutureConverters;
@@ -146,13 +144,12 @@ public final class FileJournal extends AsyncWriteJournal {
    * Erases entries in the file of a persistent actor, which may be running, and returns their byte
    * ranges. Reads the whole file.
    *
-   * @param isErased whether the entry that a frame ends is to be erased
    * @param first receives the entries before they are overwritten, if there are any
    */
   public static List<ErasedRange> erase(
       ClassicActorSystemProvider system,
       String persistenceId,
-      Predicate<Frame> isErased,
+      ErasureFilter filter,
       Consumer<List<ErasedRange>> first)
       throws IOException {
     JournalFiles files = JournalFiles.get(system);
@@ -160,7 +157,7 @@ public final class FileJournal extends AsyncWriteJournal {
     data.recover();
     long id = data.id();
     List<ErasedRange> found =
-        data.exists() ? Erasure.find(data.path(), data.end(), isErased) : List.of();
+        data.exists() ? Erasure.find(data.path(), data.end(), filter) : List.of();
     if (!found.isEmpty()) {
       first.accept(found);
       // Looked up again, because the file may have been released during the search.
@@ -171,7 +168,7 @@ public final class FileJournal extends AsyncWriteJournal {
 
   /** Erases entries in a quarantined file; see {@link #erase}. */
   public static void eraseQuarantined(
-      Path directory, Predicate<Frame> isErased, Consumer<List<ErasedRange>> first)
+      Path directory, ErasureFilter filter, Consumer<List<ErasedRange>> first)
       throws IOException {
     Path data = directory.resolve(DataFile.NAME);
     long id;
@@ -179,7 +176,7 @@ public final class FileJournal extends AsyncWriteJournal {
       id = EventReader.idOf(file);
     }
     Erasure.complete(data, id);
-    List<ErasedRange> found = Erasure.find(data, Files.size(data), isErased);
+    List<ErasedRange> found = Erasure.find(data, Files.size(data), filter);
     if (!found.isEmpty()) {
       first.accept(found);
       Erasure.run(data, id, found);

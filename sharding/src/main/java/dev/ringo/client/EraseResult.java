@@ -6,10 +6,11 @@ public sealed interface EraseResult {
   /**
    * The erasure is committed and cannot be undone.
    *
-   * @param values number of values found before the erasure; counting stops after half of the
-   *     timeout
+   * @param values number of values found before the erasure
+   * @param isCountExact if not, there may have been more: counting stops after half of the timeout,
+   *     and omits unavailable values and those of a {@code noindex} domain
    */
-  record Erased(ErasureReport report, long values) implements EraseResult {}
+  record Erased(ErasureReport report, long values, boolean isCountExact) implements EraseResult {}
 
   /**
    * After {@link Failure.Reason#TIMEOUT} the outcome is unknown; after any other reason nothing was

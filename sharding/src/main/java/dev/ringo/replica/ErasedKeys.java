@@ -1,5 +1,12 @@
 package dev.ringo.replica;
 
+import dev.ringo.replica.memory.NodeMemory;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BinaryOperator;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
@@ -30,13 +37,15 @@ import org.slf4j.LoggerFactory;
 /**
  * The erasures that this node knows. Its replicas store only a placeholder for an erased entry,
  * whichever node sends it. Keys are known by their hashes alone. The file {@code erased} lists the
- * erasures that are complete in all replicas of the node. Thread-safe.
+ * erasures that are complete in all replicas of the node, and {@code erased-pending} the others.
+ * Thread-safe.
  */
 public final class ErasedKeys extends ErasureList implements Extension {
 
   private static final Logger LOG = LoggerFactory.getLogger(ErasedKeys.class);
 
   private static final ExtensionId<ErasedKeys> ID = new OnePerSystem<>(ErasedKeys::new);
+  private static final String PENDING_FILE = "erased-pending";
 
   /** The node's directory; empty if the node stores its replicas in memory. */
   private final Optional<Path> node;
@@ -45,6 +54,12 @@ public final class ErasedKeys extends ErasureList implements Extension {
    * Versions cannot identify these: two sides of a network partition may have used the same ones.
    */
   private final Set<Erasure> unfinished = new HashSet<>();
+
+  /** The complete erasures, by the hashes of their keys. */
+  private final Map<String, Erasure> finished = new ConcurrentHashMap<>();
+
+  /** The copy that outlives the actor system of a node without a disk. */
+  private final Optional<Map<String, Erasure>> memory;
 
   private final List<Consumer<DomainName>> listeners = new CopyOnWriteArrayList<>();
 
@@ -56,16 +71,22 @@ public final class ErasedKeys extends ErasureList implements Extension {
   private ErasedKeys(ActorSystem<?> system) {
     boolean isOnDisk = system.settings().config().getBoolean("ringo.store.on-disk");
     node = isOnDisk ? Optional.of(FileJournal.directory(system)) : Optional.empty();
+    memory = isOnDisk ? Optional.empty() : Optional.of(NodeMemory.get(system).erasures());
+    node.ifPresent(directory -> tryLoad(directory.resolve(FILE)));
+    unfinished.forEach(erasure -> finished.put(erasure.key(), erasure));
+    unfinished.clear();
+    node.ifPresent(directory -> tryLoad(directory.resolve(PENDING_FILE)));
+    memory.ifPresent(known -> List.copyOf(known.values()).forEach(this::add));
+    // The versions in the file may be those of another table.
+    newest = 0;
+  }
+
+  private void tryLoad(Path file) {
     try {
-      if (node.isPresent()) {
-        loadFrom(node.get());
-      }
+      load(file);
     } catch (IOException e) {
       LOG.warn("Repeating all erasures: {}", e.toString());
     }
-    unfinished.clear();
-    // The versions in the file may be those of another table.
-    newest = 0;
   }
 
   public static ErasedKeys get(ActorSystem<?> system) {
@@ -77,6 +98,7 @@ public final class ErasedKeys extends ErasureList implements Extension {
     boolean isNew = super.add(erasure);
     if (isNew) {
       unfinished.add(erasure);
+      memory.ifPresent(known -> known.put(erasure.key(), erasure));
       generation++;
       listeners.forEach(listener -> listener.accept(erasure.domain()));
     }
@@ -87,14 +109,15 @@ public final class ErasedKeys extends ErasureList implements Extension {
   /** Stops applying an erasure. If it is added again, it is unfinished again. */
   synchronized void withdraw(Erasure erasure) {
     remove(erasure);
+    finished.remove(erasure.key());
+    memory.ifPresent(known -> known.remove(erasure.key()));
     unfinished.removeIf(other -> other.key().equals(erasure.key()));
   }
 
-  /** Rewrites the file without the withdrawn erasures. Must not overlap with a pass. */
+  /** Rewrites the files without the withdrawn erasures. Must not overlap with a pass. */
   void saveWithdrawals() throws IOException {
-    List<Erasure> known = all().toList();
-    Set<String> pending = unfinished().stream().map(Erasure::key).collect(Collectors.toSet());
-    markFinished(known.stream().filter(it -> !pending.contains(it.key())).toList(), Set.of());
+    save(FILE, finished.values());
+    saveUnfinished();
   }
 
   /** Adds a listener that receives the domain of each new or extended erasure. Must not block. */
@@ -138,18 +161,37 @@ public final class ErasedKeys extends ErasureList implements Extension {
     return new HashSet<>(unfinished);
   }
 
-  /**
-   * Durably records that erasures are complete on this node.
-   *
-   * @param known the result of {@link #all} before {@link #unfinished} returned {@code completed}
-   */
-  public void markFinished(List<Erasure> known, Set<Erasure> completed) throws IOException {
-    if (node.isPresent()) {
-      String lines = known.stream().map(Erasure::line).collect(Collectors.joining());
-      CheckedFile.replace(node.get().resolve(FILE), lines);
-    }
+  /** Whether all replicas of this node have erased the key with a hash, up to an epoch second. */
+  public boolean isFinished(String keyHash, long upTo) {
+    Erasure erasure = finished.get(keyHash);
+    return erasure != null && erasure.upTo() >= upTo;
+  }
+
+  /** Durably records the unfinished erasures, because their table may be lost or replaced. */
+  public void saveUnfinished() throws IOException {
+    save(PENDING_FILE, unfinished());
+  }
+
+  /** Durably records that erasures are complete on this node. One thread at a time. */
+  public void markFinished(Set<Erasure> completed) throws IOException {
+    Map<String, Erasure> all = new HashMap<>(finished);
+    BinaryOperator<Erasure> later = BinaryOperator.maxBy(Comparator.comparingLong(Erasure::upTo));
+    completed.forEach(erasure -> all.merge(erasure.key(), erasure, later));
+    save(FILE, all.values());
     synchronized (this) {
-      unfinished.removeAll(completed);
+      for (Erasure erasure : completed) {
+        // It may have been withdrawn during the pass.
+        if (unfinished.remove(erasure)) {
+          finished.merge(erasure.key(), erasure, later);
+        }
+      }
+    }
+  }
+
+  private void save(String name, Collection<Erasure> erasures) throws IOException {
+    if (node.isPresent()) {
+      String lines = erasures.stream().map(Erasure::line).collect(Collectors.joining());
+      CheckedFile.replace(node.get().resolve(name), lines);
     }
   }
 

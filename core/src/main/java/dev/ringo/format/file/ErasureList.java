@@ -38,7 +38,11 @@ public class ErasureList {
 
   /** Adds the erasures that a node's directory lists as complete, if it has such a list. */
   public final void loadFrom(Path nodeDirectory) throws IOException {
-    Path file = nodeDirectory.resolve(FILE);
+    load(nodeDirectory.resolve(FILE));
+  }
+
+  /** Adds the erasures in a file, if it exists. */
+  protected final void load(Path file) throws IOException {
     if (Files.exists(file)) {
       String lines = CheckedFile.read(file);
       try {

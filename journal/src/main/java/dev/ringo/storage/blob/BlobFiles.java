@@ -1,5 +1,12 @@
 package dev.ringo.storage.blob;
 
+import dev.ringo.format.Digests;
+import dev.ringo.format.Frame;
+import dev.ringo.ring.DomainName;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.function.BiPredicate;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.file.Disk;
@@ -22,7 +29,6 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,7 +51,9 @@ public final class BlobFiles {
   /** Disk space that blobs leave free for the replicas' logs, in bytes. */
   public static final long RESERVED_BYTES = 64 * 1024 * 1024;
 
-  private static final int MAX_ERASED = 10_000;
+  /** The file that lists a replica's erased blobs. A check that began before must not repair them. */
+  private static final String ERASED = "erased-values";
+
   private static final int MAX_TRACKED_DIRECTORIES = 10_000;
 
   /** Gives a file its final name. If this fails or returns false, the name does not exist. */
@@ -60,8 +68,10 @@ public final class BlobFiles {
   /** Files whose directory entries may not be synced yet. */
   private final Set<Path> unsynced = ConcurrentHashMap.newKeySet();
 
-  /** The files of the latest erased blobs. A check that began before must not repair them. */
-  private final Set<Path> erased = new LinkedHashSet<>();
+  /** The entry of a put whose outcome is unknown. */
+  private record UncertainPut(DomainName domain, Frame entry) {}
+
+  private final Map<SpooledBlob, UncertainPut> retainedSpools = new ConcurrentHashMap<>();
 
   /** Directories in which an entry was erased whose blob is not known. */
   private final Set<Path> toClean = ConcurrentHashMap.newKeySet();
@@ -296,24 +306,59 @@ public final class BlobFiles {
 
   /** Deletes a blob of a chunk, whose entry is erased. */
   public void delete(ChunkId chunk, String name) {
-    synchronized (erased) {
-      if (erased.add(fileOf(chunk, name)) && erased.size() > MAX_ERASED) {
-        erased.remove(erased.iterator().next());
-      }
-    }
     try {
-      Files.deleteIfExists(fileOf(chunk, name));
-      Files.deleteIfExists(partOf(fileOf(chunk, name)));
+      try {
+        Files.writeString(
+            directoryOf(chunk).resolve(ERASED),
+            lineOf(name),
+            StandardOpenOption.CREATE,
+            StandardOpenOption.APPEND);
+      } finally {
+        // On a full disk, this makes space for the next attempt.
+        Files.deleteIfExists(fileOf(chunk, name));
+        Files.deleteIfExists(partOf(fileOf(chunk, name)));
+      }
+    } catch (NoSuchFileException e) {
+      // Only a quarantined replica has the entry, and there are no blobs.
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /** Whether a blob is among the latest that {@link #delete} has deleted. */
+  /** Hashes a blob's name, which has the CRC of its value. */
+  private static String lineOf(String name) {
+    byte[] hash = Digests.sha256().digest(name.getBytes(StandardCharsets.US_ASCII));
+    return HexFormat.of().formatHex(hash, 0, Long.BYTES) + "\n";
+  }
+
+  /** Whether {@link #delete} is known to have deleted a blob. Reads a file. */
   public boolean isErased(ChunkId chunk, String name) {
-    synchronized (erased) {
-      return erased.contains(fileOf(chunk, name));
+    try {
+      return Files.readString(directoryOf(chunk).resolve(ERASED), StandardCharsets.ISO_8859_1)
+          .contains(lineOf(name));
+    } catch (IOException e) {
+      return false;
     }
+  }
+
+  /** Remembers the key of a received blob that outlives its put, until its file is deleted. */
+  public void retain(SpooledBlob blob, DomainName domain, byte[] key) {
+    Frame entry = Frame.at(blob.value().frame(blob.id(), key), 0);
+    retainedSpools.put(blob, new UncertainPut(domain, entry));
+  }
+
+  /** Deletes the {@linkplain #retain retained} blobs whose entries are erased. */
+  public void eraseSpools(BiPredicate<DomainName, Frame> isErased) throws IOException {
+    for (Map.Entry<SpooledBlob, UncertainPut> spool : retainedSpools.entrySet()) {
+      if (isErased.test(spool.getValue().domain(), spool.getValue().entry())) {
+        Files.deleteIfExists(spool.getKey().file());
+      }
+    }
+    forgetDeletedSpools();
+  }
+
+  void forgetDeletedSpools() {
+    retainedSpools.keySet().removeIf(blob -> Files.notExists(blob.file()));
   }
 
   /** Makes the next cleanup compare all old blobs of a chunk with its entries. */
@@ -366,6 +411,7 @@ public final class BlobFiles {
       for (Path file : blobsIn(directoryOf(chunk))) {
         Files.deleteIfExists(file);
       }
+      Files.deleteIfExists(directoryOf(chunk).resolve(ERASED));
       unchecked.removeIfNoOrphans(directoryOf(chunk), Set.of());
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -67,6 +67,7 @@ public final class OrphanBlobCleaner {
   public synchronized void clean(BlobFiles files, Instant now) {
     try {
       deleteOld(files, BlobFiles.blobsIn(files.incoming()), now);
+      files.forgetDeletedSpools();
       int read = 0;
       List<Path> directories = files.chunkDirectories();
       lastCompared.keySet().retainAll(Set.copyOf(directories));
@@ -130,7 +131,7 @@ public final class OrphanBlobCleaner {
   }
 
   /** Returns the name of a file's blob, also for an incomplete file, which may be under repair. */
-  static String nameIn(Path file) {
+  public static String nameIn(Path file) {
     String name = file.getFileName().toString();
     return name.endsWith(BlobFiles.PART)
         ? name.substring(0, name.length() - BlobFiles.PART.length())

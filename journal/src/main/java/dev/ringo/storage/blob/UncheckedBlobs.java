@@ -1,5 +1,6 @@
 package dev.ringo.storage.blob;
 
+import dev.ringo.format.file.Disk;
 import dev.ringo.ring.ChunkId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,8 +13,8 @@ import java.util.stream.Stream;
 /**
  * The chunks that have received a blob since their blobs were last compared with their entries. A
  * put that is redirected from a full chunk leaves a blob there, to which no index leads an erasure.
- * Each chunk is an empty file, which is not synced: {@link OrphanBlobCleaner} also visits all other
- * chunks in turn. Thread-safe.
+ * Each chunk is an empty file. An erasure also adds chunks that it has to search again.
+ * Thread-safe.
  */
 public final class UncheckedBlobs {
 
@@ -29,6 +30,27 @@ public final class UncheckedBlobs {
     if (!Files.exists(marker)) {
       Files.createDirectories(markers);
       Files.write(marker, new byte[0]);
+      sync();
+    }
+  }
+
+  private void sync() throws IOException {
+    Disk.forceDirectory(markers);
+    Disk.forceDirectory(markers.toAbsolutePath().getParent());
+  }
+
+  /** Adds all chunks with blobs, once: earlier releases did not record them durably. */
+  public void addUnrecorded(BlobFiles files) throws IOException {
+    Path complete = markers.resolve("complete");
+    if (Files.notExists(complete)) {
+      Files.createDirectories(markers);
+      for (Path directory : files.chunkDirectories()) {
+        if (!BlobFiles.blobsIn(directory).isEmpty()) {
+          Files.write(markers.resolve(directory.getFileName()), new byte[0]);
+        }
+      }
+      sync();
+      Files.write(complete, new byte[0]);
     }
   }
 

@@ -39,7 +39,8 @@ public final class ErasureCommands {
       throws IOException {
     Map<?, ?> erased = gateway.request("DELETE", Paths.item(domain, key)).map();
     StringBuilder text = new StringBuilder();
-    text.append("erased: ").append(erased.get("values")).append(" values, on ");
+    text.append(Boolean.FALSE.equals(erased.get("values_exact")) ? "erased: at least " : "erased: ");
+    text.append(erased.get("values")).append(" values, on ");
     text.append(Reply.list(erased.get("done")).size()).append(" nodes");
     Reply.list(erased.get("working")).forEach(node -> text.append("\nworking: ").append(node));
     Reply.list(erased.get("unreachable"))

@@ -1,6 +1,8 @@
 package dev.ringo.client.internal;
 
 import dev.ringo.replica.ErasureConflicts;
+import akka.stream.javadsl.Source;
+import java.util.stream.Collectors;
 import akka.stream.javadsl.Sink;
 import dev.ringo.client.EraseResult;
 import dev.ringo.client.EraseResult.Erased;
@@ -47,8 +49,15 @@ record Erasures(StatusClient client) {
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
   private static final int PAGE_SIZE = 1000;
 
+  /** The number of erasures in one request for progress, about 40 bytes each. */
+  private static final int PROGRESS_PAGE_SIZE = 10_000;
+
   /** The number of a key's values, and the latest epoch second in their ids. */
-  private record Existing(long values, long newestSecond) {}
+  private record Existing(long values, long newestSecond, boolean isExact) {
+    Existing asLowerBound() {
+      return new Existing(values, newestSecond, false);
+    }
+  }
 
   /**
    * The parameters for counting a key's values.
@@ -69,7 +78,7 @@ record Erasures(StatusClient client) {
               Duration half = remaining(deadline).dividedBy(2);
               Count count = new Count(domain, key, deadline - half.toNanos(), deadline);
               return countValues(
-                  count, client.get(domain, key, GetOptions.within(half)), new Existing(0, 0));
+                  count, client.get(domain, key, GetOptions.within(half)), new Existing(0, 0, true));
             })
         .thenCompose(
             values ->
@@ -78,9 +87,7 @@ record Erasures(StatusClient client) {
                     .thenCompose(
                         newest ->
                             withUnindexed(newest, key, values, deadline)
-                                .thenCompose(all -> commitAll(newest, key, all, deadline)))
-                    .thenCompose(erasure -> await(erasure, deadline))
-                    .<EraseResult>thenApply(report -> new Erased(report, values.values())))
+                                .thenCompose(all -> commitAndAwait(newest, key, all, deadline))))
         .exceptionally(failed -> new NotErased(ReadException.failureOf(failed)));
   }
 
@@ -92,6 +99,13 @@ record Erasures(StatusClient client) {
     } else if (allowed != Decision.DONE) {
       throw new ReadException(Refusals.of(allowed, found.policy(), Optional.of(key)));
     }
+  }
+
+  private CompletionStage<EraseResult> commitAndAwait(
+      ChunkInfo newest, byte[] key, Existing found, long deadline) {
+    return commitAll(newest, key, found, deadline)
+        .thenCompose(erasure -> await(erasure, deadline))
+        .thenApply(report -> new Erased(report, found.values(), found.isExact()));
   }
 
   static Duration remaining(long deadlineNanos) {
@@ -109,7 +123,7 @@ record Erasures(StatusClient client) {
         result -> {
           if (result instanceof ValuesResult.Failed<Value> failed
               && isUnavailable(failed.failure())) {
-            return CompletableFuture.completedFuture(before);
+            return CompletableFuture.completedFuture(before.asLowerBound());
           }
           ValuesResult.Found<Value> found =
               (ValuesResult.Found<Value>) FailedResult.orThrow(result);
@@ -117,7 +131,7 @@ record Erasures(StatusClient client) {
               found.values().stream().mapToLong(value -> value.entry().seconds()).max().orElse(0);
           Existing all =
               new Existing(
-                  before.values() + found.values().size(), Math.max(before.newestSecond(), newest));
+                  before.values() + found.values().size(), Math.max(before.newestSecond(), newest), before.isExact() && found.incomplete().isEmpty());
           if (found.more().isEmpty()) {
             return CompletableFuture.completedFuture(all);
           } else if (System.nanoTime() - count.endNanos() < 0) {
@@ -129,7 +143,7 @@ record Erasures(StatusClient client) {
           return countValues(
               count,
               client.get(count.domain(), count.key(), options).thenApply(FailedResult::orThrow),
-              all);
+              all.asLowerBound());
         },
         client.system.executionContext());
   }
@@ -145,7 +159,7 @@ record Erasures(StatusClient client) {
     }
     long halfway = deadline - remaining(deadline).toNanos() / 2;
     return newestSecond(chunk.domain(), key, Scan.of(ScanCursor.START), now(), halfway)
-        .thenApply(second -> new Existing(found.values(), second));
+        .thenApply(second -> new Existing(found.values(), second, false));
   }
 
   /**
@@ -266,8 +280,7 @@ record Erasures(StatusClient client) {
 
   private CompletionStage<ErasureReport> await(
       TableItem<String, ErasedKey> erasure, long deadline) {
-    return client
-        .erasureProgress(REPLY_TIMEOUT)
+    return progressOf(List.of(erasure))
         .thenCompose(
             reports -> {
               ErasureReport report = report(erasure, reports);
@@ -297,8 +310,8 @@ record Erasures(StatusClient client) {
         new DomainName(erasure.value().domain()),
         Instant.ofEpochSecond(erasure.value().time()),
         Instant.ofEpochSecond(erasure.value().upTo()),
-        nodesWhere(reports, progress -> progress.done() >= version),
-        nodesWhere(reports, progress -> progress.done() < version),
+        nodesWhere(reports, progress -> progress.includes(erasure.key(), version)),
+        nodesWhere(reports, progress -> !progress.includes(erasure.key(), version)),
         Stream.concat(
                 reports.stream()
                     .filter(node -> node.report().isEmpty())
@@ -319,9 +332,11 @@ record Erasures(StatusClient client) {
 
   /** Returns all erasures, the newest first, or fails with a {@link ReadException}. */
   CompletionStage<List<ErasureReport>> list(Duration timeout) {
-    return client
-        .erasureProgress(REPLY_TIMEOUT)
-        .thenCompose(reports -> list(reports, timeout))
+    return Eraser.table(client)
+        .withGets(GetOptions.within(timeout))
+        .entries()
+        .runWith(Sink.seq(), client.system)
+        .thenCompose(this::reports)
         .exceptionally(
             failed -> {
               Failure failure = ReadException.failureOf(failed);
@@ -333,18 +348,23 @@ record Erasures(StatusClient client) {
             });
   }
 
-  private CompletionStage<List<ErasureReport>> list(
-      List<NodeReport<Eraser.Progress>> reports, Duration timeout) {
-    return Eraser.table(client)
-        .withGets(GetOptions.within(timeout))
-        .entries()
-        .runWith(Sink.seq(), client.system)
-        .thenApply(
-            all ->
-                all.stream()
-                    .sorted(
-                        Comparator.comparingLong(TableItem<String, ErasedKey>::version).reversed())
-                    .map(erasure -> report(erasure, reports))
-                    .toList());
+  private CompletionStage<List<ErasureReport>> reports(List<TableItem<String, ErasedKey>> all) {
+    Comparator<TableItem<String, ErasedKey>> byVersion = Comparator.comparingLong(TableItem::version);
+    return Source.from(all.stream().sorted(byVersion.reversed()).toList())
+        .grouped(PROGRESS_PAGE_SIZE)
+        .mapAsync(
+            1,
+            page ->
+                progressOf(page)
+                    .thenApply(nodes -> page.stream().map(one -> report(one, nodes)).toList()))
+        .mapConcat(page -> page)
+        .runWith(Sink.seq(), client.system);
+  }
+
+  private CompletionStage<List<NodeReport<Eraser.Progress>>> progressOf(
+      List<TableItem<String, ErasedKey>> erasures) {
+    return client.erasureProgress(
+        erasures.stream().collect(Collectors.toMap(TableItem::key, it -> it.value().upTo())),
+        REPLY_TIMEOUT);
   }
 }

@@ -201,7 +201,13 @@ final class Puts {
             }),
         "ringo-large-put-" + blobPuts.incrementAndGet(),
         Props.empty());
-    return put.result();
+    return put.result()
+        .whenComplete(
+            (outcome, error) -> {
+              if (outcome instanceof PutResult.Unknown) {
+                local.blobs().ifPresent(blobs -> blobs.files().retain(spooled, domain, key));
+              }
+            });
   }
 
   private static Failure failureOf(Optional<PutStatus> transfer) {

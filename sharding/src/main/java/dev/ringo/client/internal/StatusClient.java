@@ -173,9 +173,10 @@ abstract class StatusClient extends AbstractRingoClient {
   }
 
   /** Asks each node for the last erasure, by its version, that its replicas have completed. */
-  final CompletionStage<List<NodeReport<Eraser.Progress>>> erasureProgress(Duration timeout) {
+  final CompletionStage<List<NodeReport<Eraser.Progress>>> erasureProgress(
+      Map<String, Long> erasures, Duration timeout) {
     return this.<Eraser.GetProgress, Eraser.Progress>askAll(
-        true, Eraser.NAME, Eraser.GetProgress::new, timeout);
+        true, Eraser.NAME, replyTo -> new Eraser.GetProgress(replyTo, erasures), timeout);
   }
 
   @Override

@@ -3,6 +3,8 @@ package dev.ringo.maintenance.erasure;
 import dev.ringo.maintenance.repair.PlaceholderRepair;
 import java.util.stream.Stream;
 import dev.ringo.replica.ErasureConflicts;
+import java.util.Map;
+import java.util.Objects;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -63,7 +65,7 @@ public final class Eraser {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   /** Backoff after the first failed pass. It doubles, as a pass may read many replicas. */
-  private static final Duration MIN_BACKOFF = Duration.ofSeconds(10);
+  private static final Duration MIN_BACKOFF = Duration.ofSeconds(2);
 
   private static final Duration MAX_BACKOFF = Duration.ofHours(1);
 
@@ -86,7 +88,13 @@ public final class Eraser {
 
   public sealed interface Command {}
 
-  public record GetProgress(ActorRef<Progress> replyTo) implements Command, ControlMessage {}
+  /**
+   * Asks which erasures are complete in all replicas of the node.
+   *
+   * @param erasures by key hash, the epoch second up to which it is erased; null from an earlier
+   *     release
+   */
+  public record GetProgress(ActorRef<Progress> replyTo, Map<String, Long> erasures) implements Command, ControlMessage {}
 
   /**
    * Announces a key whose erasure is about to be committed to the existing table, so that the node
@@ -100,8 +108,18 @@ public final class Eraser {
   /** The domain's creation ids on a node. Each side of a network partition may have created it. */
   public record Prepared(List<Long> creations) implements ControlMessage {}
 
-  /** The version up to which the erasures are complete in all replicas of the node. */
-  public record Progress(long done) implements ControlMessage {}
+  /**
+   * The erasures that are complete in all replicas of the node.
+   *
+   * @param done the version up to which they are, in the table that the node has read. Only earlier
+   *     releases rely on it, because another table may have replaced that one
+   * @param finished those of the requested key hashes; null from an earlier release
+   */
+  public record Progress(long done, Set<String> finished) implements ControlMessage {
+    public boolean includes(String keyHash, long version) {
+      return finished == null ? done >= version : finished.contains(keyHash);
+    }
+  }
 
   private final ActorSystem<?> system;
   private final ErasedKeys erased;
@@ -118,6 +136,12 @@ public final class Eraser {
 
   private Duration backoff = MIN_BACKOFF;
   private long backoffUntil;
+
+  /** {@link ErasedKeys#generation} when the unfinished erasures were last saved. */
+  private long saved;
+
+  /** The unfinished erasures that only wait for {@link Leftovers}. */
+  private final Set<Erasure> searched = new HashSet<>();
 
   /** Whether this node knows all erasures that were committed before it started watching. */
   private volatile boolean hasCaughtUp;
@@ -146,7 +170,10 @@ public final class Eraser {
   }
 
   private Behavior<Command> onGetProgress(GetProgress request) {
-    request.replyTo().tell(new Progress(erased.completedVersion()));
+    Map<String, Long> asked = Objects.requireNonNullElse(request.erasures(), Map.of());
+    Set<String> finished = new HashSet<>(asked.keySet());
+    finished.removeIf(hash -> !erased.isFinished(hash, asked.get(hash)));
+    request.replyTo().tell(new Progress(erased.completedVersion(), finished));
     return Behaviors.same();
   }
 
@@ -179,19 +206,32 @@ public final class Eraser {
         || catalog.isDeleted(BuiltInTables.ERASURES)) {
       follow();
     }
+    searched.retainAll(erased.unfinished());
     long learned = erased.generation();
+    if (learned != saved) {
+      saved = learned;
+      saveUnfinished();
+    }
     boolean isNew = learned != tried;
     boolean isDue = isNew || System.nanoTime() - backoffUntil >= 0;
     if (hasCaughtUp && isDue && !erased.unfinished().isEmpty() && hasNodeStarted()) {
       backoff = isNew ? MIN_BACKOFF : backoff.multipliedBy(2);
       tried = learned;
       try {
-        new ErasurePass(system, host, erased, hints).run();
+        new ErasurePass(system, host, erased, hints, searched).run();
       } catch (IOException | RuntimeException e) {
         backoff = backoff.compareTo(MAX_BACKOFF) < 0 ? backoff : MAX_BACKOFF;
         backoffUntil = System.nanoTime() + backoff.toNanos();
         LOG.warn("An erasure is incomplete and will be retried in {}: {}", backoff, e.toString());
       }
+    }
+  }
+
+  private void saveUnfinished() {
+    try {
+      erased.saveUnfinished();
+    } catch (IOException e) {
+      LOG.warn("Cannot record the unfinished erasures: {}", e.toString());
     }
   }
 

@@ -1,6 +1,8 @@
 package dev.ringo.maintenance.erasure;
 
 import dev.ringo.replica.ErasureConflicts;
+import java.util.HashSet;
+import dev.ringo.journal.ErasureFilter;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -43,7 +45,6 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -80,7 +81,7 @@ final class ErasurePass {
 
   private final ActorSystem<?> system;
   private final ErasedKeys erased;
-  private final List<Erasure> known;
+  private final Set<Erasure> searched;
   private final Set<Erasure> unfinished;
   private final LocalReplicaInventory local;
   private final ActorRef<ReplicaHost.Command> host;
@@ -93,15 +94,20 @@ final class ErasurePass {
   /** The failure of the first replica that could not be read or written. */
   private Optional<IOException> failure = Optional.empty();
 
-  /** Creates a pass for all erasures that are known now. */
+  /**
+   * Creates a pass for all erasures that are known now.
+   *
+   * @param searched the erasures whose keys have left the index already; the pass updates it
+   */
   ErasurePass(
       ActorSystem<?> system,
       ActorRef<ReplicaHost.Command> host,
       ErasedKeys erased,
-      KeyHints hints) {
+      KeyHints hints,
+      Set<Erasure> searched) {
     this.system = system;
     this.erased = erased;
-    this.known = erased.all().toList();
+    this.searched = searched;
     this.unfinished = erased.unfinished();
     this.local = LocalReplicaInventory.get(system);
     this.host = host;
@@ -110,7 +116,7 @@ final class ErasurePass {
         .collect(Collectors.groupingBy(Erasure::domain))
         .forEach(
             (domain, erasures) ->
-                domains.put(domain, new KeysToErase(erasures, ErasureConflicts.creationsOf(system, domain), hints)));
+                domains.put(domain, new KeysToErase(erasures.stream().filter(it -> !searched.contains(it)).toList(), ErasureConflicts.creationsOf(system, domain), hints)));
   }
 
   /**
@@ -125,6 +131,7 @@ final class ErasurePass {
       ruledOut.put(
           domain, domains.get(domain).chunksWithoutKeys(() -> local.keyIndex().open(domain)));
     }
+    List<Leftovers.Leftover> leftovers = List.of();
     if (local.areInMemory()) {
       // Includes the replicas that are not published, as they are reading their events.
       NodeMemory.get(system).chunks().stream()
@@ -132,7 +139,7 @@ final class ErasurePass {
           .forEach(this::eraseInMemory);
     } else {
       await(FileJournal.clearCommitLog(system));
-      eraseOnDisk();
+      leftovers = eraseOnDisk();
     }
     if (!isStopped()) {
       domains.forEach(this::purgeIndex);
@@ -142,7 +149,24 @@ final class ErasurePass {
     }
     if (!isStopped()) {
       unfinished.forEach(hints::remove);
-      erased.markFinished(known, unfinished);
+      finish(leftovers);
+    }
+  }
+
+  /** Records the erasures that have left nothing behind, and fails if there are others. */
+  private void finish(List<Leftovers.Leftover> leftovers) throws IOException {
+    Set<Erasure> completed = new HashSet<>(unfinished);
+    List<Leftovers.Leftover> causes = new ArrayList<>();
+    for (Leftovers.Leftover leftover : leftovers) {
+      if (completed.removeIf(leftover::delays)) {
+        causes.add(leftover);
+      }
+    }
+    erased.markFinished(completed);
+    searched.addAll(unfinished);
+    searched.removeAll(completed);
+    if (!causes.isEmpty()) {
+      throw new IOException(causes.toString());
     }
   }
 
@@ -233,12 +257,18 @@ final class ErasurePass {
     }
   }
 
-  private void eraseOnDisk() throws IOException {
+  private List<Leftovers.Leftover> eraseOnDisk() throws IOException {
+    BlobFiles blobs = local.blobs().orElseThrow().files();
+    blobs.eraseSpools(this::isErased);
+    blobs.unchecked().addUnrecorded(blobs);
+    Set<ChunkId> unchecked = new HashSet<>(blobs.unchecked().chunks());
+    unchecked.removeIf(id -> local.replicaOf(id).filter(it -> !isSearched(it.info())).isPresent());
+    Leftovers leftovers = new Leftovers(blobs);
     Path node = FileJournal.directory(system);
     for (ChunkId chunk : chunksIn(node)) {
       Path directory = node.resolve(chunk.directoryName());
-      if (mayHaveKeys(chunk) && EventReader.existsIn(directory)) {
-        attempt(directory, chunk, info -> erase(chunk, info, directory));
+      if (unchecked.contains(chunk) || (mayHaveKeys(chunk) && EventReader.existsIn(directory))) {
+        attempt(directory, chunk, info -> search(chunk, info, directory, leftovers));
       }
     }
     try (DirectoryStream<Path> quarantined =
@@ -253,10 +283,10 @@ final class ErasurePass {
             chunk,
             info ->
                 FileJournal.eraseQuarantined(
-                    directory, isErased(info), derivedFileDeleter(chunk, directory)));
+                    directory, filter(chunk, info, directory, leftovers), derivedFileDeleter(chunk, directory)));
       }
     }
-    local.blobs().orElseThrow().files().unchecked().chunks().forEach(this::deleteOrphans);
+    return leftovers.remaining();
   }
 
   /** Lists the replicas' directories, also those that are not published, without opening them. */
@@ -295,13 +325,19 @@ final class ErasurePass {
    * Returns the chunk of a replica, by its file or by the catalog, if the pass has to search it.
    */
   private Optional<ChunkInfo> infoOf(Path directory, ChunkId chunk) throws IOException {
-    return ChunkFile.infoOf(directory)
+    Optional<ChunkInfo> stored =
+        EventReader.existsIn(directory) ? ChunkFile.infoOf(directory) : Optional.empty();
+    return stored
         .or(() -> Catalog.get(system).findByChunk(chunk).map(CatalogEntry::firstChunk))
         .filter(this::isSearched);
   }
 
-  private Predicate<Frame> isErased(ChunkInfo info) {
-    return frame -> erased.isErased(info, frame);
+  private boolean isErased(DomainName domain, Frame entry) {
+    return Catalog.get(system).find(domain).filter(it -> erased.isErased(it.firstChunk(), entry)).isPresent();
+  }
+
+  private ErasureFilter filter(ChunkId chunk, ChunkInfo info, Path directory, Leftovers leftovers) {
+    return leftovers.observe(info.domain(), chunk, directory, frame -> erased.isErased(info, frame));
   }
 
   /**
@@ -322,7 +358,22 @@ final class ErasurePass {
     };
   }
 
-  private void erase(ChunkId chunk, ChunkInfo info, Path directory) throws IOException {
+  /** Erases in a replica's directory, which may have only blobs so far. */
+  private void search(ChunkId chunk, ChunkInfo info, Path directory, Leftovers leftovers)
+      throws IOException {
+    leftovers.addBlobs(info.domain(), chunk);
+    if (EventReader.existsIn(directory)) {
+      erase(chunk, filter(chunk, info, directory, leftovers), directory);
+    }
+    if (leftovers.isDamaged(directory)) {
+      // Reading the entries reports the damaged ones for repair.
+      local.replicaOf(chunk).ifPresent(it -> it.stored().check(1, it.log().last()));
+    } else {
+      deleteOrphans(chunk);
+    }
+  }
+
+  private void erase(ChunkId chunk, ErasureFilter filter, Path directory) throws IOException {
     String id = Replica.persistenceIdOf(chunk).id();
     erased.countSearchedReplica();
     long startNanos = System.nanoTime();
@@ -333,7 +384,7 @@ final class ErasurePass {
       FileJournal.erase(
           system,
           id,
-          isErased(info),
+          filter,
           deleteDerived.andThen(found -> deleteSnapshots(id)).andThen(ranges::addAll));
       if (!ranges.isEmpty()) {
         notification = new Replica.Erased(sizesOf(ranges), startNanos);
@@ -348,7 +399,6 @@ final class ErasurePass {
         awaitAppends(chunk);
       }
     }
-    deleteOrphans(chunk);
   }
 
   private static Map<Long, Long> sizesOf(List<ErasedRange> ranges) {

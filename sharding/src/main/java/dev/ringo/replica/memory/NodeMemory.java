@@ -1,5 +1,6 @@
 package dev.ringo.replica.memory;
 
+import dev.ringo.format.file.Erasure;
 import akka.actor.AbstractExtensionId;
 import akka.actor.ClassicActorSystemProvider;
 import akka.actor.ExtendedActorSystem;
@@ -103,6 +104,7 @@ public final class NodeMemory extends Setup implements Extension {
 
   private final Map<String, Events> events = new ConcurrentHashMap<>();
   private final Map<String, SelectedSnapshot> snapshots = new ConcurrentHashMap<>();
+  private final Map<String, Erasure> erasures = new ConcurrentHashMap<>();
   private final Promises promises = new Promises();
   private final Map<String, DurableDataEnvelope> catalog = new ConcurrentHashMap<>();
 
@@ -154,5 +156,10 @@ public final class NodeMemory extends Setup implements Extension {
   /** Returns this store's reservations and epoch grants, which are not thread-safe. */
   public Promises promises() {
     return promises;
+  }
+
+  /** Returns the erasures that the node knows, by key hash. They may be in no table after a merge. */
+  public Map<String, Erasure> erasures() {
+    return erasures;
   }
 }

@@ -142,7 +142,7 @@ final class DamagedDomainTest {
     awaitReplacement();
   }
 
-  /** The erasure does not find the entry, and leaves the files that are derived from it. */
+  /** The erasure cannot read the key, so it has the entry repaired and waits for that. */
   @Test
   void theKeyOfADamagedEntryIsErasedWhenTheEntryIsRepaired() throws Exception {
     Path keys = data.resolveSibling("keys");
@@ -154,9 +154,10 @@ final class DamagedDomainTest {
     int offset = Files.readString(data, ISO_8859_1).indexOf("secret");
     ReplicaOnDisk.zero(data, offset, offset + 3);
     assertThat(await(cluster.client(0).erase(NAME, bytes("secret"), AWAIT_TIMEOUT)))
-        .isInstanceOf(EraseResult.Erased.class);
+        .isInstanceOfSatisfying(
+            EraseResult.Erased.class, erased -> assertThat(erased.report().working()).isEmpty());
 
-    cluster.client(0).scrub();
+    assertThat(Files.readString(data, ISO_8859_1).substring(offset + 3)).doesNotStartWith("ret");
     Awaitility.await()
         .atMost(AWAIT_TIMEOUT)
         .ignoreExceptions()

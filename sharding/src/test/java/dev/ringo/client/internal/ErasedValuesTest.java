@@ -1,5 +1,8 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.storage.blob.BlobFiles;
+import dev.ringo.storage.blob.IncomingBlob;
+import dev.ringo.storage.blob.SpooledBlob;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -192,6 +195,18 @@ final class ErasedValuesTest {
     }
   }
 
+  @Test
+  void aNodeRemembersAnyNumberOfErasedBlobs(@TempDir Path root) throws Exception {
+    BlobFiles files = new BlobFiles(root);
+    ChunkId chunk = ChunkId.of(0, NAME);
+    Files.createDirectory(files.directoryOf(chunk));
+    for (int i = 0; i < 11_000; i++) {
+      files.delete(chunk, "value-" + i + "-0");
+    }
+    assertThat(files.isErased(chunk, "value-0-0")).isTrue();
+    assertThat(files.isErased(chunk, "value-0-1")).isFalse();
+  }
+
   /** A changed digit of a time would erase later values, too, and that of a version no key. */
   @Test
   void aNodeWithADamagedErasureListRepeatsTheErasures(@TempDir Path root) throws Exception {
@@ -266,6 +281,9 @@ final class ErasedValuesTest {
       Path list = node.path().resolve("erased");
       String name = HexFormat.of().formatHex(NAME.bytes());
       CheckedFile.replace(list, "9 100 " + Erasure.hash(creation, bytes("k")) + " " + name + "\n");
+      CheckedFile.replace(
+          node.path().resolve("erased-pending"),
+          "10 100 " + Erasure.hash(creation, bytes("unfinished")) + " " + name + "\n");
       cluster.join(node);
 
       ErasureReport report =
@@ -277,11 +295,49 @@ final class ErasedValuesTest {
           .untilAsserted(
               () ->
                   assertThat(await(client.erasures(AWAIT_TIMEOUT)))
-                      .hasSize(2)
+                      .hasSize(3)
                       .allMatch(erasure -> erasure.done().size() == 2));
       assertThat(((Found<Value>) await(client.get(NAME, bytes("k"), CONFIRMED))).values())
           .extracting(Value::bytes)
           .containsExactly(bytes("v101"));
+    }
+  }
+
+  @Test
+  void anErasureIsNotDoneWhileABlobOfAnUnknownKeyExists(@TempDir Path root)
+      throws Exception {
+    NodeDirectory node = NodeDirectory.create(root, NodeId.random());
+    Path replica = node.path().resolve(ChunkId.of(0, NAME).directoryName());
+    Path orphan = replica.resolve("value-" + EntryId.at(1_000) + "-00000000");
+    try (LocalCluster cluster = LocalCluster.start(0, 0, Map.of())) {
+      cluster.join(node);
+      RingoClient client = cluster.client(0);
+      DomainName other = DomainName.of("other");
+      await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
+      await(client.create(other, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
+      await(client.put(NAME, bytes("kept"), new byte[300_000], PutOptions.within(AWAIT_TIMEOUT)));
+      Files.writeString(orphan, "secret");
+      IncomingBlob upload = client.receive();
+      SpooledBlob timedOut = upload.finish();
+      BlobFiles blobs = LocalReplicaInventory.get(cluster.system(0)).blobs().orElseThrow().files();
+      blobs.retain(timedOut, NAME, bytes("k"));
+
+      client.erase(NAME, bytes("k"), AWAIT_TIMEOUT);
+      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> Files.notExists(timedOut.file()));
+      // A later erasure completes although the first does not: versions cannot express that.
+      await(client.erase(other, bytes("k"), AWAIT_TIMEOUT));
+      assertThat(await(client.erasures(AWAIT_TIMEOUT)))
+          .extracting(report -> report.done().size())
+          .containsExactly(1, 0);
+      assertThat(node.path().resolve("erased-pending"))
+          .content()
+          .contains(HexFormat.of().formatHex(NAME.bytes()));
+
+      Files.delete(orphan);
+      Awaitility.await()
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> await(client.erasures(AWAIT_TIMEOUT)).get(1).working().isEmpty());
+      assertThat(BlobFiles.blobsIn(replica)).hasSize(1);
     }
   }
 

@@ -267,10 +267,10 @@ final class RingoClientTest {
             .mapToObj(i -> cluster.client(0).put(domain, key, bytes("v" + i), PUT))
             .toList();
     assertThat(await(RequestSender.all(puts))).allMatch(Stored.class::isInstance);
-    Proofs.Result<ValuesProof> first =
+    Proofs.Result<ValuesProof> some =
         await(Proofs.get(cluster.system(3)).ofKey(domain, key, AWAIT_TIMEOUT));
-    assertThat(first.gaps()).singleElement().asString().contains("size limit");
-    assertThat(first.proofs())
+    assertThat(some.gaps()).singleElement().asString().contains("size limit");
+    assertThat(some.proofs())
         .singleElement()
         .satisfies(proof -> assertThat(proof.values()).hasSizeBetween(100, 199));
 

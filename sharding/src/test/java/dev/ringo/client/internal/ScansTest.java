@@ -207,7 +207,8 @@ final class ScansTest {
         .isInstanceOf(Stored.class);
     put(1, domain, "other", 10);
     assertThat(await(client.erase(domain, bytes("k"), AWAIT_TIMEOUT)))
-        .isInstanceOf(EraseResult.Erased.class);
+        .isInstanceOfSatisfying(
+            EraseResult.Erased.class, erased -> assertThat(erased.isCountExact()).isFalse());
     assertThat(all(0, domain, Scan.of(ScanCursor.START), MANY))
         .extracting(ScansTest::numberOf)
         .containsExactly("other1");

@@ -275,6 +275,7 @@ final class ProofAndErasureCostTest {
   private static Erased erase(int size, String key) throws Exception {
     Erased erased = (Erased) await(client.erase(domain(size), bytes(key), AWAIT_TIMEOUT));
     assertThat(erased.values()).isOne();
+    assertThat(erased.isCountExact()).isTrue();
     return erased;
   }
 

@@ -1,0 +1,101 @@
+package dev.ringo.maintenance.erasure;
+
+import dev.ringo.format.BlobRef;
+import dev.ringo.format.Frame;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.storage.blob.BlobFiles;
+import dev.ringo.storage.blob.OrphanBlobCleaner;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import dev.ringo.format.file.Erasure;
+import dev.ringo.journal.ErasureFilter;
+
+/**
+ * The bytes that a pass cannot attribute to a key: damaged parts of files, and blobs without an
+ * entry. They may be needed for a repair or by a put in flight, so they stay, and an erasure that
+ * may cover them is not complete. Not thread-safe.
+ */
+final class Leftovers {
+
+  /**
+   * A file that may hold an erased value.
+   *
+   * @param second the earliest epoch second at which the value can have been put
+   */
+  record Leftover(DomainName domain, ChunkId chunk, Path file, long second, String remedy) {
+
+    boolean delays(Erasure erasure) {
+      return domain.equals(erasure.domain()) && second <= erasure.upTo();
+    }
+
+    @Override
+    public String toString() {
+      return file + " may hold an erased value: " + remedy;
+    }
+  }
+
+  private static final String DAMAGED =
+      "it is damaged, and has to be repaired, rebuilt or, if it is quarantined, deleted";
+
+  private static final String ORPHANED =
+      "no entry references it yet, and it is deleted about an hour after its put";
+
+  private final Map<Path, Leftover> byFile = new HashMap<>();
+  private final BlobFiles files;
+
+  Leftovers(BlobFiles files) {
+    this.files = files;
+  }
+
+  /** Adds all blobs of a chunk, until a later search finds their entries. */
+  void addBlobs(DomainName domain, ChunkId chunk) throws IOException {
+    for (Path file : BlobFiles.blobsIn(files.directoryOf(chunk))) {
+      String name = OrphanBlobCleaner.nameIn(file);
+      if (BlobRef.isName(name)) {
+        Path whole = files.fileOf(chunk, name);
+        byFile.put(whole, new Leftover(domain, chunk, whole, BlobRef.uploadSecond(name), ORPHANED));
+      }
+    }
+  }
+
+  /** Returns a filter that also records what the search of a replica's directory finds. */
+  ErasureFilter observe(DomainName domain, ChunkId chunk, Path directory, ErasureFilter filter) {
+    return new ErasureFilter() {
+      @Override
+      public boolean isErased(Frame entry) {
+        boolean isErased = filter.isErased(entry);
+        if (!isErased && entry.has(Frame.EXTERNAL)) {
+          byFile.remove(files.fileOf(chunk, BlobRef.nameIn(entry.value())));
+        }
+        return isErased;
+      }
+
+      @Override
+      public void onUnerasableDamage() {
+        byFile.put(directory, new Leftover(domain, chunk, directory, 0, DAMAGED));
+      }
+    };
+  }
+
+  boolean isDamaged(Path directory) {
+    return byFile.containsKey(directory);
+  }
+
+  /** Returns the leftovers that still exist, and makes later passes search their chunks. */
+  List<Leftover> remaining() throws IOException {
+    List<Leftover> remaining = new ArrayList<>();
+    for (Leftover leftover : byFile.values()) {
+      if (Files.exists(BlobFiles.partOf(leftover.file())) || Files.exists(leftover.file())) {
+        files.unchecked().add(leftover.chunk());
+        remaining.add(leftover);
+      }
+    }
+    return remaining;
+  }
+}
