@@ -76,6 +76,7 @@ final class ChunkProver {
    * @param entries in the chunk, up to its seal; 0 if the node cannot answer now
    * @param earlierRoot the root over the earlier entries; empty for none
    * @param mayBeIncomplete whether an abandoned replica may come back with more entries
+   * @param isUnresolved whether the end of the chunk is not known yet
    * @param isTruncated whether the chunk has more values of the key
    */
   record Proven(
@@ -86,14 +87,15 @@ final class ChunkProver {
       List<byte[]> consistency,
       List<ProvenEntry> values,
       boolean mayBeIncomplete,
+      boolean isUnresolved,
       boolean isTruncated)
       implements ControlMessage {
 
     private static final byte[] EMPTY = {};
     private static final Proven NONE = none(false);
 
-    private static Proven none(boolean mayBeIncomplete) {
-      return new Proven(0, 0, EMPTY, EMPTY, List.of(), List.of(), mayBeIncomplete, false);
+    private static Proven none(boolean isUnresolved) {
+      return new Proven(0, 0, EMPTY, EMPTY, List.of(), List.of(), false, isUnresolved, false);
     }
 
     ChunkRoot root(long chunk, String before) {
@@ -135,8 +137,7 @@ final class ChunkProver {
     Optional<PublishedReplica> found =
         replicas
             .replicaOf(request.chunk())
-            .filter(replica -> !replica.info().isTable() && replica.canServeWithoutOwner())
-            .filter(replica -> replica.isClosed() || !request.isClosed())
+            .filter(replica -> !replica.info().isTable() && mayAnswer(replica, request))
             .filter(replica -> replica.committed() >= request.minCommitted())
             // Until its damage is repaired, each attempt would read the whole replica in vain.
             .filter(replica -> !replica.stored().isDamaged());
@@ -163,7 +164,7 @@ final class ChunkProver {
                     Proven.EMPTY,
                     List.of(),
                     List.of(),
-                    replica.mayBeIncomplete(),
+                    replica.mayBeIncomplete(), replica.hasUnresolvedTail(),
                     false));
         return Behaviors.same();
       }
@@ -185,6 +186,14 @@ final class ChunkProver {
       request.replyTo().tell(Proven.NONE);
     }
     return Behaviors.same();
+  }
+
+  private static boolean mayAnswer(PublishedReplica replica, Prove request) {
+    if (replica.hasUnresolvedTail()) {
+      // The chunk has no final root yet, but its committed values are permanent.
+      return request.key().length > 0 && replica.committed() > 0;
+    }
+    return replica.canServeWithoutOwner() && (replica.isClosed() || !request.isClosed());
   }
 
   private LeafHashes leavesOf(PublishedReplica replica) {
@@ -214,7 +223,7 @@ final class ChunkProver {
         hasGrown ? hashes.over(0, request.earlier()) : Proven.EMPTY,
         hasGrown ? MerkleTree.consistency(hashes, request.earlier(), entries) : List.of(),
         values,
-        replica.mayBeIncomplete(),
+        replica.mayBeIncomplete(), replica.hasUnresolvedTail(),
         isTruncated);
   }
 

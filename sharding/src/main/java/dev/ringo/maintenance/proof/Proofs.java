@@ -110,7 +110,7 @@ public final class Proofs implements Extension {
   }
 
   /** The proof of a key's values in one chunk; empty if the chunk has none. */
-  private record ChunkProof(Optional<ValuesProof> proof, boolean mayBeIncomplete, boolean isTruncated) {
+  private record ChunkProof(Optional<ValuesProof> proof, Proven reply) {
     private long bytes() {
       return proof.stream()
           .flatMap(some -> some.values().stream())
@@ -164,18 +164,21 @@ public final class Proofs implements Extension {
       List<ChunkProof> chunks, DomainName internalName, long deadline) {
     List<ValuesProof> proofs = chunks.stream().flatMap(chunk -> chunk.proof().stream()).toList();
     List<String> gaps = new ArrayList<>();
-    if (chunks.stream().anyMatch(ChunkProof::isTruncated)
+    if (chunks.stream().anyMatch(chunk -> chunk.reply().isTruncated())
         || chunks.stream().mapToLong(ChunkProof::bytes).sum() >= MAX_BYTES) {
+      if (proofs.isEmpty()) {
+        return failed(Reason.BUSY, "the first values of the key are being erased: try again");
+      }
       gaps.add(TRUNCATED);
     }
-    if (chunks.stream().noneMatch(ChunkProof::mayBeIncomplete)) {
+    if (chunks.stream().noneMatch(chunk -> chunk.reply().mayBeIncomplete())) {
       return CompletableFuture.completedFuture(new Result<>(proofs, gaps));
     }
     return new UnmergedNodes(view)
         .of(internalName, remaining(deadline).plusMillis(1))
         .thenApply(
             nodes -> {
-              if (!nodes.isEmpty()) {
+              if (!nodes.isEmpty() || chunks.stream().anyMatch(it -> it.reply().isUnresolved())) {
                 if (proofs.isEmpty()) {
                   throw new ReadException(UnmergedNodes.MAY_BE_INCOMPLETE.withMissing(nodes));
                 }
@@ -186,8 +189,8 @@ public final class Proofs implements Extension {
   }
 
   private static String gapOf(List<String> nodes) {
-    return "nodes that are missing or have just rejoined may have more values: "
-        + String.join(", ", nodes);
+    return "nodes that are missing or have just rejoined may have more values"
+        + (nodes.isEmpty() ? "" : ": " + String.join(", ", nodes));
   }
 
   /** Returns the reasons why a proof of a whole domain may not cover all acknowledged values. */
@@ -235,11 +238,11 @@ public final class Proofs implements Extension {
             proven ->
                 proven.values().isEmpty()
                     ? CompletableFuture.completedFuture(
-                        new ChunkProof(Optional.empty(), proven.mayBeIncomplete(), proven.isTruncated()))
+                        new ChunkProof(Optional.empty(), proven))
                     : sign(newest, chunk, proven, deadline)
                         .thenApply(signed -> new ValuesProof(signed, proven.values()))
                         .thenApply(
-                            proof -> new ChunkProof(Optional.of(proof), proven.mayBeIncomplete(), proven.isTruncated())));
+                            proof -> new ChunkProof(Optional.of(proof), proven)));
   }
 
   /** Returns the current state of a domain, from which a later proof can start. */

@@ -62,6 +62,6 @@ record Provers(ClusterView view) {
             reply ->
                 reply.filter(proven -> proven.entries() > 0).isPresent()
                     ? CompletableFuture.completedFuture(reply)
-                    : ask(nodes, request, isUnresolved || reply.filter(Proven::mayBeIncomplete).isPresent(), deadline));
+                    : ask(nodes, request, isUnresolved || reply.filter(Proven::isUnresolved).isPresent(), deadline));
   }
 }

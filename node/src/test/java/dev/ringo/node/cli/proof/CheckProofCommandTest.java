@@ -199,7 +199,7 @@ final class CheckProofCommandTest {
     String proof = new String(proofOf(10), StandardCharsets.UTF_8) + "\n{\"incomplete\":\"why\"}";
     CommandRun run = check(proof.getBytes(StandardCharsets.UTF_8), SHORT);
     assertThat(run.code()).isZero();
-    assertThat(run.err()).contains("the proof is incomplete: why");
+    assertThat(run.warnings()).contains("the proof is incomplete: why");
   }
 
   @Test
