@@ -16,8 +16,13 @@ public record CommittedPrefix(ReplicaId holder, long upTo) {
    * seal is.
    */
   static CommittedPrefix of(ReplicaId replica, Granted grant) {
-    EpochRuns log = grant.log();
     long upTo = Math.max(grant.committed(), grant.end().next() > 0 ? grant.end().seal() : 0);
+    return of(replica, grant.log(), upTo);
+  }
+
+  /** Returns what a log proves, given an index up to which it is known to be committed. */
+  public static CommittedPrefix of(ReplicaId replica, EpochRuns log, long committed) {
+    long upTo = committed;
     List<EpochRuns.Run> runs = log.runs();
     long last = log.last();
     for (int run = runs.size() - 1; run >= 0 && last > upTo; run--) {

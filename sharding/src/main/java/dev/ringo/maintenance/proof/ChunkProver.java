@@ -1,5 +1,6 @@
 package dev.ringo.maintenance.proof;
 
+import dev.ringo.replication.CommittedPrefix;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -149,7 +150,7 @@ final class ChunkProver {
       return Behaviors.same();
     }
     PublishedReplica replica = found.get();
-    long entries = replica.permanentEntries();
+    long entries = provableEntries(replica);
     try {
       if (request.key().length > 0
           && replica.stored().entriesOf(request.key(), entries, 1).isEmpty()) {
@@ -191,9 +192,17 @@ final class ChunkProver {
   private static boolean mayAnswer(PublishedReplica replica, Prove request) {
     if (replica.hasUnresolvedTail()) {
       // The chunk has no final root yet, but its committed values are permanent.
-      return request.key().length > 0 && replica.committed() > 0;
+      return request.key().length > 0 && provableEntries(replica) > 0;
     }
     return replica.canServeWithoutOwner() && (replica.isClosed() || !request.isClosed());
+  }
+
+  private static long provableEntries(PublishedReplica replica) {
+    if (!replica.hasUnresolvedTail()) {
+      return replica.permanentEntries();
+    }
+    long upTo = CommittedPrefix.of(replica.replica(), replica.log(), replica.committed()).upTo();
+    return replica.isSealed() ? Math.min(upTo, replica.seal()) : upTo;
   }
 
   private LeafHashes leavesOf(PublishedReplica replica) {
