@@ -1,5 +1,8 @@
 package dev.ringo.node.bulk;
 
+import java.io.InputStream;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -403,5 +406,27 @@ final class ExportCommandTest {
     assertThat(stopped.err()).contains("a gap", "--" + flag);
     assertThat(export(file, "--" + flag).code()).isZero();
     assertThat(Files.readString(file)).hasLineCount(2);
+  }
+
+  /** Enough values of one key for several groups of staged files. */
+  @Test
+  void everyFileOfAnInterruptedExportHasARecordThatUndoesIt() throws IOException {
+    Path out = directory.resolve("out");
+    try (StateFile state = new StateFile(Optional.of(directory.resolve("state")))) {
+      state.write(Map.of("domain", "d"));
+      DirectoryTarget interrupted = new DirectoryTarget(out, false, state);
+      interrupted.resume(Map.of(), List.of());
+      for (int i = 0; i < 600; i++) {
+        byte[] key = Entries.utf8("k");
+        interrupted.add(new Entry(key, Entries.id("k"), key, 0, InputStream.nullInputStream()));
+      }
+      assertThat(files(out)).hasSize(600).containsKeys("k", "k#300");
+
+      List<Map<?, ?>> saved = state.read();
+      try (DirectoryTarget resumed = new DirectoryTarget(out, false, state)) {
+        resumed.resume(saved.get(0), saved.subList(1, saved.size()));
+      }
+    }
+    assertThat(out).isEmptyDirectory();
   }
 }
