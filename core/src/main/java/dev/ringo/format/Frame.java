@@ -1,5 +1,6 @@
 package dev.ringo.format;
 
+import java.util.zip.CRC32C;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -105,7 +106,16 @@ public final class Frame {
 
   /** Returns a frame that is not user data: with {@link #SKIP}, and without id and key. */
   public static byte[] control(int flags, byte[] value) {
-    return encode(new EntryId(0), SKIP | flags, new byte[0], value);
+    // Metadata frames are part of user entries, which other replicas can repair.
+    EntryId id = (flags & METADATA) == 0 ? controlId(value) : new EntryId(0);
+    return encode(id, SKIP | flags, new byte[0], value);
+  }
+
+  /** Returns the id of a control frame: a second checksum, for {@link FrameCorrection}. */
+  static EntryId controlId(byte[] value) {
+    CRC32C crc = new CRC32C();
+    crc.update(value);
+    return new EntryId(crc.getValue());
   }
 
   /** Returns the bytes of a frame before its value. */

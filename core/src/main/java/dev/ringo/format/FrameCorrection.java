@@ -9,9 +9,9 @@ import java.util.Optional;
  * Single-byte error correction for frames: the CRC identifies the wrong byte and its correct value.
  * Only for frames that are not user data, because other replicas have different ones.
  *
- * <p>Worse damage may look like one wrong byte by chance: with a probability of 2^-32 for each byte
- * and each value of it, so once in some 70,000 frames of 250 bytes. So this is only for data that
- * no other replica can provide.
+ * <p>Wider damage looks like one wrong byte once in some 70,000 frames of 250 bytes. So a
+ * correction counts only if an independent checksum, the CRC-32C in the frame's id, confirms it.
+ * Frames of earlier releases have the id 0, and their values are never changed.
  */
 public final class FrameCorrection {
 
@@ -50,7 +50,17 @@ public final class FrameCorrection {
         correctBody(bytes.clone(), (int) length - Frame.MAGIC_BYTES, candidates);
       }
     }
+    candidates.removeIf(candidate -> !isConfirmed(candidate, bytes));
     return candidates.size() == 1 ? Optional.of(candidates.get(0)) : Optional.empty();
+  }
+
+  private static boolean isConfirmed(byte[] candidate, byte[] damaged) {
+    Frame frame = Frame.at(candidate, 0);
+    int from = Frame.BODY_OFFSET;
+    int to = candidate.length - Frame.MAGIC_BYTES;
+    return frame.id().value() == 0
+        ? Arrays.equals(candidate, from, to, damaged, from, to)
+        : frame.key().length == 0 && frame.id().equals(Frame.controlId(frame.value()));
   }
 
   /** Returns the next offset after an irreparable frame where another frame may begin. */

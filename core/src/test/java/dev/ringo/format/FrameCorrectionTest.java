@@ -1,5 +1,6 @@
 package dev.ringo.format;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
@@ -13,7 +14,7 @@ final class FrameCorrectionTest {
     byte[] value = new byte[random.nextInt(300)];
     random.nextBytes(key);
     random.nextBytes(value);
-    return Frame.encode(new EntryId(0), flags, key, value);
+    return flags == 0 ? Frame.encode(new EntryId(0), 0, key, value) : Frame.control(flags, value);
   }
 
   /** Damages every byte of the frame, with a random value. */
@@ -30,9 +31,23 @@ final class FrameCorrectionTest {
     }
   }
 
-  /** Two wrong bytes may look like a single one, but in less than one of 10,000 frames. */
   @Test
-  void multiByteDamageIsRarelyMiscorrected() {
+  void damageWithTheCrcOfOneWrongByteIsNotCorrected() {
+    byte[] value = new byte[100];
+    byte[] legacy = Frame.encode(new EntryId(0), Frame.SKIP | Frame.TRAILER, new byte[0], value);
+    for (byte[] frame : List.of(Frame.control(Frame.TRAILER, value), legacy)) {
+      // Adding the generator polynomial does not change a CRC-32.
+      byte[] polynomial = {0x41, 0x06, 0x71, (byte) 0xdb, 0x01};
+      System.arraycopy(polynomial, 0, frame, 50, polynomial.length);
+      assertThat(Frame.at(frame, 0).isIntact()).isTrue();
+      frame[70] ^= 1;
+
+      assertThat(FrameCorrection.of(frame)).isEmpty();
+    }
+  }
+
+  @Test
+  void multiByteDamageIsNotMiscorrected() {
     int wrong = 0;
     for (int seed = 0; seed < 5_000; seed++) {
       Random random = new Random(seed);
@@ -45,7 +60,7 @@ final class FrameCorrectionTest {
       byte[] found = FrameCorrection.of(damaged).orElse(whole);
       wrong += Arrays.equals(found, whole) ? 0 : 1;
     }
-    assertThat(wrong).isLessThanOrEqualTo(2);
+    assertThat(wrong).isZero();
   }
 
   @Test

@@ -45,6 +45,7 @@ final class CommitLog implements AutoCloseable {
   private static final int MAX_RELEASED_FILES = 32;
 
   private final Path root;
+  private final HighWaterMarks marks;
   private final long limit;
   private final Executor checkpointer;
   private final List<Segment> segments;
@@ -57,8 +58,9 @@ final class CommitLog implements AutoCloseable {
   private int releasedFiles;
 
   private CommitLog(
-      Path root, long limit, Executor checkpointer, List<Segment> segments, long generation) {
+      Path root, HighWaterMarks marks, long limit, Executor checkpointer, List<Segment> segments, long generation) {
     this.root = root;
+    this.marks = marks;
     this.limit = limit;
     this.checkpointer = checkpointer;
     this.segments = segments;
@@ -66,8 +68,8 @@ final class CommitLog implements AutoCloseable {
   }
 
   /** Replays missing records into the data files, then opens the log. */
-  static CommitLog open(Path root, long limit, Executor checkpointer) throws IOException {
-    Redo.run(root);
+  static CommitLog open(Path root, HighWaterMarks marks, long limit, Executor checkpointer) throws IOException {
+    Redo.run(root, marks);
     Segment first = new Segment(openSegment(root, 0));
     Segment second = new Segment(openSegment(root, 1));
     Disk.forceDirectory(root);
@@ -81,7 +83,7 @@ final class CommitLog implements AutoCloseable {
     // Above any generation of which an interrupted start may have left incomplete records.
     long last = Math.max(firstGeneration, secondGeneration);
     long generation = Math.max(last + 1, System.currentTimeMillis() << 10);
-    return new CommitLog(root, limit, checkpointer, segments, generation);
+    return new CommitLog(root, marks, limit, checkpointer, segments, generation);
   }
 
   static FileChannel openSegment(Path root, int number) throws IOException {
@@ -202,7 +204,8 @@ final class CommitLog implements AutoCloseable {
     }
   }
 
-  private static void forceAll(Set<DataFile> files) {
+  /** Syncs data files and then their marks, which outlast the records. */
+  private void forceAll(Set<DataFile> files) {
     for (DataFile file : files) {
       try {
         file.force();
@@ -210,6 +213,7 @@ final class CommitLog implements AutoCloseable {
         throw new CompletionException(e);
       }
     }
+    marks.sync();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.ringo.journal;
 
+import dev.ringo.format.file.HighWaterMark;
 import dev.ringo.format.file.Deletion;
 import dev.ringo.format.file.Disk;
 import dev.ringo.format.file.EventReader;
@@ -38,6 +39,7 @@ final class DataFile {
   private final Path directory;
   private final String persistenceId;
   private final boolean mayTruncate;
+  private final HighWaterMarks marks;
 
   /** Held during an fsync, so that the file is not closed meanwhile. */
   private final Object syncLock = new Object();
@@ -71,7 +73,8 @@ final class DataFile {
    * @param mayTruncate whether an incomplete trailing event is a torn write from a crash rather
    *     than corruption
    */
-  DataFile(Path root, String persistenceId, boolean mayTruncate) {
+  DataFile(Path root, String persistenceId, boolean mayTruncate, HighWaterMarks marks) {
+    this.marks = marks;
     this.directory = root.resolve(DirectoryName.of(persistenceId));
     this.persistenceId = persistenceId;
     this.mayTruncate = mayTruncate;
@@ -120,6 +123,16 @@ final class DataFile {
     return hasDamagedEnds;
   }
 
+  /** Whether the file is shorter or older than it was when it was last synced. */
+  synchronized boolean isRolledBack() {
+    return exists() && isBelowMark(end);
+  }
+
+  private boolean isBelowMark(long offset) {
+    HighWaterMark found = new HighWaterMark(id, offset);
+    return marks.of(directoryName()).filter(mark -> mark.isAfter(found)).isPresent();
+  }
+
   /** Reads the file at the first call, to find its end and its highest sequence number. */
   synchronized void recover() throws IOException {
     syncRename();
@@ -145,7 +158,7 @@ final class DataFile {
     if ((isDamaged || id == 0) && correct(file, id == 0 ? 0 : recoveryOffset(), file.size())) {
       isDamaged = scan(file);
     }
-    if (validEnd < end && mayTruncate) {
+    if (validEnd < end && mayTruncate && !isBelowMark(validEnd)) {
       LOG.warn(
           "{}: truncating {} bytes of an incomplete event at the end of the file",
           path(),
@@ -157,6 +170,14 @@ final class DataFile {
       LOG.warn("{} is damaged", path());
     }
     hasDamagedEnds = id == 0 || validEnd < end;
+    HighWaterMark found = new HighWaterMark(id, validEnd);
+    if (!marks.of(directoryName()).equals(Optional.of(found))) {
+      if (mayTruncate) {
+        // An earlier process may have left these events in the page cache only.
+        file.force(false);
+      }
+      marks.raise(directoryName(), found);
+    }
   }
 
   /** Corrects single-byte errors; returns whether there were any. */
@@ -242,9 +263,11 @@ final class DataFile {
     Disk.forceDirectory(directory.toAbsolutePath().getParent());
     id = fresh;
     end = HEADER_BYTES;
+    marks.raise(directoryName(), new HighWaterMark(id, end));
+    marks.save();
   }
 
-  static long freshId() {
+  private static long freshId() {
     return ThreadLocalRandom.current().nextLong() | 1;
   }
 
@@ -322,6 +345,8 @@ final class DataFile {
     if (isRenameUnsynced) {
       Disk.forceDirectory(directory);
       isRenameUnsynced = false;
+      marks.raise(directoryName(), new HighWaterMark(id, end));
+      marks.save();
     }
   }
 
@@ -331,6 +356,7 @@ final class DataFile {
     synchronized (this) {
       try {
         step.run();
+        marks.remove(directoryName());
       } finally {
         recovered = false;
         isRenameUnsynced = false;
@@ -354,7 +380,7 @@ final class DataFile {
   /** Syncs the written data to the disk. Writes may continue meanwhile. */
   void force() throws IOException {
     synchronized (syncLock) {
-      long upTo = end;
+      HighWaterMark upTo;
       FileChannel written;
       synchronized (this) {
         if (syncFailed) {
@@ -364,12 +390,14 @@ final class DataFile {
         if (!dirty) {
           return;
         }
+        upTo = new HighWaterMark(id, end);
         dirty = false;
         written = channel();
       }
       try {
         written.force(false);
-        synced = upTo;
+        synced = upTo.end();
+        marks.raise(directoryName(), upTo);
       } catch (IOException e) {
         synchronized (this) {
           dirty = true;
@@ -423,7 +451,7 @@ final class DataFile {
 
   private synchronized void replace(Compaction compaction, FileChannel file) throws IOException {
     Path fresh = directory.resolve(NAME + Disk.TEMP_SUFFIX);
-    long freshId = freshId();
+    long freshId = id == 0 ? freshId() : HighWaterMark.successorOf(id);
     Disk.write(
         fresh,
         out -> {
@@ -435,6 +463,7 @@ final class DataFile {
     id = freshId;
     end = freshEnd;
     hasDamagedEnds = false;
-    Disk.forceDirectory(directory);
+    isRenameUnsynced = true;
+    syncRename();
   }
 }

@@ -89,9 +89,28 @@ public final class FileJournal extends AsyncWriteJournal {
               DataFile file = files.of(persistenceId);
               // Synced here so that the committer does not delay other files' writes.
               files.force(file);
+              files.marks().save();
               return file.end();
             })
         .thenCompose(end -> files.release(persistenceId).thenApply(done -> end));
+  }
+
+  /** Makes a persistent actor's events survive a power failure, whatever the fsync mode. Blocks. */
+  public static void makeDurable(ClassicActorSystemProvider system, String persistenceId)
+      throws IOException {
+    JournalFiles files = JournalFiles.get(system);
+    Optional<DataFile> file = files.inUse(persistenceId);
+    if (file.isPresent() && !files.hasCommitLog()) {
+      files.force(file.get());
+      files.marks().save();
+    }
+  }
+
+  /** Whether a persistent actor that has recovered had a file earlier, and has none now. */
+  public static boolean isMissing(ClassicActorSystemProvider system, String persistenceId) {
+    JournalFiles files = JournalFiles.get(system);
+    DataFile file = files.of(persistenceId);
+    return !file.exists() && files.marks().of(file.directoryName()).isPresent();
   }
 
   /** Returns the number of data files that were used and not {@link #release released} since. */
@@ -352,7 +371,10 @@ public final class FileJournal extends AsyncWriteJournal {
           data.recover();
           files.committer().run(() -> {}).join();
           // Checked here, as Akka replays nothing if there seem to be no events after a snapshot.
-          if (data.hasDamagedEnds()) {
+          if (data.isRolledBack()) {
+            throw new LostEventsException(
+                data.path() + " is shorter or older than it was: acknowledged events are missing");
+          } else if (data.hasDamagedEnds()) {
             // Without the id in the first frame, the commit log cannot add the events that it has.
             throw lost(data, data.id() == 0 ? DataFile.HEADER_BYTES : data.end());
           }

@@ -56,6 +56,7 @@ final class JournalFiles implements Extension, AutoCloseable {
   private final Path root;
   private final boolean mayTruncate;
   private final JournalLock lock;
+  private final HighWaterMarks marks;
   private final ScheduledExecutorService checkpointer =
       Executors.newSingleThreadScheduledExecutor(
           task -> new Thread(task, "ringo-journal-checkpoint"));
@@ -69,6 +70,7 @@ final class JournalFiles implements Extension, AutoCloseable {
   JournalFiles(JournalSettings settings) {
     root = settings.directory();
     lock = lock(root);
+    marks = new HighWaterMarks(root);
     try {
       deleteTempFiles(root, Redo.DEFERRED_PREFIX);
       try (Stream<Path> found = Files.list(root)) {
@@ -90,7 +92,7 @@ final class JournalFiles implements Extension, AutoCloseable {
         // Recover now, while an incomplete event is known to be a torn write. Later it would look
         // like corruption.
         for (String persistenceId : persistenceIds()) {
-          files.computeIfAbsent(persistenceId, id -> new DataFile(root, id, true)).recover();
+          files.computeIfAbsent(persistenceId, id -> new DataFile(root, id, true, marks)).recover();
         }
       }
       InfoFile.write(root, Map.of("fsync", nameOf(settings.fsync())));
@@ -156,9 +158,9 @@ final class JournalFiles implements Extension, AutoCloseable {
 
   private Optional<CommitLog> openLog(JournalSettings settings) throws IOException {
     if (settings.fsync() == Fsync.ALWAYS) {
-      return Optional.of(CommitLog.open(root, settings.commitLogBytes(), checkpointer));
+      return Optional.of(CommitLog.open(root, marks, settings.commitLogBytes(), checkpointer));
     }
-    Redo.run(root);
+    Redo.run(root, marks);
     for (int i = 0; i < 2; i++) {
       // The log will not contain later writes, so replaying it on a later start would truncate
       // them.
@@ -180,7 +182,7 @@ final class JournalFiles implements Extension, AutoCloseable {
   }
 
   DataFile of(String persistenceId) {
-    return files.computeIfAbsent(persistenceId, id -> new DataFile(root, id, mayTruncate));
+    return files.computeIfAbsent(persistenceId, id -> new DataFile(root, id, mayTruncate, marks));
   }
 
   /** Returns a file if it is in use. Unlike {@link #of}, this allocates no state. */
@@ -251,6 +253,15 @@ final class JournalFiles implements Extension, AutoCloseable {
         LOG.error("could not sync {}: {}", file.path(), e.toString());
       }
     }
+    marks.save();
+  }
+
+  boolean hasCommitLog() {
+    return log.isPresent();
+  }
+
+  HighWaterMarks marks() {
+    return marks;
   }
 
   /** Syncs a file. Without a log, first rewrites what a failed fsync may have lost. */
@@ -274,6 +285,7 @@ final class JournalFiles implements Extension, AutoCloseable {
         LOG.error("could not sync {}: {}", file.path(), e.toString());
       }
     }
+    marks.sync();
     try (lock) {
       if (log.isPresent()) {
         log.get().close();

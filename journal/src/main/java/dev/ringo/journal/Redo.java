@@ -1,5 +1,6 @@
 package dev.ringo.journal;
 
+import dev.ringo.format.file.HighWaterMark;
 import dev.ringo.format.file.Disk;
 import dev.ringo.format.file.EventReader;
 import java.io.IOException;
@@ -42,6 +43,9 @@ final class Redo implements AutoCloseable {
     /** The highest offset written, including failed writes that were partly overwritten. */
     long farthest;
 
+    /** The end of the last record of this file or of a successor; null if there is none. */
+    HighWaterMark logged;
+
     Target(Path file, long id) {
       this.file = file;
       this.id = id;
@@ -78,8 +82,8 @@ final class Redo implements AutoCloseable {
     return root.resolve("commit-" + number);
   }
 
-  /** Replays deferred records, then both log segments, oldest first. */
-  static void run(Path root) throws IOException {
+  /** Replays deferred records, then both log segments, oldest first, and raises the marks. */
+  static void run(Path root, HighWaterMarks marks) throws IOException {
     try (Redo redo = new Redo(root, false)) {
       for (String name : deferred(root)) {
         redo.attempt(name, () -> complete(root.resolve(name)));
@@ -89,6 +93,13 @@ final class Redo implements AutoCloseable {
       for (String name : redo.failed) {
         redo.defer(name);
       }
+      redo.targets.forEach(
+          (name, target) -> {
+            if (target.logged != null && !redo.failed.contains(name)) {
+              marks.raise(name, target.logged);
+            }
+          });
+      marks.sync();
     }
   }
 
@@ -242,6 +253,11 @@ final class Redo implements AutoCloseable {
 
   private void write(LogRecord record) throws IOException {
     Target target = target(record.name());
+    HighWaterMark logged =
+        new HighWaterMark(record.id(), record.offset() + record.bytes().remaining());
+    if (target != null && logged.isAfter(new HighWaterMark(target.id, 0))) {
+      target.logged = logged;
+    }
     if (target == null || target.id != record.id()) {
       // The data file was replaced since, and the new one has all events to keep.
       return;

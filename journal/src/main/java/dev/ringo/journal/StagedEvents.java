@@ -1,5 +1,7 @@
 package dev.ringo.journal;
 
+import java.util.concurrent.ThreadLocalRandom;
+import dev.ringo.format.file.HighWaterMark;
 import akka.actor.ClassicActorSystemProvider;
 import akka.persistence.PersistentRepr;
 import dev.ringo.format.file.Deletion;
@@ -28,7 +30,7 @@ public final class StagedEvents {
   private final EventConverter converter;
   private final String persistenceId;
   private final DataFile data;
-  private final long id = DataFile.freshId();
+  private final long id;
   private final String writer = UUID.randomUUID().toString();
   private final Path path;
 
@@ -50,8 +52,10 @@ public final class StagedEvents {
     this.converter = new EventConverter(system.classicSystem());
     this.persistenceId = persistenceId;
     this.data = files.of(persistenceId);
+    this.id = HighWaterMark.successorOf(data.id());
+    String attempt = Long.toHexString(ThreadLocalRandom.current().nextLong());
     this.path =
-        data.path().resolveSibling(DataFile.NAME + "-" + Long.toHexString(id) + Disk.TEMP_SUFFIX);
+        data.path().resolveSibling(DataFile.NAME + "-" + attempt + Disk.TEMP_SUFFIX);
   }
 
   /** Writes the next event. After a failure, only {@link #discard} may be called. */

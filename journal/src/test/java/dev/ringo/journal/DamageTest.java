@@ -44,10 +44,12 @@ final class DamageTest {
     byte[] whole = Files.readAllBytes(data);
     List<Long> ends = WrittenEvents.read(data).stream().map(Found::end).toList();
 
+    // A crash tears only events that were not synced, which have no mark.
+    Files.delete(directory.resolve(HighWaterMarks.NAME));
     Files.write(data, Arrays.copyOf(whole, DataFile.HEADER_BYTES));
     for (int length = DataFile.HEADER_BYTES; length <= whole.length; length++) {
       writeOver(data, Arrays.copyOf(whole, length));
-      DataFile file = new DataFile(directory, WrittenEvents.ID, true);
+      DataFile file = new DataFile(directory, WrittenEvents.ID, true, new HighWaterMarks(directory));
       file.recover();
 
       long cut = length;

@@ -38,7 +38,7 @@ final class DataFileRepairTest {
 
   private DataFile recovered(byte[] bytes, boolean mayTruncate) throws IOException {
     Files.write(WrittenEvents.dataIn(directory), bytes);
-    DataFile file = new DataFile(directory, WrittenEvents.ID, mayTruncate);
+    DataFile file = new DataFile(directory, WrittenEvents.ID, mayTruncate, new HighWaterMarks(directory));
     file.recover();
     return file;
   }

@@ -87,7 +87,7 @@ final class ErasureTest {
 
   @Test
   void aStartDeletesUnfinishedFilesOfTheJournalAndNoOthers() throws IOException {
-    Path replica = new DataFile(directory, WrittenEvents.ID, false).path().getParent();
+    Path replica = new DataFile(directory, WrittenEvents.ID, false, new HighWaterMarks(directory)).path().getParent();
     Path quarantined = directory.resolve(FileJournal.QUARANTINE_PREFIX + "copy");
     for (Path each : List.of(replica, quarantined)) {
       Files.createFile(Files.createDirectory(each).resolve(DataFile.NAME));
@@ -112,7 +112,7 @@ final class ErasureTest {
     }
     byte[] before = Files.readAllBytes(data);
     List<ErasedRange> offsets = Erasure.find(data, before.length, ErasureTest::isErased);
-    DataFile file = new DataFile(directory, WrittenEvents.ID, false);
+    DataFile file = new DataFile(directory, WrittenEvents.ID, false, new HighWaterMarks(directory));
     file.recover();
     long id = file.id();
     file.erase(id, offsets);
@@ -124,7 +124,7 @@ final class ErasureTest {
       Files.write(data, torn);
       Erasure.writeIntentFile(data, id, offsets);
 
-      new DataFile(directory, WrittenEvents.ID, false).recover();
+      new DataFile(directory, WrittenEvents.ID, false, new HighWaterMarks(directory)).recover();
 
       assertThat(Files.readAllBytes(data)).isEqualTo(after);
     }
@@ -137,7 +137,7 @@ final class ErasureTest {
     try (JournalFiles files = new JournalFiles(WrittenEvents.settings(directory, Fsync.NEVER))) {
       write(files);
     }
-    DataFile file = new DataFile(directory, WrittenEvents.ID, false);
+    DataFile file = new DataFile(directory, WrittenEvents.ID, false, new HighWaterMarks(directory));
     file.recover();
     List<ErasedRange> offsets = Erasure.find(data, file.end(), ErasureTest::isErased);
     byte[] torn = Files.readAllBytes(data);
@@ -153,7 +153,7 @@ final class ErasureTest {
     try (JournalFiles files = new JournalFiles(WrittenEvents.settings(directory, Fsync.NEVER))) {
       write(files);
     }
-    DataFile file = new DataFile(directory, WrittenEvents.ID, false);
+    DataFile file = new DataFile(directory, WrittenEvents.ID, false, new HighWaterMarks(directory));
     file.recover();
     Path data = file.path();
     Erasure.writeIntentFile(data, file.id(), Erasure.find(data, file.end(), ErasureTest::isErased));
@@ -166,7 +166,7 @@ final class ErasureTest {
     Path list = withUnfinishedErasure().path().resolveSibling(Erasure.NAME);
     Files.write(list, new byte[100]);
 
-    DataFile file = new DataFile(directory, WrittenEvents.ID, false);
+    DataFile file = new DataFile(directory, WrittenEvents.ID, false, new HighWaterMarks(directory));
     file.recover();
 
     assertThat(list).doesNotExist();

@@ -90,7 +90,7 @@ final class PersistenceIdsTest {
     Files.createSymbolicLink(data, data.getFileName());
     assertIsFound();
     assertThat(EventReader.existsIn(replica)).isTrue();
-    DataFile file = new DataFile(directory, WrittenEvents.ID, false);
+    DataFile file = new DataFile(directory, WrittenEvents.ID, false, new HighWaterMarks(directory));
     assertThat(file.mayHaveEvents()).isTrue();
     assertThatThrownBy(file::recover).isInstanceOf(IOException.class);
 

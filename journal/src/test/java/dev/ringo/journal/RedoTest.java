@@ -52,7 +52,7 @@ final class RedoTest {
 
     for (byte[] left : List.of(Arrays.copyOf(whole, DataFile.HEADER_BYTES), garbage)) {
       Files.write(data, left);
-      Redo.run(directory);
+      Redo.run(directory, new HighWaterMarks(directory));
       assertThat(Files.readAllBytes(data)).isEqualTo(whole);
     }
   }
@@ -66,7 +66,7 @@ final class RedoTest {
 
     int onDisk = whole.length - (int) JournalSettings.MIN_COMMIT_LOG / 2;
     Files.write(data, Arrays.copyOf(whole, onDisk));
-    Redo.run(directory);
+    Redo.run(directory, new HighWaterMarks(directory));
     assertThat(Files.readAllBytes(data)).isEqualTo(whole);
   }
 
@@ -75,11 +75,11 @@ final class RedoTest {
     written(10);
     Path data = WrittenEvents.dataIn(directory);
     Files.delete(data);
-    DataFile fresh = new DataFile(directory, WrittenEvents.ID, false);
+    DataFile fresh = new DataFile(directory, WrittenEvents.ID, false, new HighWaterMarks(directory));
     fresh.create();
     byte[] first = Files.readAllBytes(data);
 
-    Redo.run(directory);
+    Redo.run(directory, new HighWaterMarks(directory));
     assertThat(Files.readAllBytes(data)).isEqualTo(first);
   }
 
@@ -94,7 +94,7 @@ final class RedoTest {
     damaged[damaged.length / 2] ^= 1;
     Files.write(log, damaged);
 
-    Redo.run(directory);
+    Redo.run(directory, new HighWaterMarks(directory));
     assertThat(Files.readAllBytes(data)).isEqualTo(whole);
   }
 
@@ -108,7 +108,7 @@ final class RedoTest {
     for (int length = 0; length < whole.length; length += 97) {
       Files.write(log, Arrays.copyOf(whole, length));
       Files.write(data, first);
-      Redo.run(directory);
+      Redo.run(directory, new HighWaterMarks(directory));
 
       List<WrittenEvents.Found> found = WrittenEvents.read(data);
       for (int i = 0; i < found.size(); i++) {
@@ -116,14 +116,14 @@ final class RedoTest {
       }
     }
     Files.write(log, whole);
-    Redo.run(directory);
+    Redo.run(directory, new HighWaterMarks(directory));
     assertThat(WrittenEvents.read(data)).hasSize(50);
   }
 
   /** A write that failed is in the older log, which must not be read without the newer one. */
   @Test
   void aWriteThatFailedStaysOverwritten() throws IOException {
-    DataFile file = new DataFile(directory, WrittenEvents.ID, false);
+    DataFile file = new DataFile(directory, WrittenEvents.ID, false, new HighWaterMarks(directory));
     file.create();
     try (CommitLog log = openLog()) {
       log.append(List.of(record(file, (int) JournalSettings.MIN_COMMIT_LOG)));
@@ -133,7 +133,7 @@ final class RedoTest {
     }
     for (int start = 0; start < 3; start++) {
       byte[] whole = Files.readAllBytes(file.path());
-      Redo.run(directory);
+      Redo.run(directory, new HighWaterMarks(directory));
       assertThat(file.path()).hasBinaryContent(whole);
       try (CommitLog log = openLog()) {
         write(log, file);
@@ -143,21 +143,21 @@ final class RedoTest {
 
   @Test
   void aWriteThatFailedStaysOverwrittenWhileTheLogIsCleared() throws IOException {
-    DataFile file = new DataFile(directory, WrittenEvents.ID, false);
+    DataFile file = new DataFile(directory, WrittenEvents.ID, false, new HighWaterMarks(directory));
     file.create();
     try (CommitLog log = openLog()) {
       log.append(List.of(record(file, (int) JournalSettings.MIN_COMMIT_LOG)));
       write(log, file);
       byte[] whole = Files.readAllBytes(file.path());
       log.clear(1).join();
-      Redo.run(directory);
+      Redo.run(directory, new HighWaterMarks(directory));
       assertThat(file.path()).hasBinaryContent(whole);
     }
   }
 
   @Test
   void bothSegmentsAreEmptiedDespiteConcurrentSwitches() throws IOException {
-    DataFile file = new DataFile(directory, WrittenEvents.ID, false);
+    DataFile file = new DataFile(directory, WrittenEvents.ID, false, new HighWaterMarks(directory));
     file.create();
     int half = (int) JournalSettings.MIN_COMMIT_LOG;
     try (CommitLog log = openLog();
@@ -178,7 +178,7 @@ final class RedoTest {
   }
 
   private CommitLog openLog() throws IOException {
-    return CommitLog.open(directory, JournalSettings.MIN_COMMIT_LOG, Runnable::run);
+    return CommitLog.open(directory, new HighWaterMarks(directory), JournalSettings.MIN_COMMIT_LOG, Runnable::run);
   }
 
   private static void write(CommitLog log, DataFile file) throws IOException {
@@ -239,7 +239,7 @@ final class RedoTest {
       }
     }
     Files.move(away, data, StandardCopyOption.REPLACE_EXISTING);
-    DataFile file = new DataFile(directory, WrittenEvents.ID, false);
+    DataFile file = new DataFile(directory, WrittenEvents.ID, false, new HighWaterMarks(directory));
     file.recover();
     assertThat(file.highest()).isEqualTo(50);
     assertThat(data).hasBinaryContent(whole);
@@ -264,7 +264,7 @@ final class RedoTest {
     Map<Path, byte[]> expected = new HashMap<>();
     List<CommitRecord> records = new ArrayList<>();
     for (int i = 0; i < 1000; i++) {
-      DataFile file = new DataFile(directory, "id" + i, false);
+      DataFile file = new DataFile(directory, "id" + i, false, new HighWaterMarks(directory));
       file.create();
       file.close();
       byte[] header = Files.readAllBytes(file.path());
@@ -284,7 +284,7 @@ final class RedoTest {
     long usual = process.getMaxFileDescriptorCount();
     limitOpenFiles(900);
     try {
-      Redo.run(directory);
+      Redo.run(directory, new HighWaterMarks(directory));
     } finally {
       limitOpenFiles(usual);
     }

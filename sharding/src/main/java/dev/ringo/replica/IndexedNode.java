@@ -1,5 +1,7 @@
 package dev.ringo.replica;
 
+import dev.ringo.journal.FileJournal;
+import java.io.IOException;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.journal.EntryFile;
@@ -13,6 +15,9 @@ interface IndexedNode {
 
   /** Returns a new reader of a chunk's data file, without I/O; empty on a node without a disk. */
   Optional<EntryFile> dataFile(ChunkId chunk);
+
+  /** Syncs a chunk's data file if necessary, so that a power failure cannot move its entries. */
+  void makeDurable(ChunkId chunk) throws IOException;
 
   boolean isDeleted(DomainName domain);
 
@@ -39,6 +44,13 @@ interface IndexedNode {
         return store.onDisk()
             ? Optional.of(EntryFile.of(system, Replica.persistenceIdOf(chunk).id()))
             : Optional.empty();
+      }
+
+      @Override
+      public void makeDurable(ChunkId chunk) throws IOException {
+        if (store.onDisk()) {
+          FileJournal.makeDurable(system, Replica.persistenceIdOf(chunk).id());
+        }
       }
 
       @Override

@@ -58,12 +58,12 @@ public final class PromiseLedger
   /** The ledger could not be read; recovery is retried. */
   record Unreadable(Throwable failure) implements LedgerReply {}
 
-  /** Thrown if some events are only in a snapshot, and there is no snapshot. */
-  private static final class SnapshotLostException extends IllegalStateException {
+  /** Thrown if the data file is missing, or the snapshot that replaced some of its events. */
+  private static final class FileLostException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
-    SnapshotLostException() {
-      super("the snapshots of " + ID + " are lost, and with them events before them");
+    FileLostException(String message) {
+      super(message);
     }
   }
 
@@ -118,7 +118,7 @@ public final class PromiseLedger
 
   /** Whether a failure means that data is lost, so that it cannot be read later either. */
   static boolean isLost(Throwable failure) {
-    return failure instanceof SnapshotLostException || LostEventsException.isDamage(failure);
+    return failure instanceof FileLostException || LostEventsException.isDamage(failure);
   }
 
   @Override
@@ -233,7 +233,13 @@ public final class PromiseLedger
   private void onRecovered(Promises promises) {
     isRecovered = true;
     boolean isComplete = hasSnapshot || replayed == lastSequenceNumber(context);
-    owner.tell(
-        isComplete ? new Loaded(promises.facts()) : new Unreadable(new SnapshotLostException()));
+    if (!isComplete) {
+      String problem = "the snapshots of " + ID + " are lost, and with them events before them";
+      owner.tell(new Unreadable(new FileLostException(problem)));
+    } else if (FileJournal.isMissing(context.getSystem(), ID)) {
+      owner.tell(new Unreadable(new FileLostException("the data file of " + ID + " is lost")));
+    } else {
+      owner.tell(new Loaded(promises.facts()));
+    }
   }
 }

@@ -1,5 +1,6 @@
 package dev.ringo.replica;
 
+import java.io.IOException;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.storage.log.KeyScan;
 import dev.ringo.storage.log.StoredLog;
@@ -188,11 +189,12 @@ final class ReplicaIndexer {
     StoredLog log = replica.get().stored();
     try {
       if (current.scan().advance(log, STEP_BYTES, current.writer()::add)) {
+        node.makeDurable(chunk);
         current.writer().finish(current.scan().hasUnlistedEntries());
         build = Optional.empty();
         return true;
       }
-    } catch (RuntimeException e) {
+    } catch (IOException | RuntimeException e) {
       LOG.info("The replica of {} cannot be indexed now: {}", chunk, e.toString());
       failed.add(chunk);
       abandon(chunk, now);

@@ -64,6 +64,7 @@ class KeyIndexTest {
   private final AtomicLong memory = new AtomicLong();
   private boolean onDisk = true;
   private boolean hasSpace = true;
+  private boolean canSync = true;
   private boolean isDeleted;
   private boolean isErasing;
   private KeyIndexWriter index;
@@ -80,6 +81,13 @@ class KeyIndexTest {
         @Override
         public Optional<EntryFile> dataFile(ChunkId chunk) {
           return Optional.of(new EntryFile(pathOf(chunk), openFiles)).filter(any -> onDisk);
+        }
+
+        @Override
+        public void makeDurable(ChunkId chunk) throws IOException {
+          if (!canSync) {
+            throw new IOException("fsync failed");
+          }
         }
 
         @Override
@@ -195,6 +203,18 @@ class KeyIndexTest {
     return found.stream()
         .map(frame -> new String(Frame.at(frame, 0).value(), StandardCharsets.ISO_8859_1))
         .toList();
+  }
+
+  @Test
+  void aReplicaIsIndexedOnlyOnceAPowerFailureCannotMoveItsEntries() throws IOException {
+    canSync = false;
+    publish(0, 1, entry("a", "1"));
+    runFor(30);
+    assertThat(covered()).isEmpty();
+
+    canSync = true;
+    runFor(120);
+    assertThat(covered()).containsExactly(0);
   }
 
   private List<Path> indexFilesWith(String text) throws IOException {
