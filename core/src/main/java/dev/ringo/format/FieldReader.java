@@ -65,6 +65,11 @@ public class FieldReader {
     return take(length());
   }
 
+  /** Reads an optional last number; 0 if no bytes are left. */
+  public final long suffix() {
+    return buffer.hasRemaining() ? buffer.getLong() : 0;
+  }
+
   /** Reads all bytes that are left. */
   public final byte[] raw() {
     return take(buffer.remaining());

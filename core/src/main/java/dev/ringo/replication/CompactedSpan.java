@@ -1,5 +1,6 @@
 package dev.ringo.replication;
 
+import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
 import java.nio.ByteBuffer;
@@ -14,8 +15,9 @@ import java.util.List;
  *     entries were overwritten or deleted by then
  * @param newestSecond the maximum timestamp of all entries up to that index, including omitted ones
  * @param entries the remaining entries, in the order of their indexes
+ * @param droppedUpTo the index of the newest tombstone that a compaction has dropped; 0 if unknown
  */
-public record CompactedSpan(long completeFrom, long newestSecond, List<LiveEntry> entries) {
+public record CompactedSpan(long completeFrom, long newestSecond, List<LiveEntry> entries, long droppedUpTo) {
 
   /** An entry, as complete frames, and its index. */
   public record LiveEntry(long index, byte[] entry) {}
@@ -24,6 +26,11 @@ public record CompactedSpan(long completeFrom, long newestSecond, List<LiveEntry
 
   public CompactedSpan {
     entries = List.copyOf(entries);
+  }
+
+  /** Creates the span of a log that has dropped no tombstones. */
+  public CompactedSpan(long completeFrom, long newestSecond, List<LiveEntry> entries) {
+    this(completeFrom, newestSecond, entries, 0);
   }
 
   /** Returns the size of an entry in a compacted batch. */
@@ -36,7 +43,10 @@ public record CompactedSpan(long completeFrom, long newestSecond, List<LiveEntry
     int bytes = HEADER_BYTES + entries.stream().mapToInt(live -> bytesOf(live.entry())).sum();
     ByteBuffer value = ByteBuffer.allocate(bytes).putLong(completeFrom).putLong(newestSecond);
     entries.forEach(live -> value.putLong(live.index()).put(live.entry()));
-    byte[] frame = Frame.control(Frame.COMPACTED, value.array());
+    // Earlier releases ignore the key.
+    byte[] key =
+        droppedUpTo == 0 ? new byte[0] : ByteBuffer.allocate(Long.BYTES).putLong(droppedUpTo).array();
+    byte[] frame = Frame.encode(new EntryId(0), Frame.SKIP | Frame.COMPACTED, key, value.array());
     return new Batch(epoch, first, Math.toIntExact(last - first + 1), Batch.Kind.COMPACTED, frame);
   }
 
@@ -46,7 +56,9 @@ public record CompactedSpan(long completeFrom, long newestSecond, List<LiveEntry
    * @throws dev.ringo.format.DamagedEntryException if its CRC is wrong
    */
   public static CompactedSpan of(Batch batch) {
-    byte[] value = Frame.at(batch.bytes(), 0).value();
+    Frame frame = Frame.at(batch.bytes(), 0);
+    long droppedUpTo = frame.key().length == 0 ? 0 : ByteBuffer.wrap(frame.key()).getLong();
+    byte[] value = frame.value();
     ByteBuffer in = ByteBuffer.wrap(value);
     long completeFrom = in.getLong();
     long newestSecond = in.getLong();
@@ -59,7 +71,7 @@ public record CompactedSpan(long completeFrom, long newestSecond, List<LiveEntry
       in.get(entry);
       entries.add(new LiveEntry(index, entry));
     }
-    return new CompactedSpan(completeFrom, newestSecond, entries);
+    return new CompactedSpan(completeFrom, newestSecond, entries, droppedUpTo);
   }
 
   /** Returns the part of the span between two indexes, both included. */
@@ -67,6 +79,7 @@ public record CompactedSpan(long completeFrom, long newestSecond, List<LiveEntry
     return new CompactedSpan(
         completeFrom,
         newestSecond,
-        entries.stream().filter(live -> live.index() >= from && live.index() <= to).toList());
+        entries.stream().filter(live -> live.index() >= from && live.index() <= to).toList(),
+        droppedUpTo);
   }
 }

@@ -72,7 +72,7 @@ final class Election {
 
   /**
    * Whether the log of a replica that granted, and another log, have diverged: the other log lacks
-   * the replica's last forced recovery, or the replica lacks that of the other log and has later
+   * the replica's committed entries or last forced recovery, or the replica lacks that of the other log and has later
    * epochs.
    *
    * @param logForced the last forced recovery in the other log
@@ -80,7 +80,8 @@ final class Election {
   boolean haveDiverged(ReplicaId replica, EpochRuns log, LogPosition logForced) {
     EpochRuns own = of(replica).log();
     boolean hasLaterEpoch = own.lastPosition().epoch().compareTo(logForced.epoch()) > 0;
-    return !log.holds(of(replica).forced()) || (hasLaterEpoch && !own.holds(logForced));
+    boolean lacksCommitted = log.commonWith(own) < Math.min(of(replica).committed(), own.last());
+    return lacksCommitted || !log.holds(of(replica).forced()) || (hasLaterEpoch && !own.holds(logForced));
   }
 
   private boolean haveDiverged(ReplicaId replica, Grant other) {

@@ -291,7 +291,7 @@ abstract class OwnershipState {
    * holds all committed entries, unless a forced recovery forgot a replica that had more, or that
    * replica continued after one.
    *
-   * @param forced the last forced recovery in the other log
+   * @param forced the last forced recovery in the other log, or {@link ReplicaSetAt#protectedIn}
    */
   public boolean isContained(EpochRuns other, LogPosition forced) {
     long common = log.commonWith(other);

@@ -47,8 +47,16 @@ public class ReplicaLog {
   public record Claimed(ReplicaId replica, Epoch epoch, ChunkInfo info, ReplicaSetAt replicaSet)
       implements Event {}
 
-  /** A truncation of the log after {@code keep}, followed by these batches. */
-  public record Appended(long keep, List<Batch> batches) implements Event {
+  /**
+   * A truncation of the log after {@code keep}, followed by these batches.
+   *
+   * @param committed an index up to which the resulting log is committed; 0 if none is known
+   */
+  public record Appended(long keep, List<Batch> batches, long committed) implements Event {
+    public Appended(long keep, List<Batch> batches) {
+      this(keep, batches, 0);
+    }
+
 
     public Appended {
       batches = List.copyOf(batches);
@@ -91,6 +99,10 @@ public class ReplicaLog {
   private Epoch promised = Epoch.NONE;
   private EpochRuns log = EpochRuns.EMPTY;
   private long committed;
+
+  /** The highest commit index in the events. It trails the owner's, so reads do not use it. */
+  private long persistedCommitted;
+
   private long ownerCommitIndex;
   private long heldByAll;
   private ChunkEnd end = ChunkEnd.NONE;
@@ -119,7 +131,7 @@ public class ReplicaLog {
     replicaSet.addAll(snapshot.replicaSet());
   }
 
-  /** Restores the commit index that this replica knew for the same log before its passivation. */
+  /** Restores the commit index that this replica knew for the same log before its actor stopped. */
   public void restoreCommitted(long index) {
     committed = Math.max(committed, index);
   }
@@ -170,6 +182,51 @@ public class ReplicaLog {
     return committed;
   }
 
+  /**
+   * Returns the index up to which this replica has ever known its log to be committed. An owner's
+   * log can lack these entries only if the replicas that elected it have lost data unknowingly.
+   */
+  public long everCommitted() {
+    return Math.max(committed, persistedCommitted);
+  }
+
+  /**
+   * Returns the event that persists the commit index of an append without entries; empty unless a
+   * replica lags, so that a single rolled-back directory could hide the commit from an election.
+   */
+  public Optional<Event> commitEvent(Append append) {
+    long index = committedBy(append);
+    boolean isNeeded =
+        append.batches().isEmpty()
+            && follows(append)
+            && log.holds(append.end())
+            && !end.isSealed()
+            && index > Math.max(everCommitted(), append.heldByAll());
+    return isNeeded ? Optional.of(new Appended(log.last(), List.of(), index)) : Optional.empty();
+  }
+
+  private static long committedBy(Append append) {
+    return Math.min(append.end().index(), append.committed());
+  }
+
+  /** What has to happen to a replica that its owner drops. */
+  public enum Disposal {
+    /** It is deleted, after any entries that the owner lacks were quarantined. */
+    DELETE,
+    /** It has committed entries that the owner lacks, and reports them to have them merged. */
+    MERGE_FIRST,
+    /** It has such entries, and belongs to a table, whose logs cannot be merged. */
+    QUARANTINE
+  }
+
+  /** Decides on a drop by an owner that has this replica's entries up to an index. */
+  public Disposal disposal(long storedUpTo) {
+    if (everCommitted() <= storedUpTo) {
+      return Disposal.DELETE;
+    }
+    return info.isTable() ? Disposal.QUARANTINE : Disposal.MERGE_FIRST;
+  }
+
   /** Returns the owner's commit index, as last received. Not persisted. */
   public long ownerCommitIndex() {
     return ownerCommitIndex;
@@ -210,7 +267,7 @@ public class ReplicaLog {
   /** Returns the reply to a claim whose event is persisted. */
   public ClaimReply reply(Claim claim) {
     return exists() && claim.epoch().equals(promised)
-        ? new Granted(promised, claim.round(), log, replicaSet(), committed, end)
+        ? new Granted(promised, claim.round(), log, replicaSet(), everCommitted(), end)
         : new ClaimRefused(claim.epoch(), promised);
   }
 
@@ -238,7 +295,7 @@ public class ReplicaLog {
     if (fresh.isEmpty()) {
       return Optional.empty();
     }
-    long protectedIndex = Math.max(committed, replicaSet().forcedIn(log).index());
+    long protectedIndex = Math.max(everCommitted(), replicaSet().forcedIn(log).index());
     if (keep < protectedIndex) {
       throw new IllegalStateException(
           "an append would truncate entries that may be acknowledged, up to "
@@ -246,7 +303,7 @@ public class ReplicaLog {
               + ": "
               + append);
     }
-    return Optional.of(new Appended(keep, fresh));
+    return Optional.of(new Appended(keep, fresh, committedBy(append)));
   }
 
   /** Returns how many entries at the start of a batch the log already has. */
@@ -333,6 +390,9 @@ public class ReplicaLog {
   }
 
   private void apply(Appended appended) {
+    // An earlier release may have truncated committed entries.
+    persistedCommitted =
+        Math.max(Math.min(persistedCommitted, appended.keep()), appended.committed());
     log = log.upTo(appended.keep());
     end = end.upTo(appended.keep());
     while (replicaSet.size() > 1 && replicaSet.getFirst().position().index() > appended.keep()) {

@@ -202,7 +202,8 @@ public final class Replicator {
       }
       match = retainedIndex;
       granted = grant;
-      reportedCommitted = grant.committed();
+      // A restarted replica serves reads only after an owner has sent the commit index again.
+      reportedCommitted = claim.round() == 0 ? grant.committed() : 0;
       effects.granted(grant);
       if (confirmedRound < round) {
         effects.confirm(new Confirm(claim.epoch(), round));
@@ -319,6 +320,10 @@ public final class Replicator {
         || batches.get(batches.size() - 1).last() < next) {
       return;
     }
+    if (batches.stream().anyMatch(this::omitsNeededTombstones)) {
+      effects.gone();
+      return;
+    }
     fetching = false;
     List<Batch> fresh = new ArrayList<>();
     for (Batch batch : batches) {
@@ -327,6 +332,16 @@ public final class Replicator {
       }
     }
     send(fresh);
+  }
+
+  /**
+   * Whether a batch would leave deleted keys in the replica. Tombstones are dropped only when all
+   * replicas have them, so this replica was rolled back. A learner has no older values.
+   */
+  private boolean omitsNeededTombstones(Batch batch) {
+    return batch.kind() == Batch.Kind.COMPACTED
+        && claim.replicaSet().replicas().contains(claim.replica())
+        && CompactedSpan.of(batch).droppedUpTo() >= next;
   }
 
   /** Whether a reply belongs to a transfer that this replicator is waiting for. */

@@ -313,7 +313,7 @@ final class OwnedChunk extends Replicators {
       reportedNanos = System.nanoTime();
     }
     if (service.mayDrop(ask)) {
-      drop(ask.replica());
+      drop(ask.replica(), !ownership.isContained(ask.log(), ask.forced()));
     }
     // The replica may follow another owner.
     if (ask.mustClose() && isServing()) {
@@ -384,12 +384,19 @@ final class OwnedChunk extends Replicators {
 
   @Override
   public void drop(ReplicaId replica) {
+    drop(replica, false);
+  }
+
+  private void drop(ReplicaId replica, boolean isMerged) {
+    ReplicaHost.DropReplica.Remaining remaining =
+        new ReplicaHost.DropReplica.Remaining(
+            ownership.log(), ownership.holding(ownership.committed()), isMerged);
     chunk
         .view()
         .tell(
             replica.node(),
             ReplicaHost.NAME,
-            new ReplicaHost.DropReplica(replica, id, ownership.epoch()));
+            new ReplicaHost.DropReplica(replica, id, ownership.epoch(), Optional.of(remaining)));
   }
 
   @Override

@@ -336,7 +336,7 @@ final class ReconcileScheduler {
         replica.replica(),
         replica.promised(),
         replica.entries().entries() == 0 ? EpochRuns.EMPTY : replica.log(),
-        replica.replicaSetAt().forcedIn(replica.log()),
+        replica.replicaSetAt().protectedIn(replica.log(), replica.info().isTable() ? 0 : replica.committed()),
         mustClose(chunk, replica));
   }
 }

@@ -93,7 +93,16 @@ final class ReturnedReplicas implements DivergentLogMerge.Effects {
     if (!chunk.ownership().tracked().contains(report.replica()) && !isReviewed(report)) {
       return false;
     }
-    return merge.mayDrop(report.replica(), report.promised(), report.log(), report.forced());
+    boolean mayDrop =
+        merge.mayDrop(report.replica(), report.promised(), report.log(), report.forced());
+    if (mayDrop && !chunk.ownership().isContained(report.log(), report.forced())) {
+      LOG.warn(
+          "Merged the divergent log of {} into chunk {} of {}",
+          report.replica(),
+          chunk.info().number(),
+          chunk.info().domain());
+    }
+    return mayDrop;
   }
 
   /** Whether all nodes have suspended the erasures that the replica's entries may have survived. */

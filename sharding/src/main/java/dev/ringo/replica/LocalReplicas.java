@@ -1,5 +1,7 @@
 package dev.ringo.replica;
 
+import dev.ringo.replication.EpochRuns;
+import dev.ringo.replica.ReplicaHost.DropReplica.Remaining;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -57,6 +59,7 @@ final class LocalReplicas {
   private final ActorRef<Replica.Dropping> onDropping;
   private final TableSettings settings;
   private final StoreHealth health;
+  private final DropCheck dropCheck;
   private final ReplicaInventory inventory = new ReplicaInventory();
   private final ActivationQueue activations = new ActivationQueue();
   private final IdleReplicas idle;
@@ -88,6 +91,7 @@ final class LocalReplicas {
     this.isRetired = isRetired;
     onRecovered = Step.onMessage(context, Replica.Recovered.class, this::handleRecovered);
     onDropping = Step.onMessage(context, Replica.Dropping.class, this::handleDropping);
+    dropCheck = new DropCheck(context.getSystem(), node.published());
     health = StoreHealth.get(context.getSystem());
     settings = TableSettings.from(context.getSystem().settings().config().getConfig("ringo.table"));
     Config store = context.getSystem().settings().config().getConfig("ringo.store");
@@ -381,8 +385,23 @@ final class LocalReplicas {
   /** Drops a replica that its owner has removed from all replica sets. */
   void drop(ReplicaHost.DropReplica command) {
     PublishedReplica replica = node.published().get(command.chunk());
-    if (replica != null && replica.replica().equals(command.replica())) {
-      tell(command.chunk(), new Replica.Drop(command.epoch(), false, onDropping));
+    if (replica == null || !replica.replica().equals(command.replica())) {
+      return;
+    }
+    Optional<Remaining> remaining = command.remaining().filter(any -> node.store().onDisk());
+    Optional<EpochRuns> log = remaining.filter(others -> !others.merged()).map(Remaining::log);
+    Runnable drop =
+        () -> {
+          PublishedReplica current = node.published().get(command.chunk());
+          if (current != null && current.replica().equals(command.replica())) {
+            tell(command.chunk(), new Replica.Drop(command.epoch(), false, log, onDropping));
+          }
+        };
+    if (remaining.isPresent() && DropCheck.isNeeded(replica, remaining.get())) {
+      ActorRef<ReplicaHost.Command> host = context.getSelf();
+      dropCheck.start(command.chunk(), remaining.get(), () -> host.tell(new Step(drop)));
+    } else {
+      drop.run();
     }
   }
 

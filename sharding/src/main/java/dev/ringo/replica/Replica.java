@@ -1,5 +1,6 @@
 package dev.ringo.replica;
 
+import dev.ringo.replication.EpochRuns;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -105,9 +106,17 @@ public final class Replica extends ReplicaActor<ReplicaState> {
     INSTANCE
   }
 
-  /** Permanently stops this replica, unless it follows a higher epoch. */
-  public record Drop(Epoch epoch, boolean keepsFiles, ActorRef<Dropping> replyTo)
-      implements Command {}
+  /**
+   * Permanently stops this replica, unless it follows a higher epoch.
+   *
+   * @param ownerLog empty if the entries that the owner lacks were merged, or are not needed
+   */
+  public record Drop(Epoch epoch, boolean keepsFiles, Optional<EpochRuns> ownerLog, ActorRef<Dropping> replyTo)
+      implements Command {
+    public Drop(Epoch epoch, boolean keepsFiles, ActorRef<Dropping> replyTo) {
+      this(epoch, keepsFiles, Optional.empty(), replyTo);
+    }
+  }
 
   /** The replica is stopping, and its files have to be erased or quarantined after that. */
   public record Dropping(ChunkInfo chunk, ReplicaId replica, Epoch promised, boolean keepsFiles) {}
@@ -314,7 +323,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
 
   /** Does not reply while an index file with erased keys is being written; the sender retries. */
   private Effect<PersistedEvent, ReplicaState> onAwaitAppends(AwaitAppends request) {
-    return hasIndexErasedKeys
+    return hasIndexErasedKeys || isSavingTail()
         ? Effect().none()
         : Effect().none().thenRun(state -> receiver.cancelForErasure(request.replyTo()));
   }
@@ -322,7 +331,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   @Override
   Event withoutErased(ReplicaState state, Event event) {
     return event instanceof Appended appended
-        ? new Appended(appended.keep(), erasedKeys.without(state.log().info(), appended.batches()))
+        ? new Appended(appended.keep(), erasedKeys.without(state.log().info(), appended.batches()), appended.committed())
         : event;
   }
 

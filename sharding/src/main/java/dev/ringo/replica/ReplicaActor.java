@@ -1,5 +1,7 @@
 package dev.ringo.replica;
 
+import akka.actor.typed.ActorRef;
+import dev.ringo.replication.ReplicaLog.Disposal;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.PreRestart;
 import akka.actor.typed.SupervisorStrategy;
@@ -52,6 +54,7 @@ abstract class ReplicaActor<S extends StoredReplicaState>
   final NodeResources node;
   final ChunkId chunk;
   private final DataTransport transport;
+  private final TailQuarantine tails;
   private final Consumer<Boolean> onUnreadable;
 
   /**
@@ -68,6 +71,7 @@ abstract class ReplicaActor<S extends StoredReplicaState>
         SupervisorStrategy.restartWithBackoff(Duration.ofMillis(200), Duration.ofSeconds(10), 0.2));
     this.context = context;
     this.transport = DataTransport.get(context.getSystem());
+    this.tails = new TailQuarantine(context.getSystem());
     this.node = node;
     this.chunk = chunk;
     this.onUnreadable = onUnreadable;
@@ -164,15 +168,32 @@ abstract class ReplicaActor<S extends StoredReplicaState>
       return Effect().none();
     } else if (event.isPresent() && mustWait(state, command, event.get())) {
       return Effect().none();
+    } else if (event.isPresent() && !mayDiscard(state, ((Appended) event.get()).keep(), command)) {
+      return Effect().none();
     }
+    boolean persistsCommit = event.isEmpty() && node.store().onDisk() && !node.limit().isFull();
     return persist(
-        event,
+        persistsCommit ? state.log().commitEvent(command.append()) : event,
         after -> {
           Protocol.AppendReply reply = after.log().reply(command.append(), node.limit().isFull());
           publish(after);
           transport.tell(command.replyTo(), new AppendReply(reply));
           onAppended(after);
         });
+  }
+
+  /** Whether the entries after an index may go. If not yet, the command is repeated later. */
+  private boolean mayDiscard(S state, long keep, Command command) {
+    if (keep >= state.log().log().last() || !node.store().onDisk()) {
+      return true;
+    }
+    ActorRef<Command> self = context.getSelf();
+    return tails.ensureSaved(state.published(), keep, () -> self.tell(command));
+  }
+
+  /** Whether entries are being copied to a file that an erasure would not find yet. */
+  final boolean isSavingTail() {
+    return tails.isSaving();
   }
 
   /** Returns the event with any entries erased in the meantime replaced by placeholders. */
@@ -212,6 +233,16 @@ abstract class ReplicaActor<S extends StoredReplicaState>
     if (!state.log().mayBeDroppedBy(command.epoch())) {
       return Effect().none();
     }
+    long storedUpTo = command.ownerLog().map(state.log().log()::commonWith).orElse(Long.MAX_VALUE);
+    Disposal disposal = state.log().disposal(storedUpTo);
+    if (disposal == Disposal.MERGE_FIRST && state.entries().entries() > 0) {
+      // The node's next report then tells the owner.
+      state.log().restoreCommitted(state.log().everCommitted());
+      publish(state);
+      return Effect().none();
+    } else if (disposal == Disposal.DELETE && !mayDiscard(state, storedUpTo, command)) {
+      return Effect().none();
+    }
     state.release();
     command
         .replyTo()
@@ -220,7 +251,7 @@ abstract class ReplicaActor<S extends StoredReplicaState>
                 state.log().info(),
                 state.log().self(),
                 state.log().promised(),
-                command.keepsFiles()));
+                command.keepsFiles() || disposal == Disposal.QUARANTINE));
     return Effect().stop();
   }
 

@@ -1,5 +1,6 @@
 package dev.ringo.replica;
 
+import dev.ringo.replication.EpochRuns;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
@@ -63,8 +64,30 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
   public record ClaimReplica(Protocol.Claim claim, ActorRef<Replica.ClaimReply> replyTo)
       implements Command {}
 
-  /** Drops a replica that the owner of an epoch has removed from all replica sets. */
-  public record DropReplica(ReplicaId replica, ChunkId chunk, Epoch epoch) implements Command {}
+  /**
+   * Drops a replica that the owner of an epoch has removed from all replica sets.
+   *
+   * @param remaining empty if the entries are not needed, or the owner runs an earlier release
+   */
+  public record DropReplica(
+      ReplicaId replica, ChunkId chunk, Epoch epoch, Optional<Remaining> remaining)
+      implements Command {
+
+    /**
+     * The owner's log, and the replicas that have all its committed entries.
+     *
+     * @param merged whether the dropped replica's other entries were merged
+     */
+    public record Remaining(EpochRuns log, List<ReplicaId> holders, boolean merged) {}
+
+    public DropReplica {
+      remaining = Objects.requireNonNullElse(remaining, Optional.empty());
+    }
+
+    public DropReplica(ReplicaId replica, ChunkId chunk, Epoch epoch) {
+      this(replica, chunk, epoch, Optional.empty());
+    }
+  }
 
   /**
    * Asks for the replicas on this node in the order of their chunks' ids.

@@ -1,5 +1,7 @@
 package dev.ringo.format.codec;
 
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import static java.lang.invoke.MethodType.methodType;
 
 import dev.ringo.format.BlobRef;
@@ -255,6 +257,21 @@ public final class BinaryCodec<T> {
   /** Reads a value from the bytes of {@link #encode}. */
   public T read(byte[] bytes) {
     return read(WireReader.of(bytes));
+  }
+
+  /**
+   * Encodes a value followed by a number, unless that is 0. This extends a stored format
+   * compatibly, as earlier releases ignore trailing bytes. See {@link WireReader#suffix}.
+   */
+  public byte[] encodeWithSuffix(T value, long suffix) {
+    byte[] bytes = encode(value);
+    return suffix == 0
+        ? bytes
+        : ByteBuffer.allocate(bytes.length + Long.BYTES)
+            .order(ByteOrder.LITTLE_ENDIAN)
+            .put(bytes)
+            .putLong(suffix)
+            .array();
   }
 
   /** Writes the number of values, and then the values. */

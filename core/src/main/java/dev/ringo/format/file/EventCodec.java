@@ -1,5 +1,6 @@
 package dev.ringo.format.file;
 
+import dev.ringo.format.codec.WireReader;
 import dev.ringo.format.codec.BinaryCodec;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Epoch;
@@ -33,7 +34,7 @@ public final class EventCodec {
   public static byte[] rest(Event event) {
     if (event instanceof Appended appended) {
       List<Header> headers = appended.batches().stream().map(Header::of).toList();
-      return BinaryCodec.of(Headers.class).encode(new Headers(appended.keep(), headers));
+      return BinaryCodec.of(Headers.class).encodeWithSuffix(new Headers(appended.keep(), headers), appended.committed());
     }
     return event instanceof Claimed claimed
         ? BinaryCodec.of(Claimed.class).encode(claimed)
@@ -76,10 +77,12 @@ public final class EventCodec {
     } else if (!manifest.equals(APPENDED)) {
       throw new IllegalArgumentException("unknown replica event manifest: " + manifest);
     }
-    Headers headers = BinaryCodec.of(Headers.class).read(rest);
+    WireReader in = WireReader.of(rest);
+    Headers headers = BinaryCodec.of(Headers.class).read(in);
     ByteBuffer remaining = ByteBuffer.wrap(entries);
     return new Appended(
         headers.keep(),
-        headers.batches().stream().map(header -> header.withNext(remaining)).toList());
+        headers.batches().stream().map(header -> header.withNext(remaining)).toList(),
+        in.suffix());
   }
 }

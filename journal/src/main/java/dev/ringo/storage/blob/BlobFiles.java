@@ -394,7 +394,7 @@ public final class BlobFiles {
     String chunk = directory.getFileName().toString().substring(ChunkId.DIRECTORY_PREFIX.length());
     try (DirectoryStream<Path> quarantined =
         Files.newDirectoryStream(
-            directory.getParent(), FileJournal.QUARANTINE_PREFIX + chunk + ".*")) {
+            directory.getParent(), FileJournal.QUARANTINE_PREFIX + chunk + ".*[0-9]")) {
       return quarantined.iterator().hasNext();
     }
   }

@@ -15,9 +15,10 @@ import java.util.Optional;
  * @param replicaSets replica sets up to that index, without those that no replica needs
  * @param completeFrom index by which every omitted entry was overwritten or deleted
  * @param newestSecond maximum timestamp of the entries up to that index
+ * @param droppedUpTo index of the newest dropped tombstone
  */
 record CatchUpOrder(
-    TableEntry[] sorted, List<Batch> replicaSets, long completeFrom, long newestSecond) {
+    TableEntry[] sorted, List<Batch> replicaSets, long completeFrom, long newestSecond, long droppedUpTo) {
 
   /** Maximum number of indexes that a batch can span. */
   private static final long MAX_SPAN = 1 << 30;
@@ -43,7 +44,7 @@ record CatchUpOrder(
       }
       entries.add(new CompactedSpan.LiveEntry(entry.version(), entry.frames()));
     }
-    return new CompactedSpan(completeFrom, newestSecond, entries)
+    return new CompactedSpan(completeFrom, newestSecond, entries, droppedUpTo)
         .batch(runs.epochAt(from), from, last);
   }
 }

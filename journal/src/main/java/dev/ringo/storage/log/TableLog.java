@@ -41,6 +41,9 @@ public final class TableLog implements LocalLog {
   private long settled;
   private long horizon;
 
+  /** The newest tombstone that this log or its source has dropped. All replicas once had it. */
+  private long droppedUpTo;
+
   /** Size of the map at the compaction point. Its entries stay until the next compaction. */
   private long compactedBytes;
 
@@ -68,6 +71,7 @@ public final class TableLog implements LocalLog {
     compactedTo = other.compactedTo;
     settled = other.settled;
     horizon = other.horizon;
+    droppedUpTo = other.droppedUpTo;
     compactedBytes = other.compactedBytes;
     replicaSets = other.replicaSets;
     orders = other.orders;
@@ -137,6 +141,7 @@ public final class TableLog implements LocalLog {
       // The ids of the omitted entries are not known.
       ids = ids.withForgotten(batch.last(), span.newestSecond());
       settled = Math.max(settled, span.completeFrom());
+      droppedUpTo = Math.max(droppedUpTo, span.droppedUpTo());
       horizon = Math.max(horizon, span.completeFrom());
     }
     TableEntry.of(batch).forEach(this::add);
@@ -215,6 +220,7 @@ public final class TableLog implements LocalLog {
     LiveMap.Compacted remaining = map.compact(upTo, Math.min(heldByAll, compactedTo));
     next.map = remaining.map();
     next.horizon = Math.max(horizon, remaining.newestDropped());
+    next.droppedUpTo = Math.max(droppedUpTo, remaining.newestDropped());
     next.compactedTo = upTo;
     next.settled = Math.max(settled, upTo);
     next.replicaSets = neededAbove(replicaSetsUpTo(upTo), heldByAll);
@@ -311,7 +317,8 @@ public final class TableLog implements LocalLog {
         entries.toArray(new TableEntry[0]),
         replicaSetsUpTo(upTo),
         Math.max(settled, upTo),
-        ids.secondBefore(upTo + 1));
+        ids.secondBefore(upTo + 1),
+        droppedUpTo);
   }
 
   /** Returns the known identities of entries from an index on, {@code max} at most. */
@@ -334,7 +341,8 @@ public final class TableLog implements LocalLog {
         replicaSets,
         map.entriesAt(compactedTo),
         tail.batches(),
-        ids);
+        ids,
+        droppedUpTo);
   }
 
   /** The parts of a log, for a snapshot. */
@@ -345,7 +353,8 @@ public final class TableLog implements LocalLog {
       List<Batch> replicaSets,
       List<TableEntry> entries,
       List<Batch> tail,
-      EntryIds ids) {
+      EntryIds ids,
+      long droppedUpTo) {
 
     public TableLog log() {
       TableLog log = new TableLog(1);
@@ -363,6 +372,7 @@ public final class TableLog implements LocalLog {
       log.horizon = horizon;
       log.replicaSets = replicaSets;
       log.ids = ids;
+      log.droppedUpTo = droppedUpTo;
       return log;
     }
   }

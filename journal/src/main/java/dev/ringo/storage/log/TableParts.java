@@ -77,7 +77,7 @@ final class TableParts implements Iterator<byte[]> {
   public byte[] next() {
     if (!isHeaderWritten) {
       isHeaderWritten = true;
-      return BinaryCodec.of(Header.class).encode(Header.of(snapshot));
+      return BinaryCodec.of(Header.class).encodeWithSuffix(Header.of(snapshot), snapshot.entries().droppedUpTo());
     }
     if (entries.hasNext()) {
       return part(
@@ -107,7 +107,8 @@ final class TableParts implements Iterator<byte[]> {
   }
 
   static TableSnapshot join(Iterator<byte[]> parts) {
-    Header header = BinaryCodec.of(Header.class).read(parts.next());
+    WireReader first = WireReader.of(parts.next());
+    Header header = BinaryCodec.of(Header.class).read(first);
     List<TableEntry> entries = new ArrayList<>();
     List<Batch> tail = new ArrayList<>();
     List<Identity> ids = new ArrayList<>();
@@ -133,6 +134,7 @@ final class TableParts implements Iterator<byte[]> {
             header.replicaSets(),
             entries,
             tail,
-            EntryIds.of(header.maxIds(), header.forgottenIndex(), header.forgottenSecond(), ids)));
+            EntryIds.of(header.maxIds(), header.forgottenIndex(), header.forgottenSecond(), ids),
+            first.suffix()));
   }
 }

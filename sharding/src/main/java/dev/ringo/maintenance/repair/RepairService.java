@@ -1,5 +1,8 @@
 package dev.ringo.maintenance.repair;
 
+import dev.ringo.catalog.Catalog;
+import dev.ringo.journal.FileJournal;
+import dev.ringo.replica.TailQuarantine;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.typed.Cluster;
@@ -13,6 +16,7 @@ import java.time.Duration;
 public final class RepairService {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+  private static final Duration CLEANUP_INTERVAL = Duration.ofHours(1);
 
   private RepairService() {}
 
@@ -27,6 +31,11 @@ public final class RepairService {
         .ifPresent(node -> StoreBean.register(system, node, replicas));
     Repairer repairer = new Repairer(system, replicas, host);
     BackgroundTask.repeat(system, "ringo-repairer", POLL_INTERVAL, repairer::repair);
+    BackgroundTask.repeat(
+        system,
+        "ringo-tail-cleaner",
+        CLEANUP_INTERVAL,
+        () -> TailQuarantine.deleteRemoved(FileJournal.directory(system), Catalog.get(system)::isRemoved));
     Scrubber.start(system, replicas, replicas.blobs(), scrub, host);
   }
 }

@@ -1,5 +1,6 @@
 package dev.ringo.maintenance.repair;
 
+import dev.ringo.ring.NodeId;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.cluster.ClusterView;
@@ -57,6 +58,7 @@ final class Repairer {
   /** The backoff at which a failed repair is logged. A restarting node is back by then. */
   private static final Duration WARN_AT_BACKOFF = Duration.ofSeconds(8);
 
+  private static final Duration FIND_TIMEOUT = Duration.ofSeconds(2);
   private static final int MAX_WARNINGS = 10;
 
   /**
@@ -176,7 +178,26 @@ final class Repairer {
     List<ReplicaId> sources = new ArrayList<>(repair.replica().replicas().members());
     sources.remove(repair.replica().replica());
     Collections.shuffle(sources);
-    return sources.stream().anyMatch(source -> fetch(repair, source));
+    if (sources.stream().anyMatch(source -> fetch(repair, source))) {
+      return true;
+    }
+    // A replica that was removed from the set is kept while it has the only intact copy.
+    Set<NodeId> others = new HashSet<>(view.membership().reachable());
+    others.remove(repair.replica().replica().node());
+    sources.forEach(source -> others.remove(source.node()));
+    return others.stream()
+        .flatMap(node -> replicaOn(node, repair.replica().info().id()).stream())
+        .anyMatch(source -> fetch(repair, source));
+  }
+
+  private Optional<ReplicaId> replicaOn(NodeId node, ChunkId chunk) {
+    return view.<ReplicaHost.Command, ReplicaHost.FindReplicaReply>await(
+            node,
+            ReplicaHost.NAME,
+            replyTo -> new ReplicaHost.FindReplica(chunk, 0, Optional.empty(), replyTo),
+            FIND_TIMEOUT)
+        .filter(reply -> reply.answer().found().isPresent())
+        .map(reply -> reply.answer().replica());
   }
 
   private boolean fetch(Repair repair, ReplicaId source) {

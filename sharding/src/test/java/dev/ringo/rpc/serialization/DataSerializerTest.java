@@ -126,7 +126,8 @@ final class DataSerializerTest {
             List.of(batch),
             List.of(TableEntry.of(3, frame)),
             List.of(new Batch(epoch, 5, 1, Batch.Kind.DATA, frame)),
-            ids);
+            ids,
+            0);
     ReplicaLog.Snapshot promises =
         new ReplicaLog.Snapshot(
             replica, partition, epoch, log, 4, ChunkEnd.NONE, false, List.of(replicas));

@@ -126,7 +126,8 @@ final class GoldenSamples {
             List.of(batches.get(2)),
             List.of(TableEntry.of(3, FRAME)),
             List.of(BATCH),
-            EntryIds.of(7, 8, 9, List.of(IDENTITY)));
+            EntryIds.of(7, 8, 9, List.of(IDENTITY)),
+            0);
     samples.put("table-snapshot", new TableSnapshot(state(partition, false), content));
     return samples;
   }

@@ -1,0 +1,194 @@
+package dev.ringo.replica;
+
+import akka.actor.typed.ActorSystem;
+import dev.ringo.format.EntryScan;
+import dev.ringo.format.file.ChunkFile;
+import dev.ringo.format.file.Disk;
+import dev.ringo.format.file.EventCodec;
+import dev.ringo.format.file.InfoFile;
+import dev.ringo.format.file.Serialized;
+import dev.ringo.format.file.Trailer;
+import dev.ringo.journal.FileJournal;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.LogPosition;
+import dev.ringo.replication.ReplicaLog.Appended;
+import dev.ringo.replication.ReplicaLog.Claimed;
+import dev.ringo.storage.log.ReplicaEventSerializer;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import dev.ringo.format.file.EventReader;
+import dev.ringo.replication.ReplicaLog.Event;
+
+/**
+ * Saves the user entries that a replica is about to discard, like MongoDB's rollback files. They
+ * were normally never acknowledged, but a replica cannot know that of its last entries if another
+ * node's directory was rolled back. They are stored as a quarantined replica of their own, where
+ * erasures find them. An instance is confined to the replica's actor.
+ */
+public final class TailQuarantine {
+
+  private static final Logger LOG = LoggerFactory.getLogger(TailQuarantine.class);
+
+  /** Ends the name of a tail's directory, unless it has to keep its chunk's blobs. */
+  private static final String SUFFIX = "-tail";
+
+  private record Tail(long keep, LogPosition last) {}
+
+  private final ActorSystem<?> system;
+  private Optional<Tail> current = Optional.empty();
+  private CompletableFuture<Boolean> saved = CompletableFuture.completedFuture(false);
+
+  TailQuarantine(ActorSystem<?> system) {
+    this.system = system;
+  }
+
+  boolean isSaving() {
+    return !saved.isDone();
+  }
+
+  /**
+   * Returns whether the entries after an index are saved. If not, saves them in the background, and
+   * runs {@code onSaved} on any thread if that succeeds.
+   */
+  boolean ensureSaved(PublishedReplica replica, long keep, Runnable onSaved) {
+    Optional<Tail> tail = Optional.of(new Tail(keep, replica.log().lastPosition()));
+    if (isSaving()) {
+      return false;
+    } else if (current.equals(tail) && saved.join()) {
+      return true;
+    }
+    CompletableFuture<Boolean> result = new CompletableFuture<>();
+    current = tail;
+    saved = result;
+    system
+        .dispatchers()
+        .lookup(NodeStore.BLOB_DISPATCHER)
+        .execute(
+            () -> {
+              try {
+                save(replica, keep);
+                result.complete(true);
+                onSaved.run();
+              } catch (IOException | RuntimeException e) {
+                LOG.warn("Could not save the tail of {}: {}", replica.info().id(), e.toString());
+                result.complete(false);
+              }
+            });
+    return false;
+  }
+
+  private void save(PublishedReplica replica, long keep) throws IOException {
+    List<Batch> tail = userEntriesAfter(replica, keep);
+    if (tail.isEmpty()) {
+      return;
+    }
+    Path root = FileJournal.directory(system);
+    String suffix = tail.stream().anyMatch(TailQuarantine::hasBlob) ? "" : SUFFIX;
+    String name =
+        FileJournal.QUARANTINE_PREFIX + replica.info().id() + "." + System.currentTimeMillis() + suffix;
+    Path directory = Files.createDirectory(root.resolve(name));
+    try {
+      InfoFile.write(directory, Map.of("persistenceId", replica.info().id().directoryName()));
+      Disk.write(directory.resolve(EventReader.DATA_FILE), file -> write(file, replica, tail));
+      Disk.forceDirectory(directory);
+      Disk.forceDirectory(root);
+    } catch (IOException e) {
+      delete(directory);
+      throw e;
+    }
+    StoreHealth.get(system).quarantined();
+    LOG.warn(
+        "Saved {} entries of {} that the other replicas lack as {}. They were not acknowledged,"
+            + " unless another node has lost data: see docs/run/damaged-data.md",
+        tail.get(tail.size() - 1).last(),
+        replica.info().domain(),
+        name);
+  }
+
+  /** Returns the readable entries, numbered from 1. Owners limit the size of uncommitted ones. */
+  private List<Batch> userEntriesAfter(PublishedReplica replica, long keep) {
+    List<Batch> tail = new ArrayList<>();
+    long first = 1;
+    long last = replica.log().last();
+    for (long next = keep + 1; next <= last; ) {
+      ReplicaReader.Fetch fetch =
+          new ReplicaReader.Fetch(
+              replica.replica(), replica.info().id(), next++, last, system.ignoreRef());
+      for (Batch batch : ReplicaReader.batches(replica, fetch)) {
+        if (batch.kind() == Batch.Kind.DATA) {
+          tail.add(new Batch(batch.epoch(), first, batch.count(), batch.kind(), batch.bytes()));
+          first += batch.count();
+        }
+        next = batch.last() + 1;
+      }
+    }
+    return replica.info().isTable() ? tail : ErasedKeys.get(system).without(replica.info(), tail);
+  }
+
+  private static boolean hasBlob(Batch batch) {
+    for (EntryScan scan = new EntryScan(batch.bytes(), 0); scan.next(); ) {
+      if (scan.blobRef().isPresent()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static void write(FileChannel file, PublishedReplica replica, List<Batch> tail)
+      throws IOException {
+    append(file, EventReader.firstFrame(1));
+    Event claimed =
+        new Claimed(replica.replica(), replica.promised(), replica.info(), replica.replicaSetAt());
+    appendTrailer(file, 1, claimed, 0);
+    long entriesOffset = file.size();
+    for (Batch batch : tail) {
+      append(file, batch.bytes());
+    }
+    appendTrailer(file, 2, new Appended(0, tail), Math.toIntExact(file.size() - entriesOffset));
+  }
+
+  private static void appendTrailer(FileChannel file, long number, Event event, int entryBytes)
+      throws IOException {
+    int serializer = new ReplicaEventSerializer().identifier();
+    Serialized rest = new Serialized(serializer, EventCodec.manifest(event), EventCodec.rest(event));
+    Trailer trailer = new Trailer(number, 0, entryBytes, 0, "", "", Optional.empty(), rest);
+    append(file, trailer.frame(file.size()));
+  }
+
+  private static void append(FileChannel file, byte[] bytes) throws IOException {
+    Disk.writeAll(file, file.size(), ByteBuffer.wrap(bytes));
+  }
+
+  /** Deletes the tails of chunks that were deleted or have expired. Blocks, and logs failures. */
+  public static void deleteRemoved(Path root, Predicate<ChunkInfo> isRemoved) {
+    try (DirectoryStream<Path> tails =
+        Files.newDirectoryStream(root, FileJournal.QUARANTINE_PREFIX + "*" + SUFFIX)) {
+      for (Path directory : tails) {
+        if (ChunkFile.infoOf(directory).filter(isRemoved).isPresent()) {
+          delete(directory);
+        }
+      }
+    } catch (IOException e) {
+      LOG.warn("Could not delete obsolete quarantined entries in {}: {}", root, e.toString());
+    }
+  }
+
+  private static void delete(Path directory) throws IOException {
+    Files.deleteIfExists(directory.resolve(EventReader.DATA_FILE));
+    Files.deleteIfExists(directory.resolve(InfoFile.NAME));
+    Files.delete(directory);
+  }
+}
