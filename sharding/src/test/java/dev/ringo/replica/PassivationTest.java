@@ -160,6 +160,25 @@ final class PassivationTest extends ReplicaOnDisk {
   }
 
   @Test
+  void aPassivatedReplicaWhoseFileWasCutBetweenWritesGrantsNothing() throws IOException {
+    TestProbe<Replica.ClaimReply> claimant = write(CHUNK, false);
+    byte[] earlier = Files.readAllBytes(file("data"));
+    host.tell(new ReplicaHost.ClaimReplica(claimOf(CHUNK, LATER), claimant.ref()));
+    claimant.receiveMessage(LIMIT);
+    claimant.stop();
+    awaitPassivated(1);
+    Files.write(file("data"), earlier);
+
+    host.tell(new ReplicaHost.ClaimReplica(claimOf(CHUNK, EPOCH), testKit.system().ignoreRef()));
+    await(() -> !StoreHealth.get(testKit.system()).unread(published::containsKey).isEmpty());
+
+    stop();
+    deleteCommitLog();
+    start();
+    assertUnreadable();
+  }
+
+  @Test
   void aReplicaStaysActiveWhileItsClaimantLives() {
     TestProbe<Replica.ClaimReply> claimant = write(CHUNK, false);
     write(CHUNK.at(1), true).stop();

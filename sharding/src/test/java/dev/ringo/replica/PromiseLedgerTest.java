@@ -145,6 +145,15 @@ final class PromiseLedgerTest extends ReplicaOnDisk {
     awaitShutdown();
   }
 
+  @Test
+  void aNodeWhoseLedgerIsMissingShutsDown() throws IOException {
+    promiseTwice();
+    stop();
+    Files.delete(directory.resolve(PromiseLedger.ID).resolve("data"));
+    start();
+    awaitShutdown();
+  }
+
   /** Writes to the directory fail while it is away, as on a full disk. */
   @Test
   void aNodeContinuesWithItsPromisesAfterAWriteThatFailed() throws IOException {

@@ -1,5 +1,8 @@
 package dev.ringo.replica;
 
+import dev.ringo.format.file.ChunkFile;
+import dev.ringo.storage.blob.BlobFiles;
+import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -123,6 +126,33 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     ask(Optional.empty());
     assertThat(valuesOf("a")).containsExactly("1", "2");
     assertThat(published.get(CHUNK.id()).stored().entries()).isEqualTo(2);
+  }
+
+  @Test
+  void truncatedEntriesAreQuarantinedUntilTheirChunkIsRemoved() throws IOException {
+    append(EPOCH, 0, entry("a", "committed"), entry("a", "in doubt"));
+    append(new Epoch(4, 7), 1, entry("a", "2"));
+    TailQuarantine.deleteRemoved(directory, chunk -> false);
+
+    Path tail = directory.toFile().listFiles((in, name) -> name.startsWith("damaged."))[0].toPath();
+    assertThat(Files.readString(tail.resolve("data"), StandardCharsets.ISO_8859_1))
+        .contains("in doubt")
+        .doesNotContain("committed");
+    try (ChunkFile file = ChunkFile.read(tail, bytes -> {})) {
+      assertThat(file.log().log().last()).isEqualTo(1);
+    }
+    assertThat(BlobFiles.hasQuarantinedReplica(data().getParent())).isFalse();
+    TailQuarantine.deleteRemoved(directory, CHUNK::equals);
+    assertThat(tail).doesNotExist();
+  }
+
+  @Test
+  void aCommitThatAnotherReplicaMissedIsRememberedAfterARestart() {
+    append(EPOCH, 0, entry("a", "1"), entry("a", "2"));
+    tellCommitted(EPOCH, 2, 2);
+    restart();
+
+    assertThat(((Granted) claim(REPLICA, new Epoch(4, 7)).reply()).committed()).isEqualTo(2);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.ringo.rpc.serialization;
 
+import dev.ringo.replication.ReplicaLog;
 import dev.ringo.entity.PutReply;
 import dev.ringo.entity.TableWritten;
 import dev.ringo.format.IdempotencyKey;
@@ -43,6 +44,7 @@ final class ComponentOrder {
   private static final Map<Class<?>, List<Function<Object, ?>>> ACCESSORS = new LinkedHashMap<>();
 
   static {
+    pin(ReplicaLog.Appended.class, ReplicaLog.Appended::keep, ReplicaLog.Appended::batches, ReplicaLog.Appended::committed);
     pin(ChunkEnd.class, ChunkEnd::seal, ChunkEnd::next);
     pin(
         ChunkInfo.class,

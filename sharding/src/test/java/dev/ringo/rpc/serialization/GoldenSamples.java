@@ -114,6 +114,7 @@ final class GoldenSamples {
     samples.put("claimed-noindex", new ReplicaLog.Claimed(REPLICA, EPOCH, unindexed, REPLICA_SET));
     samples.put("claimed-table", new ReplicaLog.Claimed(REPLICA, EPOCH, partition, REPLICA_SET));
     samples.put("appended", new ReplicaLog.Appended(4, batches));
+    samples.put("appended-committed", new ReplicaLog.Appended(4, List.of(), 3));
     samples.put("closed", new ReplicaLog.Closed(END));
     LogRuns runs = new LogRuns(List.of(new LogRuns.Run(1, OLD_EPOCH, Batch.Kind.SEAL)));
     samples.put(

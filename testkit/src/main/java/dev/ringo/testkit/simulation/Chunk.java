@@ -1,5 +1,6 @@
 package dev.ringo.testkit.simulation;
 
+import dev.ringo.format.EntryId;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ReplicaSet;
 import dev.ringo.ring.ChunkId;
@@ -55,6 +56,17 @@ final class Chunk {
         .anyMatch(later -> later.isSuccessor() && !later.ledger.acknowledged().isEmpty());
   }
 
+  /** Whether acknowledged entries await a merge or a quarantine. Checks that they still exist. */
+  boolean hasOutvotedEntries() {
+    Set<EntryId> missing = ledger.outvoted();
+    if (missing.isEmpty()) {
+      return false;
+    }
+    stored(node -> true).forEach(replica -> replica.idsAfter(0).forEach(missing::remove));
+    Violation.unless(missing.isEmpty(), "acknowledged entries are never discarded", missing);
+    return true;
+  }
+
   boolean isCreated() {
     return ledger.replicas() != null;
   }
@@ -90,7 +102,7 @@ final class Chunk {
    */
   void checkHeld() {
     Violation.unless(
-        !isCreated() || stored(node -> true).anyMatch(replica -> ledger.isIn(replica.log().log())),
+        !isCreated() || ledger.mayFork() || stored(node -> true).anyMatch(replica -> ledger.isIn(replica.log().log())),
         "what is committed is on some replica");
   }
 

@@ -43,6 +43,47 @@ final class Ledger {
   /** The entries whose puts began after a later chunk had acknowledged one. */
   private final Set<EntryId> overtaken = new HashSet<>();
 
+  private boolean mayFork;
+
+  /** Acknowledged entries that a fork took out of the log. */
+  private final Set<EntryId> outvoted = new HashSet<>();
+
+  private final Set<EntryId> quarantined = new HashSet<>();
+
+  /**
+   * Lets later owners lack committed entries, which no protocol can prevent after an unnoticed
+   * rollback. Reads are no longer checked, but no acknowledged entry may be discarded.
+   */
+  void allowFork() {
+    mayFork = true;
+  }
+
+  boolean mayFork() {
+    return mayFork;
+  }
+
+  void quarantined(List<EntryId> ids) {
+    quarantined.addAll(ids);
+  }
+
+  /** Returns the acknowledged entries that are neither in the log nor quarantined. */
+  Set<EntryId> outvoted() {
+    Set<EntryId> missing = new HashSet<>(outvoted);
+    missing.removeIf(id -> indexes.containsKey(id) || quarantined.contains(id));
+    return missing;
+  }
+
+  private void forkAfter(long index) {
+    committed = committed.upTo(index);
+    while (!entries.isEmpty() && indexes.get(entries.get(entries.size() - 1)) > index) {
+      EntryId id = entries.remove(entries.size() - 1);
+      indexes.remove(id);
+      if (acknowledged.remove(id)) {
+        outvoted.add(id);
+      }
+    }
+  }
+
   /** Records the start of a put. */
   void begun(List<EntryId> ids, boolean isOvertaken) {
     if (isOvertaken) {
@@ -137,6 +178,10 @@ final class Ledger {
   }
 
   private void checkHolds(EpochRuns log, long upTo, String invariant) {
+    if (mayFork && log.commonWith(committed) < upTo) {
+      forkAfter(log.commonWith(committed));
+      return;
+    }
     Violation.unless(
         log.commonWith(committed) >= upTo,
         invariant,
@@ -146,6 +191,9 @@ final class Ledger {
   }
 
   void checkCommitted(SimulatedReplica replica) {
+    if (mayFork) {
+      return;
+    }
     Violation.unless(
         replica.log().committed() <= committed.last()
             && replica.log().log().commonWith(committed) >= replica.log().committed(),
@@ -170,6 +218,9 @@ final class Ledger {
 
   /** Checks a confirmed read, which began when {@code begun} was the last acknowledged index. */
   void read(long begun, long upTo, List<EntryId> found) {
+    if (mayFork) {
+      return;
+    }
     Violation.unless(upTo >= begun, "a read finds what was acknowledged before", begun, upTo);
     int count = found.size();
     Violation.unless(

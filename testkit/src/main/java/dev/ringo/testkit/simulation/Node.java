@@ -1,5 +1,6 @@
 package dev.ringo.testkit.simulation;
 
+import java.util.List;
 import dev.ringo.replica.memory.Promises;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog;
@@ -136,7 +137,7 @@ final class Node {
 
   /** Delivers a message to the replica of a chunk in the node's current store. */
   void receive(Chunk chunk, Consumer<SimulatedReplica> message) {
-    if (isUp()) {
+    if (isUp() && !replicaOf(chunk).isUnreadable()) {
       message.accept(replicaOf(chunk));
     }
   }
@@ -148,8 +149,8 @@ final class Node {
 
   /** Delivers a message to one replica only. */
   void receive(ReplicaId addressee, Chunk chunk, Consumer<SimulatedReplica> message) {
-    if (isUp() && holds(chunk, addressee)) {
-      message.accept(replicaOf(chunk));
+    if (holds(chunk, addressee)) {
+      receive(chunk, message);
     }
   }
 
@@ -162,6 +163,11 @@ final class Node {
       empty = true;
       store += world.rules.lossMakesNewStore() ? 1 : 0;
     }
+  }
+
+  void restorePromises(List<Promises.Fact> facts) {
+    promises = new Promises();
+    facts.forEach(promises::apply);
   }
 
   void restart() {

@@ -48,6 +48,16 @@ public interface Rules {
     return true;
   }
 
+  /** Whether a node records the lengths of its files, and so notices that one has shrunk. */
+  default boolean keepsHighWaterMarks() {
+    return true;
+  }
+
+  /** Whether a replica persists its commit index, and quarantines the entries that it discards. */
+  default boolean keepsOutvotedEntries() {
+    return true;
+  }
+
   /** Whether new replicas receive closed chunks as files. Nodes of earlier releases do not. */
   default boolean transfersChunks() {
     return true;

@@ -225,14 +225,19 @@ final class SimulatedOwner extends Replicators {
 
   @Override
   public void drop(ReplicaId replica) {
+    drop(replica, false);
+  }
+
+  private void drop(ReplicaId replica, boolean isMerged) {
+    Optional<EpochRuns> log = isMerged ? Optional.empty() : Optional.of(ownership.log());
     Epoch epoch = epoch();
-    world.ask(node, replica, chunk, () -> "drop " + epoch, stored -> stored.drop(epoch));
+    world.ask(node, replica, chunk, () -> "drop " + epoch, stored -> stored.drop(epoch, log));
   }
 
   /** Drops a replica that is no longer in any replica set. */
   void reconcile(ReplicaId replica, Epoch promised, EpochRuns log, LogPosition forced) {
     if (isServing() && service.mayDrop(replica, promised, log, forced)) {
-      drop(replica);
+      drop(replica, !ownership.isContained(log, forced));
     }
   }
 

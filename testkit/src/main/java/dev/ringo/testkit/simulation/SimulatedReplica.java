@@ -1,5 +1,8 @@
 package dev.ringo.testkit.simulation;
 
+import dev.ringo.format.EntryId;
+import dev.ringo.replication.EpochRuns;
+import dev.ringo.format.file.HighWaterMark;
 import dev.ringo.replica.ReplicaState;
 import dev.ringo.replica.StorageLimit;
 import dev.ringo.replica.memory.Promises.Reserved;
@@ -53,6 +56,7 @@ final class SimulatedReplica {
   private Runnable persisting;
 
   private int incarnation;
+  private boolean isUnreadable;
 
   /** The log that is being transferred; null if there is none. */
   private IncomingLog incoming;
@@ -80,6 +84,34 @@ final class SimulatedReplica {
 
   Node node() {
     return node;
+  }
+
+  int events() {
+    return journal.size();
+  }
+
+  boolean isUnreadable() {
+    return isUnreadable;
+  }
+
+  /** Loses all but the first events. The replica notices that if its high-water mark survives. */
+  void rollBack(int kept, boolean hasMark) {
+    isUnreadable = hasMark && new HighWaterMark(1, events()).isAfter(new HighWaterMark(1, kept));
+    if (!isUnreadable) {
+      journal.subList(kept, events()).clear();
+      replay();
+    }
+  }
+
+  private void quarantineAfter(long keep) {
+    if (world.rules.keepsOutvotedEntries() && keep < log().log().last()) {
+      world.counters.count(Counter.QUARANTINED_TAILS);
+      chunk.ledger.quarantined(idsAfter(keep));
+    }
+  }
+
+  List<EntryId> idsAfter(long index) {
+    return SimulatedService.idsIn(read(index + 1, Long.MAX_VALUE, Integer.MAX_VALUE));
   }
 
   private void handle(Runnable request) {
@@ -117,6 +149,12 @@ final class SimulatedReplica {
   private void store(Event event) {
     cancelTransfer();
     PersistedEvent persisted = new PersistedEvent(event);
+    if (event instanceof Appended appended) {
+      quarantineAfter(appended.keep());
+      if (!world.rules.keepsOutvotedEntries()) {
+        persisted = new PersistedEvent(new Appended(appended.keep(), appended.batches()));
+      }
+    }
     journal.add(persisted);
     boolean truncates = event instanceof Appended appended && appended.keep() < log().log().last();
     state.apply(persisted);
@@ -171,6 +209,9 @@ final class SimulatedReplica {
     handle(
         () -> {
           Optional<Event> event = log().appended(append);
+          if (event.isEmpty() && world.storageFault.isPresent()) {
+            event = log().commitEvent(append);
+          }
           if (node.isFull() && event.filter(Event::needsCapacity).isPresent()) {
             reply.accept(new StoreFull(append.epoch()));
           } else {
@@ -263,10 +304,17 @@ final class SimulatedReplica {
   }
 
   /** Removes the replica, which is no longer in any of its owner's replica sets. */
-  void drop(Epoch epoch) {
+  void drop(Epoch epoch, Optional<EpochRuns> ownerLog) {
     handle(
         () -> {
-          if (log().mayBeDroppedBy(epoch)) {
+          if (!log().mayBeDroppedBy(epoch)) {
+            return;
+          }
+          long storedUpTo = ownerLog.map(log().log()::commonWith).orElse(Long.MAX_VALUE);
+          if (log().disposal(storedUpTo) == ReplicaLog.Disposal.MERGE_FIRST && hasData()) {
+            log().restoreCommitted(log().everCommitted());
+          } else {
+            quarantineAfter(storedUpTo);
             incarnation++;
             waiting.clear();
             node.drop(chunk, log());

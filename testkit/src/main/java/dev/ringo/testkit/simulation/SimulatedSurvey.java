@@ -137,7 +137,7 @@ final class SimulatedSurvey implements PreparedCreation.Nodes {
    */
   @Override
   public boolean isReachable(NodeId node) {
-    return world.hasDurableNodes();
+    return world.storageFault.isPresent() ? world.node(node).isUp() : world.hasDurableNodes();
   }
 
   @Override

@@ -27,6 +27,7 @@ public final class Simulation {
   private static final int SETTLE_MILLIS = 30_000;
   private static final int MAX_DUE = 5_000;
   private static final int LONG_PARTITIONS_ONE_IN = 11;
+  private static final int STORAGE_FAULTS_ONE_IN = 10;
 
   private final long seed;
   private final World world;
@@ -61,9 +62,19 @@ public final class Simulation {
   }
 
   static SimulationReport run(long seed, Rules rules, Trace trace) {
+    if (seed % STORAGE_FAULTS_ONE_IN == 0) {
+      StorageFaults.Kind[] kinds = StorageFaults.Kind.values();
+      return runStorageFault(kinds[Math.floorMod(seed, kinds.length)], seed, rules, trace);
+    }
     return seed % LONG_PARTITIONS_ONE_IN == 0
         ? runLongPartitions(seed, rules, trace)
         : new Simulation(seed, rules, UnaryOperator.identity(), trace).run();
+  }
+
+  static SimulationReport runStorageFault(StorageFaults.Kind kind, long seed, Rules rules, Trace trace) {
+    Simulation simulation = new Simulation(seed, rules, StorageFaults::scenarioOf, trace);
+    simulation.world.storageFault = Optional.of(kind);
+    return simulation.run();
   }
 
   static SimulationReport runLongPartitions(long seed, Rules rules, Trace trace) {
@@ -113,6 +124,8 @@ public final class Simulation {
     readers.forEach(Reader::start);
     if (world.hasLongPartitions) {
       new LongPartitions(world).scheduleNext();
+    } else if (world.storageFault.isPresent()) {
+      new StorageFaults(world, world.storageFault.get()).start();
     } else {
       new Faults(world).scheduleNext();
     }
@@ -143,15 +156,17 @@ public final class Simulation {
 
   private void reconcile(Chunk chunk, Node node, SimulatedOwner owner) {
     SimulatedReplica replica = node.replicaOf(chunk);
-    if (replica.log().exists() && world.chance(20)) {
+    if (replica.log().exists() && !replica.isUnreadable() && world.chance(20)) {
       EpochRuns log = replica.hasData() ? replica.log().log() : EpochRuns.EMPTY;
       Epoch promised = replica.log().promised();
-      LogPosition forced = replica.log().replicaSet().forcedIn(log);
+      ReplicaId self = replica.log().self();
+      long committed = chunk.info.isTable() ? 0 : replica.log().committed();
+      LogPosition forced = replica.log().replicaSet().protectedIn(log, committed);
       world.ask(
           node,
           owner.node(),
           () -> "reconcile " + replica,
-          at -> owner.input(() -> owner.reconcile(replica.log().self(), promised, log, forced)));
+          at -> owner.input(() -> owner.reconcile(self, promised, log, forced)));
     }
   }
 
@@ -189,6 +204,9 @@ public final class Simulation {
 
   /** Returns the reason why the world is not settled yet, or an empty text. */
   private String unsettled() {
+    if (world.chunks.stream().anyMatch(Chunk::hasOutvotedEntries)) {
+      return "outvoted entries are neither merged nor quarantined";
+    }
     if (!writers.stream().allMatch(Writer::isDone)) {
       return "a writer waits";
     }

@@ -1,5 +1,6 @@
 package dev.ringo.testkit.simulation;
 
+import java.util.Optional;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.NodeId;
 import java.util.ArrayList;
@@ -28,6 +29,9 @@ final class World {
 
   /** Whether the faults are {@link LongPartitions}. In other worlds, expelled nodes are forgotten. */
   boolean hasLongPartitions;
+
+  /** The fault in a world of {@link StorageFaults}; empty in other worlds. */
+  Optional<StorageFaults.Kind> storageFault = Optional.empty();
 
   World(SplittableRandom random, Scenario scenario, Rules rules, Trace trace) {
     this.random = random;

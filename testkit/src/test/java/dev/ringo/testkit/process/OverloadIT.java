@@ -1,5 +1,6 @@
 package dev.ringo.testkit.process;
 
+import java.nio.ByteBuffer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.testkit.harness.NodeSpec;
@@ -38,6 +39,7 @@ final class OverloadIT {
   private static final int CONNECTIONS = 64;
   private static final int PUTS = 25_000;
   private static final int VALUE_BYTES = 10_000;
+  private static final long HEAP_BYTES = 256L << 20;
   private static final String STORED = "200 stored";
   private static final String FULL = "507 not-stored";
 
@@ -62,7 +64,7 @@ final class OverloadIT {
             HttpResponse<byte[]> put =
                 send(
                     HttpRequest.newBuilder(URI.create(domain + "/k" + i))
-                        .POST(BodyPublishers.ofByteArray(value)));
+                        .POST(BodyPublishers.ofByteArray(numbered(value, i))));
             String result = put.headers().firstValue("Ringo-Result").orElse("stored");
             answers
                 .computeIfAbsent(put.statusCode() + " " + result, answer -> new AtomicInteger())
@@ -74,7 +76,7 @@ final class OverloadIT {
       for (int i : stored) {
         byte[] found =
             send(HttpRequest.newBuilder(URI.create(domain + "/k" + i + "?single"))).body();
-        assertThat(found).as("k" + i + " of " + answers).isEqualTo(value);
+        assertThat(found).as("k" + i + " of " + answers).isEqualTo(numbered(value, i));
       }
       String figures = text(node.gateway().resolve("/mon/ring/nodes"));
       System.out.println("answers to " + PUTS + " puts of 10 kB into 256 MiB: " + answers);
@@ -82,9 +84,15 @@ final class OverloadIT {
       assertThat(others.remove(STORED)).as(figures).isNotNull();
       assertThat(others.remove(FULL)).as("%s %s %s", answers, figures, node.log()).isNotNull();
       assertThat(others.keySet()).allMatch(answer -> answer.startsWith("503 "));
+      assertThat((long) stored.size() * VALUE_BYTES).as(figures).isLessThan(HEAP_BYTES * 3 / 4);
       assertThat(node.isAlive()).isTrue();
       assertThat(node.log()).doesNotContain("OutOfMemoryError");
     }
+  }
+
+  /** Makes each value unique, so that no value can stand in for a lost one. */
+  private static byte[] numbered(byte[] value, int number) {
+    return ByteBuffer.wrap(value.clone()).putInt(number).array();
   }
 
   private interface Job {

@@ -121,6 +121,36 @@ class SimulationTest {
         .findFirst();
   }
 
+  @ParameterizedTest
+  @EnumSource(StorageFaults.Kind.class)
+  void aStorageFaultLosesEntriesIfReplicasTrustTheirDisks(StorageFaults.Kind kind) {
+    Rules trusting =
+        new Rules() {
+          @Override
+          public boolean keepsHighWaterMarks() {
+            return false;
+          }
+
+          @Override
+          public boolean keepsOutvotedEntries() {
+            return false;
+          }
+        };
+
+    long broken =
+        LongStream.rangeClosed(1, 200)
+            .filter(
+                seed ->
+                    Simulation.runStorageFault(kind, seed, trusting, Trace.off())
+                        .failure()
+                        .filter(what -> what.matches(".*(committed|never discarded).*"))
+                        .isPresent())
+            .findFirst()
+            .orElseThrow();
+
+    assertThat(Simulation.runStorageFault(kind, broken, Rules.PRODUCTION, Trace.off()).failure()).isEmpty();
+  }
+
   @Test
   void theSameSeedGivesTheSameSteps() {
     List<String> first = new ArrayList<>();

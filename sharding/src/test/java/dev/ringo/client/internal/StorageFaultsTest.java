@@ -1,0 +1,231 @@
+package dev.ringo.client.internal;
+
+import akka.actor.typed.ActorSystem;
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.Table;
+import dev.ringo.client.TableOptions;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.NodeDirectory;
+import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.ReplicaOnDisk;
+import dev.ringo.replica.StoreHealth;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static dev.ringo.client.internal.LocalCluster.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.client.FetchResult;
+import dev.ringo.client.PutResult;
+import dev.ringo.client.WriteResult;
+import dev.ringo.client.CreateTableResult;
+
+/** A domain and a table on three disks, which lose data. Each test has its own cluster. */
+@Tag("system")
+@Execution(ExecutionMode.CONCURRENT)
+final class StorageFaultsTest {
+
+  private static final DomainName DOMAIN = DomainName.of("events");
+  private static final DomainName TABLE = DomainName.of("map");
+  private static final Map<String, Object> SETTINGS =
+      Map.of("ringo.table.compaction-threshold", "4 KiB", "ringo.replication.replace-after", "1 h");
+
+  @TempDir private Path root;
+
+  private final List<NodeDirectory> nodes = new ArrayList<>();
+  private LocalCluster cluster;
+  private Table<byte[], byte[]> table;
+
+  @BeforeEach
+  void create() throws Exception {
+    cluster = LocalCluster.start(0, 1, SETTINGS);
+    for (int i = 0; i < 3; i++) {
+      nodes.add(NodeDirectory.create(root, NodeId.random()));
+      start(i);
+    }
+    cluster.create(DOMAIN.toString(), CreateOptions.within(AWAIT_TIMEOUT));
+    table = cluster.table(0, TABLE);
+    assertThat(await(table.create(TableOptions.within(AWAIT_TIMEOUT).withPartitions(1))))
+        .isInstanceOf(CreateTableResult.TableCreated.class);
+    put(1, 2);
+    awaitEverywhere(DOMAIN, 2);
+    awaitEverywhere(TABLE, 2);
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void filesThatLostTheirTailsDoNotOutvoteIntactOnes() throws Exception {
+    Path old = acknowledgeOnTwoNodesAndStop();
+    for (DomainName name : List.of(DOMAIN, TABLE)) {
+      Path data = dataOf(nodes.get(0).path(), name);
+      Files.write(data, Arrays.copyOf(Files.readAllBytes(data), (int) Files.size(dataOf(old, name))));
+    }
+    // A busy node has overwritten these records.
+    Files.delete(nodes.get(0).path().resolve("commit-0"));
+    Files.delete(nodes.get(0).path().resolve("commit-1"));
+    start(0);
+    start(2);
+
+    GetOptions briefly = GetOptions.within(Duration.ofSeconds(2));
+    assertThat(await(table.withGets(briefly).fetch(bytes("k6")))).isInstanceOf(FetchResult.NotFetched.class);
+    assertThat(replica(0, DOMAIN)).isEmpty();
+    start(1);
+
+    awaitEverywhere(DOMAIN, 6);
+    awaitEverywhere(TABLE, 6);
+    assertThat(quarantined(0)).isEqualTo(2);
+  }
+
+  @Test
+  void entriesThatARolledBackDirectoryOutvotedAreMergedOrQuarantined() throws Exception {
+    rollBack(acknowledgeOnTwoNodesAndStop());
+    start(0);
+    start(2);
+    put(7, 7);
+    start(1);
+
+    awaitEverywhere(DOMAIN, 7);
+    awaitEverywhere(TABLE, 3);
+    assertThat(quarantined(1)).isEqualTo(1);
+    try (DirectoryStream<Path> found = Files.newDirectoryStream(nodes.get(1).path(), "damaged.*")) {
+      assertThat(textOf(found.iterator().next().resolve("data"))).contains("value 3", "value 6");
+    }
+  }
+
+  @Test
+  void aDeletedKeyDoesNotReturnFromAnOldDirectory() throws Exception {
+    Path old = copyOfFirstNode();
+    assertThat(await(table.delete(bytes("k1")))).isInstanceOf(WriteResult.Written.class);
+    for (int node = 1; node < 3; node++) {
+      while (replica(node, TABLE).orElseThrow().table().horizon() == 0) {
+        assertThat(await(table.put(bytes("k2"), new byte[2_000]))).isInstanceOf(WriteResult.Written.class);
+      }
+    }
+    cluster.crash(1, 2);
+    rollBack(old);
+    IntStream.of(1, 2, 0).forEach(this::start);
+
+    assertThat(await(table.fetch(bytes("k1")))).isInstanceOf(FetchResult.Absent.class);
+    awaitEverywhere(TABLE, 1);
+  }
+
+  @Test
+  void aLeavingNodeKeepsItsReplicaUntilAnotherOneIsIntact() throws Exception {
+    for (int node = 1; node < 3; node++) {
+      Path data = dataOf(nodes.get(node).path(), DOMAIN);
+      int offset = textOf(data).indexOf("value 1");
+      ReplicaOnDisk.zero(data, offset, offset + 5);
+    }
+
+    ClusterView.get(system(0)).leave();
+
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> replica(0, DOMAIN).isEmpty());
+    assertThat(textOf(dataOf(nodes.get(1).path(), DOMAIN)) + textOf(dataOf(nodes.get(2).path(), DOMAIN)))
+        .contains("value 1");
+  }
+
+  /** Puts four values while the last node is down. Returns the first node's state before that. */
+  private Path acknowledgeOnTwoNodesAndStop() throws Exception {
+    Path old = copyOfFirstNode();
+    cluster.crash(cluster.indexOf(nodes.get(2).node()));
+    put(3, 6);
+    cluster.crash(1, 1);
+    return old;
+  }
+
+  private Path copyOfFirstNode() throws IOException {
+    cluster.crash(cluster.indexOf(nodes.get(0).node()));
+    Path from = nodes.get(0).path();
+    Path copy = root.resolve("copy");
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, copy.resolve(from.relativize(file)));
+      }
+    }
+    start(0);
+    return copy;
+  }
+
+  private void rollBack(Path copy) throws IOException {
+    Files.move(nodes.get(0).path(), root.resolve("lost"));
+    Files.move(copy, nodes.get(0).path());
+  }
+
+  private void start(int node) {
+    cluster.join(nodes.get(node));
+  }
+
+  private void put(int first, int last) throws Exception {
+    for (int i = first; i <= last; i++) {
+      byte[] key = bytes("k" + i);
+      byte[] value = bytes("value " + i);
+      assertThat(await(cluster.client(0).put(DOMAIN, key, value, PutOptions.within(AWAIT_TIMEOUT))))
+          .isInstanceOf(PutResult.Stored.class);
+      assertThat(await(table.put(key, value))).isInstanceOf(WriteResult.Written.class);
+    }
+  }
+
+  private void awaitEverywhere(DomainName name, long entries) {
+    Awaitility.await(name + " on all nodes")
+        .atMost(AWAIT_TIMEOUT)
+        .untilAsserted(
+            () ->
+                assertThat(
+                        Stream.of(0, 1, 2)
+                            .flatMap(node -> replica(node, name).stream())
+                            .filter(PublishedReplica::canServeWithoutOwner)
+                            .map(replica -> replica.entries().entries()))
+                    .containsExactly(entries, entries, entries));
+  }
+
+  private ActorSystem<Void> system(int node) {
+    return cluster.system(cluster.indexOf(nodes.get(node).node()));
+  }
+
+  private Optional<PublishedReplica> replica(int node, DomainName name) {
+    return LocalReplicaInventory.get(system(node)).replicaOf(ChunkId.of(0, name));
+  }
+
+  private long quarantined(int node) {
+    return StoreHealth.get(system(node)).report(List.of()).quarantined();
+  }
+
+  private static Path dataOf(Path node, DomainName name) {
+    String prefix = name.equals(TABLE) ? ChunkId.TABLE_PREFIX : ChunkId.DIRECTORY_PREFIX;
+    return node.resolve(prefix + ChunkId.of(0, name)).resolve("data");
+  }
+
+  private static String textOf(Path file) throws IOException {
+    return Files.readString(file, StandardCharsets.ISO_8859_1);
+  }
+}
