@@ -76,6 +76,8 @@ public final class Replicator {
 
   private static final int MAX_BACKOFF_TICKS = 8;
 
+  private static final int MAX_STALE_MISMATCHES = 3;
+
   private Claim claim;
   private final Limits limits;
   private final Effects effects;
@@ -95,6 +97,9 @@ public final class Replicator {
 
   /** The first index that is not sent yet; always above {@code match}. */
   private long next;
+
+  /** The number of replies that contradicted {@code match} since it was last checked. */
+  private int staleMismatches;
 
   private Append inFlight;
   private boolean fetching;
@@ -260,8 +265,14 @@ public final class Replicator {
 
   private void onMismatch(Mismatch mismatch) {
     long common = log == null ? -1 : log.commonWith(mismatch.log());
-    boolean isStale = common < match;
-    if (isStale || !mismatch.epoch().equals(claim.epoch())) {
+    if (!mismatch.epoch().equals(claim.epoch())) {
+      return;
+    } else if (common < match) {
+      // Either the reply is late, or the replica has lost entries. Only a new grant can tell.
+      if (++staleMismatches >= MAX_STALE_MISMATCHES) {
+        staleMismatches = 0;
+        onRestarted();
+      }
       return;
     }
     match = common;

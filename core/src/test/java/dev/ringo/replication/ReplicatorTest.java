@@ -53,6 +53,20 @@ class ReplicatorTest {
   }
 
   @Test
+  void aReplicaThatKeepsDenyingWhatItAcceptedIsClaimedAgain() {
+    begin(log(), log());
+    feed.offer(data(5, 1, 1));
+    accept(1);
+    happened();
+
+    for (int reply = 0; reply < 3; reply++) {
+      feed.onReply(new Protocol.Mismatch(epoch(5), log()));
+    }
+
+    assertThat(happened()).containsExactly("matched 0", "claim");
+  }
+
+  @Test
   void itClaimsUntilItIsAnswered() {
     feed.start();
     feed.tick();
