@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -40,7 +39,10 @@ final class DropCheck {
 
   private final ActorSystem<?> system;
   private final Map<ChunkId, PublishedReplica> published;
-  private final Set<ChunkId> pending = ConcurrentHashMap.newKeySet();
+
+  /** The latest callbacks: a check may outlast the owner that asked first, and its epoch. */
+  private final Map<ChunkId, Runnable> pending = new ConcurrentHashMap<>();
+
   private final Executor executor =
       new ThreadPoolExecutor(
           0,
@@ -67,18 +69,19 @@ final class DropCheck {
 
   /** Starts a check unless one is pending. Calls {@code onIntact}, on any thread, if it passes. */
   void start(ChunkId chunk, Remaining remaining, Runnable onIntact) {
-    if (pending.size() < MAX_PENDING && pending.add(chunk)) {
-      executor.execute(() -> run(chunk, remaining, onIntact));
+    if ((pending.size() < MAX_PENDING || pending.containsKey(chunk))
+        && pending.put(chunk, onIntact) == null) {
+      executor.execute(() -> run(chunk, remaining));
     }
   }
 
-  private void run(ChunkId chunk, Remaining remaining, Runnable onIntact) {
+  private void run(ChunkId chunk, Remaining remaining) {
     try {
       PublishedReplica replica = published.get(chunk);
       if (replica == null || system.whenTerminated().isCompleted()) {
         return;
       } else if (isIntactElsewhere(replica, remaining)) {
-        onIntact.run();
+        pending.get(chunk).run();
       } else {
         LOG.info("Keeping the replica of {} until the others can provide all its values", chunk);
         LockSupport.parkNanos(FAILURE_BACKOFF.toNanos());
