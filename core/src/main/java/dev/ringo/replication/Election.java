@@ -192,7 +192,8 @@ final class Election {
   private boolean mayRecoverTableFrom(Grant survivor) {
     List<ReplicaId> members = survivor.replicaSet().members();
     boolean wasInterrupted =
-        members.stream().allMatch(this::has)
+        !survivor.granted().forced().equals(LogPosition.ORIGIN)
+            && members.stream().allMatch(this::has)
             && members.stream().anyMatch(member -> haveDiverged(member, survivor));
     return wasInterrupted || (isTableRecoveryAuthorized && members.stream().anyMatch(this::has));
   }

@@ -25,14 +25,17 @@ final class TableRecovery {
 
   private TableRecovery() {}
 
-  /** Whether some replicas are on absent stores, and an operator has forgotten all of those. */
+  /**
+   * Whether some replicas are on absent stores, and an operator has forgotten all of those. No other
+   * node may be absent, because the partition may have moved there while the survivors were away.
+   */
   static boolean isAuthorized(Set<ReplicaId> replicas, ReplicaReconciler.Nodes nodes) {
     Map<NodeId, Long> stores = nodes.stores();
     List<ReplicaId> absent =
         replicas.stream()
             .filter(replica -> !Long.valueOf(replica.store()).equals(stores.get(replica.node())))
             .toList();
-    return !absent.isEmpty() && absent.stream().allMatch(nodes::isDeclaredLost);
+    return !absent.isEmpty() && absent.stream().allMatch(nodes::isDeclaredLost) && nodes.absentNodes() == 0;
   }
 
   /**

@@ -103,12 +103,9 @@ final class OwnedTable implements ChunkService {
     boolean mayDrop =
         ownership.mayDrop(replica, ask.promised(), ask.log(), ask.forced(), () -> false);
     if (ownership.isDivergent(replica, ask.log(), ask.forced())) {
-      if (!chunk.settings().reconciliation().onDisk()) {
-        // Memory has no quarantine. An operator has given up the writes of a forgotten replica.
-        return !ownership.isConflictingCreation(replica, ask.log());
-      }
+      boolean isSuperseded = !ownership.isConflictingCreation(replica, ask.log());
       QuarantineReplica.Conflict conflict =
-          new QuarantineReplica.Conflict(replica, chunk.info(), ownership.epoch());
+          new QuarantineReplica.Conflict(replica, chunk.info(), ownership.epoch(), isSuperseded);
       chunk
           .view()
           .tell(

@@ -72,6 +72,10 @@ public final class Owners implements Extension {
    * there is a connection. The region of any node forwards it to the right one.
    */
   public void tell(Request request) {
+    if (view.membership().stores().isEmpty() && scheduler.isPresent()) {
+      // Until this node has joined, the region would keep logging warnings. The sender retries.
+      return;
+    }
     if (!(request instanceof DataMessage) || !tellDirectly(request)) {
       region.tell(request);
     }

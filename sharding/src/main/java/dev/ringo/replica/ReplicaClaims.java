@@ -124,7 +124,8 @@ record ReplicaClaims(
 
   /**
    * Quarantines a replica with a divergent log of a table. Keeps an in-memory replica, whose
-   * values would be destroyed, and a replica of a domain or of a table with other parameters.
+   * values would be destroyed, unless an operator has given them up.
+   * Also keeps a replica of a domain or of a table with other parameters.
    */
   void quarantineConflicting(ReplicaHost.QuarantineReplica.Conflict conflict) {
     ChunkId chunk = conflict.served().id();
@@ -138,6 +139,8 @@ record ReplicaClaims(
               + " of {}, whose writes cannot be merged";
       context.getLog().error(message, localReplica.info().domain(), chunk);
       replicas.quarantineConflicting(chunk, conflict.epoch());
+    } else if (!node.store().onDisk() && conflict.superseded()) {
+      replicas.drop(new ReplicaHost.DropReplica(conflict.replica(), chunk, conflict.epoch()));
     }
   }
 

@@ -164,8 +164,11 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
 
     /**
      * A replica with another log of a table than the one that the owner of an epoch serves.
+     *
+     * @param superseded whether the served log continued without the replica, rather than being
+     *     created separately
      */
-    public record Conflict(ReplicaId replica, ChunkInfo served, Epoch epoch) {}
+    public record Conflict(ReplicaId replica, ChunkInfo served, Epoch epoch, boolean superseded) {}
 
     public QuarantineReplica(ChunkId chunk) {
       this(chunk, Optional.empty());

@@ -251,10 +251,10 @@ final class LateRepliesTest extends OwnerWithFakeReplicas {
         .containsExactly(TableStatus.STORED);
     assertThat(done).containsExactly("k0");
 
-    // Only A has no entry in common with the owner's log: another part of the cluster created it.
+    // B has entries that a recovery gave up, and another part of the cluster created A.
     owner.tell(new Reconcile(TABLE.id(), B, epoch(3), log(1, 3), LogPosition.ORIGIN, false));
     owner.tell(new Reconcile(TABLE.id(), A, epoch(3), log(3, 3), LogPosition.ORIGIN, false));
-    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> done.size() > 1);
-    assertThat(done).containsExactly("k0", "quarantined A");
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> done.size() > 2);
+    assertThat(done).containsExactly("k0", "quarantined B", "quarantined A");
   }
 }

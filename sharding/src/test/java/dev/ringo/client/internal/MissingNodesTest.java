@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.replica.ReplicaHost;
 import dev.ringo.client.PutResult;
 import java.util.concurrent.CompletionStage;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
@@ -197,6 +198,9 @@ final class MissingNodesTest {
       RingoClient client = cluster.client(0);
       await(client.create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT)));
       assertThat(await(client.erase(DOMAIN, bytes("k"), AWAIT_TIMEOUT))).isInstanceOf(Erased.class);
+      // Otherwise the table could move off the nodes while they shut down.
+      cluster.suspend(1, ReplicaHost.NAME);
+      cluster.suspend(2, ReplicaHost.NAME);
       cluster.crash(1, 1);
       cluster.join();
       cluster.join();

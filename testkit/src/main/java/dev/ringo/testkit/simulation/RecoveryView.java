@@ -51,7 +51,10 @@ record RecoveryView(RecoveryWorld world, RecoveryNode self) implements ReplicaRe
 
   @Override
   public int absentNodes() {
-    return (int) world.nodes.stream().filter(it -> it.side != self.side && !it.wasForgotten).count();
+    return (int) 
+        world.nodes.stream()
+            .filter(node -> node.side != self.side && node.log.exists() && !node.wasForgotten)
+            .count();
   }
 
   @Override

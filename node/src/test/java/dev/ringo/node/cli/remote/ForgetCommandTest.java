@@ -24,7 +24,9 @@ final class ForgetCommandTest {
       quoteCharacter = '"')
   void nothingIsLostOnlyIfThatIsKnown(String health, String forecast) {
     gateway.on("GET /mon/ring/health", 200, health.replace('\'', '"'));
-    assertThat(CommandRun.of("forget", "lost@h", "--url", gateway.url()).out().lines())
+    CommandRun run = CommandRun.of("forget", "lost@h", "--url", gateway.url());
+    assertThat(run.err()).isEmpty();
+    assertThat(run.out().lines())
         .filteredOn(line -> line.startsWith("  "))
         .singleElement()
         .asString()
