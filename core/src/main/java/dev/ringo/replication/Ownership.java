@@ -95,6 +95,9 @@ public class Ownership extends OwnershipState {
   /** The replicas that the domain no longer waits for, although they may return. */
   private Set<ReplicaId> away = Set.of();
 
+  /** Whether a replica that is gone may have been dropped after a move to an absent node. */
+  private Predicate<ReplicaId> mayHaveMoved = replica -> false;
+
   /**
    * Creates an ownership that is about to be claimed.
    *
@@ -205,21 +208,22 @@ public class Ownership extends OwnershipState {
   }
 
   private boolean elect() {
-    Optional<Elected> elected = election.elect(epoch, quorum.tracked, quorum.gone);
+    Optional<Elected> elected = election.elect(epoch, quorum.tracked, abandoned());
     elected.ifPresent(this::recover);
     return elected.isPresent();
   }
 
   /** Whether only a forced recovery can help, and this claim may not do one. */
   public boolean needsForce() {
-    return phase == Phase.CLAIMING && election.needsForce(quorum.tracked, quorum.gone);
+    return phase == Phase.CLAIMING && election.needsForce(quorum.tracked, abandoned());
   }
 
   /**
    * Sets the replicas that the domain no longer waits for, although they may return. An owner of an
    * open chunk resigns if they take its majority with them.
    */
-  void markAway(Set<ReplicaId> replicas) {
+  void markAway(Set<ReplicaId> replicas, Predicate<ReplicaId> mayBeOnAbsentNode) {
+    mayHaveMoved = mayBeOnAbsentNode;
     away = info.isTable() ? Set.of() : Set.copyOf(replicas);
     if (!away.isEmpty() && hasLog() && !isClosed()) {
       Set<ReplicaId> present = tracked();
@@ -228,6 +232,15 @@ public class Ownership extends OwnershipState {
         resign();
       }
     }
+  }
+
+  /** Returns the replicas that a forced recovery need not wait for. */
+  private Set<ReplicaId> abandoned() {
+    Set<ReplicaId> abandoned = new TreeSet<>(quorum.gone);
+    if (!info.isTable() && !election.hasCommittedSeal()) {
+      abandoned.removeIf(mayHaveMoved);
+    }
+    return abandoned;
   }
 
   private Set<ReplicaId> missing() {
@@ -239,7 +252,7 @@ public class Ownership extends OwnershipState {
   /** Whether the claim cannot succeed before replicas that are away return. */
   private boolean isBlocked() {
     return phase == Phase.CLAIMING
-        && !quorum.gone.containsAll(away)
+        && !abandoned().containsAll(missing())
         && election.isBlockedBy(quorum.tracked, missing());
   }
 

@@ -172,7 +172,8 @@ public final class ReplicaReconciler {
     Set<ReplicaId> present = ownership.tracked();
     present.removeIf(ownership::isGone);
     ownership.markAway(
-        present.stream().filter(nodes::isAway).filter(nodes::mayReturn).collect(Collectors.toSet()));
+        present.stream().filter(nodes::isAway).filter(nodes::mayReturn).collect(Collectors.toSet()),
+        replica -> isOnMember(replica) && nodes.absentNodes() > 0);
     List<ReplicaId> absent = present.stream().filter(this::mayAbandon).toList();
     if (absent.isEmpty()) {
       return;
@@ -182,6 +183,10 @@ public final class ReplicaReconciler {
     if (!ownership.replicas().hasMajority(present)) {
       absent.forEach(ownership::markGone);
     }
+  }
+
+  private boolean isOnMember(ReplicaId replica) {
+    return Long.valueOf(replica.store()).equals(nodes.stores().get(replica.node()));
   }
 
   private boolean mayAbandon(ReplicaId replica) {

@@ -159,6 +159,14 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
   }
 
   @Test
+  void aDroppedReplicaMayHaveMovedToAnAbsentNode() {
+    loseUntilForgotten(C);
+    Ownership claim = finalClaim(Scripts.first(A, B));
+    claim.markGone(B);
+    assertThat(claim.isSuspended()).isTrue();
+  }
+
+  @Test
   void oneOfTwoReplicasIsRecoveredUnlessAnotherNodeIsAbsentToo() {
     loseUntilForgotten(B);
     assertThat(finalClaim(Scripts.first(A, B)).phase()).isEqualTo(Ownership.Phase.RECOVERING);

@@ -84,6 +84,23 @@ final class Ledger {
     }
   }
 
+  /** Whether a forced recovery may have replaced committed control records after the seal. */
+  private boolean isForkedAfterSeal;
+
+  /** Records a forced recovery from a replica that may lag. Only a sealed chunk survives it. */
+  void recovered() {
+    isForkedAfterSeal = end.isSealed();
+  }
+
+  boolean isForkedAfterSeal() {
+    return isForkedAfterSeal;
+  }
+
+  /** Limits an index to the part of the log on which all replicas must agree. */
+  private long agreed(long index) {
+    return isForkedAfterSeal ? Math.min(index, end.seal()) : index;
+  }
+
   /** Records the start of a put. */
   void begun(List<EntryId> ids, boolean isOvertaken) {
     if (isOvertaken) {
@@ -151,7 +168,7 @@ final class Ledger {
 
   void committed(EpochRuns log, long upTo) {
     checkHolds(log, Math.min(upTo, committed.last()), "what is committed never changes");
-    for (long index = committed.last() + 1; index <= upTo; index++) {
+    for (long index = committed.last() + 1; index <= agreed(upTo); index++) {
       Content content = written.get(log.positionAt(index));
       replicas = replicaSets.getOrDefault(log.positionAt(index), replicas);
       committed = committed.plus(log.epochAt(index), 1);
@@ -183,7 +200,7 @@ final class Ledger {
       return;
     }
     Violation.unless(
-        log.commonWith(committed) >= upTo,
+        log.commonWith(committed) >= agreed(upTo),
         invariant,
         log.lastPosition(),
         log.commonWith(committed),
@@ -195,15 +212,15 @@ final class Ledger {
       return;
     }
     Violation.unless(
-        replica.log().committed() <= committed.last()
-            && replica.log().log().commonWith(committed) >= replica.log().committed(),
+        agreed(replica.log().committed()) <= committed.last()
+            && replica.log().log().commonWith(committed) >= agreed(replica.log().committed()),
         "a replica never treats uncommitted entries as committed",
         replica);
   }
 
   /** Checks the end at which a replica closes. From then on, the replica answers reads alone. */
   void closed(SimulatedReplica replica, ChunkEnd at) {
-    Violation.unless(end.equals(at), "a replica closes at the committed end", replica, end, at);
+    Violation.unless(isForkedAfterSeal ? end.seal() == at.seal() : end.equals(at), "a replica closes at the committed end", replica, end, at);
   }
 
   void acknowledged(EntryId id, long index) {
@@ -234,7 +251,7 @@ final class Ledger {
 
   /** Whether a log holds all committed entries. */
   boolean isIn(EpochRuns log) {
-    return log.commonWith(committed) == committed.last();
+    return log.commonWith(committed) >= agreed(committed.last());
   }
 
   /** Returns the proposed replica sets that may still come into force. */

@@ -298,6 +298,9 @@ final class SimulatedOwner extends Replicators {
   @Override
   public void offer(Batch batch) {
     chunk.ledger.written(batch, ownership.replicas());
+    if (world.hasLongPartitions && ownership.replicaSetAt().forced().epoch().equals(epoch())) {
+      chunk.ledger.recovered();
+    }
     super.offer(batch);
   }
 

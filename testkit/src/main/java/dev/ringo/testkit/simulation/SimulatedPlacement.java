@@ -85,7 +85,7 @@ final class SimulatedPlacement implements ReplicaReconciler.Nodes {
 
   @Override
   public int absentNodes() {
-    return (int) world.nodes.stream().filter(Node::isExpelled).count();
+    return world.hasLongPartitions ? (int) world.nodes.stream().filter(Node::isExpelled).count() : 0;
   }
 
   @Override

@@ -217,6 +217,11 @@ public final class Simulation {
   }
 
   private boolean isComplete(Chunk chunk) {
+    if (chunk.ledger.isForkedAfterSeal()) {
+      return chunk.targetNodes().stream()
+          .map(node -> world.node(node).replicaOf(chunk).log())
+          .allMatch(replica -> replica.isClosed() && chunk.ledger.isIn(replica.log()));
+    }
     ReplicaSet replicas = chunk.ledger.replicas();
     Set<NodeId> nodes =
         replicas.members().stream().map(ReplicaId::node).collect(Collectors.toUnmodifiableSet());
