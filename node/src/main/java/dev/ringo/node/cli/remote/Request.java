@@ -290,6 +290,10 @@ public final class Request {
   }
 
   private CommandFailure describe(Kind kind, String reason) {
+    if (kind == Kind.UNTRUSTED && reason.contains("validity check failed")) {
+      return CommandFailure.failed(
+          "the certificate of " + base + " has expired: replace it, or check this machine's clock");
+    }
     String lost = "the connection to %s was lost: %s".formatted(base, reason);
     String noTls = "TLS handshake failed with %s: %s".formatted(base, reason);
     return switch (kind) {
