@@ -38,7 +38,7 @@ record ObservedWrites(String prefix, SortedMap<String, Register> byNode) {
   /** Returns the registers that revoke all these writes. */
   RetentionPolicy revocation() {
     SortedMap<String, Register> revoked = new TreeMap<>(byNode);
-    revoked.replaceAll((node, write) -> new Register(write.version() | 1, 0));
+    revoked.replaceAll((node, write) -> new Register(write.version() | 1, write.value()));
     return new RetentionPolicy(revoked);
   }
 

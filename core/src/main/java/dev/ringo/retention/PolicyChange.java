@@ -25,8 +25,7 @@ public record PolicyChange(String rule, long value) {
   /** Prefix of a store that was forgotten while a key was erased, held or locked. */
   static final String WITHOUT = "without ";
 
-  /** Records that a store of {@link #decidedWithout} has returned. */
-  public static final PolicyChange REUNITED = new PolicyChange("reunited", 1);
+  static final String REUNITED = "reunited";
 
   /** The number of recently expired chunks whose last log position is recorded. */
   private static final int EXPIRED_LOGS = 64;
@@ -111,6 +110,11 @@ public record PolicyChange(String rule, long value) {
   /** Records that an erasure, a lock or a hold was decided without a forgotten store. */
   public static PolicyChange decidedWithout(Voter store) {
     return new PolicyChange(WITHOUT + store.node() + " " + store.store(), 1);
+  }
+
+  /** Records when a store of {@link #decidedWithout} has returned. */
+  public static PolicyChange reunited(Instant time) {
+    return new PolicyChange(REUNITED, time.getEpochSecond());
   }
 
   /** Whether users can weaken a rule, or the rule of a marker. */

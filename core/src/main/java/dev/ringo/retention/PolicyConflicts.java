@@ -65,10 +65,22 @@ public record PolicyConflicts(RetentionPolicy policy) {
   }
 
   /** Protects a new domain or table from what absent nodes do to another one of its name. */
-  public RetentionPolicy created(NodeId node) {
+  public RetentionPolicy created(NodeId node, long creation) {
+    RetentionPolicy flagged = policy.merge(writes(CREATED).write(node, writes(CREATED).last() + 1, creation));
     return currentLimits().stream().allMatch(limit -> limit.value() == 0)
-        ? policy.merge(writes(CREATED).raiseFlag(node))
-        : change(currentLimits(), node).merge(writes(PIN).raiseFlag(node));
+        ? flagged
+        : flagged.conflicts().change(currentLimits(), node);
+  }
+
+  /** Returns the ids of the {@link #created creations}, even of one whose chunks were merged away. */
+  public Stream<Long> creations() {
+    return writes(CREATED).byNode().values().stream().map(Register::value).distinct();
+  }
+
+  /** Whether both sides created the domain, and were still apart at an epoch second. */
+  public boolean wasTwoDomainsAt(long second) {
+    return creations().count() > 1
+        && (!policy.wasReunited() || second <= policy.value(PolicyChange.REUNITED));
   }
 
   /** Whether all retention limits belong to another domain of the same name. */

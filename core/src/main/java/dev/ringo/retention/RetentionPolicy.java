@@ -112,9 +112,9 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
     return "if " + Long.toHexString(creation) + " ";
   }
 
-  /** See {@link PolicyChange#REUNITED}. */
+  /** See {@link PolicyChange#reunited}. */
   public boolean wasReunited() {
-    return value(PolicyChange.REUNITED.rule()) > 0;
+    return value(PolicyChange.REUNITED) > 0;
   }
 
   /** Returns the stores of {@link PolicyChange#decidedWithout}. */

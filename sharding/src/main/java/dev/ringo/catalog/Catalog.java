@@ -499,9 +499,10 @@ public final class Catalog extends CatalogView implements Extension {
         .toList();
   }
 
-  /** Applies {@link PolicyChange#REUNITED} in the background. For storage nodes only. */
+  /** Applies {@link PolicyChange#reunited} in the background. For storage nodes only. */
   public void markReunited(DomainName internalName) {
-    localChanges().update(internalName, policy -> policy.with(List.of(PolicyChange.REUNITED)));
+    List<PolicyChange> mark = List.of(PolicyChange.reunited(clock.now()));
+    localChanges().update(internalName, policy -> policy.wasReunited() ? policy : policy.with(mark));
   }
 
   /** Explains why the removal of data is paused and what to do; empty if it is not. */

@@ -197,7 +197,7 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
 
   private RetentionPolicy created(RetentionPolicy before, ChunkInfo first) {
     RetentionPolicy active = before.activatedFor(first.creation());
-    return catalog.mayBeSplit() ? active.conflicts().created(self()) : active;
+    return catalog.mayBeSplit() ? active.conflicts().created(self(), first.creation()) : active;
   }
 
   /** Applies and logs an expiry, unless the policy on which it is based has changed. */

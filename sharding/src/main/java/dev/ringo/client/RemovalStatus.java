@@ -22,8 +22,8 @@ public record RemovalStatus(
     public static Conflict suspendedErasure(DomainName domain) {
       return new Conflict(
           domain,
-          ("an erasure in '%s' is suspended until a lock or a legal hold ends, because the sides of"
-                  + " a split cluster may have decided them independently")
+          ("an erasure in '%s' is suspended, because the other side of a split cluster protected or"
+                  + " created the domain. It resumes when the lock or hold ends; without one, repeat it")
               .formatted(domain));
     }
 

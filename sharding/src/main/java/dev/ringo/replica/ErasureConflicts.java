@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
 import dev.ringo.format.file.Erasure;
 
 /**
- * Suspends the erasures that conflict with a lock or a hold after a split cluster has reunited.
+ * Suspends the erasures that conflict with a lock, a hold or a second creation of their domain
+ * after a split cluster has reunited.
  * Both sides can make such decisions only after an operator has forgotten one of them, which the
  * domain's policy records. If such a store returns, the erasures of protected keys are withdrawn
  * from {@link ErasedKeys} until the protection ends. Thread-safe.
@@ -100,11 +101,12 @@ public final class ErasureConflicts implements Extension {
 
   /** Returns the creation ids of a domain in this node's replicas and catalog. */
   public static Set<Long> creationsOf(ActorSystem<?> system, DomainName domain) {
-    return Stream.concat(
+    Stream<Long> stored = Stream.concat(
             LocalReplicaInventory.get(system).ofDomain(domain).values().stream()
                 .map(PublishedReplica::info),
             Catalog.get(system).find(domain).map(CatalogEntry::firstChunk).stream())
-        .map(ChunkInfo::creation)
+        .map(ChunkInfo::creation);
+    return Stream.concat(stored, Catalog.get(system).policy(domain).conflicts().creations())
         .collect(Collectors.toSet());
   }
 
@@ -112,6 +114,7 @@ public final class ErasureConflicts implements Extension {
     return suspended.values().stream();
   }
 
+  /** Whether an erasure, by the hash of its key, is suspended on this node. */
   public boolean isSuspended(String erasureId) {
     return suspended.containsKey(erasureId);
   }
@@ -144,16 +147,17 @@ public final class ErasureConflicts implements Extension {
   private synchronized void place(Erasure erasure) {
     DomainName domain = erasure.domain();
     review(domain);
-    if (isSuspended(erasure.key()) || (isContested(domain) && protection(domain).test(erasure))) {
+    if (!erased.covers(erasure) && isContested(domain) && protection(domain).test(erasure)) {
       suspend(erasure);
     } else {
       erased.add(erasure);
+      suspended.remove(erasure.key());
     }
   }
 
   private void suspend(Erasure erasure) {
     if (!isSuspended(erasure.key())) {
-      LOG.warn("Erasure {} in {} is suspended by a lock or a hold", erasure.key(), erasure.domain());
+      LOG.warn("Erasure {} in {} is suspended after a split", erasure.key(), erasure.domain());
       erased.withdraw(erasure);
       hasUnsaved.set(true);
     }
@@ -207,9 +211,15 @@ public final class ErasureConflicts implements Extension {
     return lastTrustedTime.isBefore(policy.lockEnd());
   }
 
-  /** Returns a test of whether a lock or a hold protects the key of an erasure. */
+  /** Returns a test of whether an erasure may hit values that it must not remove. */
   private Predicate<Erasure> protection(DomainName domain) {
     RetentionPolicy policy = catalog.policy(domain);
+    return catalog.isDeleted(domain)
+        ? any -> false
+        : lockedOrHeld(domain, policy).or(it -> policy.conflicts().wasTwoDomainsAt(it.upTo()));
+  }
+
+  private Predicate<Erasure> lockedOrHeld(DomainName domain, RetentionPolicy policy) {
     boolean isLocked = isLocked(policy);
     if (isLocked || policy.holds().isEmpty()) {
       return any -> isLocked;

@@ -66,10 +66,10 @@ final class PolicyConflictsTest {
 
   @Test
   void aLimitDoesNotApplyToTheOtherSidesDomainOfTheSameName() {
-    RetentionPolicy limited = on(RIGHT, NONE.conflicts().created(RIGHT), keep(1));
+    RetentionPolicy limited = on(RIGHT, NONE.conflicts().created(RIGHT, 8), keep(1));
     assertThat(limited.retentionTime()).isPresent();
     RetentionPolicy merged =
-        limited.with(limited.expire(0, false, Instant.EPOCH)).merge(NONE.conflicts().created(LEFT));
+        limited.with(limited.expire(0, false, Instant.EPOCH)).merge(NONE.conflicts().created(LEFT, 7));
     assertThat(merged.retentionTime()).isEmpty();
     assertThat(merged.protects(0, Instant.EPOCH, Instant.ofEpochSecond(99))).isTrue();
     assertThat(on(LEFT, merged, keep(5)).retentionTime()).contains(Duration.ofSeconds(5));
@@ -79,7 +79,7 @@ final class PolicyConflictsTest {
   void aDeletionAppliesOnlyIfItHasSeenEveryLockHoldAndCreation() {
     RetentionPolicy deleted = on(RIGHT, NONE, lock(1)).conflicts().unpin();
     for (RetentionPolicy other :
-        List.of(on(LEFT, NONE, lock(9)), on(LEFT, NONE, HOLD, RELEASE), NONE.conflicts().created(LEFT))) {
+        List.of(on(LEFT, NONE, lock(9)), on(LEFT, NONE, HOLD, RELEASE), NONE.conflicts().created(LEFT, 7))) {
       CatalogView node = new CatalogView();
       node.delete(NAME, true);
       node.learn(NAME, deleted);

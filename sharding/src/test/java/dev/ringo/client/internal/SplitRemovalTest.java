@@ -50,6 +50,7 @@ final class SplitRemovalTest {
   private static final DomainName LOCKED = DomainName.of("locked");
   private static final DomainName HELD = DomainName.of("held");
   private static final DomainName TWICE = DomainName.of("twice");
+  private static final DomainName MERGED = DomainName.of("merged");
   private static final DomainName SEALED = DomainName.of("sealed");
   private static final DomainName HELD_ALONE = DomainName.of("held-alone");
   private static final DomainName FREE = DomainName.of("free");
@@ -93,7 +94,7 @@ final class SplitRemovalTest {
   }
 
   private static ConditionFactory eventually() {
-    return Awaitility.await().atMost(Duration.ofSeconds(75));
+    return Awaitility.await().atMost(AWAIT_TIMEOUT);
   }
 
   private void awaitValues(DomainName domain, String... expected) {
@@ -146,6 +147,7 @@ final class SplitRemovalTest {
     change(SEALED, HOLD);
     erase(HELD_ALONE);
     create(TWICE, "majority");
+    create(MERGED, "majority");
     cluster.crash(1, 1);
     cluster.join(directories.get(2));
     aMinorityRemovesNothing();
@@ -156,13 +158,14 @@ final class SplitRemovalTest {
     cluster.join(directories.get(1));
     awaitValues(LOCKED, "common");
     awaitValues(TWICE, "majority");
+    awaitValues(MERGED, "majority");
     awaitValues(DomainName.of("locked~1"), "successor");
     awaitHealthy();
     List<DomainName> held = List.of(HELD, SEALED, HELD_ALONE);
     held.forEach(domain -> awaitValues(domain, "common"));
     awaitHealthy();
     assertThat(await(node().erasures(AWAIT_TIMEOUT)).get(0).done()).isEmpty();
-    eventually().until(() -> node().removalStatus().conflicts().size() == held.size() + 1);
+    eventually().until(() -> node().removalStatus().conflicts().size() == held.size() + 2);
     eventually().until(() -> Catalog.get(cluster.system(2)).isDeleted(FREE));
 
     for (DomainName domain : held) {
@@ -170,6 +173,7 @@ final class SplitRemovalTest {
     }
     delete(DomainName.of("locked~1"));
     held.forEach(this::awaitValues);
+    erase(MERGED);
     awaitValues(LOCKED, "common");
     eventually().until(() -> node().removalStatus().conflicts().isEmpty());
   }
@@ -193,6 +197,8 @@ final class SplitRemovalTest {
     erase(HELD);
     erase(SEALED);
     create(TWICE, "minority");
+    create(MERGED, "minority");
+    erase(MERGED);
     for (DomainName domain : List.of(LOCKED, TWICE, FREE)) {
       delete(domain);
     }
