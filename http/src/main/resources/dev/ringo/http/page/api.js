@@ -124,7 +124,7 @@ async function itemsOf(response, limit = Infinity, read = JSON.parse) {
   for await (const line of linesOf(response)) {
     const item = read(line);
     if (item.end === false) throw new ApiError(item.message);
-    if (item.end) return { items, isComplete: true };
+    if (item.end) return { items, isComplete: true, warning: item.incomplete };
     if (items.length === limit) break;
     items.push(item);
   }
@@ -158,7 +158,8 @@ export async function values(domain, key, limit) {
   try {
     const path = `/mon/${kindOf(domain)}/${domain.path}/${key}?timeout=10000`;
     const response = await send(path, { headers: { Accept: 'application/json' } }, READ_TIMEOUT_MS);
-    return domain.table ? { items: [await response.json()], isComplete: true } : await itemsOf(response, limit, parseValue);
+    if (domain.table) return { items: [await response.json()], isComplete: true };
+    return { warning: response.headers.get('Ringo-Incomplete'), ...await itemsOf(response, limit, parseValue) };
   } catch (error) {
     if (error.code === 'no-such-key') return { items: [], isComplete: true };
     throw error;

@@ -55,6 +55,7 @@ function Values({ domain, path, values }) {
   return html`
     <p role="status">${values.items.length === 0 ? 'This key has no value.'
       : `${domain.table ? `Version ${values.items[0].version}` : counted(values.items.length, 'value')}${values.isComplete ? '' : ', and more that are not shown'}`}</p>
+    ${values.warning && html`<p role="alert">Incomplete: ${values.warning}</p>`}
     <ol class="values">
       ${values.items.map((value, i) => html`<${Value} key=${value.id ?? value.version} ...${{ value, name: `${nameIn(path)}${i > 0 ? `-${i + 1}` : ''}` }}
         first=${i === 0 && `/mon/data/${domain.path}/${path}?single`} />`)}
