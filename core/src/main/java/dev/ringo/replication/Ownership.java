@@ -269,6 +269,11 @@ public class Ownership extends OwnershipState {
     return isBlocked() && (isFenced || election.hasCommittedSeal());
   }
 
+  /** Whether a forced recovery may have dropped committed entries. One of a pair has them all. */
+  boolean mayHaveLostEntries() {
+    return info.replicationFactor() > 2 && !replicaSetAt().forced().equals(LogPosition.ORIGIN);
+  }
+
   /** Whether a claimed replica has the record that the next chunk exists. */
   boolean hasFoundNext() {
     return election.hasNext();

@@ -92,6 +92,14 @@ public class Rollover {
     }
   }
 
+  /**
+   * Whether the chunk must be sealed before its next put. A forced recovery may have dropped
+   * entries that readers have passed, and they would miss new entries at those indexes.
+   */
+  public final boolean wouldReuseIndexes() {
+    return !ownership.isSealed() && ownership.mayHaveLostEntries();
+  }
+
   /** Whether the next chunk may have entries already, so that this one must take no more. */
   protected boolean isFenced() {
     return ownership.epoch().isFinal();

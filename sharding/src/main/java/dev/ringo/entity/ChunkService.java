@@ -8,6 +8,9 @@ interface ChunkService {
   /** Called when the ownership starts serving. */
   default void onServing() {}
 
+  /** Called before a put is checked against {@link #isReadyForPuts}. */
+  default void beforePut(PutBatch put) {}
+
   /** Whether writes can be accepted or refused now, rather than wait. */
   boolean isReadyForPuts();
 

@@ -141,6 +141,14 @@ final class OwnedChunk extends Replicators {
     return info.isTable() && forgetVersion != chunk.view().known().forgetVersion();
   }
 
+  /** Prepares for a put, and returns whether it can be served now. */
+  boolean admits(PutBatch put) {
+    if (isServing()) {
+      step(() -> service.beforePut(put));
+    }
+    return isReadyForPuts();
+  }
+
   /** Whether puts can be accepted or refused now, rather than wait. */
   boolean isReadyForPuts() {
     return service.hasContinued() || service.isReadyForPuts();

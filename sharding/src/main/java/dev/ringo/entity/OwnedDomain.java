@@ -1,5 +1,6 @@
 package dev.ringo.entity;
 
+import dev.ringo.replication.Appender.Origin;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.Feature;
 import java.util.concurrent.CompletableFuture;
@@ -109,6 +110,13 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
     appender.earlierKeys(indexes);
     needsEarlierKeys = false;
     earlierKeys = null;
+  }
+
+  @Override
+  public void beforePut(PutBatch put) {
+    if (put.origin() != Origin.REPLICA) {
+      sealing.sealIfRecovered();
+    }
   }
 
   @Override

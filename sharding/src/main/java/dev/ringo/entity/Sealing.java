@@ -66,6 +66,13 @@ final class Sealing implements Rollover.Successor {
     rollover.advance(Fill.FULL);
   }
 
+  /** See {@link Rollover#wouldReuseIndexes}. */
+  void sealIfRecovered() {
+    if (rollover.wouldReuseIndexes()) {
+      rollover.advance(Fill.OVERFULL);
+    }
+  }
+
   private Fill fill() {
     long max = catalog.policy(info.domain()).chunkBytes(chunk.settings().chunkBytes());
     long overflow = chunk.deduplication().bytes() + appended - max;

@@ -194,6 +194,7 @@ record Scans(KnownChunks chunks, ChunkReads reads, ClusterView view, Completenes
     // The requested end may be after the domain's end.
     boolean isOpen = scanned.chunks() <= from.chunk() + 1;
     boolean isLast = isOpen || from.chunk() == end.chunk();
+    // A forced recovery may have shortened the chunk.
     if (!isLast && from.index() > scanned.upTo() + 1 && isConfirmed && !scanned.mayBeIncomplete()) {
       String message = "its chunk ends at " + scanned.upTo() + ", before " + from;
       return new ScanFailed(new Failure(Reason.INVALID, message));

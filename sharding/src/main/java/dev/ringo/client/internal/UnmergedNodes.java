@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.cluster.Feature;
 import dev.ringo.client.Failure;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
@@ -14,11 +15,10 @@ import dev.ringo.ring.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 
 /**
- * Finds the nodes that may hold more values of a domain after a forced recovery: missing or
- * unresponsive nodes, and nodes that have rejoined but whose divergent logs are not merged yet.
+ * Finds the nodes that may hold more values of a domain: unresponsive nodes, nodes that have
+ * rejoined with logs that are not merged yet, and missing nodes while a tail is unresolved.
  */
 public record UnmergedNodes(ClusterView view) {
 
@@ -34,30 +34,40 @@ public record UnmergedNodes(ClusterView view) {
     Membership membership = view.membership();
     return RequestSender.all(
             membership.reachable().stream().map(node -> ask(membership, node, timeout)).toList())
-        .thenApply(reports -> namesIn(reports, internalName));
+        .thenApply(reports -> namesIn(reports, membership, internalName));
   }
 
   private CompletionStage<MemberReport> ask(Membership membership, NodeId node, Duration timeout) {
     boolean isOnRing = membership.ring().hosts().containsKey(node);
     boolean isJoining = membership.joining().contains(node);
     return view.<GetHealth, NodeHealth>ask(
-            node, HealthHost.NAME, replyTo -> new GetHealth(false, replyTo), timeout)
+            node, HealthHost.NAME, replyTo -> new GetHealth(true, replyTo), timeout)
         .thenApply(
             health -> new MemberReport(view.nameOf(node), isOnRing, isJoining, true, health));
   }
 
-  private List<String> namesIn(List<MemberReport> reports, DomainName internalName) {
+  private List<String> namesIn(List<MemberReport> reports, Membership membership, DomainName internalName) {
     List<MissingNode> missing = ClusterHealth.of(reports, view.missingNodes()).missingNodes();
-    Stream<String> present =
+    List<String> present =
         reports.stream()
             .filter(
                 node ->
                     node.health()
                         .map(health -> health.outdated().mayInclude(internalName))
                         .orElse(true))
-            .map(node -> node.node().toString());
-    return Stream.concat(missing.stream().map(MissingNode::name), present)
-        .distinct()
+            .map(node -> node.node().toString())
+            .toList();
+    // The remaining replica reports an unresolved tail. Only an earlier release abandons a replica
+    // that may return, so otherwise an outage after a recovery hides nothing.
+    boolean isSettled =
+        present.isEmpty()
+            && !reports.isEmpty()
+            && membership.reachable().containsAll(membership.addresses().keySet())
+            && view.allSupport(Feature.UNRESOLVED_TAILS);
+    if (isSettled) {
+      return List.of();
+    }
+    return (missing.isEmpty() ? present.stream() : missing.stream().map(MissingNode::name))
         .sorted()
         .toList();
   }

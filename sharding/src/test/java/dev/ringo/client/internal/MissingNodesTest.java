@@ -1,6 +1,14 @@
 package dev.ringo.client.internal;
 
 import dev.ringo.replica.ReplicaHost;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import dev.ringo.client.Codec;
+import dev.ringo.client.Domain;
+import dev.ringo.client.DomainEntry;
+import dev.ringo.client.ScanCursor;
+import dev.ringo.client.ValueResult;
+import java.util.concurrent.CopyOnWriteArrayList;
 import dev.ringo.client.PutResult;
 import java.util.concurrent.CompletionStage;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
@@ -107,6 +115,8 @@ final class MissingNodesTest {
       assertThat(absent.failure().reason()).isEqualTo(Reason.UNAVAILABLE);
       assertThat(absent.failure().message()).contains(missing.node().toString());
       assertThat(await(client.health(AWAIT_TIMEOUT)).unavailable()).isEqualTo(1);
+      assertOnlyCertainAnswers(client);
+      List<DomainEntry<String, String>> read = scanUntilTheGap(cluster);
 
       for (MissingNode node : await(client.health(AWAIT_TIMEOUT)).missingNodes()) {
         if (!node.name().contains(missing.node().toString())) {
@@ -129,7 +139,51 @@ final class MissingNodesTest {
       Awaitility.await("a key that nobody has to be absent")
           .atMost(AWAIT_TIMEOUT)
           .until(() -> get(client, "none"), none::equals);
+      read.addAll(
+          await(
+              typed(client)
+                  .entries(read.get(read.size() - 1).next())
+                  .runWith(Sink.seq(), cluster.system(0))));
+      assertThat(read).extracting(DomainEntry::key).startsWith("all", "next", "two", "one");
     }
+  }
+
+  private static Domain<String, String> typed(RingoClient client) {
+    return client.domain(DOMAIN, Codec.utf8(), Codec.utf8());
+  }
+
+  /** The key {@code all} is before the unresolved tail, and {@code one} is after it. */
+  private static void assertOnlyCertainAnswers(RingoClient client) throws Exception {
+    GetOptions get = GetOptions.within(AWAIT_TIMEOUT);
+    assertThat(((Found<String>) await(typed(client).get("all"))).incomplete()).isPresent();
+    assertThat(await(client.getOne(DOMAIN, bytes("all"), get))).isInstanceOf(Found.class);
+    assertThat(await(client.getLatest(DOMAIN, bytes("all"), get))).isInstanceOf(Failed.class);
+    assertThat(await(client.getOne(DOMAIN, bytes("one"), get))).isInstanceOf(Failed.class);
+    assertThat(await(client.getLatest(DOMAIN, bytes("one"), get))).isInstanceOf(Found.class);
+    assertThat(await(typed(client).withGets(get.allowingPartial()).getOne("one")))
+        .isEqualTo(new ValueResult.Found<>("v"));
+  }
+
+  private static List<DomainEntry<String, String>> scanUntilTheGap(LocalCluster cluster)
+      throws Exception {
+    Domain<String, String> domain = typed(cluster.client(0));
+    List<DomainEntry<String, String>> read = new CopyOnWriteArrayList<>();
+    for (Source<?, ?> stream :
+        List.<Source<?, ?>>of(
+            domain.entries().map(read::add),
+            domain.follow(new ScanCursor(0, 99)),
+            domain.values("all"),
+            domain.keys())) {
+      assertThatThrownBy(() -> await(stream.run(cluster.system(0))))
+          .hasMessageContaining("may have more");
+    }
+    assertThat(read).extracting(DomainEntry::key).startsWith("all").doesNotContain("one");
+    Domain<String, String> partial =
+        domain.withGets(GetOptions.within(AWAIT_TIMEOUT).allowingPartial());
+    for (Source<String, ?> keys : List.of(partial.entries().map(DomainEntry::key), partial.keys())) {
+      assertThat(await(keys.runWith(Sink.seq(), cluster.system(0)))).contains("all", "one");
+    }
+    return read;
   }
 
   @Test

@@ -1,5 +1,13 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.monitoring.ClusterHealth.State;
+import akka.stream.javadsl.Source;
+import dev.ringo.client.Codec;
+import dev.ringo.client.Domain;
+import dev.ringo.client.DomainEntry;
+import dev.ringo.client.ScanCursor;
+import dev.ringo.client.ValueResult;
+import dev.ringo.cluster.ClusterView;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -95,7 +103,10 @@ final class ReturnedValuesTest {
     cluster.crash(1, 1);
     left = cluster.join(third);
     cluster.forgetMissing(left, 2);
-    put(left, "after", bytes("w"));
+    // A put would seal the recovered chunk.
+    Awaitility.await("the recovery")
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> !got("before", BRIEF_GET).isEmpty());
   }
 
   private List<Value> got(String key) throws Exception {
@@ -114,7 +125,6 @@ final class ReturnedValuesTest {
         .atMost(AWAIT_TIMEOUT)
         .until(() -> !got("long", BRIEF_GET).isEmpty());
     assertThat(got("before")).hasSize(1);
-    assertThat(got("after")).hasSize(1);
     Value found = got("long").get(0);
     ByteString read =
         await(
@@ -134,17 +144,39 @@ final class ReturnedValuesTest {
 
   @Test
   void itsBlobGoesOutOfASealedChunkIntoTheNewestOne() throws Exception {
-    for (int i = 0; i < 6; i++) {
+    for (int i = 0; i < 2; i++) {
       put(left, "k" + i, new byte[SHORT]);
     }
+    // A reader that had passed many lost entries misses no new ones.
+    Domain<String, byte[]> domain = cluster.client(left).domain(DOMAIN, Codec.utf8(), Codec.bytes());
+    Source<String, ?> keys = domain.entries(new ScanCursor(0, 99)).map(DomainEntry::key);
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .ignoreExceptions()
+        .until(
+            () -> await(keys.runWith(Sink.seq(), cluster.system(left))),
+            List.of("k0", "k1")::equals);
     cluster.join(returning);
     awaitValue();
     assertThat(got("long").get(0).blobLocation().orElseThrow().chunk())
         .isEqualTo(ChunkId.of(1, DOMAIN));
-    for (int i = 0; i < 6; i++) {
+    for (int i = 0; i < 2; i++) {
       assertThat(got("k" + i)).hasSize(1);
     }
     put(left, "more", bytes("x"));
+
+    // A later outage hides nothing, although the first chunk was recovered by force.
+    int added = cluster.join(NodeDirectory.create(root, NodeId.random()));
+    Awaitility.await("three replicas of both chunks")
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> await(cluster.client(left).health(AWAIT_TIMEOUT)).state() == State.OK);
+    cluster.crash(added);
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> !ClusterView.get(cluster.system(left)).missingNodes().isEmpty());
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> await(domain.getOne("more")) instanceof ValueResult.Found);
   }
 
   @Test

@@ -1,5 +1,14 @@
 package dev.ringo.client.internal;
 
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import dev.ringo.entity.Owners;
+import dev.ringo.entity.PutBatch;
+import dev.ringo.entity.PutReply;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
+import dev.ringo.replication.Appender.Origin;
+import dev.ringo.replication.PutStatus;
+import java.time.Instant;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -67,6 +76,21 @@ final class TwoReturnedTest {
         .isInstanceOf(Stored.class);
   }
 
+  /** Appends to the recovered chunk as a merge does. A client's put would seal it. */
+  private void merge(String key) {
+    EntryId id = new EntryId((Instant.now().getEpochSecond() << Integer.SIZE) + key.hashCode());
+    byte[] entry = Frame.encode(id, 0, bytes(key), bytes("v"));
+    TestProbe<PutReply> replies = TestProbe.create(cluster.system(1));
+    Awaitility.await("the entry " + key)
+        .atMost(AWAIT_TIMEOUT)
+        .untilAsserted(
+            () -> {
+              Owners.get(cluster.system(1))
+                  .tell(new PutBatch(1, CHUNK, false, Origin.REPLICA, entry, replies.ref()));
+              assertThat(replies.receiveMessage(ONE_QUERY).statuses()).contains(PutStatus.STORED);
+            });
+  }
+
   private int count(String key) throws Exception {
     GetOptions get = GetOptions.within(AWAIT_TIMEOUT);
     return await(cluster.client(0).get(DOMAIN, bytes(key), get)) instanceof Found<Value> found
@@ -104,7 +128,7 @@ final class TwoReturnedTest {
   /** Waits until the only replica continues alone, and returns the position from which it does. */
   private LogPosition continueAlone(String key) throws Exception {
     cluster.forgetMissing(1, 2);
-    put(key);
+    merge(key);
     LogPosition forced =
         LocalReplicaInventory.get(cluster.system(1))
             .replicaOf(CHUNK)
@@ -145,7 +169,7 @@ final class TwoReturnedTest {
       // The replica with the highest epoch returns first, and its log is continued.
       List<Integer> returning = new ArrayList<>(alone.values());
       cluster.join(nodes.get(returning.remove(2)));
-      put("more");
+      merge("more");
       // The owner moves to the node that the ring chooses, whose disk must not stall.
       returning.sort(
           Comparator.comparing(node -> nodes.get(node).node().equals(ownersNode(nodes))));
