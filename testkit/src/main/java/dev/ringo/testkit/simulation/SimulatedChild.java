@@ -104,6 +104,10 @@ final class SimulatedChild implements ChildProtocol.Child {
 
   private void retry() {
     isRetryScheduled = false;
+    if (world.storageFault.isPresent() && !world.nodeOf(id.replica()).has(chunk, id.replica())) {
+      // The actor watches the replica that granted, even if the grant arrived after its end.
+      replicator.onRestarted();
+    }
     replicator.tick();
   }
 
