@@ -1,5 +1,10 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.entity.ChunkOwner;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replication.CommittedPrefix;
+import akka.actor.ActorRef;
 import dev.ringo.replica.ReplicaHost;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
@@ -86,9 +91,24 @@ final class MissingNodesTest {
     await(client.create(DOMAIN, options));
     assertThat(await(client.put(DOMAIN, bytes("all"), bytes("v"), PUT.withAck(PutOptions.Ack.ALL))))
         .isInstanceOf(Stored.class);
-    // Tells the replicas that the first entry is committed.
-    assertThat(await(client.put(DOMAIN, bytes("next"), bytes("v"), PUT.withAck(PutOptions.Ack.ALL))))
-        .isInstanceOf(Stored.class);
+    // Only a later ownership shows a restarted replica that the entry is committed.
+    LocalReplicaInventory survivor = LocalReplicaInventory.get(cluster.system(1));
+    long index = survivor.replicaOf(CHUNK).orElseThrow().log().last();
+    Awaitility.await("a put under the next owner")
+        .atMost(AWAIT_TIMEOUT)
+        .until(
+            () -> {
+              for (int node = 1; node <= 3; node++) {
+                cluster
+                    .system(node)
+                    .classicSystem()
+                    .actorSelection("/system/sharding/*/*/" + CHUNK)
+                    .tell(ChunkOwner.Stop.INSTANCE, ActorRef.noSender());
+              }
+              await(client.put(DOMAIN, bytes("next"), bytes("v"), PUT.withAck(PutOptions.Ack.ALL)));
+              PublishedReplica replica = survivor.replicaOf(CHUNK).orElseThrow();
+              return CommittedPrefix.of(replica.replica(), replica.log(), 0).upTo() >= index;
+            });
     cluster.crash(1);
     assertThat(await(client.put(DOMAIN, bytes("two"), bytes("v"), KEYED))).isInstanceOf(Stored.class);
     cluster.crash(1, 1);
