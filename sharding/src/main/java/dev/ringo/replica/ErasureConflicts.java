@@ -115,7 +115,7 @@ public final class ErasureConflicts implements Extension {
   }
 
   /** Whether an erasure, by the hash of its key, is suspended on this node. */
-  public boolean isSuspended(String erasureId) {
+  private boolean isSuspended(String erasureId) {
     return suspended.containsKey(erasureId);
   }
 

@@ -1,6 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.replica.ErasureConflicts;
 import akka.stream.javadsl.Source;
 import java.util.stream.Collectors;
 import akka.stream.javadsl.Sink;
@@ -303,8 +302,7 @@ record Erasures(StatusClient client) {
 
   private ErasureReport report(
       TableItem<String, ErasedKey> erasure, List<NodeReport<Eraser.Progress>> reports) {
-    boolean isSuspended = ErasureConflicts.get(client.system).isSuspended(erasure.key());
-    long version = isSuspended ? Long.MAX_VALUE : erasure.version();
+    long version = erasure.version();
     return new ErasureReport(
         erasure.key(),
         new DomainName(erasure.value().domain()),
