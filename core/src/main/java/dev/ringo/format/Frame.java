@@ -1,11 +1,11 @@
 package dev.ringo.format;
 
-import java.util.zip.CRC32C;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.zip.CRC32;
+import java.util.zip.CRC32C;
 
 /**
  * A frame of Ringo's file format, read in place in a byte array: magic head, header CRC, header

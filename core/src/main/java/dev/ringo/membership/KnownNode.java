@@ -1,7 +1,7 @@
 package dev.ringo.membership;
 
-import java.util.Comparator;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.Comparator;
 
 /**
  * What the cluster remembers about a present or former store.

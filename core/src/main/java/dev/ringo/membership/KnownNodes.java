@@ -1,5 +1,6 @@
 package dev.ringo.membership;
 
+import dev.ringo.membership.KnownNode.State;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -10,7 +11,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import dev.ringo.membership.KnownNode.State;
 
 /**
  * The stores that belong to the cluster, whether they are running or not. Unlike the {@link

@@ -41,8 +41,8 @@ public record ProvenEntry(
   }
 
   /**
-   * Returns the whole entry if this value belongs to it, and the entry to a chunk with this
-   * root; empty if not.
+   * Returns the whole entry if this value belongs to it, and the entry to a chunk with this root;
+   * empty if not.
    */
   public Optional<EntryScan> check(InputStream value, ChunkRoot chunk) throws IOException {
     byte[] known = Hex.bytes("entry", entry);

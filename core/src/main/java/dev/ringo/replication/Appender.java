@@ -1,7 +1,5 @@
 package dev.ringo.replication;
 
-import java.util.Map;
-import java.util.HashMap;
 import dev.ringo.format.CodecTag;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryId;
@@ -10,7 +8,9 @@ import dev.ringo.format.Frame;
 import dev.ringo.format.IdempotencyKey;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -115,6 +115,7 @@ public final class Appender {
 
   /** Entries after this index were appended after their erasure was suspended. */
   private long lastPlaceholder = Long.MAX_VALUE;
+
   private final long keySeconds;
 
   /** The idempotency keys of the domain's earlier chunks; empty until they are read. */

@@ -11,9 +11,9 @@ import java.util.List;
 public record CommittedPrefix(ReplicaId holder, long upTo) {
 
   /**
-   * Returns what a grant proves. A restart resets the commit index, but the log gives a lower bound:
-   * an owner appends only after its barrier is committed, and records the next chunk only after the
-   * seal is.
+   * Returns what a grant proves. A restart resets the commit index, but the log gives a lower
+   * bound: an owner appends only after its barrier is committed, and records the next chunk only
+   * after the seal is.
    */
   static CommittedPrefix of(ReplicaId replica, Granted grant) {
     long upTo = Math.max(grant.committed(), grant.end().next() > 0 ? grant.end().seal() : 0);

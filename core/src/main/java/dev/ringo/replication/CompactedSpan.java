@@ -17,7 +17,8 @@ import java.util.List;
  * @param entries the remaining entries, in the order of their indexes
  * @param droppedUpTo the index of the newest tombstone that a compaction has dropped; 0 if unknown
  */
-public record CompactedSpan(long completeFrom, long newestSecond, List<LiveEntry> entries, long droppedUpTo) {
+public record CompactedSpan(
+    long completeFrom, long newestSecond, List<LiveEntry> entries, long droppedUpTo) {
 
   /** An entry, as complete frames, and its index. */
   public record LiveEntry(long index, byte[] entry) {}
@@ -45,7 +46,9 @@ public record CompactedSpan(long completeFrom, long newestSecond, List<LiveEntry
     entries.forEach(live -> value.putLong(live.index()).put(live.entry()));
     // Earlier releases ignore the key.
     byte[] key =
-        droppedUpTo == 0 ? new byte[0] : ByteBuffer.allocate(Long.BYTES).putLong(droppedUpTo).array();
+        droppedUpTo == 0
+            ? new byte[0]
+            : ByteBuffer.allocate(Long.BYTES).putLong(droppedUpTo).array();
     byte[] frame = Frame.encode(new EntryId(0), Frame.SKIP | Frame.COMPACTED, key, value.array());
     return new Batch(epoch, first, Math.toIntExact(last - first + 1), Batch.Kind.COMPACTED, frame);
   }

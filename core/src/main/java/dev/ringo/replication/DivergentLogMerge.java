@@ -155,7 +155,7 @@ public final class DivergentLogMerge {
    */
   public boolean mayDrop(ReplicaId returned, Epoch promised, EpochRuns log, LogPosition forced) {
     return ownership.mayDrop(
-        returned, promised, log, forced, () -> !info.isTable() && resume(returned, log))
+            returned, promised, log, forced, () -> !info.isTable() && resume(returned, log))
         && (!effects.hasSuspendedErasures() || resume(returned, log));
   }
 
@@ -246,7 +246,8 @@ public final class DivergentLogMerge {
     if (next > last) {
       outcomes.put(replica, new Outcome(last, storedUpTo, hasSkipped));
       replica = null;
-    } else if (!effects.fetch(beginRequest(requestTimeout), replica, next, next <= common ? common : last)) {
+    } else if (!effects.fetch(
+        beginRequest(requestTimeout), replica, next, next <= common ? common : last)) {
       pauseFor(0);
     }
   }

@@ -72,8 +72,8 @@ final class Election {
 
   /**
    * Whether the log of a replica that granted, and another log, have diverged: the other log lacks
-   * the replica's committed entries or last forced recovery, or the replica lacks that of the other log and has later
-   * epochs.
+   * the replica's committed entries or last forced recovery, or the replica lacks that of the other
+   * log and has later epochs.
    *
    * @param logForced the last forced recovery in the other log
    */
@@ -81,7 +81,9 @@ final class Election {
     EpochRuns own = of(replica).log();
     boolean hasLaterEpoch = own.lastPosition().epoch().compareTo(logForced.epoch()) > 0;
     boolean lacksCommitted = log.commonWith(own) < Math.min(of(replica).committed(), own.last());
-    return lacksCommitted || !log.holds(of(replica).forced()) || (hasLaterEpoch && !own.holds(logForced));
+    return lacksCommitted
+        || !log.holds(of(replica).forced())
+        || (hasLaterEpoch && !own.holds(logForced));
   }
 
   private boolean haveDiverged(ReplicaId replica, Grant other) {
@@ -148,9 +150,7 @@ final class Election {
 
   /** Whether only a forced recovery can help, and this claim may not do one. */
   boolean needsForce(Set<ReplicaId> claimed, Set<ReplicaId> gone) {
-    return !mayForce(gone)
-        && reference().isEmpty()
-        && survivor(claimed, gone).isPresent();
+    return !mayForce(gone) && reference().isEmpty() && survivor(claimed, gone).isPresent();
   }
 
   /**

@@ -57,7 +57,6 @@ public class ReplicaLog {
       this(keep, batches, 0);
     }
 
-
     public Appended {
       batches = List.copyOf(batches);
     }

@@ -107,7 +107,8 @@ public class Rollover {
 
   /** Whether the chunk is suspended, and the next one exists. */
   public final boolean hasContinued() {
-    return ownership.isSuspended() && (isCreated || ownership.hasFoundNext() || successor.isListed());
+    return ownership.isSuspended()
+        && (isCreated || ownership.hasFoundNext() || successor.isListed());
   }
 
   private void roll(Fill fill) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+
 /**
  * The rules by which a table's partition continues without a majority of its replicas. Unlike a
  * domain's logs, two logs of a table cannot be merged, so:
@@ -26,8 +27,9 @@ final class TableRecovery {
   private TableRecovery() {}
 
   /**
-   * Whether some replicas are on absent stores, and an operator has forgotten all of those. No other
-   * node may be absent, because the partition may have moved there while the survivors were away.
+   * Whether some replicas are on absent stores, and an operator has forgotten all of those. No
+   * other node may be absent, because the partition may have moved there while the survivors were
+   * away.
    */
   static boolean isAuthorized(Set<ReplicaId> replicas, ReplicaReconciler.Nodes nodes) {
     Map<NodeId, Long> stores = nodes.stores();
@@ -35,7 +37,9 @@ final class TableRecovery {
         replicas.stream()
             .filter(replica -> !Long.valueOf(replica.store()).equals(stores.get(replica.node())))
             .toList();
-    return !absent.isEmpty() && absent.stream().allMatch(nodes::isDeclaredLost) && nodes.absentNodes() == 0;
+    return !absent.isEmpty()
+        && absent.stream().allMatch(nodes::isDeclaredLost)
+        && nodes.absentNodes() == 0;
   }
 
   /**

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
+
 /**
  * Decides whether the cluster's wall clock may be used to remove data. A clock is plausible while
  * it agrees with the {@link ExpectedTime}, which follows it no faster than oscillators drift, so

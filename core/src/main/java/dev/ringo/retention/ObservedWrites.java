@@ -1,10 +1,10 @@
 package dev.ringo.retention;
 
+import dev.ringo.retention.RetentionPolicy.Register;
 import dev.ringo.ring.NodeId;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
-import dev.ringo.retention.RetentionPolicy.Register;
 
 /**
  * The last write of each node to one rule, which stays live until a node that has seen it revokes

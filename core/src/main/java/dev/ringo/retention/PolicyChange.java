@@ -2,10 +2,10 @@ package dev.ringo.retention;
 
 import dev.ringo.membership.Voter;
 import dev.ringo.replication.LogPosition;
-import java.time.ZoneOffset;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
 
 /** A change to one rule of a domain's {@link RetentionPolicy}. */

@@ -1,10 +1,10 @@
 package dev.ringo.retention;
 
+import dev.ringo.retention.RetentionPolicy.Register;
 import dev.ringo.ring.NodeId;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import dev.ringo.retention.RetentionPolicy.Register;
 
 /**
  * Resolves concurrent changes of a {@link RetentionPolicy}, as on two sides of a network partition,
@@ -40,7 +40,8 @@ public record PolicyConflicts(RetentionPolicy policy) {
   public RetentionPolicy change(List<PolicyChange> changes, NodeId node) {
     RetentionPolicy before = policy;
     List<PolicyChange> all = changes;
-    boolean endsDefault = writes(CREATED).isLive() && changes.stream().anyMatch(PolicyChange::setsLimit);
+    boolean endsDefault =
+        writes(CREATED).isLive() && changes.stream().anyMatch(PolicyChange::setsLimit);
     if (endsDefault) {
       before = policy.merge(writes(CREATED).revocation());
       all = Stream.concat(currentLimits().stream(), changes.stream()).toList();
@@ -66,13 +67,16 @@ public record PolicyConflicts(RetentionPolicy policy) {
 
   /** Protects a new domain or table from what absent nodes do to another one of its name. */
   public RetentionPolicy created(NodeId node, long creation) {
-    RetentionPolicy flagged = policy.merge(writes(CREATED).write(node, writes(CREATED).last() + 1, creation));
+    RetentionPolicy flagged =
+        policy.merge(writes(CREATED).write(node, writes(CREATED).last() + 1, creation));
     return currentLimits().stream().allMatch(limit -> limit.value() == 0)
         ? flagged
         : flagged.conflicts().change(currentLimits(), node);
   }
 
-  /** Returns the ids of the {@link #created creations}, even of one whose chunks were merged away. */
+  /**
+   * Returns the ids of the {@link #created creations}, even of one whose chunks were merged away.
+   */
   public Stream<Long> creations() {
     return writes(CREATED).byNode().values().stream().map(Register::value).distinct();
   }

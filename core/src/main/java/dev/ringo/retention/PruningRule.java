@@ -42,7 +42,9 @@ public final class PruningRule {
   public interface Evidence {
     boolean wasDeleted(Dataset dataset);
 
-    /** Whether each entry in these objects of a domain is in the newest backup, erased or expired. */
+    /**
+     * Whether each entry in these objects of a domain is in the newest backup, erased or expired.
+     */
     boolean isCovered(Dataset domain, Set<String> objects);
   }
 

@@ -1,10 +1,9 @@
 package dev.ringo.retention;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.ringo.membership.Voter;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.ring.NodeId;
-import java.util.stream.Stream;
-import com.fasterxml.jackson.annotation.JsonProperty;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,6 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * A domain's retention policy: how long values are retained, which may not be removed, and which

@@ -1,9 +1,9 @@
 package dev.ringo.format;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 

@@ -1,12 +1,12 @@
 package dev.ringo.membership;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.membership.KnownNode.State;
 import dev.ringo.ring.NodeId;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.ringo.membership.KnownNode.State;
 
 final class KnownNodesTest {
 
@@ -17,7 +17,8 @@ final class KnownNodesTest {
   private static final KnownNodes ALONE = ALL.mark(node -> !node.equals(A), State.FORGOTTEN);
 
   private static KnownNode node(int id, long store, String address) {
-    return KnownNode.joined(new Voter(NodeId.parse("%032x".formatted(id)), store), "n" + id, address);
+    return KnownNode.joined(
+        new Voter(NodeId.parse("%032x".formatted(id)), store), "n" + id, address);
   }
 
   @Test

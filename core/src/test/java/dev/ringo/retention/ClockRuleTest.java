@@ -1,9 +1,10 @@
 package dev.ringo.retention;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 final class ClockRuleTest {
 
@@ -58,7 +59,8 @@ final class ClockRuleTest {
   void aNewNodeTrustsItsClockOnlyInANewCluster() {
     assertThat(RULE.update(Optional.empty(), List.of(RUNNING), true, YEAR, 0)).contains(RUNNING);
     assertThat(RULE.update(Optional.empty(), List.of(), false, YEAR, 0)).isEmpty();
-    assertThat(RULE.update(Optional.empty(), List.of(), true, YEAR, 0)).contains(RUNNING.plus(YEAR));
+    assertThat(RULE.update(Optional.empty(), List.of(), true, YEAR, 0))
+        .contains(RUNNING.plus(YEAR));
   }
 
   @Test

@@ -52,7 +52,8 @@ final class PruningRuleTest {
   @Test
   void deletedOrCoveredDataNeedsNoBackup() {
     assertThat(prune(DELETED, domain(), domain("a"))).isEqualTo("+-");
-    assertThat(prune(new Facts(false, Set.of("a")), domain("x"), domain("a"), domain("a", "b"))).isEqualTo("+-+");
+    assertThat(prune(new Facts(false, Set.of("a")), domain("x"), domain("a"), domain("a", "b")))
+        .isEqualTo("+-+");
   }
 
   @Test

@@ -58,7 +58,12 @@ final class CommitLog implements AutoCloseable {
   private int releasedFiles;
 
   private CommitLog(
-      Path root, HighWaterMarks marks, long limit, Executor checkpointer, List<Segment> segments, long generation) {
+      Path root,
+      HighWaterMarks marks,
+      long limit,
+      Executor checkpointer,
+      List<Segment> segments,
+      long generation) {
     this.root = root;
     this.marks = marks;
     this.limit = limit;
@@ -68,7 +73,8 @@ final class CommitLog implements AutoCloseable {
   }
 
   /** Replays missing records into the data files, then opens the log. */
-  static CommitLog open(Path root, HighWaterMarks marks, long limit, Executor checkpointer) throws IOException {
+  static CommitLog open(Path root, HighWaterMarks marks, long limit, Executor checkpointer)
+      throws IOException {
     Redo.run(root, marks);
     Segment first = new Segment(openSegment(root, 0));
     Segment second = new Segment(openSegment(root, 1));

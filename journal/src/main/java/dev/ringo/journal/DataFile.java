@@ -1,10 +1,10 @@
 package dev.ringo.journal;
 
-import dev.ringo.format.file.HighWaterMark;
 import dev.ringo.format.file.Deletion;
 import dev.ringo.format.file.Disk;
 import dev.ringo.format.file.EventReader;
 import dev.ringo.format.file.EventReader.State;
+import dev.ringo.format.file.HighWaterMark;
 import dev.ringo.format.file.InfoFile;
 import dev.ringo.format.file.Trailer;
 import java.io.IOException;

@@ -15,7 +15,8 @@ final class DirectoryName {
   private static final int MAX_LENGTH = 200;
 
   /** The files of the journal itself. An id with such a name has its first letter encoded. */
-  private static final Set<String> RESERVED = Set.of(InfoFile.NAME, "lock", "commit-0", "commit-1", HighWaterMarks.NAME);
+  private static final Set<String> RESERVED =
+      Set.of(InfoFile.NAME, "lock", "commit-0", "commit-1", HighWaterMarks.NAME);
 
   private DirectoryName() {}
 

@@ -187,8 +187,7 @@ public final class FileJournal extends AsyncWriteJournal {
 
   /** Erases entries in a quarantined file; see {@link #erase}. */
   public static void eraseQuarantined(
-      Path directory, ErasureFilter filter, Consumer<List<ErasedRange>> first)
-      throws IOException {
+      Path directory, ErasureFilter filter, Consumer<List<ErasedRange>> first) throws IOException {
     Path data = directory.resolve(DataFile.NAME);
     long id;
     try (FileChannel file = FileChannel.open(data, StandardOpenOption.READ)) {

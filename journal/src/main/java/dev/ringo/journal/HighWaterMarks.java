@@ -1,6 +1,7 @@
 package dev.ringo.journal;
 
 import dev.ringo.format.file.Disk;
+import dev.ringo.format.file.HighWaterMark;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +17,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.CRC32;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import dev.ringo.format.file.HighWaterMark;
 
 /**
  * The {@link HighWaterMark} of each data file of a journal, by the name of its directory. They are

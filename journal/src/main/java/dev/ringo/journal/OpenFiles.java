@@ -33,8 +33,8 @@ public final class OpenFiles {
   }
 
   /**
-   * Returns the number of file descriptors that cached data files may take: a third of the process's
-   * limit, up to 65,536. Returns 0 if the limit is unknown.
+   * Returns the number of file descriptors that cached data files may take: a third of the
+   * process's limit, up to 65,536. Returns 0 if the limit is unknown.
    */
   public static int descriptorBudget() {
     return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix

@@ -1,8 +1,8 @@
 package dev.ringo.journal;
 
-import dev.ringo.format.file.HighWaterMark;
 import dev.ringo.format.file.Disk;
 import dev.ringo.format.file.EventReader;
+import dev.ringo.format.file.HighWaterMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

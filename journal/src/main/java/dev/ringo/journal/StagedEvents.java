@@ -1,12 +1,11 @@
 package dev.ringo.journal;
 
-import java.util.concurrent.ThreadLocalRandom;
-import dev.ringo.format.file.HighWaterMark;
 import akka.actor.ClassicActorSystemProvider;
 import akka.persistence.PersistentRepr;
 import dev.ringo.format.file.Deletion;
 import dev.ringo.format.file.Disk;
 import dev.ringo.format.file.EventReader;
+import dev.ringo.format.file.HighWaterMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -15,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Adds many events to a persistent actor's file atomically, without the commit log. A temporary
@@ -54,8 +54,7 @@ public final class StagedEvents {
     this.data = files.of(persistenceId);
     this.id = HighWaterMark.successorOf(data.id());
     String attempt = Long.toHexString(ThreadLocalRandom.current().nextLong());
-    this.path =
-        data.path().resolveSibling(DataFile.NAME + "-" + attempt + Disk.TEMP_SUFFIX);
+    this.path = data.path().resolveSibling(DataFile.NAME + "-" + attempt + Disk.TEMP_SUFFIX);
   }
 
   /** Writes the next event. After a failure, only {@link #discard} may be called. */

@@ -49,7 +49,8 @@ final class DamageTest {
     Files.write(data, Arrays.copyOf(whole, DataFile.HEADER_BYTES));
     for (int length = DataFile.HEADER_BYTES; length <= whole.length; length++) {
       writeOver(data, Arrays.copyOf(whole, length));
-      DataFile file = new DataFile(directory, WrittenEvents.ID, true, new HighWaterMarks(directory));
+      DataFile file =
+          new DataFile(directory, WrittenEvents.ID, true, new HighWaterMarks(directory));
       file.recover();
 
       long cut = length;

@@ -38,7 +38,8 @@ final class DataFileRepairTest {
 
   private DataFile recovered(byte[] bytes, boolean mayTruncate) throws IOException {
     Files.write(WrittenEvents.dataIn(directory), bytes);
-    DataFile file = new DataFile(directory, WrittenEvents.ID, mayTruncate, new HighWaterMarks(directory));
+    DataFile file =
+        new DataFile(directory, WrittenEvents.ID, mayTruncate, new HighWaterMarks(directory));
     file.recover();
     return file;
   }

@@ -87,7 +87,10 @@ final class ErasureTest {
 
   @Test
   void aStartDeletesUnfinishedFilesOfTheJournalAndNoOthers() throws IOException {
-    Path replica = new DataFile(directory, WrittenEvents.ID, false, new HighWaterMarks(directory)).path().getParent();
+    Path replica =
+        new DataFile(directory, WrittenEvents.ID, false, new HighWaterMarks(directory))
+            .path()
+            .getParent();
     Path quarantined = directory.resolve(FileJournal.QUARANTINE_PREFIX + "copy");
     for (Path each : List.of(replica, quarantined)) {
       Files.createFile(Files.createDirectory(each).resolve(DataFile.NAME));

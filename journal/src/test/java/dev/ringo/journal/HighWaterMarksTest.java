@@ -1,6 +1,9 @@
 package dev.ringo.journal;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.ringo.format.file.EventReader;
+import dev.ringo.format.file.HighWaterMark;
 import dev.ringo.journal.JournalSettings.Fsync;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,9 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.ringo.format.file.HighWaterMark;
 
 /** Tests the detection of data files that have lost acknowledged events. */
 final class HighWaterMarksTest {

@@ -75,7 +75,8 @@ final class RedoTest {
     written(10);
     Path data = WrittenEvents.dataIn(directory);
     Files.delete(data);
-    DataFile fresh = new DataFile(directory, WrittenEvents.ID, false, new HighWaterMarks(directory));
+    DataFile fresh =
+        new DataFile(directory, WrittenEvents.ID, false, new HighWaterMarks(directory));
     fresh.create();
     byte[] first = Files.readAllBytes(data);
 
@@ -178,7 +179,8 @@ final class RedoTest {
   }
 
   private CommitLog openLog() throws IOException {
-    return CommitLog.open(directory, new HighWaterMarks(directory), JournalSettings.MIN_COMMIT_LOG, Runnable::run);
+    return CommitLog.open(
+        directory, new HighWaterMarks(directory), JournalSettings.MIN_COMMIT_LOG, Runnable::run);
   }
 
   private static void write(CommitLog log, DataFile file) throws IOException {

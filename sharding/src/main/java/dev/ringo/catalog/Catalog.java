@@ -1,10 +1,5 @@
 package dev.ringo.catalog;
 
-import dev.ringo.cluster.Feature;
-import dev.ringo.ring.BuiltInTables;
-import dev.ringo.cluster.ClockStatus;
-import dev.ringo.membership.KnownNode;
-import dev.ringo.retention.PolicyConflicts;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.actor.typed.ActorRef;
@@ -19,14 +14,19 @@ import akka.cluster.ddata.typed.javadsl.Replicator;
 import akka.cluster.ddata.typed.javadsl.Replicator.WriteConsistency;
 import akka.cluster.ddata.typed.javadsl.Replicator.WriteMajority;
 import com.typesafe.config.Config;
+import dev.ringo.cluster.ClockStatus;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.Feature;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.extension.PermanentActor;
+import dev.ringo.membership.KnownNode;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.PolicyChange;
+import dev.ringo.retention.PolicyConflicts;
 import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.time.Instant;
@@ -278,7 +278,8 @@ public final class Catalog extends CatalogView implements Extension {
   public CompletionStage<Boolean> refreshPolicy(DomainName internalName) {
     return shared
         .orElseThrow()
-        .readReachable(SharedKeys.POLICIES.of(internalName.baseName()), DECISION_TIMEOUT, this::learn);
+        .readReachable(
+            SharedKeys.POLICIES.of(internalName.baseName()), DECISION_TIMEOUT, this::learn);
   }
 
   /** Reads a domain's internal name and retention policy from a majority of the nodes. */
@@ -404,7 +405,8 @@ public final class Catalog extends CatalogView implements Extension {
   /** Sends a change with the domain's current internal name, so that it is safe to resend. */
   private CompletionStage<Decision> requestChange(
       DomainName visibleName,
-      Function<DomainName, Function<ActorRef<CatalogHost.Reply<Decision>>, CatalogHost.Command>> change,
+      Function<DomainName, Function<ActorRef<CatalogHost.Reply<Decision>>, CatalogHost.Command>>
+          change,
       Duration timeout) {
     long startNanos = System.nanoTime();
     AtomicInteger sent = new AtomicInteger();
@@ -502,7 +504,8 @@ public final class Catalog extends CatalogView implements Extension {
   /** Applies {@link PolicyChange#reunited} in the background. For storage nodes only. */
   public void markReunited(DomainName internalName) {
     List<PolicyChange> mark = List.of(PolicyChange.reunited(clock.now()));
-    localChanges().update(internalName, policy -> policy.wasReunited() ? policy : policy.with(mark));
+    localChanges()
+        .update(internalName, policy -> policy.wasReunited() ? policy : policy.with(mark));
   }
 
   /** Explains why the removal of data is paused and what to do; empty if it is not. */

@@ -1,26 +1,26 @@
 package dev.ringo.catalog;
 
-import dev.ringo.replication.ChunkInfo;
-import dev.ringo.retention.RetentionPolicy;
-import dev.ringo.ring.NodeId;
-import java.time.Duration;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import dev.ringo.retention.PolicyConflicts;
 import static dev.ringo.catalog.Catalog.DECISION_TIMEOUT;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.cluster.ddata.GSet;
 import akka.cluster.ddata.typed.javadsl.Replicator.WriteMajority;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.PolicyChange;
+import dev.ringo.retention.PolicyConflicts;
+import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Deletions and retention policy changes, which a storage node applies on a majority of the nodes.
@@ -83,7 +83,8 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
               }
               return update(internalName, any -> seen.conflicts().unpin())
                   .thenCompose(
-                      isDone -> isDone ? markDeleted(internalName) : completedFuture(Decision.UNKNOWN));
+                      isDone ->
+                          isDone ? markDeleted(internalName) : completedFuture(Decision.UNKNOWN));
             });
   }
 
@@ -96,7 +97,9 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
             new WriteMajority(DECISION_TIMEOUT),
             DECISION_TIMEOUT,
             names ->
-                names.contains(name) ? names : names.add(PolicyConflicts.revocableMarker(name)).add(name))
+                names.contains(name)
+                    ? names
+                    : names.add(PolicyConflicts.revocableMarker(name)).add(name))
         .thenCompose(
             isWritten -> {
               catalog.delete(internalName, true);
@@ -147,7 +150,9 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
             before -> {
               isOutdated.set(
                   catalog.isDeleted(internalName)
-                      || basedOn.filter(version -> version < before.versionOf(changes)).isPresent());
+                      || basedOn
+                          .filter(version -> version < before.versionOf(changes))
+                          .isPresent());
               return isOutdated.get() ? before : changed(before, changes);
             })
         .thenApply(
@@ -191,7 +196,8 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
     return catalog
         .refreshName(name, DECISION_TIMEOUT)
         .thenCompose(
-            any -> update(name, before -> catalog.isDeleted(name) ? before : created(before, first)))
+            any ->
+                update(name, before -> catalog.isDeleted(name) ? before : created(before, first)))
         .thenApply(isDone -> isDone ? Decision.DONE : Decision.UNKNOWN);
   }
 

@@ -1,7 +1,5 @@
 package dev.ringo.catalog;
 
-import dev.ringo.replication.ChunkInfo;
-import java.util.Objects;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -13,6 +11,7 @@ import akka.cluster.ddata.typed.javadsl.Replicator.Changed;
 import akka.cluster.ddata.typed.javadsl.Replicator.Subscribe;
 import akka.cluster.ddata.typed.javadsl.Replicator.SubscribeResponse;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.RetentionPolicy;
@@ -20,6 +19,7 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.rpc.ControlMessage;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -34,7 +34,14 @@ final class CatalogHost {
   private static final Duration BROADCAST_TIMEOUT = Duration.ofSeconds(2);
 
   sealed interface Command
-      permits ListDomains, ResolveName, Delete, ChangePolicy, StagePolicy, CompleteCreation, LearnDeletion, DataChanged {
+      permits ListDomains,
+          ResolveName,
+          Delete,
+          ChangePolicy,
+          StagePolicy,
+          CompleteCreation,
+          LearnDeletion,
+          DataChanged {
     void run(Catalog catalog);
   }
 
@@ -119,7 +126,11 @@ final class CatalogHost {
       implements Command, ControlMessage {
     @Override
     public void run(Catalog catalog) {
-      catalog.localChanges().stage(first, changes).thenApply(Outcome::new).thenAccept(replyTo::tell);
+      catalog
+          .localChanges()
+          .stage(first, changes)
+          .thenApply(Outcome::new)
+          .thenAccept(replyTo::tell);
     }
   }
 
@@ -175,7 +186,8 @@ final class CatalogHost {
   private CatalogHost() {}
 
   /** Announces a deletion to all reachable nodes, so that none uses the old name any more. */
-  static CompletionStage<Void> broadcastDeletion(ClusterView nodes, DomainName deleted, RetentionPolicy policy) {
+  static CompletionStage<Void> broadcastDeletion(
+      ClusterView nodes, DomainName deleted, RetentionPolicy policy) {
     Function<ActorRef<Reply<Decision>>, Command> notification =
         replyTo -> new LearnDeletion(deleted, Optional.of(policy), replyTo);
     return CompletableFuture.allOf(

@@ -1,15 +1,12 @@
 package dev.ringo.catalog;
 
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +16,10 @@ import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** The catalog as one node knows it, sorted by name. Thread-safe. */
 class CatalogView {
@@ -260,7 +260,8 @@ class CatalogView {
   }
 
   public boolean isDeleted(DomainName internalName) {
-    return internalName.deletions() < deletionsOf(internalName) && !survivors.contains(internalName);
+    return internalName.deletions() < deletionsOf(internalName)
+        && !survivors.contains(internalName);
   }
 
   /**

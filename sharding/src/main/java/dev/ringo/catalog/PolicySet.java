@@ -1,11 +1,11 @@
 package dev.ringo.catalog;
 
-import java.util.Map;
 import akka.cluster.ddata.AbstractReplicatedData;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

@@ -1,9 +1,9 @@
 package dev.ringo.client;
 
-import dev.ringo.retention.PolicyChange;
-import java.util.List;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.retention.PolicyChange;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalInt;
 
 /**
@@ -16,7 +16,11 @@ import java.util.OptionalInt;
  * @param timeout request timeout, including retries
  */
 public record CreateOptions(
-    OptionalInt replicas, boolean keycache, boolean noindex, List<PolicyChange> policy, Duration timeout) {
+    OptionalInt replicas,
+    boolean keycache,
+    boolean noindex,
+    List<PolicyChange> policy,
+    Duration timeout) {
 
   public static final int MAX_REPLICAS = ChunkInfo.MAX_REPLICAS;
 

@@ -37,12 +37,14 @@ public record GetOptions(
 
   /** Returns options that select values put at or after this time, rounded up to whole seconds. */
   public GetOptions since(Instant time) {
-    return new GetOptions(read, timeout, new TimeSpan(secondOf(time), times.until()), skipsExpired, allowsPartial);
+    return new GetOptions(
+        read, timeout, new TimeSpan(secondOf(time), times.until()), skipsExpired, allowsPartial);
   }
 
   /** Returns options that select values put before this time, rounded up to whole seconds. */
   public GetOptions until(Instant time) {
-    return new GetOptions(read, timeout, new TimeSpan(times.since(), secondOf(time)), skipsExpired, allowsPartial);
+    return new GetOptions(
+        read, timeout, new TimeSpan(times.since(), secondOf(time)), skipsExpired, allowsPartial);
   }
 
   /**

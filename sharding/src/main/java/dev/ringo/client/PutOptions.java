@@ -11,9 +11,9 @@ import java.util.Optional;
  * @param idempotencyKey 1 to 128 bytes: a put that repeats it within 10 minutes, through any
  *     client, stores nothing and gets the first put's result
  * @param timeout request timeout, including retries
- * @param id the id of a restored entry, which contains its time; empty for a new id. The entry
- *     also records when it arrived. It gets a new id anyway if another entry has this one, or after
- *     many newer ones. A locked domain that has received ordinary puts refuses it
+ * @param id the id of a restored entry, which contains its time; empty for a new id. The entry also
+ *     records when it arrived. It gets a new id anyway if another entry has this one, or after many
+ *     newer ones. A locked domain that has received ordinary puts refuses it
  * @param sequence if set, this put is not stored once an earlier put of the sequence has failed
  * @param isKeyUnused see {@link #withUnusedKey}
  */
@@ -66,7 +66,8 @@ public record PutOptions(
   }
 
   public PutOptions withId(EntryId restored) {
-    return new PutOptions(ack, idempotencyKey, timeout, Optional.of(restored), sequence, isKeyUnused);
+    return new PutOptions(
+        ack, idempotencyKey, timeout, Optional.of(restored), sequence, isKeyUnused);
   }
 
   public PutOptions withSequence(PutSequence newSequence) {

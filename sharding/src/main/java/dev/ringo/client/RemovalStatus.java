@@ -1,9 +1,9 @@
 package dev.ringo.client;
 
+import dev.ringo.cluster.ClockStatus;
 import dev.ringo.ring.DomainName;
 import java.util.List;
 import java.util.Optional;
-import dev.ringo.cluster.ClockStatus;
 
 /**
  * What keeps the cluster from removing data, as one member sees it.
@@ -27,7 +27,9 @@ public record RemovalStatus(
               .formatted(domain));
     }
 
-    /** Describes a domain that lost its name, because the deletion of an earlier one was revoked. */
+    /**
+     * Describes a domain that lost its name, because the deletion of an earlier one was revoked.
+     */
     public static Conflict displaced(DomainName internalName) {
       return new Conflict(
           internalName,

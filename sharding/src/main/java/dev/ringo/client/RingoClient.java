@@ -226,8 +226,8 @@ public interface RingoClient {
   RemovalStatus removalStatus();
 
   /**
-   * Declares the nodes' clocks to be right after they jumped, so that values expire and locks end by
-   * them. Returns false if no majority responds within four seconds. Never fails.
+   * Declares the nodes' clocks to be right after they jumped, so that values expire and locks end
+   * by them. Returns false if no majority responds within four seconds. Never fails.
    */
   CompletionStage<Boolean> confirmTime();
 

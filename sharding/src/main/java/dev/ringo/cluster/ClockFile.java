@@ -1,6 +1,7 @@
 package dev.ringo.cluster;
 
 import dev.ringo.format.file.CheckedFile;
+import dev.ringo.retention.ExpectedTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +11,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import dev.ringo.retention.ExpectedTime;
 
 /** Keeps a node's {@link ExpectedTime} across restarts, in the file {@code clock}. Thread-safe. */
 final class ClockFile {
@@ -39,8 +39,8 @@ final class ClockFile {
   }
 
   /**
-   * Reads the file; empty on a new node. Blocks. A node that stopped with an untrusted clock gets no
-   * allowance for its downtime, so that a restart does not confirm the time.
+   * Reads the file; empty on a new node. Blocks. A node that stopped with an untrusted clock gets
+   * no allowance for its downtime, so that a restart does not confirm the time.
    */
   Optional<ExpectedTime> load() {
     if (!Files.exists(file)) {
@@ -72,7 +72,8 @@ final class ClockFile {
     Saved next = pending.getAndSet(null);
     try {
       CheckedFile.replace(
-          file, next.time().confirmations() + " " + next.time().millis() + " " + next.allowsDowntime());
+          file,
+          next.time().confirmations() + " " + next.time().millis() + " " + next.allowsDowntime());
       written = Optional.of(next);
     } catch (IOException e) {
       // Health reports disk errors. An outdated file only makes the next start more cautious.

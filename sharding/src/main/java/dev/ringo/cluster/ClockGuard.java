@@ -3,6 +3,8 @@ package dev.ringo.cluster;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import com.typesafe.config.Config;
+import dev.ringo.retention.ClockRule;
+import dev.ringo.retention.ExpectedTime;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -10,8 +12,6 @@ import java.util.Collection;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import dev.ringo.retention.ClockRule;
-import dev.ringo.retention.ExpectedTime;
 
 /**
  * Applies the {@link ClockRule} on one member, and persists and logs the outcome. Times are

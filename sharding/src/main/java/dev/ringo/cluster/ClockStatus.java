@@ -3,6 +3,7 @@ package dev.ringo.cluster;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+
 /**
  * The cluster's time, and whether it is plausible.
  *

@@ -1,8 +1,5 @@
 package dev.ringo.cluster;
 
-import java.util.Objects;
-import dev.ringo.retention.ExpectedTime;
-import java.util.function.Function;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -13,6 +10,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.extension.PermanentActor;
+import dev.ringo.retention.ExpectedTime;
 import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.ControlMessage;
 import java.time.Duration;
@@ -20,12 +18,14 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -141,8 +141,8 @@ public final class ClusterClock implements Extension {
   }
 
   /**
-   * Declares the time of a majority of the clocks to be right, and tells the nodes. Returns false if
-   * no majority responds. Takes up to four seconds, and never fails.
+   * Declares the time of a majority of the clocks to be right, and tells the nodes. Returns false
+   * if no majority responds. Takes up to four seconds, and never fails.
    */
   public CompletionStage<Boolean> confirm() {
     return read(nodes())
@@ -239,7 +239,10 @@ public final class ClusterClock implements Extension {
                             .thenAccept(
                                 reply -> {
                                   reply.map(this::atStart).ifPresent(clocks::add);
-                                  reply.flatMap(NodeTime::expected).map(this::atStart).ifPresent(expected::add);
+                                  reply
+                                      .flatMap(NodeTime::expected)
+                                      .map(this::atStart)
+                                      .ifPresent(expected::add);
                                   // Other nodes may not answer.
                                   learn(nodes, clocks);
                                 })

@@ -1,10 +1,10 @@
 package dev.ringo.cluster;
 
-import dev.ringo.membership.Voter;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
+import dev.ringo.membership.Voter;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
@@ -81,7 +81,8 @@ public record Membership(
   public boolean reachesQuorum() {
     int excess = 2 * reachable.size() - addresses.size();
     return excess > 0
-        || (excess == 0 && addresses.keySet().stream().sorted().limit(1).anyMatch(reachable::contains));
+        || (excess == 0
+            && addresses.keySet().stream().sorted().limit(1).anyMatch(reachable::contains));
   }
 
   /** Returns the stores whose process has not changed since an earlier membership. */

@@ -1,9 +1,14 @@
 package dev.ringo.cluster;
 
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.UniqueAddress;
 import dev.ringo.extension.PermanentActor;
+import dev.ringo.membership.KnownNode;
+import dev.ringo.membership.KnownNodes;
 import dev.ringo.rpc.ControlMessage;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -14,11 +19,6 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import dev.ringo.membership.KnownNode;
-import dev.ringo.membership.KnownNodes;
-import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.DispatcherSelector;
 
 /**
  * This member's copy of the {@link KnownNodes}. An actor saves each change, and exchanges the set

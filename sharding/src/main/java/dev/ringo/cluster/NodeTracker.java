@@ -1,14 +1,14 @@
 package dev.ringo.cluster;
 
+import dev.ringo.membership.KnownNode;
+import dev.ringo.membership.KnownNode.State;
+import dev.ringo.membership.KnownNodes;
+import dev.ringo.membership.Voter;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import dev.ringo.membership.KnownNode;
-import dev.ringo.membership.KnownNodes;
-import dev.ringo.membership.Voter;
-import dev.ringo.membership.KnownNode.State;
 
 /** Derives the changes of the {@link KnownNodes} from one view of the membership. */
 record NodeTracker(Membership membership) {

@@ -1,15 +1,13 @@
 package dev.ringo.cluster;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import dev.ringo.membership.KnownNode;
-import dev.ringo.membership.KnownNodes;
 import akka.actor.ActorSystem;
 import akka.actor.Address;
 import akka.actor.setup.Setup;
 import akka.serialization.SerializationExtension;
 import com.typesafe.config.Config;
 import dev.ringo.format.file.Disk;
+import dev.ringo.membership.KnownNode;
+import dev.ringo.membership.KnownNodes;
 import dev.ringo.membership.MembershipVote.State;
 import dev.ringo.membership.Roster;
 import dev.ringo.membership.Voter;
@@ -26,14 +24,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Persists a store's votes, in the file {@code votes} or, without a disk, in this object, which all
  * actor systems of a process share. It also holds the addresses of other stores, to find them again
- * after a network partition, and the former voters, on disk in the file {@code former-voters}.
- * The {@link KnownNodes} are kept likewise, in the file {@code known-nodes}.
+ * after a network partition, and the former voters, on disk in the file {@code former-voters}. The
+ * {@link KnownNodes} are kept likewise, in the file {@code known-nodes}.
  */
 public final class VoteStorage extends Setup {
 

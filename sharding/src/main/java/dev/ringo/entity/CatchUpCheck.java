@@ -3,6 +3,9 @@ package dev.ringo.entity;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Feature;
 import dev.ringo.cluster.Membership;
+import dev.ringo.entity.InventoryDiff.Compare;
+import dev.ringo.entity.InventoryDiff.Differences;
+import dev.ringo.entity.InventoryDiff.RemoteReplica;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
@@ -15,9 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import dev.ringo.entity.InventoryDiff.Compare;
-import dev.ringo.entity.InventoryDiff.Differences;
-import dev.ringo.entity.InventoryDiff.RemoteReplica;
 
 /**
  * Verifies that a chunk with a lost or lagging replica is fully replicated again after it was

@@ -1,6 +1,5 @@
 package dev.ringo.entity;
 
-import dev.ringo.replication.DeduplicationWindow;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import akka.actor.typed.ActorSystem;
@@ -14,6 +13,7 @@ import dev.ringo.replica.IdentitiesRequest.Identified;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.ReplicaReader;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.DeduplicationWindow;
 import dev.ringo.replication.IdempotencyKeyIndex;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.NodeId;

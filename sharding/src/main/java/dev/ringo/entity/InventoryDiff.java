@@ -1,6 +1,5 @@
 package dev.ringo.entity;
 
-import dev.ringo.ring.RingPosition;
 import akka.actor.typed.ActorRef;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
@@ -8,6 +7,7 @@ import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
+import dev.ringo.ring.RingPosition;
 import dev.ringo.rpc.ControlMessage;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

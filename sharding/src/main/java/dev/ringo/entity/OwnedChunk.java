@@ -1,6 +1,5 @@
 package dev.ringo.entity;
 
-import java.util.Map;
 import akka.actor.typed.javadsl.ActorContext;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.entity.CreateChunk.CreateReply;
@@ -24,6 +23,7 @@ import dev.ringo.replication.Takeover;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;

@@ -1,12 +1,8 @@
 package dev.ringo.entity;
 
-import dev.ringo.replication.Appender.Origin;
+import akka.actor.typed.ActorRef;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.Feature;
-import java.util.concurrent.CompletableFuture;
-import dev.ringo.replication.CommittedPrefix;
-import java.time.Duration;
-import akka.actor.typed.ActorRef;
 import dev.ringo.entity.Acknowledgements.Condition;
 import dev.ringo.entity.GetReplicaNodes.ReplicaNodes;
 import dev.ringo.format.DamagedEntryException;
@@ -19,16 +15,20 @@ import dev.ringo.replica.ReplicaReader;
 import dev.ringo.replica.ReplicaReader.Read;
 import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.Appender;
+import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.CommittedPrefix;
 import dev.ringo.replication.DeduplicationWindow;
 import dev.ringo.replication.IdempotencyKeyIndex;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.NodeId;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -160,8 +160,8 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   }
 
   /**
-   * Sends writers to the next chunk. The outcome of their earlier attempts stays unknown, unless the
-   * chunk has two replicas: then it is recovered soon, and they wait for that.
+   * Sends writers to the next chunk. The outcome of their earlier attempts stays unknown, unless
+   * the chunk has two replicas: then it is recovered soon, and they wait for that.
    */
   private void redirect(PutBatch put) {
     PutStatus[] status = {PutStatus.UNAVAILABLE};
@@ -253,7 +253,8 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
     ActorRef<OwnerMessage> self = chunk.actor().getSelf();
     Catalog.get(chunk.actor().getSystem())
         .refresh(info.domain())
-        .thenAccept(hasQuorum -> self.tell(new ChunkOwner.Callback(() -> readSealed(get, hasQuorum))));
+        .thenAccept(
+            hasQuorum -> self.tell(new ChunkOwner.Callback(() -> readSealed(get, hasQuorum))));
   }
 
   private void readSealed(Read get, boolean isCatalogCurrent) {

@@ -1,12 +1,12 @@
 package dev.ringo.entity;
 
-import dev.ringo.replication.Appender;
-import java.util.Arrays;
 import dev.ringo.replica.ReplicaReader.ReadStatus;
+import dev.ringo.replication.Appender;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.ring.NodeName;
 import dev.ringo.rpc.DataMessage;
 import dev.ringo.rpc.Reply;
+import java.util.Arrays;
 
 /**
  * The reply to a {@link PutBatch}.

@@ -1,8 +1,5 @@
 package dev.ringo.entity;
 
-import dev.ringo.membership.Voter;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
@@ -10,6 +7,7 @@ import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
 import dev.ringo.entity.ChunkOwner.Reconcile;
 import dev.ringo.maintenance.retention.Expiry;
+import dev.ringo.membership.Voter;
 import dev.ringo.replica.BackgroundTask;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
@@ -32,6 +30,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -63,7 +63,12 @@ final class ReconcileScheduler {
   private static final int MOVES_AHEAD = 3;
 
   /** The state of the cluster; all replicas are examined when it changes. */
-  private record ClusterState(Membership membership, List<String> missing, Set<Voter> awaited, long forgetVersion, boolean mayRebalance) {}
+  private record ClusterState(
+      Membership membership,
+      List<String> missing,
+      Set<Voter> awaited,
+      long forgetVersion,
+      boolean mayRebalance) {}
 
   /** The first report of a suspect replica, and the epoch that it followed then. */
   private record FirstReport(long time, Epoch promised) {}
@@ -155,7 +160,13 @@ final class ReconcileScheduler {
 
   /** Does what is due, and returns the time until more is. */
   private Duration run() {
-    ClusterState state = new ClusterState(view.membership(), view.missing(), view.awaitedStores(), view.known().forgetVersion(), mayRebalance());
+    ClusterState state =
+        new ClusterState(
+            view.membership(),
+            view.missing(),
+            view.awaitedStores(),
+            view.known().forgetVersion(),
+            mayRebalance());
     if (!state.equals(examinedState) || now() >= nextPass) {
       examineAll(state);
     }
@@ -222,7 +233,9 @@ final class ReconcileScheduler {
     examined++;
     Optional<PublishedReplica> replica = local.replicaOf(chunk);
     Optional<Need> need =
-        replica.isPresent() ? needOf(chunk, replica.get()) : needOfLost(chunk).filter(any -> isMember());
+        replica.isPresent()
+            ? needOf(chunk, replica.get())
+            : needOfLost(chunk).filter(any -> isMember());
     need.ifPresentOrElse(it -> queue.offer(chunk, it, now()), () -> queue.remove(chunk, now()));
     trackLag(chunk, replica);
     return need.isPresent();
@@ -299,10 +312,11 @@ final class ReconcileScheduler {
 
   /** Whether an open chunk is fenced, or has a successor although it has no seal. */
   private boolean isLeftOpen(PublishedReplica replica) {
-    return replica.hasUnresolvedTail() || catalog
-        .find(replica.info().domain())
-        .filter(entry -> entry.chunks() > replica.chunks())
-        .isPresent();
+    return replica.hasUnresolvedTail()
+        || catalog
+            .find(replica.info().domain())
+            .filter(entry -> entry.chunks() > replica.chunks())
+            .isPresent();
   }
 
   private void reportDue() {
@@ -336,7 +350,9 @@ final class ReconcileScheduler {
         replica.replica(),
         replica.promised(),
         replica.entries().entries() == 0 ? EpochRuns.EMPTY : replica.log(),
-        replica.replicaSetAt().protectedIn(replica.log(), replica.info().isTable() ? 0 : replica.committed()),
+        replica
+            .replicaSetAt()
+            .protectedIn(replica.log(), replica.info().isTable() ? 0 : replica.committed()),
         mustClose(chunk, replica));
   }
 }

@@ -1,10 +1,10 @@
 package dev.ringo.entity;
 
+import dev.ringo.entity.InventoryDiff.RemoteReplica;
 import dev.ringo.ring.NodeId;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
-import dev.ringo.entity.InventoryDiff.RemoteReplica;
 
 /**
  * The replicas that the nodes have of one chunk. Pure.

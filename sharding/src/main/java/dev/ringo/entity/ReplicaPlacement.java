@@ -1,10 +1,9 @@
 package dev.ringo.entity;
 
-import dev.ringo.membership.Voter;
-import java.util.OptionalLong;
 import akka.actor.typed.ActorRef;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Connectivity;
+import dev.ringo.membership.Voter;
 import dev.ringo.replica.OwnerMessage;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Ownership;
@@ -14,6 +13,7 @@ import dev.ringo.ring.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 

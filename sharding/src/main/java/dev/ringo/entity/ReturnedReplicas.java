@@ -1,10 +1,5 @@
 package dev.ringo.entity;
 
-import java.util.HashMap;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import dev.ringo.replica.ErasureConflicts.Suspended;
-import dev.ringo.replica.ErasureConflicts;
 import akka.actor.typed.ActorRef;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.entity.ChunkOwner.Reconcile;
@@ -12,6 +7,8 @@ import dev.ringo.format.BlobRef;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.Frame;
 import dev.ringo.replica.BlobNodes;
+import dev.ringo.replica.ErasureConflicts;
+import dev.ringo.replica.ErasureConflicts.Suspended;
 import dev.ringo.replica.OwnerMessage;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.ReplicaReader;
@@ -26,10 +23,13 @@ import dev.ringo.ring.ChunkId;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -112,7 +112,8 @@ final class ReturnedReplicas implements DivergentLogMerge.Effects {
     ErasureConflicts conflicts = ErasureConflicts.get(chunk.actor().getSystem());
     CompletableFuture<Optional<Suspended>> review =
         reviews.computeIfAbsent(
-            returned, any -> conflicts.suspendEverywhere(chunk.info().domain()).toCompletableFuture());
+            returned,
+            any -> conflicts.suspendEverywhere(chunk.info().domain()).toCompletableFuture());
     if (!review.isDone()) {
       if (isFirst) {
         ActorRef<OwnerMessage> self = chunk.actor().getSelf();

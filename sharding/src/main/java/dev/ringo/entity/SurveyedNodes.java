@@ -1,10 +1,10 @@
 package dev.ringo.entity;
 
-import dev.ringo.membership.Voter;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
+import dev.ringo.membership.Voter;
 import dev.ringo.replica.OwnerMessage;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replication.ChunkInfo;

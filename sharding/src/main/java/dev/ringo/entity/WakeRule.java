@@ -1,8 +1,8 @@
 package dev.ringo.entity;
 
-import dev.ringo.membership.Voter;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
+import dev.ringo.membership.Voter;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ReconcileQueue.Need;
@@ -81,7 +81,8 @@ record WakeRule(
             || (members.size() == 2 && awaitedStores.size() == 1);
     return !replica.info().isTable()
         && !hasAllEntries
-        && members.stream().anyMatch(one -> awaitedStores.contains(new Voter(one.node(), one.store())));
+        && members.stream()
+            .anyMatch(one -> awaitedStores.contains(new Voter(one.node(), one.store())));
   }
 
   private Optional<Need> placementNeedOf(
@@ -137,8 +138,8 @@ record WakeRule(
 
   /**
    * Whether an owner could only remove lost replicas from the set, which would then have to be
-   * copied again if their nodes return. A table needs the smaller majority, as its forced
-   * recovery needs an operator.
+   * copied again if their nodes return. A table needs the smaller majority, as its forced recovery
+   * needs an operator.
    */
   private boolean lacksSpareNode(
       ChunkInfo chunk, List<ReplicaId> survivors, List<NodeId> placement) {

@@ -25,7 +25,9 @@ public record CertificateExpiry(String node, Instant time, long secondsLeft) {
 
   /** Returns a sentence if the certificate has to be replaced soon or now. */
   Optional<String> warning() {
-    return Optional.of("The certificate of %s %s at %s.".formatted(node, hasPassed() ? "expired" : "expires", time))
+    return Optional.of(
+            "The certificate of %s %s at %s."
+                .formatted(node, hasPassed() ? "expired" : "expires", time))
         .filter(text -> secondsLeft < WARN_BEFORE.toSeconds());
   }
 }

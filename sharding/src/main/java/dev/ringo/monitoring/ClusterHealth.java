@@ -114,7 +114,9 @@ public record ClusterHealth(
     return of(members, missingLocally, List::of);
   }
 
-  /** Also names the tables that have lost a partition. Reads the catalog only if a chunk is lost. */
+  /**
+   * Also names the tables that have lost a partition. Reads the catalog only if a chunk is lost.
+   */
   public static ClusterHealth of(
       List<MemberReport> members,
       List<MissingNode> missingLocally,
@@ -163,11 +165,12 @@ public record ClusterHealth(
         badSince(reports),
         reports.stream()
             .map(NodeHealth::outage)
-            .reduce(new Outage(lostTables, List.of(), List.of(), false,
-        0), Outage::plus),
+            .reduce(new Outage(lostTables, List.of(), List.of(), false, 0), Outage::plus),
         reports.stream().map(NodeHealth::index).reduce(IndexProgress.NONE, IndexProgress::plus),
         RebuildProgress.sum(reports.stream().map(NodeHealth::rebuild).toList()),
-        reports.stream().flatMap(report -> report.certificate().stream()).min(Comparator.comparing(CertificateExpiry::time)));
+        reports.stream()
+            .flatMap(report -> report.certificate().stream())
+            .min(Comparator.comparing(CertificateExpiry::time)));
   }
 
   /** Returns the names that {@code ringo forget} accepts. */
@@ -239,8 +242,10 @@ public record ClusterHealth(
     return reports.stream().mapToLong(number).sum();
   }
 
-  /** Counts the chunks that are incomplete on any node. The result is an upper bound while catalogs
-   * differ, or during a rolling upgrade. */
+  /**
+   * Counts the chunks that are incomplete on any node. The result is an upper bound while catalogs
+   * differ, or during a rolling upgrade.
+   */
   private static long incomplete(List<NodeHealth> reports) {
     long known = reports.stream().mapToLong(NodeHealth::known).reduce(1, Math::max);
     long chunks = Math.max(known, sum(reports, NodeHealth::chunks));

@@ -186,7 +186,8 @@ public final class HealthHost {
         badSince.update(now.badStates(), Instant.now()),
         isCompared ? totals.outdated() : OutdatedReplicas.UNKNOWN,
         totals.outage(view),
-        certificates.map(tls -> CertificateExpiry.of(view.self().orElseThrow(), tls.expiry(), Instant.now())));
+        certificates.map(
+            tls -> CertificateExpiry.of(view.self().orElseThrow(), tls.expiry(), Instant.now())));
   }
 
   private final class LocalSource implements HealthSource {

@@ -85,7 +85,11 @@ public record NodeHealth(
     return states;
   }
 
-  NodeHealth with(Map<State, Instant> times, OutdatedReplicas replicas, Outage current, Optional<CertificateExpiry> expiry) {
+  NodeHealth with(
+      Map<State, Instant> times,
+      OutdatedReplicas replicas,
+      Outage current,
+      Optional<CertificateExpiry> expiry) {
     return new NodeHealth(
         known,
         chunks,

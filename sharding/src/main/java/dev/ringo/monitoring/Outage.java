@@ -26,10 +26,14 @@ import java.util.stream.Stream;
  *     domains may be unknown
  * @param forgetVersion changes whenever a node is forgotten, but not when it returns; 0 before
  */
-public record Outage(List<DomainName> tables, List<AwaitedStore> awaited, List<String> forgotten, boolean hasUnseenNodes, long forgetVersion) {
+public record Outage(
+    List<DomainName> tables,
+    List<AwaitedStore> awaited,
+    List<String> forgotten,
+    boolean hasUnseenNodes,
+    long forgetVersion) {
 
-  public static final Outage NONE = new Outage(List.of(), List.of(), List.of(), false,
-        0);
+  public static final Outage NONE = new Outage(List.of(), List.of(), List.of(), false, 0);
 
   private static final int MAX_TABLES = 100;
 
@@ -79,8 +83,7 @@ public record Outage(List<DomainName> tables, List<AwaitedStore> awaited, List<S
   }
 
   /** Returns the tables of which some partition certainly has no replica on any of the nodes. */
-  static List<DomainName> tablesWithoutReplica(
-      List<CatalogEntry> catalog, List<NodeHealth> nodes) {
+  static List<DomainName> tablesWithoutReplica(List<CatalogEntry> catalog, List<NodeHealth> nodes) {
     BitSet absent = AbsentChunks.hashesOnAll(nodes.stream().map(NodeHealth::absent).toList());
     return catalog.stream()
         .filter(CatalogEntry::table)

@@ -41,7 +41,10 @@ record ReplicaHealth(
     USEFUL,
     /** The replica is a voter that may be missing entries. */
     INCOMPLETE,
-    /** The other replicas may have continued without this one, or its tail is unresolved or may soon be: reports are cached. */
+    /**
+     * The other replicas may have continued without this one, or its tail is unresolved or may soon
+     * be: reports are cached.
+     */
     OUTDATED,
     CATCHING_UP,
     LEAVING
@@ -72,7 +75,8 @@ record ReplicaHealth(
             case FORCED -> represents && !info.isTable() && replica.hadForcedRecovery();
             case USEFUL -> isVoter || !reachable.isEmpty();
             case INCOMPLETE -> isVoter && (isLagging || isOutdated);
-            case OUTDATED -> isOutdated || replica.hasUnresolvedTail() || (!info.isTable() && isBlocked);
+            case OUTDATED ->
+                isOutdated || replica.hasUnresolvedTail() || (!info.isTable() && isBlocked);
             case CATCHING_UP -> isAssigned && (!isVoter || isLagging);
             case LEAVING -> !isAssigned;
           };

@@ -31,7 +31,8 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
     if (warning.isEmpty()) {
       return this;
     }
-    boolean isWorst = certificate.orElseThrow().hasPassed() && state.compareTo(State.CERTIFICATE_EXPIRED) < 0;
+    boolean isWorst =
+        certificate.orElseThrow().hasPassed() && state.compareTo(State.CERTIFICATE_EXPIRED) < 0;
     return isWorst
         ? new Verdict(State.CERTIFICATE_EXPIRED, Advice.RENEW, warning.get() + " " + summary)
         : new Verdict(state, advice, summary + " " + warning.get());

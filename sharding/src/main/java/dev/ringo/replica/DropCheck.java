@@ -4,6 +4,7 @@ import akka.actor.typed.ActorSystem;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryScan;
+import dev.ringo.replica.ReplicaHost.DropReplica.Remaining;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
@@ -15,12 +16,11 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import dev.ringo.replica.ReplicaHost.DropReplica.Remaining;
-import java.util.concurrent.ThreadPoolExecutor;
 
 /**
  * Verifies, before a replica is dropped, that each of its entries and blobs is intact in a

@@ -15,6 +15,7 @@ import dev.ringo.cluster.Feature;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.format.Frame;
+import dev.ringo.format.file.Erasure;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
@@ -36,14 +37,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import dev.ringo.format.file.Erasure;
 
 /**
  * Suspends the erasures that conflict with a lock, a hold or a second creation of their domain
- * after a split cluster has reunited.
- * Both sides can make such decisions only after an operator has forgotten one of them, which the
- * domain's policy records. If such a store returns, the erasures of protected keys are withdrawn
- * from {@link ErasedKeys} until the protection ends. Thread-safe.
+ * after a split cluster has reunited. Both sides can make such decisions only after an operator has
+ * forgotten one of them, which the domain's policy records. If such a store returns, the erasures
+ * of protected keys are withdrawn from {@link ErasedKeys} until the protection ends. Thread-safe.
  */
 public final class ErasureConflicts implements Extension {
 
@@ -92,7 +91,8 @@ public final class ErasureConflicts implements Extension {
     this.view = ClusterView.get(system);
     this.catalog = Catalog.get(system);
     this.erased = ErasedKeys.get(system);
-    PermanentActor.start(system, Behaviors.<Review>receiveMessage(this::onReview), NAME, Props.empty());
+    PermanentActor.start(
+        system, Behaviors.<Review>receiveMessage(this::onReview), NAME, Props.empty());
   }
 
   public static ErasureConflicts get(ActorSystem<?> system) {
@@ -101,11 +101,12 @@ public final class ErasureConflicts implements Extension {
 
   /** Returns the creation ids of a domain in this node's replicas and catalog. */
   public static Set<Long> creationsOf(ActorSystem<?> system, DomainName domain) {
-    Stream<Long> stored = Stream.concat(
-            LocalReplicaInventory.get(system).ofDomain(domain).values().stream()
-                .map(PublishedReplica::info),
-            Catalog.get(system).find(domain).map(CatalogEntry::firstChunk).stream())
-        .map(ChunkInfo::creation);
+    Stream<Long> stored =
+        Stream.concat(
+                LocalReplicaInventory.get(system).ofDomain(domain).values().stream()
+                    .map(PublishedReplica::info),
+                Catalog.get(system).find(domain).map(CatalogEntry::firstChunk).stream())
+            .map(ChunkInfo::creation);
     return Stream.concat(stored, Catalog.get(system).policy(domain).conflicts().creations())
         .collect(Collectors.toSet());
   }
@@ -161,7 +162,8 @@ public final class ErasureConflicts implements Extension {
       erased.withdraw(erasure);
       hasUnsaved.set(true);
     }
-    suspended.merge(erasure.key(), erasure, (one, other) -> one.upTo() > other.upTo() ? one : other);
+    suspended.merge(
+        erasure.key(), erasure, (one, other) -> one.upTo() > other.upTo() ? one : other);
   }
 
   /** Suspends and resumes erasures as policies change. Blocks; must not overlap with a pass. */
@@ -251,7 +253,8 @@ public final class ErasureConflicts implements Extension {
                 return CompletableFuture.completedFuture(Optional.empty());
               }
               return view.membership().reachable().stream()
-                  .filter(node -> isContested(domain) && view.supports(node, Feature.POLICY_CONFLICTS))
+                  .filter(
+                      node -> isContested(domain) && view.supports(node, Feature.POLICY_CONFLICTS))
                   .map(node -> requestReview(node, domain))
                   .reduce(none, (all, one) -> all.thenCombine(one, ErasureConflicts::union));
             });

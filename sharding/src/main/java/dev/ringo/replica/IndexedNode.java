@@ -1,12 +1,12 @@
 package dev.ringo.replica;
 
-import dev.ringo.journal.FileJournal;
-import java.io.IOException;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.journal.EntryFile;
+import dev.ringo.journal.FileJournal;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
+import java.io.IOException;
 import java.util.Optional;
 
 /** What the key index needs to know of its node. Thread-safe. */

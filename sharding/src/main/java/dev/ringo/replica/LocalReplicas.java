@@ -1,7 +1,5 @@
 package dev.ringo.replica;
 
-import dev.ringo.replication.EpochRuns;
-import dev.ringo.replica.ReplicaHost.DropReplica.Remaining;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -10,10 +8,12 @@ import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.ActorContext;
 import com.typesafe.config.Config;
 import dev.ringo.journal.FileJournal;
+import dev.ringo.replica.ReplicaHost.DropReplica.Remaining;
 import dev.ringo.replica.ReplicaHost.Step;
 import dev.ringo.replica.memory.Promises;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
+import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.storage.log.SealedIndexStore;

@@ -1,6 +1,5 @@
 package dev.ringo.replica;
 
-import dev.ringo.replication.EpochRuns;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -19,6 +18,7 @@ import dev.ringo.journal.FileJournal;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
+import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.Protocol;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog.Appended;
@@ -111,7 +111,8 @@ public final class Replica extends ReplicaActor<ReplicaState> {
    *
    * @param ownerLog empty if the entries that the owner lacks were merged, or are not needed
    */
-  public record Drop(Epoch epoch, boolean keepsFiles, Optional<EpochRuns> ownerLog, ActorRef<Dropping> replyTo)
+  public record Drop(
+      Epoch epoch, boolean keepsFiles, Optional<EpochRuns> ownerLog, ActorRef<Dropping> replyTo)
       implements Command {
     public Drop(Epoch epoch, boolean keepsFiles, ActorRef<Dropping> replyTo) {
       this(epoch, keepsFiles, Optional.empty(), replyTo);
@@ -331,7 +332,10 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   @Override
   Event withoutErased(ReplicaState state, Event event) {
     return event instanceof Appended appended
-        ? new Appended(appended.keep(), erasedKeys.without(state.log().info(), appended.batches()), appended.committed())
+        ? new Appended(
+            appended.keep(),
+            erasedKeys.without(state.log().info(), appended.batches()),
+            appended.committed())
         : event;
   }
 

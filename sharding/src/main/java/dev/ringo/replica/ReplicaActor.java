@@ -1,7 +1,6 @@
 package dev.ringo.replica;
 
 import akka.actor.typed.ActorRef;
-import dev.ringo.replication.ReplicaLog.Disposal;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.PreRestart;
 import akka.actor.typed.SupervisorStrategy;
@@ -29,6 +28,7 @@ import dev.ringo.replica.Replica.Reload;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Protocol;
 import dev.ringo.replication.ReplicaLog.Appended;
+import dev.ringo.replication.ReplicaLog.Disposal;
 import dev.ringo.replication.ReplicaLog.Event;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.rpc.DataTransport;

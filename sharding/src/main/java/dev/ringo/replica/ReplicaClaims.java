@@ -123,9 +123,9 @@ record ReplicaClaims(
   }
 
   /**
-   * Quarantines a replica with a divergent log of a table. Keeps an in-memory replica, whose
-   * values would be destroyed, unless an operator has given them up.
-   * Also keeps a replica of a domain or of a table with other parameters.
+   * Quarantines a replica with a divergent log of a table. Keeps an in-memory replica, whose values
+   * would be destroyed, unless an operator has given them up. Also keeps a replica of a domain or
+   * of a table with other parameters.
    */
   void quarantineConflicting(ReplicaHost.QuarantineReplica.Conflict conflict) {
     ChunkId chunk = conflict.served().id();

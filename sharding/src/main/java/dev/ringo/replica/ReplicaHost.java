@@ -1,6 +1,5 @@
 package dev.ringo.replica;
 
-import dev.ringo.replication.EpochRuns;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
@@ -13,6 +12,7 @@ import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.replica.memory.Promises;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
+import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.Protocol;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaSetAt;

@@ -1,11 +1,11 @@
 package dev.ringo.replica;
 
-import java.io.IOException;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.storage.log.KeyScan;
 import dev.ringo.storage.log.StoredLog;
 import dev.ringo.storage.lsm.LsmIndex;
 import dev.ringo.storage.lsm.Source;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -5,6 +5,7 @@ import dev.ringo.format.EntryScan;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.format.file.Disk;
 import dev.ringo.format.file.EventCodec;
+import dev.ringo.format.file.EventReader;
 import dev.ringo.format.file.InfoFile;
 import dev.ringo.format.file.Serialized;
 import dev.ringo.format.file.Trailer;
@@ -14,6 +15,7 @@ import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.ReplicaLog.Appended;
 import dev.ringo.replication.ReplicaLog.Claimed;
+import dev.ringo.replication.ReplicaLog.Event;
 import dev.ringo.storage.log.ReplicaEventSerializer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,8 +31,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import dev.ringo.format.file.EventReader;
-import dev.ringo.replication.ReplicaLog.Event;
 
 /**
  * Saves the user entries that a replica is about to discard, like MongoDB's rollback files. They
@@ -98,7 +98,11 @@ public final class TailQuarantine {
     Path root = FileJournal.directory(system);
     String suffix = tail.stream().anyMatch(TailQuarantine::hasBlob) ? "" : SUFFIX;
     String name =
-        FileJournal.QUARANTINE_PREFIX + replica.info().id() + "." + System.currentTimeMillis() + suffix;
+        FileJournal.QUARANTINE_PREFIX
+            + replica.info().id()
+            + "."
+            + System.currentTimeMillis()
+            + suffix;
     Path directory = Files.createDirectory(root.resolve(name));
     try {
       InfoFile.write(directory, Map.of("persistenceId", replica.info().id().directoryName()));
@@ -163,7 +167,8 @@ public final class TailQuarantine {
   private static void appendTrailer(FileChannel file, long number, Event event, int entryBytes)
       throws IOException {
     int serializer = new ReplicaEventSerializer().identifier();
-    Serialized rest = new Serialized(serializer, EventCodec.manifest(event), EventCodec.rest(event));
+    Serialized rest =
+        new Serialized(serializer, EventCodec.manifest(event), EventCodec.rest(event));
     Trailer trailer = new Trailer(number, 0, entryBytes, 0, "", "", Optional.empty(), rest);
     append(file, trailer.frame(file.size()));
   }

@@ -163,7 +163,8 @@ final class CatalogChangesTest {
       assertThat(names.subList(0, 2)).allMatch(hasReplica);
 
       await(
-          node.localChanges().update(names.get(0), it -> it.with(List.of(PolicyChange.hold(bytes("k"), false)))));
+          node.localChanges()
+              .update(names.get(0), it -> it.with(List.of(PolicyChange.hold(bytes("k"), false)))));
       Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> !hasReplica.test(names.get(0)));
       assertThat(names.get(1)).matches(hasReplica);
     }

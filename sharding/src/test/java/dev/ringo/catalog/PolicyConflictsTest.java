@@ -1,5 +1,7 @@
 package dev.ringo.catalog;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.retention.Decision;
@@ -12,7 +14,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Changes that two sides of a split cluster make without knowing of each other. */
 final class PolicyConflictsTest {
@@ -57,7 +58,8 @@ final class PolicyConflictsTest {
     assertThat(merged.holds()).containsExactly(KEY);
     assertThat(merged.retentionTime()).isEmpty();
     RetentionPolicy byEarlierRelease = merged.with(List.of(lock(0), RELEASE, keep(1)));
-    for (RetentionPolicy lifted : List.of(on(RIGHT, merged, lock(0), RELEASE, keep(1)), byEarlierRelease)) {
+    for (RetentionPolicy lifted :
+        List.of(on(RIGHT, merged, lock(0), RELEASE, keep(1)), byEarlierRelease)) {
       assertThat(lifted.merge(merged).checkRemoval(Optional.empty(), Optional.empty()))
           .isEqualTo(Decision.DONE);
       assertThat(lifted.retentionTime()).contains(Duration.ofSeconds(1));
@@ -69,7 +71,9 @@ final class PolicyConflictsTest {
     RetentionPolicy limited = on(RIGHT, NONE.conflicts().created(RIGHT, 8), keep(1));
     assertThat(limited.retentionTime()).isPresent();
     RetentionPolicy merged =
-        limited.with(limited.expire(0, false, Instant.EPOCH)).merge(NONE.conflicts().created(LEFT, 7));
+        limited
+            .with(limited.expire(0, false, Instant.EPOCH))
+            .merge(NONE.conflicts().created(LEFT, 7));
     assertThat(merged.retentionTime()).isEmpty();
     assertThat(merged.protects(0, Instant.EPOCH, Instant.ofEpochSecond(99))).isTrue();
     assertThat(on(LEFT, merged, keep(5)).retentionTime()).contains(Duration.ofSeconds(5));
@@ -79,7 +83,10 @@ final class PolicyConflictsTest {
   void aDeletionAppliesOnlyIfItHasSeenEveryLockHoldAndCreation() {
     RetentionPolicy deleted = on(RIGHT, NONE, lock(1)).conflicts().unpin();
     for (RetentionPolicy other :
-        List.of(on(LEFT, NONE, lock(9)), on(LEFT, NONE, HOLD, RELEASE), NONE.conflicts().created(LEFT, 7))) {
+        List.of(
+            on(LEFT, NONE, lock(9)),
+            on(LEFT, NONE, HOLD, RELEASE),
+            NONE.conflicts().created(LEFT, 7))) {
       CatalogView node = new CatalogView();
       node.delete(NAME, true);
       node.learn(NAME, deleted);
@@ -116,7 +123,8 @@ final class PolicyConflictsTest {
 
   @Test
   void aStagedPolicyAppliesOnlyToItsOwnCreation() {
-    view.learn(NAME, on(LEFT, NONE, lock(9)).stagedFor(7).merge(on(LEFT, NONE, keep(1)).stagedFor(8)));
+    view.learn(
+        NAME, on(LEFT, NONE, lock(9)).stagedFor(7).merge(on(LEFT, NONE, keep(1)).stagedFor(8)));
     assertThat(view.policy(NAME).lockEnd()).isEqualTo(Instant.EPOCH);
     view.learn(entry(NAME));
     assertThat(view.policy(NAME).lockEnd().getEpochSecond()).isEqualTo(9);
@@ -127,7 +135,11 @@ final class PolicyConflictsTest {
   void expiryBySizeCoversThePrefixesOfTheExpiredLog() {
     Epoch epoch = new Epoch(3, -5);
     RetentionPolicy policy =
-        on(LEFT, NONE, PolicyChange.retentionBytes(1), PolicyChange.expiredLog(0, new LogPosition(epoch, 9)));
+        on(
+            LEFT,
+            NONE,
+            PolicyChange.retentionBytes(1),
+            PolicyChange.expiredLog(0, new LogPosition(epoch, 9)));
     assertThat(policy.coversLog(0, new LogPosition(epoch, 9))).isTrue();
     assertThat(policy.coversLog(0, new LogPosition(epoch, 8))).isTrue();
     assertThat(policy.coversLog(0, new LogPosition(epoch, 10))).isFalse();

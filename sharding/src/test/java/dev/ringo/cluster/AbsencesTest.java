@@ -20,8 +20,7 @@ final class AbsencesTest {
   private final Absences absences = new Absences();
 
   private void see(Set<NodeId> members, Set<NodeId> reachable) {
-    absences.update(
-        membership(members, reachable, AbsencesTest::addressOf), member -> false);
+    absences.update(membership(members, reachable, AbsencesTest::addressOf), member -> false);
   }
 
   private static Membership membership(

@@ -1,5 +1,12 @@
 package dev.ringo.entity;
 
+import static dev.ringo.entity.ClosedReplicas.STORE;
+import static dev.ringo.entity.ClosedReplicas.chunks;
+import static dev.ringo.entity.ClosedReplicas.node;
+import static dev.ringo.entity.ClosedReplicas.replica;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.entity.InventoryDiff.RemoteReplica;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.NodeId;
@@ -9,13 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import static dev.ringo.entity.ClosedReplicas.STORE;
-import static dev.ringo.entity.ClosedReplicas.chunks;
-import static dev.ringo.entity.ClosedReplicas.node;
-import static dev.ringo.entity.ClosedReplicas.replica;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.ringo.entity.InventoryDiff.RemoteReplica;
 
 final class CatchUpCheckTest {
 

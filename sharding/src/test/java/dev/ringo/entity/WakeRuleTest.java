@@ -1,9 +1,5 @@
 package dev.ringo.entity;
 
-import dev.ringo.membership.Voter;
-import dev.ringo.replication.ChunkInfo;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import static dev.ringo.entity.ClosedReplicas.STORE;
 import static dev.ringo.entity.ClosedReplicas.chunks;
 import static dev.ringo.entity.ClosedReplicas.node;
@@ -11,7 +7,9 @@ import static dev.ringo.entity.ClosedReplicas.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.cluster.Membership;
+import dev.ringo.membership.Voter;
 import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ReconcileQueue.Need;
 import dev.ringo.replication.ReconcileQueue.Role;
 import dev.ringo.replication.ReplicaId;
@@ -23,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class WakeRuleTest {
@@ -30,7 +30,11 @@ final class WakeRuleTest {
   private static final int CHUNKS = 2000;
   private static final OwnerSettings.Reconciliation ON_DISK =
       new OwnerSettings.Reconciliation(
-          Duration.ofMinutes(5), Duration.ofSeconds(2), Duration.ofMinutes(1), Duration.ofSeconds(1), true);
+          Duration.ofMinutes(5),
+          Duration.ofSeconds(2),
+          Duration.ofMinutes(1),
+          Duration.ofSeconds(1),
+          true);
 
   private static Membership membership(int nodes) {
     Map<NodeId, String> hosts = new HashMap<>();

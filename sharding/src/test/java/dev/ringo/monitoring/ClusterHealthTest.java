@@ -189,7 +189,7 @@ final class ClusterHealthTest {
             Outage.NONE,
             IndexProgress.NONE,
             RebuildProgress.NONE,
-        Optional.empty());
+            Optional.empty());
     NodeHealth other = of(1, 0, 0, 0);
     assertThat(health(forced, other, other).state()).isEqualTo(State.OK);
     MissingNode missing = new MissingNode("b", Instant.EPOCH);
@@ -215,7 +215,7 @@ final class ClusterHealthTest {
             Outage.NONE,
             IndexProgress.NONE,
             RebuildProgress.NONE,
-        Optional.empty());
+            Optional.empty());
     says(
         health(forced, misses, other),
         State.UNDER_REPLICATED,
@@ -249,7 +249,7 @@ final class ClusterHealthTest {
             Outage.NONE,
             IndexProgress.NONE,
             RebuildProgress.NONE,
-        Optional.empty());
+            Optional.empty());
     ClusterHealth health =
         ClusterHealth.of(
             List.of(
@@ -301,7 +301,7 @@ final class ClusterHealthTest {
             Outage.NONE,
             IndexProgress.NONE,
             RebuildProgress.NONE,
-        Optional.empty());
+            Optional.empty());
     says(
         health(moves, of(9, 2, 0, 0)),
         State.OK,
@@ -338,8 +338,18 @@ final class ClusterHealthTest {
   private static ClusterHealth since(Map<State, Instant> one, Map<State, Instant> other) {
     return ClusterHealth.of(
         List.of(
-            member(0, true, Optional.of(of(1, 1, 1, 0).with(one, OutdatedReplicas.NONE, Outage.NONE, Optional.empty()))),
-            member(1, true, Optional.of(of(1, 0, 0, 0).with(other, OutdatedReplicas.NONE, Outage.NONE, Optional.empty())))),
+            member(
+                0,
+                true,
+                Optional.of(
+                    of(1, 1, 1, 0)
+                        .with(one, OutdatedReplicas.NONE, Outage.NONE, Optional.empty()))),
+            member(
+                1,
+                true,
+                Optional.of(
+                    of(1, 0, 0, 0)
+                        .with(other, OutdatedReplicas.NONE, Outage.NONE, Optional.empty())))),
         List.of(new MissingNode("b", Instant.EPOCH.plusSeconds(7))));
   }
 

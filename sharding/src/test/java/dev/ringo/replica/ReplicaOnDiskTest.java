@@ -1,14 +1,12 @@
 package dev.ringo.replica;
 
-import dev.ringo.format.file.ChunkFile;
-import dev.ringo.storage.blob.BlobFiles;
-import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
+import dev.ringo.format.file.ChunkFile;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.replica.Replica.ClaimReply;
 import dev.ringo.replica.ReplicaHost.ClaimReplica;
@@ -24,8 +22,10 @@ import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaSet;
 import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.replication.Survey;
+import dev.ringo.storage.blob.BlobFiles;
 import dev.ringo.storage.log.StoredLog;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -133,7 +133,8 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
   private void quarantine(ReplicaId replicaId, ChunkInfo served, Epoch epoch) {
     host.tell(
         new QuarantineReplica(
-            PARTITION.id(), Optional.of(new QuarantineReplica.Conflict(replicaId, served, epoch, false))));
+            PARTITION.id(),
+            Optional.of(new QuarantineReplica.Conflict(replicaId, served, epoch, false))));
   }
 
   @Test

@@ -108,7 +108,8 @@ final class BackupSafetyTest {
     assertThat(files("backups")).hasSize(2).containsAll(ours);
     assertThat(ringo(first, "backup", target, "--keep", 1)).contains(" 0 entries read");
     assertThat(files("backups")).hasSize(2).doesNotContainAnyElementsOf(ours);
-    assertThat(DomainReader.open("shared", target).entries().map(it -> it.valueText())).containsExactly("ours");
+    assertThat(DomainReader.open("shared", target).entries().map(it -> it.valueText()))
+        .containsExactly("ours");
   }
 
   @Test
@@ -128,7 +129,8 @@ final class BackupSafetyTest {
     ringo(second, "delete", "people", "--yes");
     Files.move(offline, target);
     ringo(second, "erasures", "--sync", target, "--key-file", key);
-    assertThat(DomainReader.openBackup("people", target, key).entries().map(it -> it.valueText())).containsExactly("eve");
+    assertThat(DomainReader.openBackup("people", target, key).entries().map(it -> it.valueText()))
+        .containsExactly("eve");
     assertThat(ringo(second, "restore", target, "people", "--key-file", key)).contains("1 entries");
 
     ringo(first, "backup", target, "--key-file", key, "--full", "--keep", 1);

@@ -41,9 +41,18 @@ final class CertificateExpiryTest {
     X500Name issuer = new X500Name("CN=ca.crt");
     byte[] certificate =
         new JcaX509v3CertificateBuilder(
-                issuer, BigInteger.ONE, Date.from(Instant.EPOCH), Date.from(end), new X500Name("CN=" + file), keys.getPublic())
-            .addExtension(Extension.basicConstraints, true, new BasicConstraints(file.equals("ca.crt")))
-            .addExtension(Extension.subjectAlternativeName, false, new GeneralNames(new GeneralName(GeneralName.iPAddress, "127.0.0.1")))
+                issuer,
+                BigInteger.ONE,
+                Date.from(Instant.EPOCH),
+                Date.from(end),
+                new X500Name("CN=" + file),
+                keys.getPublic())
+            .addExtension(
+                Extension.basicConstraints, true, new BasicConstraints(file.equals("ca.crt")))
+            .addExtension(
+                Extension.subjectAlternativeName,
+                false,
+                new GeneralNames(new GeneralName(GeneralName.iPAddress, "127.0.0.1")))
             .build(new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate()))
             .getEncoded();
     String pem = Pem.text("CERTIFICATE", certificate);
@@ -70,10 +79,15 @@ final class CertificateExpiryTest {
     Instant soon = now.plusSeconds(9_000);
     Instant late = now.plus(Duration.ofDays(100));
     keys = KeyPairGenerator.getInstance("EC").generateKeyPair();
-    Files.writeString(directory.resolve("tls.key"), Pem.text("PRIVATE KEY", keys.getPrivate().getEncoded()));
-    http = HttpClient.newBuilder().sslContext(Trust.in(Pem.certificates(write("ca.crt", late)))).build();
+    Files.writeString(
+        directory.resolve("tls.key"), Pem.text("PRIVATE KEY", keys.getPrivate().getEncoded()));
+    http =
+        HttpClient.newBuilder()
+            .sslContext(Trust.in(Pem.certificates(write("ca.crt", late))))
+            .build();
     write("tls.crt", soon);
-    try (RingoCluster cluster = RingoCluster.start(1, "ringo.tls.directory=" + directory, "ringo.http.tokens=off")) {
+    try (RingoCluster cluster =
+        RingoCluster.start(1, "ringo.tls.directory=" + directory, "ringo.http.tokens=off")) {
       gateway = URI.create("https://" + cluster.node(0).gateway().getAuthority());
       awaitHealth("\"state\":\"ok\"", "expires at " + soon);
       assertThat(get("/metrics")).containsPattern("certificate_remaining_seconds 8\\d{3}\\.0");

@@ -1,6 +1,5 @@
 package dev.ringo.httpclient;
 
-import java.util.Optional;
 import dev.ringo.httpclient.CreateResult.AlreadyExists;
 import dev.ringo.httpclient.CreateResult.CreateFailed;
 import dev.ringo.httpclient.CreateResult.Created;
@@ -20,6 +19,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -304,17 +304,24 @@ public final class Domain<K, V> {
 
   /** The keys that begin with a prefix. */
   public Stream<K> keys(K prefix) throws ReadException {
-    return keys(gateways, settings, read(path), GatewayRequest.quote(keys.encode(prefix)), "", keys);
+    return keys(
+        gateways, settings, read(path), GatewayRequest.quote(keys.encode(prefix)), "", keys);
   }
 
   /** The keys that begin with a prefix and come after a key. */
   public Stream<K> keys(K prefix, K after) throws ReadException {
     String last = "after=" + GatewayRequest.quote(keys.encode(after));
-    return keys(gateways, settings, read(path), GatewayRequest.quote(keys.encode(prefix)), last, keys);
+    return keys(
+        gateways, settings, read(path), GatewayRequest.quote(keys.encode(prefix)), last, keys);
   }
 
   static <K> Stream<K> keys(
-      Gateways gateways, Settings settings, GatewayRequest read, String prefix, String after, Codec<K> keys)
+      Gateways gateways,
+      Settings settings,
+      GatewayRequest read,
+      String prefix,
+      String after,
+      Codec<K> keys)
       throws ReadException {
     GatewayRequest request = read.with("keys", "").withQuoted("prefix=" + prefix);
     Duration timeout = settings.readTimeout();

@@ -50,7 +50,8 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
   record Erased(String path, ErasureLedger ledger) implements Serializable {
 
     boolean has(Frame entry) {
-      return !ledger.seconds().isEmpty() && ledger.isErased(path, entry.key(), entry.id().seconds());
+      return !ledger.seconds().isEmpty()
+          && ledger.isErased(path, entry.key(), entry.id().seconds());
     }
   }
 

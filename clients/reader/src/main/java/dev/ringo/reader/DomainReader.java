@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 /**
  * Reads a domain's entries from the files of nodes, which may be running, or from the newest backup
  * of a directory. Each entry is returned once, however many replicas there are. Deleted, expired
- * and erased ones are omitted, but a backup keeps those that expired after it, or whose erasure
- * has not reached its directory. The last entries may not be acknowledged yet.
+ * and erased ones are omitted, but a backup keeps those that expired after it, or whose erasure has
+ * not reached its directory. The last entries may not be acknowledged yet.
  *
  * <pre>
  *   DomainReader events = DomainReader.open("events", Path.of("data"));

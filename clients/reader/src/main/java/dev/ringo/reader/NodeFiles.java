@@ -1,6 +1,5 @@
 package dev.ringo.reader;
 
-import dev.ringo.retention.PolicyConflicts;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
@@ -9,6 +8,7 @@ import dev.ringo.format.file.CheckedFile;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.format.file.EventReader;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.retention.PolicyConflicts;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.retention.RetentionPolicy.Register;
 import dev.ringo.ring.DomainName;

@@ -92,7 +92,11 @@ final class DomainScan
   @Override
   public MicroBatchStream toMicroBatchStream(String checkpoint) {
     Position first = Position.parse(given.getOrDefault("from", "0:1"));
-    return new DomainStream(Gateways.of(given), AllowedGaps.of(given), new RowReaders(columns.fieldNames(), false), first);
+    return new DomainStream(
+        Gateways.of(given),
+        AllowedGaps.of(given),
+        new RowReaders(columns.fieldNames(), false),
+        first);
   }
 
   @Override

@@ -26,7 +26,8 @@ final class DomainStream implements MicroBatchStream {
    *
    * @param readers convert entries to rows
    */
-  DomainStream(Gateways gateways, AllowedGaps gaps, PartitionReaderFactory readers, Position first) {
+  DomainStream(
+      Gateways gateways, AllowedGaps gaps, PartitionReaderFactory readers, Position first) {
     this.gateways = gateways;
     this.gaps = gaps;
     this.readers = readers;

@@ -10,7 +10,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The acknowledged entries between two positions of a domain, read over HTTP. */
-record EntriesBetween(Gateways gateways, AllowedGaps gaps, Position from, Position end) implements Part {
+record EntriesBetween(Gateways gateways, AllowedGaps gaps, Position from, Position end)
+    implements Part {
 
   @Override
   public Stream<Entry> entries(Consumer<String> missing) {

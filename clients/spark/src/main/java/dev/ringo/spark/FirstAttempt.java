@@ -1,13 +1,13 @@
 package dev.ringo.spark;
 
-import org.apache.spark.sql.execution.streaming.OffsetSeqLog;
 import java.io.Serializable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import org.apache.spark.sql.SparkSession;
-import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import org.apache.spark.TaskContext;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.execution.streaming.OffsetSeqLog;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 /**
  * When a write or a stream's batch began. No row of it was stored earlier.

@@ -53,7 +53,8 @@ public final class RingoSource implements TableProvider, DataSourceRegister {
   public Table getTable(
       StructType schema, Transform[] partitioning, Map<String, String> properties) {
     CaseInsensitiveStringMap options = new CaseInsensitiveStringMap(properties);
-    return new DomainTable(ReadOptions.required(options, "domain", "events"), options, Instant.now());
+    return new DomainTable(
+        ReadOptions.required(options, "domain", "events"), options, Instant.now());
   }
 
   private record DomainTable(String name, CaseInsensitiveStringMap options, Instant opened)

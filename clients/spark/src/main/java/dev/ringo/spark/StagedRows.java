@@ -1,8 +1,5 @@
 package dev.ringo.spark;
 
-import java.time.Instant;
-import java.util.stream.Stream;
-import dev.ringo.spark.TaskWriters.Duplicates;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.ringo.httpclient.Domain;
@@ -11,6 +8,7 @@ import dev.ringo.httpclient.Failure;
 import dev.ringo.httpclient.PutResult;
 import dev.ringo.httpclient.PutResult.NotStored;
 import dev.ringo.httpclient.PutResult.Unknown;
+import dev.ringo.spark.TaskWriters.Duplicates;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -23,6 +21,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -31,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.connector.write.DataWriter;
 import org.apache.spark.sql.connector.write.WriterCommitMessage;

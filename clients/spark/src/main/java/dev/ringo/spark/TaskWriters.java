@@ -7,6 +7,7 @@ import org.apache.spark.sql.connector.write.DataWriterFactory;
 import org.apache.spark.sql.connector.write.streaming.StreamingDataWriterFactory;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+
 /** Creates the writers of one write or batch in Spark's tasks. */
 record TaskWriters(
     Gateways gateways, StructType columns, String query, Duplicates duplicates, FirstAttempt first)

@@ -11,7 +11,11 @@ final class DomainStreamTest {
   @Test
   void aCheckpointAfterTheEndOfTheDomainIsRefused() {
     DomainStream stream =
-        new DomainStream(new Gateways("d", "node", "", ""), new AllowedGaps(false, false), null, new Position(0, 1));
+        new DomainStream(
+            new Gateways("d", "node", "", ""),
+            new AllowedGaps(false, false),
+            null,
+            new Position(0, 1));
     Offset checkpoint = stream.deserializeOffset("\"3:17\"");
     assertThat(stream.planInputPartitions(checkpoint, checkpoint)).isEmpty();
     assertThatThrownBy(() -> stream.planInputPartitions(checkpoint, new Position(0, 5).offset()))

@@ -1,7 +1,7 @@
 package dev.ringo.spark;
 
-import java.time.Instant;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -65,7 +65,8 @@ public final class LosingSource implements TableProvider {
 
     @Override
     public WriteBuilder newWriteBuilder(LogicalWriteInfo info) {
-      LosingWrite write = new LosingWrite(DomainWrite.of(Gateways.of(options), info, Instant.now()));
+      LosingWrite write =
+          new LosingWrite(DomainWrite.of(Gateways.of(options), info, Instant.now()));
       return new WriteBuilder() {
         @Override
         public Write build() {

@@ -1,12 +1,5 @@
 package dev.ringo.spark;
 
-import java.time.Instant;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import dev.ringo.spark.TaskWriters.Duplicates;
-import dev.ringo.httpclient.ValueResult;
-import org.apache.spark.sql.connector.read.streaming.Offset;
-import org.awaitility.Awaitility;
 import static org.apache.spark.sql.functions.col;
 import static org.apache.spark.sql.functions.udf;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,8 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.ringo.httpclient.Codec;
 import dev.ringo.httpclient.Domain;
 import dev.ringo.httpclient.Ringo;
+import dev.ringo.httpclient.ValueResult;
+import dev.ringo.spark.TaskWriters.Duplicates;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,17 +24,21 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.api.java.UDF1;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
+import org.apache.spark.sql.connector.read.streaming.Offset;
 import org.apache.spark.sql.connector.write.DataWriter;
 import org.apache.spark.sql.streaming.StreamingQuery;
 import org.apache.spark.sql.streaming.Trigger;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.unsafe.types.UTF8String;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Streams from a domain, and writes of tasks that fail, on a running node. */
 @Tag("system")

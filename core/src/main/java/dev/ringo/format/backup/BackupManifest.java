@@ -55,7 +55,14 @@ public record BackupManifest(
    * @param from the cursor at which it starts, unless that is the end of the previous object
    * @param lastEntry the id of its last entry; empty if an earlier release wrote it
    */
-  public record StoredObject(String name, long size, long entries, String cursor, long skip, Optional<String> from, Optional<String> lastEntry) {}
+  public record StoredObject(
+      String name,
+      long size,
+      long entries,
+      String cursor,
+      long skip,
+      Optional<String> from,
+      Optional<String> lastEntry) {}
 
   /** Thrown if a manifest is malformed or has an unsupported format version. */
   public static final class InvalidManifestException extends IOException {

@@ -76,7 +76,8 @@ public record ErasureLedger(Map<String, Long> seconds, Map<String, Set<String>> 
     InputStream decoded =
         Encryption.decode(
             new ByteArrayInputStream(file),
-            () -> key.orElseThrow(() -> new IOException(name + " is encrypted: pass the key file")));
+            () ->
+                key.orElseThrow(() -> new IOException(name + " is encrypted: pass the key file")));
     BackupManifest stored = BackupManifest.read(name, decoded);
     addErasures(stored.erased());
     stored.datasets().forEach(dataset -> addDomain(dataset.fields()));

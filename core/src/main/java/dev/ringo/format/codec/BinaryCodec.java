@@ -1,7 +1,5 @@
 package dev.ringo.format.codec;
 
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import static java.lang.invoke.MethodType.methodType;
 
 import dev.ringo.format.BlobRef;
@@ -17,6 +15,8 @@ import java.lang.reflect.Array;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

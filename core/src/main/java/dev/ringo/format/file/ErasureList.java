@@ -1,8 +1,5 @@
 package dev.ringo.format.file;
 
-import java.util.Collections;
-import java.util.Optional;
-import java.util.Set;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.Frame;
 import dev.ringo.replication.ChunkInfo;
@@ -11,7 +8,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
@@ -60,7 +60,8 @@ public class ErasureList {
 
   /** Removes the erasure of a key, however far it reaches. */
   protected final void remove(Erasure erasure) {
-    Optional.ofNullable(domains.get(erasure.domain())).ifPresent(it -> it.byKey.remove(erasure.key()));
+    Optional.ofNullable(domains.get(erasure.domain()))
+        .ifPresent(it -> it.byKey.remove(erasure.key()));
   }
 
   /** Whether an erasure adds nothing to the known ones. */

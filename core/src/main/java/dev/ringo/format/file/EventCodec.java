@@ -1,7 +1,7 @@
 package dev.ringo.format.file;
 
-import dev.ringo.format.codec.WireReader;
 import dev.ringo.format.codec.BinaryCodec;
+import dev.ringo.format.codec.WireReader;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.ReplicaLog.Appended;
@@ -34,7 +34,8 @@ public final class EventCodec {
   public static byte[] rest(Event event) {
     if (event instanceof Appended appended) {
       List<Header> headers = appended.batches().stream().map(Header::of).toList();
-      return BinaryCodec.of(Headers.class).encodeWithSuffix(new Headers(appended.keep(), headers), appended.committed());
+      return BinaryCodec.of(Headers.class)
+          .encodeWithSuffix(new Headers(appended.keep(), headers), appended.committed());
     }
     return event instanceof Claimed claimed
         ? BinaryCodec.of(Claimed.class).encode(claimed)

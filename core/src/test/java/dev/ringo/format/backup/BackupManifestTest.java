@@ -31,7 +31,9 @@ final class BackupManifestTest {
   void aManifestRoundTripsByteForByte() throws IOException {
     BackupManifest manifest = read(MANIFEST);
     assertThat(manifest.datasets().get(0).objects())
-        .containsExactly(new BackupManifest.StoredObject(OBJECT, 5_000_000_000L, 4, "0:5", 1, Optional.empty(), Optional.empty()));
+        .containsExactly(
+            new BackupManifest.StoredObject(
+                OBJECT, 5_000_000_000L, 4, "0:5", 1, Optional.empty(), Optional.empty()));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     manifest.writeTo(out);
     assertThat(out.toString(UTF_8)).isEqualTo(MANIFEST);

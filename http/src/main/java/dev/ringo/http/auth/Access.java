@@ -216,7 +216,11 @@ public record Access(Tokens tokens) {
   /** Returns the URI of a request without its key, which the log would keep after an erasure. */
   private static String uriForLog(Call call) {
     return call.route() == Route.VALUES
-        ? Call.DOMAINS + "/" + call.partsAfter(Call.DOMAINS + "/")[0] + "/..." + (isRestore(call) ? "?" + Call.RESTORE : "")
+        ? Call.DOMAINS
+            + "/"
+            + call.partsAfter(Call.DOMAINS + "/")[0]
+            + "/..."
+            + (isRestore(call) ? "?" + Call.RESTORE : "")
         : call.request().getHeader(RawRequestURI.class).map(RawRequestURI::uri).orElse("");
   }
 

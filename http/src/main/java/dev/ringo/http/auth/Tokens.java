@@ -1,6 +1,5 @@
 package dev.ringo.http.auth;
 
-import dev.ringo.replica.LocalReplicaInventory;
 import akka.NotUsed;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
@@ -36,6 +35,7 @@ import dev.ringo.client.WriteResult;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.http.exchange.Permission;
 import dev.ringo.http.exchange.Route;
+import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.StoreHealth;
 import dev.ringo.ring.ChunkId;
 import java.time.Duration;
@@ -322,7 +322,8 @@ public final class Tokens implements Extension {
         .map(holder -> new Present<>(0, holder));
   }
 
-  private CompletionStage<FetchResult<TokenHolder>> lookUp(String name, byte[] hash, Duration timeout) {
+  private CompletionStage<FetchResult<TokenHolder>> lookUp(
+      String name, byte[] hash, Duration timeout) {
     if (lookups.incrementAndGet() > MAX_LOOKUPS) {
       lookups.decrementAndGet();
       return done(new NotFetched<>(TOO_MANY_LOOKUPS));

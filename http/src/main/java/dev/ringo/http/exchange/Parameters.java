@@ -1,8 +1,5 @@
 package dev.ringo.http.exchange;
 
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
 import akka.http.javadsl.model.HttpResponse;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.GetOptions.Read;
@@ -17,15 +14,19 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
  * The parameters of a request. A malformed one counts as missing and sets {@link #refusal}, which
  * has to be checked before the values are used. As in the Erlang gateway, the first of two
- * parameters of the same name counts, and unknown ones are ignored, unless {@link #allowOnly} is used.
+ * parameters of the same name counts, and unknown ones are ignored, unless {@link #allowOnly} is
+ * used.
  */
 public final class Parameters {
 

@@ -191,7 +191,9 @@ public enum Route {
     return RequiredPermission.of(READ, name);
   }
 
-  /** Whether an operator needs this route to forget lost nodes, so that it must work without them. */
+  /**
+   * Whether an operator needs this route to forget lost nodes, so that it must work without them.
+   */
   public boolean isForRecovery() {
     return this == HEALTH || this == NODES || this == FORGET || this == ALIVE;
   }

@@ -1,6 +1,5 @@
 package dev.ringo.http.gateway;
 
-import dev.ringo.journal.OpenFiles;
 import akka.http.javadsl.settings.ServerSettings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
@@ -13,6 +12,7 @@ import dev.ringo.http.exchange.HostNames;
 import dev.ringo.http.exchange.IncomingBody;
 import dev.ringo.http.exchange.Timeouts;
 import dev.ringo.journal.ConfigSection;
+import dev.ringo.journal.OpenFiles;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Locale;
@@ -142,7 +142,10 @@ public record GatewaySettings(
     if (ManagementFactory.getOperatingSystemMXBean()
         instanceof com.sun.management.UnixOperatingSystemMXBean unix) {
       long spare =
-          unix.getMaxFileDescriptorCount() - OpenFiles.descriptorBudget() - MAX_REFUSED_CONNECTIONS - RESERVED_DESCRIPTORS;
+          unix.getMaxFileDescriptorCount()
+              - OpenFiles.descriptorBudget()
+              - MAX_REFUSED_CONNECTIONS
+              - RESERVED_DESCRIPTORS;
       limit = Math.min(limit, spare);
     }
     return (int) Math.max(limit, 1);

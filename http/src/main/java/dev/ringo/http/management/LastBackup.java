@@ -37,7 +37,8 @@ final class LastBackup {
   /** Returns the time within half a second; empty if no backup is known. Never fails. */
   synchronized CompletionStage<Optional<Instant>> time() {
     if (read.isDone()) {
-      read = refresh().toCompletableFuture().orTimeout(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      read =
+          refresh().toCompletableFuture().orTimeout(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
     return read.handle((done, failure) -> known)
         .completeOnTimeout(known, MAX_DELAY.toMillis(), TimeUnit.MILLISECONDS);

@@ -1,9 +1,9 @@
 package dev.ringo.http.management;
 
-import dev.ringo.client.RemovalStatus;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpResponse;
 import dev.ringo.client.NodeStatus;
+import dev.ringo.client.RemovalStatus;
 import dev.ringo.client.RingoClient;
 import dev.ringo.http.exchange.Budgets;
 import dev.ringo.http.exchange.ByteBudget;
@@ -116,10 +116,14 @@ public final class Metrics {
           health -> secondsLeft(health.rebuild()));
 
   private final Gauge certificateRemaining =
-      gauge("ringo_cluster_certificate_remaining_seconds", "Time until the first certificate of a node expires, +Inf without TLS");
+      gauge(
+          "ringo_cluster_certificate_remaining_seconds",
+          "Time until the first certificate of a node expires, +Inf without TLS");
 
   private final Gauge backupAge =
-      gauge("ringo_cluster_backup_age_seconds", "Time since the start of the last backup without errors, +Inf if none is known");
+      gauge(
+          "ringo_cluster_backup_age_seconds",
+          "Time since the start of the last backup without errors, +Inf if none is known");
   private final Map<Gauge, ToDoubleFunction<RemovalStatus>> removalGauges =
       Map.of(
           gauge("ringo_removal_paused", "1 without a trusted clock or a majority of the nodes"),
@@ -225,13 +229,17 @@ public final class Metrics {
   }
 
   /** Replies in the format that the request accepts: the one of Prometheus or OpenMetrics. */
-  CompletionStage<HttpResponse> reply(Call call, CompletionStage<Optional<Instant>> lastBackup, Duration timeout) {
+  CompletionStage<HttpResponse> reply(
+      Call call, CompletionStage<Optional<Instant>> lastBackup, Duration timeout) {
     return client
         .health(timeout)
         .thenCombine(
             lastBackup,
             (health, backup) -> {
-              backupAge.set(backup.map(time -> (double) LastBackup.ageOf(time)).orElse(Double.POSITIVE_INFINITY));
+              backupAge.set(
+                  backup
+                      .map(time -> (double) LastBackup.ageOf(time))
+                      .orElse(Double.POSITIVE_INFINITY));
               return health;
             })
         .thenCombine(
@@ -250,7 +258,11 @@ public final class Metrics {
         state.setFalse(each.label());
       }
     }
-    certificateRemaining.set(health.certificate().map(first -> (double) first.secondsLeft()).orElse(Double.POSITIVE_INFINITY));
+    certificateRemaining.set(
+        health
+            .certificate()
+            .map(first -> (double) first.secondsLeft())
+            .orElse(Double.POSITIVE_INFINITY));
     RemovalStatus removal = client.removalStatus();
     removalGauges.forEach((gauge, value) -> gauge.set(value.applyAsDouble(removal)));
     clusterGauges.forEach((gauge, value) -> gauge.set(value.applyAsDouble(health)));

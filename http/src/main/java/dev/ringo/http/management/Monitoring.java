@@ -124,7 +124,8 @@ public final class Monitoring {
     Optional<Instant> expired = tls.map(Certificates::expiry).filter(Instant.now()::isAfter);
     if (expired.isPresent()) {
       return CompletableFuture.completedFuture(
-          ErrorCode.UNAVAILABLE.reply("This node's certificate expired at " + expired.get() + ". Replace it."));
+          ErrorCode.UNAVAILABLE.reply(
+              "This node's certificate expired at " + expired.get() + ". Replace it."));
     }
     return client
         .isReady(timeout)

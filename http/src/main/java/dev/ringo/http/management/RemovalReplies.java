@@ -1,6 +1,7 @@
 package dev.ringo.http.management;
 
 import akka.http.javadsl.model.HttpResponse;
+import dev.ringo.client.RemovalStatus;
 import dev.ringo.client.RingoClient;
 import dev.ringo.http.exchange.Caller;
 import dev.ringo.http.exchange.ErrorCode;
@@ -9,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import dev.ringo.client.RemovalStatus;
+
 /** Reports whether the cluster trusts its clocks and may remove data. */
 record RemovalReplies(RingoClient client) {
 

@@ -1,14 +1,14 @@
 package dev.ringo.http.management;
 
+import dev.ringo.cluster.MissingNode;
+import dev.ringo.http.exchange.Route;
+import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.DomainName;
 import java.util.ArrayList;
-import java.util.stream.Collectors;
-import dev.ringo.http.exchange.Route;
-import dev.ringo.cluster.MissingNode;
-import dev.ringo.monitoring.ClusterHealth;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Decides whether removing a node endangers data. Each check returns the reason to refuse. */
 final class RemovalSafety {
@@ -63,7 +63,8 @@ final class RemovalSafety {
       risks.add("a recent erasure may have to be repeated");
     }
     if (health.outage().hasUnseenNodes()) {
-      risks.add("domains and tables that were only on the missing nodes are lost, if there are any");
+      risks.add(
+          "domains and tables that were only on the missing nodes are lost, if there are any");
     }
     if (risks.isEmpty()) {
       uncertainty(health).ifPresent(risks::add);

@@ -191,11 +191,15 @@ public record Status(RingoClient client, boolean isInsecure) {
   }
 
   /** Returns the health of the cluster, and names only domains that the caller may read. */
-  public CompletionStage<HttpResponse> health(Caller caller, CompletionStage<Optional<Instant>> lastBackup, Duration timeout) {
-    return client.health(timeout).thenCombine(lastBackup, (found, backup) -> Replies.ok(health(found, backup, caller)));
+  public CompletionStage<HttpResponse> health(
+      Caller caller, CompletionStage<Optional<Instant>> lastBackup, Duration timeout) {
+    return client
+        .health(timeout)
+        .thenCombine(lastBackup, (found, backup) -> Replies.ok(health(found, backup, caller)));
   }
 
-  private Map<String, Object> health(ClusterHealth health, Optional<Instant> lastBackup, Caller caller) {
+  private Map<String, Object> health(
+      ClusterHealth health, Optional<Instant> lastBackup, Caller caller) {
     Map<String, Object> reply = numbers(health);
     reply.put(
         "moving",
@@ -218,7 +222,13 @@ public record Status(RingoClient client, boolean isInsecure) {
   }
 
   private static Map<String, Object> certificate(CertificateExpiry first) {
-    return Replies.object("node", first.node(), "expires", seconds(first.time()), "seconds_left", first.secondsLeft());
+    return Replies.object(
+        "node",
+        first.node(),
+        "expires",
+        seconds(first.time()),
+        "seconds_left",
+        first.secondsLeft());
   }
 
   private static Map<String, Object> backup(Instant time) {

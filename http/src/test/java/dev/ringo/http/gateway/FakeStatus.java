@@ -1,6 +1,5 @@
 package dev.ringo.http.gateway;
 
-import dev.ringo.client.RemovalStatus;
 import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.client.ChunkReplicas;
 import dev.ringo.client.ChunkStatus;
@@ -11,6 +10,7 @@ import dev.ringo.client.Failure;
 import dev.ringo.client.LeaveStatus;
 import dev.ringo.client.NodeReport;
 import dev.ringo.client.NodeStatus;
+import dev.ringo.client.RemovalStatus;
 import dev.ringo.client.internal.AbstractRingoClient;
 import dev.ringo.maintenance.repair.Scrubber;
 import dev.ringo.monitoring.ClusterHealth;

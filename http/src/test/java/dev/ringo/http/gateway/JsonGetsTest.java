@@ -1,17 +1,15 @@
 package dev.ringo.http.gateway;
 
-import com.fasterxml.jackson.jr.ob.JSON;
-import dev.ringo.client.Value;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.stream.javadsl.Source;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.jr.ob.JSON;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.storage.blob.BlobFiles;
 import java.io.IOException;
@@ -20,6 +18,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;

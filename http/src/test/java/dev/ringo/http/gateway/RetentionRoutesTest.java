@@ -1,20 +1,20 @@
 package dev.ringo.http.gateway;
 
-import java.util.List;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult;
+import dev.ringo.format.Arrival;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
+import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
-import dev.ringo.format.Arrival;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.ringo.http.exchange.ByteBudget;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -144,7 +144,10 @@ final class RetentionRoutesTest {
 
     GetOptions options = GetOptions.within(Duration.ofMinutes(1));
     ValuesResult<Value> found =
-        node.client().get(DomainName.of("ahead"), new byte[] {'r'}, options).toCompletableFuture().join();
+        node.client()
+            .get(DomainName.of("ahead"), new byte[] {'r'}, options)
+            .toCompletableFuture()
+            .join();
     Arrival arrival = ((ValuesResult.Found<Value>) found).values().get(0).arrival().orElseThrow();
     assertThat(arrival.isRestored()).isFalse();
     assertThat(arrival.second()).isBetween(start, Instant.now().getEpochSecond());

@@ -120,7 +120,7 @@ final class StatusTest {
             Outage.NONE,
             new IndexProgress(7, 2, 900, 4096),
             new RebuildProgress(3, 1000, 40),
-        Optional.empty());
+            Optional.empty());
     gateway.ringo.health = List.of(new MemberReport(A, true, false, true, Optional.of(health)));
     assertThat(gateway.get("/mon/ring/health").text().replace('"', '\''))
         .isEqualTo(

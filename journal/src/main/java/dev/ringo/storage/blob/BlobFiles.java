@@ -1,22 +1,19 @@
 package dev.ringo.storage.blob;
 
-import dev.ringo.format.Digests;
-import dev.ringo.format.Frame;
-import dev.ringo.ring.DomainName;
-import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
-import java.util.Map;
-import java.util.function.BiPredicate;
 import dev.ringo.format.BlobRef;
+import dev.ringo.format.Digests;
 import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
 import dev.ringo.format.file.Disk;
 import dev.ringo.format.file.FileAccess;
 import dev.ringo.format.file.StoredBlob;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -28,10 +25,13 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 
 /**
  * The files of a node's large values. A file gets its final name only when it is complete, verified
@@ -51,7 +51,9 @@ public final class BlobFiles {
   /** Disk space that blobs leave free for the replicas' logs, in bytes. */
   public static final long RESERVED_BYTES = 64 * 1024 * 1024;
 
-  /** The file that lists a replica's erased blobs. A check that began before must not repair them. */
+  /**
+   * The file that lists a replica's erased blobs. A check that began before must not repair them.
+   */
   private static final String ERASED = "erased-values";
 
   private static final int MAX_TRACKED_DIRECTORIES = 10_000;

@@ -18,7 +18,11 @@ import java.util.Optional;
  * @param droppedUpTo index of the newest dropped tombstone
  */
 record CatchUpOrder(
-    TableEntry[] sorted, List<Batch> replicaSets, long completeFrom, long newestSecond, long droppedUpTo) {
+    TableEntry[] sorted,
+    List<Batch> replicaSets,
+    long completeFrom,
+    long newestSecond,
+    long droppedUpTo) {
 
   /** Maximum number of indexes that a batch can span. */
   private static final long MAX_SPAN = 1 << 30;

@@ -77,7 +77,8 @@ final class TableParts implements Iterator<byte[]> {
   public byte[] next() {
     if (!isHeaderWritten) {
       isHeaderWritten = true;
-      return BinaryCodec.of(Header.class).encodeWithSuffix(Header.of(snapshot), snapshot.entries().droppedUpTo());
+      return BinaryCodec.of(Header.class)
+          .encodeWithSuffix(Header.of(snapshot), snapshot.entries().droppedUpTo());
     }
     if (entries.hasNext()) {
       return part(

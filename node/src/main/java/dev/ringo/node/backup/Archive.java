@@ -172,8 +172,8 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
   }
 
   /**
-   * Returns the newest matching backup whose manifest is intact; empty if there is none. With a key,
-   * encrypted manifests come first, because anybody can add a plain one.
+   * Returns the newest matching backup whose manifest is intact; empty if there is none. With a
+   * key, encrypted manifests come first, because anybody can add a plain one.
    */
   Optional<Named> last(Predicate<Backup> filter) throws IOException {
     Optional<Named> last = last(filter, encryption.isPresent());
@@ -232,7 +232,8 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
       return false;
     }
     for (String list : Stream.concat(backups().stream(), list(LOOSE).stream()).toList()) {
-      if (isPlain(list) && readIfIntact(list).filter(it -> it.generation().begin().equals(begin)).isPresent()) {
+      if (isPlain(list)
+          && readIfIntact(list).filter(it -> it.generation().begin().equals(begin)).isPresent()) {
         return true;
       }
     }
@@ -290,7 +291,8 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
         runs.put(end, runOf(all.get(end)));
       }
     }
-    boolean areSame = !runs.get(first).equals(Run.DAMAGED) && runs.get(first).equals(runs.get(last));
+    boolean areSame =
+        !runs.get(first).equals(Run.DAMAGED) && runs.get(first).equals(runs.get(last));
     if (!areSame && last - first > 1) {
       int middle = (first + last) >>> 1;
       readRuns(all, first, middle, runs);

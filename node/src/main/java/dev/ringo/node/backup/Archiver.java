@@ -202,7 +202,9 @@ final class Archiver {
             .collect(Collectors.toSet());
     Set<Long> changed = new HashSet<>();
     for (Piece piece : plan.reused()) {
-      if (continued.contains(piece.next()) && piece.lastEntry().isPresent() && hasLostItsEnd(part, piece)) {
+      if (continued.contains(piece.next())
+          && piece.lastEntry().isPresent()
+          && hasLostItsEnd(part, piece)) {
         changed.add(piece.lastChunk());
       }
     }
@@ -250,7 +252,8 @@ final class Archiver {
       }
     }
     // A failure must not leave the backup with less than its base.
-    if (gaps.isEmpty() || pieces.values().stream().mapToLong(Piece::entries).sum() >= part.entries()) {
+    if (gaps.isEmpty()
+        || pieces.values().stream().mapToLong(Piece::entries).sum() >= part.entries()) {
       replacePieces(part, pieces.values());
     }
     return gaps;
@@ -471,7 +474,8 @@ final class Archiver {
       entries.addAndGet(count);
       DomainPosition next =
           entry.isPresent() ? DomainPosition.at(from.position().cursor()) : from.position();
-      return new Piece(object.name(), object.size(), count, start, next, lastEntry.map(EntryId::toString));
+      return new Piece(
+          object.name(), object.size(), count, start, next, lastEntry.map(EntryId::toString));
     }
 
     private void writeTo(OutputStream out) throws IOException {

@@ -1,9 +1,5 @@
 package dev.ringo.node.backup;
 
-import dev.ringo.retention.PolicyChange;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.Collections;
 import dev.ringo.format.backup.BackupManifest;
 import dev.ringo.format.backup.BackupManifest.Dataset;
 import dev.ringo.format.backup.BackupManifest.InvalidManifestException;
@@ -12,10 +8,14 @@ import dev.ringo.node.bulk.DomainPosition;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.remote.Reply;
+import dev.ringo.retention.PolicyChange;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,12 +68,19 @@ record Backup(
    * @param next the position in the domain after these entries
    * @param lastEntry the id of its last entry, if that was recorded
    */
-  record Piece(String object, long size, long entries, DomainPosition from, DomainPosition next, Optional<String> lastEntry) {
+  record Piece(
+      String object,
+      long size,
+      long entries,
+      DomainPosition from,
+      DomainPosition next,
+      Optional<String> lastEntry) {
 
     private static Piece of(StoredObject stored, DomainPosition previous) {
       DomainPosition from = stored.from().map(DomainPosition::at).orElse(previous);
       DomainPosition next = new DomainPosition(stored.cursor(), stored.skip());
-      return new Piece(stored.name(), stored.size(), stored.entries(), from, next, stored.lastEntry());
+      return new Piece(
+          stored.name(), stored.size(), stored.entries(), from, next, stored.lastEntry());
     }
 
     private StoredObject toStored(DomainPosition previous) {
@@ -81,7 +88,8 @@ record Backup(
           from.equals(previous)
               ? Optional.empty()
               : Optional.of(DomainPosition.at(from.chunk(), from.index() + from.after()).cursor());
-      return new StoredObject(object, size, entries, next.cursor(), next.after(), afterGap, lastEntry);
+      return new StoredObject(
+          object, size, entries, next.cursor(), next.after(), afterGap, lastEntry);
     }
 
     Piece spanning(DomainPosition start, DomainPosition end) {
@@ -171,7 +179,8 @@ record Backup(
               if (value instanceof List<?> holds) {
                 holds.forEach(key -> queries.add("?hold=" + key));
               } else if (RULES.contains(setting) && !existing.contains(setting)) {
-                queries.add("?" + setting + "=" + (setting.equals("compliance") ? capped(value) : value));
+                queries.add(
+                    "?" + setting + "=" + (setting.equals("compliance") ? capped(value) : value));
               }
             });
       }

@@ -34,7 +34,8 @@ public final class BackupCommand implements Callable<Integer> {
   @Option(
       names = "--keep",
       paramLabel = "N",
-      description = "Afterwards, removes all but this cluster's newest N backups. Retains the last backup of"
+      description =
+          "Afterwards, removes all but this cluster's newest N backups. Retains the last backup of"
               + " data that was lost rather than deleted.")
   private Optional<Integer> keep = Optional.empty();
 
@@ -73,8 +74,10 @@ public final class BackupCommand implements Callable<Integer> {
     ReadRateLimit rateLimit = rate.map(ReadRateLimit::of).orElse(ReadRateLimit.UNLIMITED);
     try (Archive archive = target.open()) {
       archive.lock();
-      BackupRun.Settings settings = new BackupRun.Settings(isFull, verifies, compresses, rateLimit, keep);
-      BackupRun.Result result = new BackupRun(gateway, archive, target.location(), settings, this::printNotice).run();
+      BackupRun.Settings settings =
+          new BackupRun.Settings(isFull, verifies, compresses, rateLimit, keep);
+      BackupRun.Result result =
+          new BackupRun(gateway, archive, target.location(), settings, this::printNotice).run();
       report(result.time(), result.backup(), result.read());
       if (!result.problems().isEmpty()) {
         throw CommandFailure.failed(String.join("; ", result.problems()));

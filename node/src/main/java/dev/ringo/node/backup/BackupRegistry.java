@@ -25,8 +25,8 @@ import java.util.TreeMap;
 
 /**
  * A snapshot of the table {@code ringo.backups}, and its updates. The cluster has no access to its
- * backup targets, so the commands record them there. Earlier releases parse every value as a
- * {@link KnownTarget}, so other facts are keys with an empty array.
+ * backup targets, so the commands record them there. Earlier releases parse every value as a {@link
+ * KnownTarget}, so other facts are keys with an empty array.
  */
 final class BackupRegistry {
 
@@ -149,7 +149,8 @@ final class BackupRegistry {
     // No erasure is newer than this begin, so earlier releases never list the record.
     put(
         BuiltInTables.LAST_GOOD_BACKUP,
-        List.of(Json.object("time", started.toString(), "begin", Instant.MAX.toString(), "number", 0)));
+        List.of(
+            Json.object("time", started.toString(), "begin", Instant.MAX.toString(), "number", 0)));
   }
 
   /** Records the creation id of a restored domain, which its erasures need after its deletion. */

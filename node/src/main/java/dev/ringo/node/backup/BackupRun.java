@@ -111,14 +111,16 @@ final class BackupRun {
     NodeLosses losses = lossesBefore.until(NodeLosses.of(gateway));
     Set<String> lost = accountForUnlisted(base, listing, reusable, losses);
     Optional<ClusterErasures> erasures = readErasures();
-    ErasureLedger ledger = erasures.map(all -> all.toLedger(gateway, registry)).orElseGet(ErasureLedger::new);
+    ErasureLedger ledger =
+        erasures.map(all -> all.toLedger(gateway, registry)).orElseGet(ErasureLedger::new);
     ledger.addErasures(base.erased());
     boolean isSynced = sync(ledger) && erasures.isPresent();
     ObjectCheck objects = dropVanishedObjects();
     Backup backup =
         new Backup(
             generation,
-            new Backup.History(archive.nextRun(generation, time), losses.recoveries(), losses.forgotten(), lost),
+            new Backup.History(
+                archive.nextRun(generation, time), losses.recoveries(), losses.forgotten(), lost),
             ledger.seconds(),
             List.copyOf(incomplete.keySet()),
             List.copyOf(parts.values()));
@@ -148,8 +150,8 @@ final class BackupRun {
   }
 
   /** Starts a new generation, or resumes the one that an interrupted backup has started. */
-  private ReusablePieces reusableAfterReunion(Backup base, Predicate<Backup> isOwn, Generation fresh)
-      throws IOException {
+  private ReusablePieces reusableAfterReunion(
+      Backup base, Predicate<Backup> isOwn, Generation fresh) throws IOException {
     notices.accept("forgotten nodes may have returned with other entries: making a full backup");
     Predicate<Backup> isNewer = it -> it.generation().begin().isAfter(base.generation().begin());
     return reusable(Optional.empty(), isOwn.and(isNewer), fresh);
@@ -163,10 +165,12 @@ final class BackupRun {
     ObjectCheck check = new ObjectCheck(archive, settings.verifies());
     ReusablePieces found = ReusablePieces.in(archive, base, isOwn, fresh, check);
     if (archive.hasUnencrypted(found.generation().begin())) {
-      notices.accept("the earlier backups are not encrypted: making a full backup; --keep removes them");
+      notices.accept(
+          "the earlier backups are not encrypted: making a full backup; --keep removes them");
       return ReusablePieces.none(fresh);
     } else if (check.rejected() > 0) {
-      notices.accept(check.rejected() + " objects are missing or damaged: reading their entries again");
+      notices.accept(
+          check.rejected() + " objects are missing or damaged: reading their entries again");
     }
     return found;
   }
@@ -190,7 +194,8 @@ final class BackupRun {
     withRegistry(
         () -> {
           BackupRegistry registry = BackupRegistry.read(gateway);
-          KnownTarget target = registry.recordOf(archive, location).writtenBy(fresh.cluster()).asIn(archive);
+          KnownTarget target =
+              registry.recordOf(archive, location).writtenBy(fresh.cluster()).asIn(archive);
           registry.put(synced.map(all -> target.with(ErasureMark.of(all.lines()))).orElse(target));
           if (problems.isEmpty()) {
             registry.putLastGood(fresh.begin());
@@ -209,7 +214,8 @@ final class BackupRun {
     Archiver archiver = archiver(reusable, Retries.LIMIT);
     archiver.findIdleDomains();
     Map<String, Object> policies = new HashMap<>();
-    base.parts().forEach(it -> policies.put(it.identity(), it.options().get(Backup.RETENTION_FIELD)));
+    base.parts()
+        .forEach(it -> policies.put(it.identity(), it.options().get(Backup.RETENTION_FIELD)));
     for (Map<?, ?> listed : listing.datasets()) {
       Map<Object, Object> options = new LinkedHashMap<>(listed);
       if (!listed.containsKey("table")) {
@@ -221,7 +227,8 @@ final class BackupRun {
   }
 
   private Archiver archiver(ReusablePieces reusable, Duration retryLimit) {
-    return new Archiver(gateway, archive, settings.compresses(), settings.rateLimit(), reusable, retryLimit);
+    return new Archiver(
+        gateway, archive, settings.compresses(), settings.rateLimit(), reusable, retryLimit);
   }
 
   /** Returns a domain's retention policy, or that of the last backup if it cannot be read. */
@@ -268,7 +275,9 @@ final class BackupRun {
         lost.add(part.identity());
         notices.accept(part.path() + " was lost, not deleted: only earlier backups have its data");
       } else {
-        parts.put(part.identity(), new Part(part.options(), new ArrayList<>(reusable.piecesOf(part.options()))));
+        parts.put(
+            part.identity(),
+            new Part(part.options(), new ArrayList<>(reusable.piecesOf(part.options()))));
         incomplete.put(part.path(), part.path() + ": it is not listed, and nodes may be missing");
       }
     }
@@ -310,7 +319,9 @@ final class BackupRun {
   }
 
   private void removeUnusedObjects(ReusablePieces reusable, Backup backup) throws IOException {
-    if (settings.keep().isPresent() || reusable.last().isEmpty() || !reusable.checkpointed().isEmpty()) {
+    if (settings.keep().isPresent()
+        || reusable.last().isEmpty()
+        || !reusable.checkpointed().isEmpty()) {
       archive.removeLoose();
     } else {
       archive.removeCheckpoints(backup);
@@ -318,18 +329,23 @@ final class BackupRun {
   }
 
   private Optional<ClusterErasures> readErasures() throws IOException {
-    return withBuiltIn("cannot read ringo.erasures, so the target may lack recent erasures", () -> ClusterErasures.read(gateway));
+    return withBuiltIn(
+        "cannot read ringo.erasures, so the target may lack recent erasures",
+        () -> ClusterErasures.read(gateway));
   }
 
   private <T> Optional<T> withRegistry(Retries.Attempt<T, IOException> attempt) throws IOException {
-    return withBuiltIn("cannot record the backup in ringo.backups, so 'ringo erasures' may not list it", attempt);
+    return withBuiltIn(
+        "cannot record the backup in ringo.backups, so 'ringo erasures' may not list it", attempt);
   }
 
   private <T> Optional<T> withBuiltIn(String subject, Retries.Attempt<T, IOException> attempt)
       throws IOException {
     try {
       return Optional.of(
-          builtInLimit.isZero() ? attempt.get() : new Retries(builtInLimit, Retries.LIMIT).retry(attempt));
+          builtInLimit.isZero()
+              ? attempt.get()
+              : new Retries(builtInLimit, Retries.LIMIT).retry(attempt));
     } catch (CommandFailure e) {
       builtInLimit = Duration.ZERO;
       problems.add(tolerated(e, subject));

@@ -122,7 +122,8 @@ final class BucketStore implements Store {
     try {
       return s3.getBucketVersioning(get -> get.bucket(bucket)).status() != null
           && s3
-              .listObjectVersionsPaginator(list -> list.bucket(bucket).prefix(prefix + folder + "/"))
+              .listObjectVersionsPaginator(
+                  list -> list.bucket(bucket).prefix(prefix + folder + "/"))
               .versions()
               .stream()
               .anyMatch(version -> !Boolean.TRUE.equals(version.isLatest()));

@@ -199,7 +199,8 @@ final class DomainRestore {
     Optional<EntryId> first = Optional.empty();
     long missing = 0;
     try (DomainEntries entries =
-        new DomainEntries(gateway, path, DomainPosition.at(expired + ":1"), false, "&skip-expired")) {
+        new DomainEntries(
+            gateway, path, DomainPosition.at(expired + ":1"), false, "&skip-expired")) {
       for (Optional<Entry> next = entries.next(); next.isPresent(); next = entries.next()) {
         first = first.isPresent() ? first : next.map(Entry::id);
         missing -= erased.test(next.get()) ? 0 : 1;
@@ -237,7 +238,8 @@ final class DomainRestore {
     for (long back = 8; found.isEmpty(); back *= 100) {
       long from = Math.max(1, last - back);
       try (DomainEntries entries =
-          new DomainEntries(gateway, path, DomainPosition.at(chunk + ":" + from), false, "&skip-expired")) {
+          new DomainEntries(
+              gateway, path, DomainPosition.at(chunk + ":" + from), false, "&skip-expired")) {
         for (Optional<Entry> next = entries.next(); next.isPresent(); next = entries.next()) {
           found = Optional.of(next.get().id());
         }

@@ -39,7 +39,8 @@ public final class ErasureCommands {
       throws IOException {
     Map<?, ?> erased = gateway.request("DELETE", Paths.item(domain, key)).map();
     StringBuilder text = new StringBuilder();
-    text.append(Boolean.FALSE.equals(erased.get("values_exact")) ? "erased: at least " : "erased: ");
+    text.append(
+        Boolean.FALSE.equals(erased.get("values_exact")) ? "erased: at least " : "erased: ");
     text.append(erased.get("values")).append(" values, on ");
     text.append(Reply.list(erased.get("done")).size()).append(" nodes");
     Reply.list(erased.get("working")).forEach(node -> text.append("\nworking: ").append(node));
@@ -48,7 +49,9 @@ public final class ErasureCommands {
             node -> text.append("\nunreachable, will erase them when it is back: ").append(node));
     BackupExposure exposure = syncKnownTargets(gateway);
     exposure.describe(erased).forEach(some -> text.append("\nmay be in backups: ").append(some));
-    exposure.doubt().ifPresent(why -> text.append("\nmay be in backups, which are unknown: ").append(why));
+    exposure
+        .doubt()
+        .ifPresent(why -> text.append("\nmay be in backups, which are unknown: ").append(why));
     json.report(text.toString(), exposure.annotate(erased));
   }
 
@@ -159,7 +162,9 @@ public final class ErasureCommands {
           backups.isEmpty() ? "none recorded" : String.join("; ", backups));
     }
     json.print(table, rows);
-    exposure.doubt().ifPresent(why -> System.err.println("ringo erasures: backups are unknown: " + why));
+    exposure
+        .doubt()
+        .ifPresent(why -> System.err.println("ringo erasures: backups are unknown: " + why));
   }
 
   private static BackupExposure exposureOf(ClusterErasures erasures, GatewayClient gateway) {

@@ -53,7 +53,8 @@ record KnownTarget(
     archive.checkpoints().stream()
         .map(Backup::generation)
         .distinct()
-        .forEach(generation -> all.add(new KnownBackups(generation, "interrupted", "interrupted", 0)));
+        .forEach(
+            generation -> all.add(new KnownBackups(generation, "interrupted", "interrupted", 0)));
     if (archive.store().mayRetainDeleted(Archive.OBJECTS)) {
       all.add(KnownBackups.NONCURRENT);
     }

@@ -45,7 +45,8 @@ final class Listing {
   private Listing(GatewayClient gateway) throws IOException {
     this.gateway = gateway;
     // Gateways of earlier releases do not send the field.
-    isConfirmed = !Boolean.FALSE.equals(gateway.get(PATH).list("domains", this::add).get("confirmed"));
+    isConfirmed =
+        !Boolean.FALSE.equals(gateway.get(PATH).list("domains", this::add).get("confirmed"));
   }
 
   static Listing of(GatewayClient gateway) throws IOException {
@@ -56,7 +57,8 @@ final class Listing {
         return listing;
       }
       try {
-        confirmation.backOff(CommandFailure.temporary("a node does not confirm the list of domains"));
+        confirmation.backOff(
+            CommandFailure.temporary("a node does not confirm the list of domains"));
       } catch (CommandFailure e) {
         return listing;
       }

@@ -17,7 +17,8 @@ import java.util.Set;
  * @param forgotten the forgotten nodes that have not returned
  * @param removalPaused why nothing may be removed now; empty if it may
  */
-record NodeLosses(boolean hasAllNodes, String recoveries, Set<String> forgotten, String removalPaused) {
+record NodeLosses(
+    boolean hasAllNodes, String recoveries, Set<String> forgotten, String removalPaused) {
 
   static NodeLosses of(GatewayClient gateway) {
     try {

@@ -86,7 +86,10 @@ final class Pruner {
           !incomplete.contains(part.path()) && part.pieces().stream().allMatch(objects::hasItsSize);
       Kind table = isComplete ? Kind.TABLE : Kind.STALE_TABLE;
       Set<String> names =
-          part.pieces().stream().filter(objects::exists).map(Piece::object).collect(Collectors.toSet());
+          part.pieces().stream()
+              .filter(objects::exists)
+              .map(Piece::object)
+              .collect(Collectors.toSet());
       datasets.add(new Dataset(part.identity(), part.isTable() ? table : Kind.DOMAIN, names));
     }
     return new Candidate(isOwn, backup.history().recoveries(), datasets);
@@ -104,7 +107,9 @@ final class Pruner {
     }
 
     String pathsOf(List<Dataset> datasets) {
-      return datasets.stream().map(it -> parts.get(it.id()).path()).collect(Collectors.joining(", "));
+      return datasets.stream()
+          .map(it -> parts.get(it.id()).path())
+          .collect(Collectors.joining(", "));
     }
 
     @Override
@@ -143,10 +148,12 @@ final class Pruner {
     }
 
     /** Compares the entry ids in the pieces of about one chunk. */
-    private boolean haveAll(List<Piece> newer, List<Piece> older, String path, ErasureLedger erased) {
+    private boolean haveAll(
+        List<Piece> newer, List<Piece> older, String path, ErasureLedger erased) {
       LongHashSet missing = new LongHashSet();
       try {
-        Optional<Encryption> key = archive.isPlain(manifest) ? Optional.empty() : archive.encryption();
+        Optional<Encryption> key =
+            archive.isPlain(manifest) ? Optional.empty() : archive.encryption();
         BackupEntries.forEach(
             new Archive(archive.store(), key),
             older,
@@ -166,7 +173,9 @@ final class Pruner {
   private static NavigableMap<Long, List<Piece>> byChunk(Part part) {
     NavigableMap<Long, List<Piece>> byChunk = new TreeMap<>();
     for (Piece piece : part.pieces()) {
-      piece.chunks().forEach(chunk -> byChunk.computeIfAbsent(chunk, any -> new ArrayList<>()).add(piece));
+      piece
+          .chunks()
+          .forEach(chunk -> byChunk.computeIfAbsent(chunk, any -> new ArrayList<>()).add(piece));
     }
     return byChunk;
   }
@@ -186,7 +195,8 @@ final class Pruner {
         && one.get(0).from().equals(other.get(0).from())
         && Part.endOf(one).equals(Part.endOf(other))
         && Part.endOf(one).isChunkStart()
-        && one.stream().mapToLong(Piece::entries).sum() == other.stream().mapToLong(Piece::entries).sum();
+        && one.stream().mapToLong(Piece::entries).sum()
+            == other.stream().mapToLong(Piece::entries).sum();
   }
 
   private static boolean isGapless(List<Piece> pieces) {

@@ -118,7 +118,9 @@ public final class ReadBackupCommands {
       progress.clear();
     }
     if (damaged > 0) {
-      throw CommandFailure.failed(damaged + " files are damaged or missing; 'ringo backup --verify' makes an intact backup");
+      throw CommandFailure.failed(
+          damaged
+              + " files are damaged or missing; 'ringo backup --verify' makes an intact backup");
     }
     json.report(
         "intact: %d backups, %d objects".formatted(backups.size(), objects.size()),

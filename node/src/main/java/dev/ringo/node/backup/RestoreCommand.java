@@ -90,7 +90,8 @@ public final class RestoreCommand implements Callable<Integer> {
               .filter(part -> name.map(requested -> hasName(part, requested)).orElse(true))
               .toList();
       if (parts.isEmpty() && name.isPresent()) {
-        throw CommandFailure.notFound("the backup has no domain or table " + name.get() + hintAt(archive, name.get()));
+        throw CommandFailure.notFound(
+            "the backup has no domain or table " + name.get() + hintAt(archive, name.get()));
       }
       printOtherBackups(archive, backup);
       Optional<BackupRegistry> registry = register(archive);
@@ -137,11 +138,15 @@ public final class RestoreCommand implements Callable<Integer> {
     Map<String, String> newest = new TreeMap<>();
     archive.known().forEach(some -> newest.put(some.generation().cluster(), some.last()));
     newest.keySet().removeAll(List.of("", backup.generation().cluster()));
-    newest.values().forEach(last -> printNotice("to restore another cluster's backup instead, add --at " + last));
+    newest
+        .values()
+        .forEach(
+            last -> printNotice("to restore another cluster's backup instead, add --at " + last));
     backup.history().lost().stream()
         .map(identity -> identity.substring(0, identity.indexOf(' ')))
         .sorted()
-        .forEach(path -> printNotice(path + " was lost before this backup; an earlier one may have it"));
+        .forEach(
+            path -> printNotice(path + " was lost before this backup; an earlier one may have it"));
   }
 
   /** Tells the cluster of the target, which will have the values that the cluster erases. */
@@ -191,8 +196,11 @@ public final class RestoreCommand implements Callable<Integer> {
       }
       long entries =
           part.isTable()
-              ? new TableRestore(gateway, archive, part, Paths.TABLES + path).run(
- key -> !path.equals(Archiver.TOKENS) || tokens.contains(new String(key, StandardCharsets.UTF_8)))
+              ? new TableRestore(gateway, archive, part, Paths.TABLES + path)
+                  .run(
+                      key ->
+                          !path.equals(Archiver.TOKENS)
+                              || tokens.contains(new String(key, StandardCharsets.UTF_8)))
               : new DomainRestore(gateway, archive, erased, part, path).run();
       json.report(
           "restored: %s, %d entries".formatted(path, entries),

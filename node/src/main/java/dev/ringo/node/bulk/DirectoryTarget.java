@@ -1,7 +1,5 @@
 package dev.ringo.node.bulk;
 
-import java.util.LinkedHashMap;
-import java.util.Locale;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.Connections;
 import java.io.IOException;
@@ -16,7 +14,9 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;

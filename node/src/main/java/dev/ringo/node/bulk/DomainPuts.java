@@ -1,15 +1,9 @@
 package dev.ringo.node.bulk;
 
-import com.fasterxml.jackson.jr.ob.JSON;
-import dev.ringo.client.PutResult.Stored;
-import java.nio.ByteBuffer;
-import java.time.Instant;
-import java.util.Collection;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Optional;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.jr.ob.JSON;
+import dev.ringo.client.PutResult.Stored;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.GatewayClient;
@@ -20,9 +14,15 @@ import dev.ringo.node.cli.remote.Retries;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Puts of items into a domain, with idempotency keys. */

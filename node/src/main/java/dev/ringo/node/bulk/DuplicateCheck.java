@@ -5,6 +5,7 @@ import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.httpclient.ValueListDecoder;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
+import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.node.cli.remote.Request;
 import dev.ringo.node.cli.remote.Retries;
 import java.io.BufferedInputStream;
@@ -17,7 +18,6 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
-import dev.ringo.node.cli.remote.Paths;
 
 /**
  * Looks up items that an earlier run of an import may have stored, when idempotency keys cannot

@@ -77,7 +77,7 @@ public final class EntryStream implements Closeable {
         throw Reply.failure(code, String.valueOf(position.get("message")), false);
       }
       throw CommandFailure.temporary(
-          "the gateway could not continue: " + position.get("message") + " It was at " + next)
+              "the gateway could not continue: " + position.get("message") + " It was at " + next)
           .withCode(code);
     }
     return position.containsKey("end");

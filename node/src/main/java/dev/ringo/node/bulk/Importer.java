@@ -1,11 +1,11 @@
 package dev.ringo.node.bulk;
 
-import java.time.Instant;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.Progress;
 import dev.ringo.node.cli.remote.Reply;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -75,7 +75,8 @@ public final class ReadCommands {
       DomainPosition begin =
           from == null ? DomainPosition.FIRST : DomainPosition.at(Paths.cursor(from));
       print(
-          new DomainEntries(gateway, Paths.domain(source.get(0)), begin, false, times.query() + gaps.query()),
+          new DomainEntries(
+              gateway, Paths.domain(source.get(0)), begin, false, times.query() + gaps.query()),
           raw,
           limit);
     } else if (from != null || limit != null || times.isGiven()) {
@@ -123,7 +124,8 @@ public final class ReadCommands {
     }
     String begin = from == null ? lastEntries(gateway, domain, lines) : Paths.cursor(from);
     print(
-        new DomainEntries(gateway, Paths.domain(domain), DomainPosition.at(begin), true, gaps.query()),
+        new DomainEntries(
+            gateway, Paths.domain(domain), DomainPosition.at(begin), true, gaps.query()),
         raw,
         limit);
   }

@@ -1,7 +1,5 @@
 package dev.ringo.node.server;
 
-import com.fasterxml.jackson.jr.ob.JSON;
-import dev.ringo.cluster.ClusterView;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
@@ -13,6 +11,8 @@ import akka.cluster.typed.Subscribe;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.jr.ob.JSON;
+import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.format.file.Disk;

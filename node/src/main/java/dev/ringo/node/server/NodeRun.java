@@ -1,6 +1,5 @@
 package dev.ringo.node.server;
 
-import java.util.ArrayList;
 import akka.Done;
 import akka.actor.Address;
 import akka.actor.BootstrapSetup;
@@ -27,6 +26,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

@@ -140,7 +140,8 @@ public final class TlsBootstrap {
     certificates.reload();
     Instant end = certificates.expiry();
     Instant now = Instant.now();
-    if (now.plus(CertificateExpiry.WARN_BEFORE).isAfter(end) && now.minus(WARN_INTERVAL).isAfter(warned)) {
+    if (now.plus(CertificateExpiry.WARN_BEFORE).isAfter(end)
+        && now.minus(WARN_INTERVAL).isAfter(warned)) {
       warned = now;
       LOG.warn("The certificate in {} expires at {}: replace it", directory, end);
     }

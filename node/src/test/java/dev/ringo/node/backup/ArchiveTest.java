@@ -18,7 +18,8 @@ final class ArchiveTest {
   @TempDir private Path directory;
 
   private static Backup erasing(String id) {
-    return new Backup(Generation.since(Instant.EPOCH), Backup.History.NONE, Map.of(id, 1L), List.of(), List.of());
+    return new Backup(
+        Generation.since(Instant.EPOCH), Backup.History.NONE, Map.of(id, 1L), List.of(), List.of());
   }
 
   /** Anybody who can write to the target could otherwise make a restore omit entries as erased. */

@@ -102,17 +102,24 @@ final class ArchiverTest {
    */
   @Test
   void objectsThatEndAtNoCursorAreReadAgain() throws IOException {
-    Backup.Piece exact = new Backup.Piece("a", 1, 1, DomainPosition.FIRST, DomainPosition.at("0:2"), Optional.empty());
-    Backup.Piece inexact = new Backup.Piece("b", 1, 1, exact.next(), new DomainPosition("0:2", 1), Optional.empty());
+    Backup.Piece exact =
+        new Backup.Piece(
+            "a", 1, 1, DomainPosition.FIRST, DomainPosition.at("0:2"), Optional.empty());
+    Backup.Piece inexact =
+        new Backup.Piece("b", 1, 1, exact.next(), new DomainPosition("0:2", 1), Optional.empty());
     Map<String, Object> noted = Json.object("from", "0:2", "after", 0L);
     noted.putAll(DOMAIN);
     List<Backup.Part> last = List.of(new Backup.Part(DOMAIN, List.of(exact, inexact)));
     List<Backup.Part> notes = List.of(new Backup.Part(noted, List.of(inexact)));
-    archiver = archiver(Duration.ofSeconds(3), new ReusablePieces(Generation.since(Instant.EPOCH), last, notes));
+    archiver =
+        archiver(
+            Duration.ofSeconds(3),
+            new ReusablePieces(Generation.since(Instant.EPOCH), last, notes));
     gateway.on("GET /mon/retention/d", 200, "{}");
     gateway.on("GET /mon/data/d?from=0:2", 500, "{\"message\":\"damaged\"}");
     Backup.Part part = archiver.known(DOMAIN);
-    assertThatThrownBy(() -> archiver.complete(part, Expiry.NONE)).hasMessageStartingWith("damaged (at 0:");
+    assertThatThrownBy(() -> archiver.complete(part, Expiry.NONE))
+        .hasMessageStartingWith("damaged (at 0:");
     assertThat(part.pieces()).containsExactly(exact, inexact);
     byte[] read = new Entries().entry("b", "2").entry("c", "3").end("0:4").bytes();
     gateway.on("GET /mon/data/d?from=0:2", exchange -> FakeGateway.answer(exchange, 200, read));
@@ -144,7 +151,9 @@ final class ArchiverTest {
       assertThatThrownBy(() -> archiver.complete(part, Expiry.NONE)).hasMessage("damaged (at 0:3)");
       assertThat(part.pieces())
           .extracting(Backup.Piece::entries, Backup.Piece::next)
-          .isEqualTo(List.of(tuple(2L, DomainPosition.at("0:3")), tuple(1L, DomainPosition.at("1:2"))).subList(0, chunks));
+          .isEqualTo(
+              List.of(tuple(2L, DomainPosition.at("0:3")), tuple(1L, DomainPosition.at("1:2")))
+                  .subList(0, chunks));
     }
   }
 

@@ -38,7 +38,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class BackupCommandsTest {
 
   private static final String LINE =
-      "{\"domain\":\"d\",\"path\":\"d\",\"id\":\"" + FakeCluster.idOf("d") + "\",\"creation\":\"%s\",\"chunks\":1}\n";
+      "{\"domain\":\"d\",\"path\":\"d\",\"id\":\""
+          + FakeCluster.idOf("d")
+          + "\",\"creation\":\"%s\",\"chunks\":1}\n";
 
   /** The time of all entries. */
   private static final Instant TIME = Instant.parse("2026-11-22T01:59:08Z");
@@ -72,7 +74,8 @@ final class BackupCommandsTest {
   }
 
   private void failAtASecondDomain() {
-    cluster.list(LINE.formatted("c1") + LINE.formatted("e").replace("\"d\"", "\"e\"") + "{\"end\":true}\n");
+    cluster.list(
+        LINE.formatted("c1") + LINE.formatted("e").replace("\"d\"", "\"e\"") + "{\"end\":true}\n");
     gateway.on("GET /alive", 500, "");
     gateway.on("GET /mon/retention/e", 500, "{\"code\":\"internal\",\"message\":\"broken\"}");
   }
@@ -224,7 +227,10 @@ final class BackupCommandsTest {
     backup(2, "--full");
     entries("0:5", "0:6", "d");
     backup(1, "--keep", "2");
-    assertThat(cluster.known()).containsOnlyOnce("begin").doesNotContain(begin).contains("\"number\":2");
+    assertThat(cluster.known())
+        .containsOnlyOnce("begin")
+        .doesNotContain(begin)
+        .contains("\"number\":2");
   }
 
   @Test
@@ -344,7 +350,8 @@ final class BackupCommandsTest {
   @Test
   void entriesThatReturnToAnUnresolvedTailReachTheNextBackupInTheirPlace() throws IOException {
     threeChunks("");
-    String failure = "{\"end\":false,\"code\":\"incomplete\",\"message\":\"away\",\"next\":\"1:2\"}";
+    String failure =
+        "{\"end\":false,\"code\":\"incomplete\",\"message\":\"away\",\"next\":\"1:2\"}";
     byte[] prefix = new Entries().entry("b", "b").position(failure).bytes();
     gateway.on("GET /mon/data/d?from=1:1&to=2", get -> FakeGateway.answer(get, 200, prefix));
     CommandRun run = tryBackup();

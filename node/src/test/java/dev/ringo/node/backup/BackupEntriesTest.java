@@ -52,7 +52,14 @@ final class BackupEntriesTest {
               }
               out.write(EntryStream.end());
             });
-    pieces.add(new Piece(object.name(), object.size(), keys.length, DomainPosition.FIRST, DomainPosition.FIRST, Optional.empty()));
+    pieces.add(
+        new Piece(
+            object.name(),
+            object.size(),
+            keys.length,
+            DomainPosition.FIRST,
+            DomainPosition.FIRST,
+            Optional.empty()));
   }
 
   /** Reads the keys and values after some entries. */
@@ -104,8 +111,10 @@ final class BackupEntriesTest {
   @Test
   void aManifestCannotReferToAFileOutsideTheObjects() throws IOException {
     Path victim = Files.createFile(directory.resolve("victim"));
-    Piece forged = new Piece("../victim", 0, 0, DomainPosition.FIRST, DomainPosition.FIRST, Optional.empty());
-    archive.checkpoint(Generation.since(Instant.EPOCH), new Backup.Part(Map.of("path", "d"), List.of(forged)));
+    Piece forged =
+        new Piece("../victim", 0, 0, DomainPosition.FIRST, DomainPosition.FIRST, Optional.empty());
+    archive.checkpoint(
+        Generation.since(Instant.EPOCH), new Backup.Part(Map.of("path", "d"), List.of(forged)));
     assertThatThrownBy(archive::removeLoose).hasMessageContaining("../victim");
     assertThat(victim).exists();
   }

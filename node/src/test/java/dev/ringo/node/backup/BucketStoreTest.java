@@ -3,7 +3,6 @@ package dev.ringo.node.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import akka.cluster.ddata.Key;
 import dev.ringo.node.FakeGateway;
 import java.io.IOException;
 import java.io.InputStream;
@@ -117,12 +116,14 @@ final class BucketStoreTest {
     assertThat(store.mayRetainDeleted("objects")).isFalse();
     service.on(status, 403, "<Error><Code>AccessDenied</Code></Error>");
     assertThat(store.mayRetainDeleted("objects")).isTrue();
-    service.on(status, 200, "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");
+    service.on(
+        status, 200, "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");
     for (boolean isLatest : List.of(true, false)) {
       service.on(
           "GET /bucket?versions&prefix=objects%2F",
           200,
-          "<ListVersionsResult><Version><IsLatest>%s</IsLatest></Version></ListVersionsResult>".formatted(isLatest));
+          "<ListVersionsResult><Version><IsLatest>%s</IsLatest></Version></ListVersionsResult>"
+              .formatted(isLatest));
       assertThat(store.mayRetainDeleted("objects")).isEqualTo(!isLatest);
     }
   }

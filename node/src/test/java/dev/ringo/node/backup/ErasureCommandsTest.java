@@ -27,7 +27,8 @@ final class ErasureCommandsTest {
           + "\"2026-06-02T00:00:00Z\",\"first\":\"2026-06-02T00:00:00Z\",\"last\":"
           + "\"2026-06-02T00:00:00Z\",\"number\":1}]";
 
-  private static final String OLD = "/b: 2026-05-01T00:00:00Z to 2026-06-01T12:00:00Z, 3 in total (not synced: a restore can bring them back)";
+  private static final String OLD =
+      "/b: 2026-05-01T00:00:00Z to 2026-06-01T12:00:00Z, 3 in total (not synced: a restore can bring them back)";
 
   @AutoClose private final FakeGateway gateway = new FakeGateway();
 

@@ -42,7 +42,8 @@ final class FakeCluster {
   void record(HttpExchange exchange) throws IOException {
     byte[] value = exchange.getRequestBody().readAllBytes();
     known = new String(value, StandardCharsets.UTF_8);
-    String line = Json.text(Json.object("path", ID, "value", Base64.getEncoder().encodeToString(value)));
+    String line =
+        Json.text(Json.object("path", ID, "value", Base64.getEncoder().encodeToString(value)));
     gateway.on("GET " + TABLE, 200, line + "\n{\"end\":true}\n");
     FakeGateway.answer(exchange, 200, "{}".getBytes(StandardCharsets.UTF_8));
   }

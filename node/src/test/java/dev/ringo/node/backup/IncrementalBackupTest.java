@@ -45,7 +45,15 @@ final class IncrementalBackupTest {
 
   private static List<Piece> pieces(int chunks) {
     return IntStream.range(0, chunks)
-        .mapToObj(i -> new Piece(OBJECT, 1, 1, i == 0 ? DomainPosition.FIRST : DomainPosition.at(i - 1, 3), DomainPosition.at(i, 3), Optional.empty()))
+        .mapToObj(
+            i ->
+                new Piece(
+                    OBJECT,
+                    1,
+                    1,
+                    i == 0 ? DomainPosition.FIRST : DomainPosition.at(i - 1, 3),
+                    DomainPosition.at(i, 3),
+                    Optional.empty()))
         .toList();
   }
 

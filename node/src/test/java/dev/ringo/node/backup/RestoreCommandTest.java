@@ -195,7 +195,8 @@ final class RestoreCommandTest {
     assertThat(keptAfterBackup("--full")).isEqualTo(3);
     assertThat(keptAfterBackup()).isEqualTo(3);
     table.clear();
-    assertThat(run("restore", "--at", "2026-12-21T00:00:00Z").out()).contains("d, 1 entries", "t, 2 entries");
+    assertThat(run("restore", "--at", "2026-12-21T00:00:00Z").out())
+        .contains("d, 1 entries", "t, 2 entries");
   }
 
   @Test
@@ -328,7 +329,8 @@ final class RestoreCommandTest {
     assertThat(run("restore", "ringo.tokens").code()).isEqualTo(ExitCode.USAGE);
     assertThat(table).doesNotContainKey("shipper");
     tokens(Map.of());
-    assertThat(run("restore", "ringo.tokens", "--tokens", "shipper").err()).contains("restoring these tokens: shipper");
+    assertThat(run("restore", "ringo.tokens", "--tokens", "shipper").err())
+        .contains("restoring these tokens: shipper");
     assertThat(table).containsOnlyKeys("shipper");
   }
 

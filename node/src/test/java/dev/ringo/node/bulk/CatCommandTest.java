@@ -1,11 +1,11 @@
 package dev.ringo.node.bulk;
 
-import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
 import dev.ringo.node.cli.ExitCode;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Random;

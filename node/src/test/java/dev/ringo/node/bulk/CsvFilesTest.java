@@ -35,7 +35,9 @@ final class CsvFilesTest {
 
   private CommandRun run(String name, byte[] content, String... more) throws IOException {
     Path file = Files.write(directory.resolve(name), content);
-    String[] arguments = {"import", "d", file.toString(), "--duplicates=store", "--url", gateway.url()};
+    String[] arguments = {
+      "import", "d", file.toString(), "--duplicates=store", "--url", gateway.url()
+    };
     return CommandRun.of(
         Stream.concat(Stream.of(arguments), Stream.of(more)).toArray(String[]::new));
   }

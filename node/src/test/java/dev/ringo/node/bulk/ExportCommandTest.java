@@ -1,9 +1,5 @@
 package dev.ringo.node.bulk;
 
-import java.io.InputStream;
-import java.util.List;
-import java.util.Optional;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.journal.JournalLock;
@@ -13,9 +9,12 @@ import dev.ringo.node.Main;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ExportCommandTest {

@@ -1,6 +1,5 @@
 package dev.ringo.node.bulk;
 
-import java.util.stream.Collectors;
 import com.sun.net.httpserver.HttpExchange;
 import dev.ringo.node.FakeGateway;
 import dev.ringo.node.cli.Json;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** A domain {@code d} that takes batches, detects repeated puts, and fails on demand. */
 final class FakeDomain {

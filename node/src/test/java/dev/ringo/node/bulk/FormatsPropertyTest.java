@@ -1,18 +1,25 @@
 package dev.ringo.node.bulk;
 
-import java.nio.charset.StandardCharsets;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.ringo.format.EntryId;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.gateway.data.JsonItem;
 import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
+import dev.ringo.node.cli.Json;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -30,17 +37,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.ringo.node.cli.Json;
-import java.math.BigInteger;
-import java.sql.Connection;
-import java.sql.Statement;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Random keys and values pass through each format unchanged, or the command says that they do not. */
+/**
+ * Random keys and values pass through each format unchanged, or the command says that they do not.
+ */
 final class FormatsPropertyTest {
 
   private static final int SAMPLES = 300;
@@ -49,9 +51,41 @@ final class FormatsPropertyTest {
   /** Text that has a meaning in one of the formats. */
   private static final List<String> FRAGMENTS =
       List.of(
-          "a", "A", " ", "\t", "\r", "\n", "\r\n", "\"", "'", ",", ";", "|", "\\", "/", ".", "..",
-          "%", "%2F", "#", "#2", "+", "=1", "007", "1e3", "null", "sep=;", "ä", "a\u0308", "😀",
-          "\uFEFF", "\uFFFD", "\u2028", "\u0085", "\u001A", "x".repeat(199));
+          "a",
+          "A",
+          " ",
+          "\t",
+          "\r",
+          "\n",
+          "\r\n",
+          "\"",
+          "'",
+          ",",
+          ";",
+          "|",
+          "\\",
+          "/",
+          ".",
+          "..",
+          "%",
+          "%2F",
+          "#",
+          "#2",
+          "+",
+          "=1",
+          "007",
+          "1e3",
+          "null",
+          "sep=;",
+          "ä",
+          "a\u0308",
+          "😀",
+          "\uFEFF",
+          "\uFFFD",
+          "\u2028",
+          "\u0085",
+          "\u001A",
+          "x".repeat(199));
 
   private final Random random = new Random(1);
 
@@ -197,7 +231,8 @@ final class FormatsPropertyTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"a\"b", "a\"\"b", "\"a\"b", "\"a\" ", " \"a\"", "\"a\"b\"c\"", "\"a", "a\""})
+  @ValueSource(
+      strings = {"a\"b", "a\"\"b", "\"a\"b", "\"a\" ", " \"a\"", "\"a\"b\"c\"", "\"a", "a\""})
   void aFieldWithStrayQuotesIsKeptOrRefused(String field) throws IOException {
     Files.writeString(directory.resolve("d.csv"), "key,value\nk," + field + "\n");
     if (run("import", "d.csv").code() == 0) {

@@ -81,7 +81,10 @@ abstract class Batcher<T, P extends PendingRequest<T>> {
     if (sequence().filter(PutSequence::isBroken).isPresent()) {
       failAll(PutSequence.BROKEN);
     }
-    if (!batch.isEmpty() || queue.isEmpty() || now - pausedUntilNanos < 0 || !isReadyFor(queue.getFirst())) {
+    if (!batch.isEmpty()
+        || queue.isEmpty()
+        || now - pausedUntilNanos < 0
+        || !isReadyFor(queue.getFirst())) {
       return false;
     }
     batch = new ArrayList<>();

@@ -152,7 +152,8 @@ sealed interface ChunkRead {
                 scan.frame().key(), valueOf(read, scan), new ScanCursor(read.number(), index)));
       }
     }
-    return new Scanned(entries, reply.next(), reply.upTo(), reply.chunks(), reply.mayBeIncomplete());
+    return new Scanned(
+        entries, reply.next(), reply.upTo(), reply.chunks(), reply.mayBeIncomplete());
   }
 
   private static EntryScan scanOf(byte[] bytes) {
@@ -163,9 +164,10 @@ sealed interface ChunkRead {
 
   private static Value valueOf(ReadRequest read, EntryScan scan) {
     EntryId id = scan.frame().id();
-    Value value = scan.blobRef()
-        .map(blob -> new Value(id, read.chunk(), blob))
-        .orElseGet(() -> new Value(id, scan.frame().value()));
+    Value value =
+        scan.blobRef()
+            .map(blob -> new Value(id, read.chunk(), blob))
+            .orElseGet(() -> new Value(id, scan.frame().value()));
     return scan.arrival().map(value::withArrival).orElse(value);
   }
 }

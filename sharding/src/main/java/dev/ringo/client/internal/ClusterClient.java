@@ -1,6 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.lookup.ChunkRange;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.NotUsed;
@@ -41,6 +40,7 @@ import dev.ringo.entity.CreateChunk.CreateStatus;
 import dev.ringo.entity.OwnerSettings;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.format.Frame;
+import dev.ringo.lookup.ChunkRange;
 import dev.ringo.lookup.ValueSearch.Mode;
 import dev.ringo.replica.BlobNodes;
 import dev.ringo.replica.BlobReader;
@@ -343,7 +343,8 @@ final class ClusterClient extends StatusClient implements Extension {
   }
 
   /** Gets the next values of an earlier get. */
-  CompletionStage<ValuesResult<Value>> next(ReadRequest template, List<ChunkRange> remaining, Optional<Failure> incomplete) {
+  CompletionStage<ValuesResult<Value>> next(
+      ReadRequest template, List<ChunkRange> remaining, Optional<Failure> incomplete) {
     return read(
         Optional.empty(),
         LocalLog.MAX_READ_BYTES,

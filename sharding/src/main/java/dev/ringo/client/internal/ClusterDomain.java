@@ -1,6 +1,5 @@
 package dev.ringo.client.internal;
 
-import java.nio.ByteBuffer;
 import akka.NotUsed;
 import akka.japi.Pair;
 import akka.stream.javadsl.Flow;
@@ -22,6 +21,7 @@ import dev.ringo.client.Table;
 import dev.ringo.client.ValueResult;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.ring.DomainName;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;

@@ -1,7 +1,5 @@
 package dev.ringo.client.internal;
 
-import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import akka.NotUsed;
 import akka.japi.Pair;
 import akka.stream.Materializer;
@@ -25,9 +23,11 @@ import dev.ringo.replication.ChunkInfo;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 
 /** The implementation of {@link Subscription} for members of the cluster. */

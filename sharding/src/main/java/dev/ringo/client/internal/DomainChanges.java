@@ -1,12 +1,8 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.cluster.ClusterClock;
-import dev.ringo.replication.ChunkInfo;
-import dev.ringo.retention.RetentionPolicy;
-import java.time.Instant;
+import dev.ringo.catalog.Catalog;
 import dev.ringo.client.CreateResult;
 import dev.ringo.client.CreateResult.CreateFailed;
-import dev.ringo.catalog.Catalog;
 import dev.ringo.client.DeleteResult;
 import dev.ringo.client.DeleteResult.Deleted;
 import dev.ringo.client.DeleteResult.NotDeleted;
@@ -14,10 +10,14 @@ import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure;
 import dev.ringo.client.PolicyResult;
 import dev.ringo.client.ReadException;
+import dev.ringo.cluster.ClusterClock;
+import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.PolicyChange;
+import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +25,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Sends creations, deletions and retention policy changes, and retries them until their timeout. */
+/**
+ * Sends creations, deletions and retention policy changes, and retries them until their timeout.
+ */
 record DomainChanges(StatusClient client, Catalog catalog) {
 
   private static final Duration RETRY_BACKOFF = Duration.ofMillis(600);

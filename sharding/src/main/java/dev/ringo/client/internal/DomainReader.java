@@ -115,7 +115,8 @@ record DomainReader<K, V>(
         first < found.size()
             ? bytes(found.get(first), options.timeout())
             : completedFuture(new ValueResult.Missing<>());
-    return blobBytes.thenApply(bytes -> values(found.subList(0, end), bytes, continuation, incomplete));
+    return blobBytes.thenApply(
+        bytes -> values(found.subList(0, end), bytes, continuation, incomplete));
   }
 
   /** Returns the position of the next blob, or the end of the list. */
@@ -128,7 +129,10 @@ record DomainReader<K, V>(
   }
 
   private ValuesResult<V> values(
-      List<Value> some, ValueResult<byte[]> blobBytes, Optional<Cursor> more, Optional<Failure> incomplete) {
+      List<Value> some,
+      ValueResult<byte[]> blobBytes,
+      Optional<Cursor> more,
+      Optional<Failure> incomplete) {
     List<V> decoded = new ArrayList<>(some.size());
     for (Value value : some) {
       ValueResult<V> one =

@@ -1,8 +1,7 @@
 package dev.ringo.client.internal;
 
-import akka.stream.javadsl.Source;
-import java.util.stream.Collectors;
 import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
 import dev.ringo.client.EraseResult;
 import dev.ringo.client.EraseResult.Erased;
 import dev.ringo.client.EraseResult.NotErased;
@@ -39,6 +38,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Commits key erasures and reports their progress on the nodes. */
@@ -77,7 +77,9 @@ record Erasures(StatusClient client) {
               Duration half = remaining(deadline).dividedBy(2);
               Count count = new Count(domain, key, deadline - half.toNanos(), deadline);
               return countValues(
-                  count, client.get(domain, key, GetOptions.within(half)), new Existing(0, 0, true));
+                  count,
+                  client.get(domain, key, GetOptions.within(half)),
+                  new Existing(0, 0, true));
             })
         .thenCompose(
             values ->
@@ -130,7 +132,9 @@ record Erasures(StatusClient client) {
               found.values().stream().mapToLong(value -> value.entry().seconds()).max().orElse(0);
           Existing all =
               new Existing(
-                  before.values() + found.values().size(), Math.max(before.newestSecond(), newest), before.isExact() && found.incomplete().isEmpty());
+                  before.values() + found.values().size(),
+                  Math.max(before.newestSecond(), newest),
+                  before.isExact() && found.incomplete().isEmpty());
           if (found.more().isEmpty()) {
             return CompletableFuture.completedFuture(all);
           } else if (System.nanoTime() - count.endNanos() < 0) {
@@ -347,7 +351,8 @@ record Erasures(StatusClient client) {
   }
 
   private CompletionStage<List<ErasureReport>> reports(List<TableItem<String, ErasedKey>> all) {
-    Comparator<TableItem<String, ErasedKey>> byVersion = Comparator.comparingLong(TableItem::version);
+    Comparator<TableItem<String, ErasedKey>> byVersion =
+        Comparator.comparingLong(TableItem::version);
     return Source.from(all.stream().sorted(byVersion.reversed()).toList())
         .grouped(PROGRESS_PAGE_SIZE)
         .mapAsync(

@@ -1,9 +1,5 @@
 package dev.ringo.client.internal;
 
-import java.util.function.Predicate;
-import java.util.function.Supplier;
-import dev.ringo.client.internal.CompletenessCheck.Checked;
-import dev.ringo.lookup.UnresolvedTails;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.ringo.client.Failure;
@@ -12,7 +8,9 @@ import dev.ringo.client.KeysResult;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult;
+import dev.ringo.client.internal.CompletenessCheck.Checked;
 import dev.ringo.lookup.ChunkRange;
+import dev.ringo.lookup.UnresolvedTails;
 import dev.ringo.lookup.ValuePage;
 import dev.ringo.lookup.ValueSearch.Mode;
 import dev.ringo.ring.DomainName;
@@ -25,6 +23,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Reads a key's values, or a page of keys, from a whole domain: the open chunk through its owner,
@@ -159,7 +159,10 @@ record Gets(
 
   /** Returns the next values of an earlier get. */
   CompletionStage<ValuesResult<Value>> next(
-      ReadRequest template, List<ChunkRange> remaining, Optional<Failure> incomplete, ReplyBudget budget) {
+      ReadRequest template,
+      List<ChunkRange> remaining,
+      Optional<Failure> incomplete,
+      ReplyBudget budget) {
     ValuePage<Value> unread = ValuePage.unread(remaining, UnresolvedTails.NONE);
     return checked(
             template,

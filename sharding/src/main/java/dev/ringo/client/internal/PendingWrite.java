@@ -1,10 +1,10 @@
 package dev.ringo.client.internal;
 
-import java.nio.ByteBuffer;
-import dev.ringo.format.Arrival;
 import dev.ringo.entity.TableWrite;
+import dev.ringo.format.Arrival;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.Function;
 

@@ -26,7 +26,12 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
    * @param areRestored whether the entries keep their original ids, and may already be stored
    * @param hasUnusedKeys whether no other put has used the entries' idempotency keys
    */
-  record Key(DomainName domain, boolean all, boolean areRestored, boolean hasUnusedKeys, Optional<PutSequence> sequence) {}
+  record Key(
+      DomainName domain,
+      boolean all,
+      boolean areRestored,
+      boolean hasUnusedKeys,
+      Optional<PutSequence> sequence) {}
 
   private static final Failure IN_UNRESOLVED_TAIL =
       new Failure(
@@ -170,8 +175,7 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
 
   private boolean settle(PendingWrite<PutResult> put, PutStatus status, PutReply reply, int item) {
     return switch (status) {
-      case STORED ->
-          done(put, stored(reply, item));
+      case STORED -> done(put, stored(reply, item));
       case ID_TAKEN -> onIdTaken(put);
       // The existing entry may be an earlier attempt of this put.
       case ID_TAKEN_BY_IDENTICAL -> !put.isUncertain() && onIdTaken(put);

@@ -1,8 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.cluster.Feature;
-
-import dev.ringo.format.Arrival;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Props;
@@ -14,9 +11,11 @@ import dev.ringo.client.PutResult.NotStored;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.ValueLimits;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.Feature;
 import dev.ringo.entity.BlobTransfer;
 import dev.ringo.entity.Owners;
 import dev.ringo.entity.TableWrite;
+import dev.ringo.format.Arrival;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
@@ -275,10 +274,13 @@ final class Puts {
                 && options.sequence().isEmpty()
                 && view.allSupport(Feature.UNRESOLVED_TAILS),
             options.sequence());
-    return requests.add(key, messenger ->
+    return requests.add(
+        key,
+        messenger ->
             key.areRestored()
                 ? new RestoreBatcher(key, chunks, restores, messenger)
-                : new PutBatcher(key, chunks, messenger), put);
+                : new PutBatcher(key, chunks, messenger),
+        put);
   }
 
   private Optional<Failure> check(DomainName domain, byte[] key, PutOptions options) {

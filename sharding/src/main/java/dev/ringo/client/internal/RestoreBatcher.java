@@ -8,6 +8,7 @@ import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+
 /** Batches restored entries, and sends them only as the {@link RestoreGuard} allows. */
 final class RestoreBatcher extends PutBatcher {
 

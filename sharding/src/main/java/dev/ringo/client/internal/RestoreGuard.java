@@ -1,7 +1,10 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.client.ScanResult;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import akka.actor.typed.ActorSystem;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure;
@@ -9,9 +12,12 @@ import dev.ringo.client.GetOptions;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.Scan;
 import dev.ringo.client.ScanCursor;
+import dev.ringo.client.ScanResult;
+import dev.ringo.client.ScanResult.Page;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Feature;
+import dev.ringo.format.Arrival;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.ring.DomainName;
@@ -20,12 +26,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import dev.ringo.format.Arrival;
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.ringo.client.ScanResult.Page;
 import org.agrona.collections.LongHashSet;
 
 /**

@@ -1,7 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.retention.RetentionPolicy;
-import java.util.function.Supplier;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.ringo.client.Failure;
@@ -17,12 +15,14 @@ import dev.ringo.client.internal.ChunkRead.Scanned;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.replica.ReplicaBounds.TimeQuery;
+import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.log.LocalLog;
 import dev.ringo.storage.log.Selection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * Scans domains chunk by chunk. A scan first asks the owner where the last chunk ends, and returns
@@ -32,7 +32,8 @@ import java.util.concurrent.CompletionStage;
  * <p>Unless its options allow it, a scan does not pass a gap: it fails at entries that expired
  * before it read them, and at the end of a chunk of which missing nodes may have more.
  */
-record Scans(KnownChunks chunks, ChunkReads reads, ClusterView view, CompletenessCheck completeness) {
+record Scans(
+    KnownChunks chunks, ChunkReads reads, ClusterView view, CompletenessCheck completeness) {
 
   private record ScanContext(
       DomainName domain, Scan scan, int max, GetOptions options, ReplyBudget budget) {

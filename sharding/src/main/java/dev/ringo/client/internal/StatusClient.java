@@ -1,9 +1,5 @@
 package dev.ringo.client.internal;
 
-import java.util.stream.Stream;
-import dev.ringo.replica.ErasureConflicts;
-import dev.ringo.cluster.ClusterClock;
-import dev.ringo.client.RemovalStatus;
 import static java.util.function.Function.identity;
 import static java.util.stream.Collectors.toMap;
 
@@ -19,6 +15,8 @@ import dev.ringo.client.LeaveStatus;
 import dev.ringo.client.NodeReport;
 import dev.ringo.client.NodeStatus;
 import dev.ringo.client.PolicyResult;
+import dev.ringo.client.RemovalStatus;
+import dev.ringo.cluster.ClusterClock;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.ForgetNode;
 import dev.ringo.cluster.Membership;
@@ -34,6 +32,7 @@ import dev.ringo.monitoring.LoadHost;
 import dev.ringo.monitoring.LoadReport;
 import dev.ringo.monitoring.LoadSpan;
 import dev.ringo.monitoring.NodeHealth;
+import dev.ringo.replica.ErasureConflicts;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.ReplicaHost.ReplicaList;
 import dev.ringo.retention.PolicyChange;
@@ -54,6 +53,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The part of the client that asks nodes about themselves, their replicas and the catalog. Nodes

@@ -112,7 +112,8 @@ final class TableClient implements Extension {
     long deadline = deadline(options.timeout());
     Function<DomainName, TableCreation> creation =
         internalName ->
-            new TableCreation(requests, catalog, internalName, partitionCount, replicationFactor, deadline);
+            new TableCreation(
+                requests, catalog, internalName, partitionCount, replicationFactor, deadline);
     return requests.admit(
         requests.checkNew(name),
         TableNotCreated::new,

@@ -1,8 +1,8 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.catalog.Catalog;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.ringo.catalog.Catalog;
 import dev.ringo.client.CreateTableResult;
 import dev.ringo.client.CreateTableResult.TableCreated;
 import dev.ringo.client.CreateTableResult.TableExists;
@@ -30,7 +30,12 @@ import java.util.stream.IntStream;
  * </pre>
  */
 record TableCreation(
-    RequestSender requests, Catalog catalog, DomainName name, int partitions, int replicas, long deadlineNanos) {
+    RequestSender requests,
+    Catalog catalog,
+    DomainName name,
+    int partitions,
+    int replicas,
+    long deadlineNanos) {
 
   private static final int PARALLELISM = 16;
 

@@ -1,8 +1,8 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.cluster.Feature;
 import dev.ringo.client.Failure;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.Feature;
 import dev.ringo.cluster.Membership;
 import dev.ringo.cluster.MissingNode;
 import dev.ringo.monitoring.ClusterHealth;
@@ -46,7 +46,8 @@ public record UnmergedNodes(ClusterView view) {
             health -> new MemberReport(view.nameOf(node), isOnRing, isJoining, true, health));
   }
 
-  private List<String> namesIn(List<MemberReport> reports, Membership membership, DomainName internalName) {
+  private List<String> namesIn(
+      List<MemberReport> reports, Membership membership, DomainName internalName) {
     List<MissingNode> missing = ClusterHealth.of(reports, view.missingNodes()).missingNodes();
     List<String> present =
         reports.stream()

@@ -145,8 +145,8 @@ abstract class WriteBatcher<T> extends Batcher<T, PendingWrite<T>> {
   }
 
   /**
-   * Handles a write to a chunk that no node has. If its domain or table was deleted, the outcome
-   * of an unanswered attempt stays unknown, so that it is not repeated in a successor of that name.
+   * Handles a write to a chunk that no node has. If its domain or table was deleted, the outcome of
+   * an unanswered attempt stays unknown, so that it is not repeated in a successor of that name.
    */
   protected final boolean onNoReplica(PendingWrite<T> write, DomainName internalName) {
     if (!messenger().isDeleted(internalName)) {

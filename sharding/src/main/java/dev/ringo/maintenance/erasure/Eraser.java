@@ -1,10 +1,5 @@
 package dev.ringo.maintenance.erasure;
 
-import dev.ringo.maintenance.repair.PlaceholderRepair;
-import java.util.stream.Stream;
-import dev.ringo.replica.ErasureConflicts;
-import java.util.Map;
-import java.util.Objects;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -28,8 +23,10 @@ import dev.ringo.client.TableCursor;
 import dev.ringo.client.TableOptions;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.format.file.Erasure;
+import dev.ringo.maintenance.repair.PlaceholderRepair;
 import dev.ringo.replica.BackgroundTask;
 import dev.ringo.replica.ErasedKeys;
+import dev.ringo.replica.ErasureConflicts;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.ring.BuiltInTables;
@@ -39,12 +36,15 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -94,7 +94,8 @@ public final class Eraser {
    * @param erasures by key hash, the epoch second up to which it is erased; null from an earlier
    *     release
    */
-  public record GetProgress(ActorRef<Progress> replyTo, Map<String, Long> erasures) implements Command, ControlMessage {}
+  public record GetProgress(ActorRef<Progress> replyTo, Map<String, Long> erasures)
+      implements Command, ControlMessage {}
 
   /**
    * Announces a key whose erasure is about to be committed to the existing table, so that the node

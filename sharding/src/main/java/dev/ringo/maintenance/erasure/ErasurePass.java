@@ -1,8 +1,5 @@
 package dev.ringo.maintenance.erasure;
 
-import dev.ringo.replica.ErasureConflicts;
-import java.util.HashSet;
-import dev.ringo.journal.ErasureFilter;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -14,9 +11,11 @@ import dev.ringo.format.file.ChunkFile;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.format.file.EventReader;
 import dev.ringo.journal.ErasedRange;
+import dev.ringo.journal.ErasureFilter;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.FileSnapshots;
 import dev.ringo.replica.ErasedKeys;
+import dev.ringo.replica.ErasureConflicts;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.Replica;
@@ -38,6 +37,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -116,7 +116,12 @@ final class ErasurePass {
         .collect(Collectors.groupingBy(Erasure::domain))
         .forEach(
             (domain, erasures) ->
-                domains.put(domain, new KeysToErase(erasures.stream().filter(it -> !searched.contains(it)).toList(), ErasureConflicts.creationsOf(system, domain), hints)));
+                domains.put(
+                    domain,
+                    new KeysToErase(
+                        erasures.stream().filter(it -> !searched.contains(it)).toList(),
+                        ErasureConflicts.creationsOf(system, domain),
+                        hints)));
   }
 
   /**
@@ -283,7 +288,9 @@ final class ErasurePass {
             chunk,
             info ->
                 FileJournal.eraseQuarantined(
-                    directory, filter(chunk, info, directory, leftovers), derivedFileDeleter(chunk, directory)));
+                    directory,
+                    filter(chunk, info, directory, leftovers),
+                    derivedFileDeleter(chunk, directory)));
       }
     }
     return leftovers.remaining();
@@ -333,11 +340,15 @@ final class ErasurePass {
   }
 
   private boolean isErased(DomainName domain, Frame entry) {
-    return Catalog.get(system).find(domain).filter(it -> erased.isErased(it.firstChunk(), entry)).isPresent();
+    return Catalog.get(system)
+        .find(domain)
+        .filter(it -> erased.isErased(it.firstChunk(), entry))
+        .isPresent();
   }
 
   private ErasureFilter filter(ChunkId chunk, ChunkInfo info, Path directory, Leftovers leftovers) {
-    return leftovers.observe(info.domain(), chunk, directory, frame -> erased.isErased(info, frame));
+    return leftovers.observe(
+        info.domain(), chunk, directory, frame -> erased.isErased(info, frame));
   }
 
   /**

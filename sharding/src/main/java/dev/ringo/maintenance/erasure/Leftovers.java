@@ -2,6 +2,8 @@ package dev.ringo.maintenance.erasure;
 
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.Frame;
+import dev.ringo.format.file.Erasure;
+import dev.ringo.journal.ErasureFilter;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.blob.BlobFiles;
@@ -13,8 +15,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import dev.ringo.format.file.Erasure;
-import dev.ringo.journal.ErasureFilter;
 
 /**
  * The bytes that a pass cannot attribute to a key: damaged parts of files, and blobs without an

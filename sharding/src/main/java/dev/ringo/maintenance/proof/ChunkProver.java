@@ -1,6 +1,5 @@
 package dev.ringo.maintenance.proof;
 
-import dev.ringo.replication.CommittedPrefix;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -16,6 +15,7 @@ import dev.ringo.proof.ProvenEntry;
 import dev.ringo.replica.ErasedKeys;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replication.CommittedPrefix;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.rpc.ControlMessage;
@@ -165,7 +165,8 @@ final class ChunkProver {
                     Proven.EMPTY,
                     List.of(),
                     List.of(),
-                    replica.mayBeIncomplete(), replica.hasUnresolvedTail(),
+                    replica.mayBeIncomplete(),
+                    replica.hasUnresolvedTail(),
                     false));
         return Behaviors.same();
       }
@@ -232,13 +233,18 @@ final class ChunkProver {
         hasGrown ? hashes.over(0, request.earlier()) : Proven.EMPTY,
         hasGrown ? MerkleTree.consistency(hashes, request.earlier(), entries) : List.of(),
         values,
-        replica.mayBeIncomplete(), replica.hasUnresolvedTail(),
+        replica.mayBeIncomplete(),
+        replica.hasUnresolvedTail(),
         isTruncated);
   }
 
   /** Adds the first values of a key to a list, and returns whether these are all. */
   private boolean addValues(
-      List<ProvenEntry> values, byte[] key, PublishedReplica replica, long entries, MerkleTree.Hashes hashes) {
+      List<ProvenEntry> values,
+      byte[] key,
+      PublishedReplica replica,
+      long entries,
+      MerkleTree.Hashes hashes) {
     long bytes = 0;
     Map<Long, byte[]> first = replica.stored().entriesOf(key, entries, MAX_VALUES + 1);
     for (Map.Entry<Long, byte[]> found : first.entrySet()) {

@@ -1,7 +1,5 @@
 package dev.ringo.maintenance.proof;
 
-import java.util.ArrayList;
-import java.util.Collections;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
@@ -37,6 +35,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -144,7 +144,8 @@ public final class Proofs implements Extension {
    * Proves the first values of a key in each chunk: 1,000, or as many as fit into a message, up to
    * about 32 MiB in total. Empty if the key has no values.
    */
-  public CompletionStage<Result<ValuesProof>> ofKey(DomainName domain, byte[] key, Duration timeout) {
+  public CompletionStage<Result<ValuesProof>> ofKey(
+      DomainName domain, byte[] key, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
     AtomicLong bytes = new AtomicLong();
     return newest(domain, deadline)
@@ -237,12 +238,10 @@ public final class Proofs implements Extension {
         .thenCompose(
             proven ->
                 proven.values().isEmpty()
-                    ? CompletableFuture.completedFuture(
-                        new ChunkProof(Optional.empty(), proven))
+                    ? CompletableFuture.completedFuture(new ChunkProof(Optional.empty(), proven))
                     : sign(newest, chunk, proven, deadline)
                         .thenApply(signed -> new ValuesProof(signed, proven.values()))
-                        .thenApply(
-                            proof -> new ChunkProof(Optional.of(proof), proven)));
+                        .thenApply(proof -> new ChunkProof(Optional.of(proof), proven)));
   }
 
   /** Returns the current state of a domain, from which a later proof can start. */
@@ -377,7 +376,8 @@ public final class Proofs implements Extension {
         .thenCompose(
             response -> {
               if (response.isEmpty()) {
-                return CompletableFuture.failedFuture(new ReadException(TIMED_OUT.withMissing(view.missing())));
+                return CompletableFuture.failedFuture(
+                    new ReadException(TIMED_OUT.withMissing(view.missing())));
               }
               ReadReply reply = response.get();
               if (reply.status() == ReadStatus.NO_SUCH_DOMAIN) {
@@ -394,7 +394,8 @@ public final class Proofs implements Extension {
   private CompletionStage<Proven> prove(
       LogEnd newest, long number, long earlier, byte[] key, long deadline) {
     if (remaining(deadline).isZero()) {
-      return CompletableFuture.failedFuture(new ReadException(TIMED_OUT.withMissing(view.missing())));
+      return CompletableFuture.failedFuture(
+          new ReadException(TIMED_OUT.withMissing(view.missing())));
     }
     ChunkId chunk = ChunkId.of(number, newest.domain());
     boolean isClosed = number < newest.chunk();

@@ -1,10 +1,9 @@
 package dev.ringo.maintenance.proof;
 
+import akka.actor.typed.ActorRef;
 import dev.ringo.client.Failure;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.internal.RequestSender;
-import java.util.List;
-import akka.actor.typed.ActorRef;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.maintenance.proof.ChunkProver.Prove;
 import dev.ringo.maintenance.proof.ChunkProver.Proven;
@@ -12,6 +11,7 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -39,7 +39,8 @@ record Provers(ClusterView view) {
   }
 
   /** Asks all reachable nodes, and returns the replies of those that can prove the chunk. */
-  CompletionStage<List<Proven>> askAll(Function<ActorRef<Proven>, Prove> request, Duration timeout) {
+  CompletionStage<List<Proven>> askAll(
+      Function<ActorRef<Proven>, Prove> request, Duration timeout) {
     return RequestSender.all(
             view.membership().reachable().stream()
                 .map(node -> view.ask(node, ChunkProver.NAME, request, timeout))
@@ -49,12 +50,16 @@ record Provers(ClusterView view) {
   }
 
   private CompletionStage<Optional<Proven>> ask(
-      Iterator<NodeId> nodes, Function<ActorRef<Proven>, Prove> request, boolean isUnresolved, long deadline) {
+      Iterator<NodeId> nodes,
+      Function<ActorRef<Proven>, Prove> request,
+      boolean isUnresolved,
+      long deadline) {
     // An unresponsive node must not use up the time of the others.
     long nanos = Math.min(ATTEMPT_TIMEOUT.toNanos(), (deadline - System.nanoTime()) / 2);
     if (nanos <= 0 || !nodes.hasNext()) {
       return isUnresolved && !view.missing().isEmpty()
-          ? CompletableFuture.failedFuture(new ReadException(UNRESOLVED.withMissing(view.missing())))
+          ? CompletableFuture.failedFuture(
+              new ReadException(UNRESOLVED.withMissing(view.missing())))
           : CompletableFuture.completedFuture(Optional.empty());
     }
     return view.ask(nodes.next(), ChunkProver.NAME, request, Duration.ofNanos(nanos))
@@ -62,6 +67,10 @@ record Provers(ClusterView view) {
             reply ->
                 reply.filter(proven -> proven.entries() > 0).isPresent()
                     ? CompletableFuture.completedFuture(reply)
-                    : ask(nodes, request, isUnresolved || reply.filter(Proven::isUnresolved).isPresent(), deadline));
+                    : ask(
+                        nodes,
+                        request,
+                        isUnresolved || reply.filter(Proven::isUnresolved).isPresent(),
+                        deadline));
   }
 }

@@ -1,12 +1,8 @@
 package dev.ringo.maintenance.proof;
 
-import akka.actor.typed.ActorRef;
-import java.util.List;
-import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.japi.Pair;
 import akka.stream.javadsl.Sink;
@@ -19,16 +15,19 @@ import dev.ringo.proof.ChunkRoot;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.stream.LongStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads and extends the chain of one domain's roots on behalf of one request. Any member may extend
- * the chain: a root is added only if it is absent, and only after the root to which it is
- * chained. Stages fail with a {@link dev.ringo.client.ReadException} if the table of roots is
- * unavailable.
+ * the chain: a root is added only if it is absent, and only after the root to which it is chained.
+ * Stages fail with a {@link dev.ringo.client.ReadException} if the table of roots is unavailable.
  */
 final class RootChain {
 

@@ -1,8 +1,5 @@
 package dev.ringo.maintenance.proof;
 
-import dev.ringo.replication.ReplicaId;
-import java.util.HashMap;
-import java.util.Objects;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
@@ -10,14 +7,17 @@ import dev.ringo.replica.BackgroundTask;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;

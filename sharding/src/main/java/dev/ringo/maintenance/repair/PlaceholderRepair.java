@@ -5,10 +5,13 @@ import dev.ringo.cluster.ClusterView;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
+import dev.ringo.format.file.Erasure;
 import dev.ringo.replica.ErasedKeys;
 import dev.ringo.replica.ErasureConflicts;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.ReplicaHost;
+import dev.ringo.replica.ReplicaHost.ReplicaList;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
@@ -22,9 +25,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import dev.ringo.format.file.Erasure;
-import dev.ringo.replica.ReplicaHost;
-import dev.ringo.replica.ReplicaHost.ReplicaList;
 
 /**
  * Undoes {@link ErasureConflicts suspended erasures} in this node's closed replicas. A replica is

@@ -1,15 +1,15 @@
 package dev.ringo.maintenance.repair;
 
-import dev.ringo.catalog.Catalog;
-import dev.ringo.journal.FileJournal;
-import dev.ringo.replica.TailQuarantine;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.typed.Cluster;
+import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.Membership;
+import dev.ringo.journal.FileJournal;
 import dev.ringo.replica.BackgroundTask;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.ReplicaHost;
+import dev.ringo.replica.TailQuarantine;
 import java.time.Duration;
 
 /** Starts the detection and repair of damage in a node's replica files. */
@@ -35,7 +35,9 @@ public final class RepairService {
         system,
         "ringo-tail-cleaner",
         CLEANUP_INTERVAL,
-        () -> TailQuarantine.deleteRemoved(FileJournal.directory(system), Catalog.get(system)::isRemoved));
+        () ->
+            TailQuarantine.deleteRemoved(
+                FileJournal.directory(system), Catalog.get(system)::isRemoved));
     Scrubber.start(system, replicas, replicas.blobs(), scrub, host);
   }
 }

@@ -1,6 +1,5 @@
 package dev.ringo.maintenance.repair;
 
-import dev.ringo.ring.NodeId;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.cluster.ClusterView;
@@ -20,6 +19,7 @@ import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.NodeId;
 import dev.ringo.storage.log.Damage;
 import java.io.UncheckedIOException;
 import java.time.Duration;

@@ -1,8 +1,5 @@
 package dev.ringo.maintenance.retention;
 
-import dev.ringo.retention.PolicyChange;
-import java.util.ArrayList;
-import dev.ringo.storage.log.StoredLog.Identities;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
@@ -17,13 +14,16 @@ import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
+import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
+import dev.ringo.storage.log.StoredLog.Identities;
 import dev.ringo.storage.log.StoredLog.Identity;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -213,15 +213,15 @@ final class DomainExpiry {
     // have read a later time.
     Instant dropped = reached.get().plus(isGraceOver ? Duration.ZERO : GRACE);
     RetentionPolicy policy = catalog.policy(replica.info().domain());
-    if (isProtected(replica, policy, dropped)
-        || (isGraceOver && hasHeldKey(replica, policy))) {
+    if (isProtected(replica, policy, dropped) || (isGraceOver && hasHeldKey(replica, policy))) {
       decide(replica, replica.info().number(), true, policy);
       return false;
     }
     return isGraceOver;
   }
 
-  private static boolean isProtected(PublishedReplica replica, RetentionPolicy policy, Instant now) {
+  private static boolean isProtected(
+      PublishedReplica replica, RetentionPolicy policy, Instant now) {
     long chunk = replica.info().number();
     boolean isCovered = policy.coversLog(chunk, replica.log().lastPosition());
     return policy.protects(chunk, isCovered ? Instant.EPOCH : newest(replica), now);

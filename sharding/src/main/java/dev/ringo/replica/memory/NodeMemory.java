@@ -1,6 +1,5 @@
 package dev.ringo.replica.memory;
 
-import dev.ringo.format.file.Erasure;
 import akka.actor.AbstractExtensionId;
 import akka.actor.ClassicActorSystemProvider;
 import akka.actor.ExtendedActorSystem;
@@ -9,6 +8,7 @@ import akka.actor.setup.Setup;
 import akka.cluster.ddata.DurableStore.DurableDataEnvelope;
 import akka.persistence.PersistentRepr;
 import akka.persistence.SelectedSnapshot;
+import dev.ringo.format.file.Erasure;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ReplicaLog.Appended;
@@ -158,7 +158,9 @@ public final class NodeMemory extends Setup implements Extension {
     return promises;
   }
 
-  /** Returns the erasures that the node knows, by key hash. They may be in no table after a merge. */
+  /**
+   * Returns the erasures that the node knows, by key hash. They may be in no table after a merge.
+   */
   public Map<String, Erasure> erasures() {
     return erasures;
   }

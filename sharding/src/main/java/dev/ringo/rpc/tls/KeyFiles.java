@@ -53,7 +53,12 @@ record KeyFiles(Path directory, String certificate, String key, String authoriti
    * @param context with the key and the trusted CAs
    * @param expiry when the certificate, an intermediate one or their CA expires
    */
-  record Loaded(KeyFiles files, X509Certificate certificate, PrivateKey key, SSLContext context, Instant expiry) {}
+  record Loaded(
+      KeyFiles files,
+      X509Certificate certificate,
+      PrivateKey key,
+      SSLContext context,
+      Instant expiry) {}
 
   /** Parses the contents. The exception names the invalid file. */
   Loaded load() throws IOException {
@@ -67,8 +72,7 @@ record KeyFiles(Path directory, String certificate, String key, String authoriti
       keys.init(own, NO_PASSWORD);
       SSLContext context = SSLContext.getInstance("TLS");
       List<X509Certificate> trusted = certificates(AUTHORITIES, authorities);
-      context.init(
-          keys.getKeyManagers(), Trust.managers(trusted), null);
+      context.init(keys.getKeyManagers(), Trust.managers(trusted), null);
       return new Loaded(this, chain.get(0), privateKey, context, expiryOf(chain, trusted));
     } catch (GeneralSecurityException e) {
       throw new IOException(directory + ": " + e.getMessage(), e);

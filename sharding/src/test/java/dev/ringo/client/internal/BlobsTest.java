@@ -1,8 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.format.EntryId;
-import dev.ringo.replica.LocalReplicaInventory;
-import java.time.Instant;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -29,6 +26,8 @@ import dev.ringo.client.Value;
 import dev.ringo.client.ValueLimits;
 import dev.ringo.client.ValueResult;
 import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.format.EntryId;
+import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -38,6 +37,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;

@@ -1,8 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.storage.blob.BlobFiles;
-import dev.ringo.storage.blob.IncomingBlob;
-import dev.ringo.storage.blob.SpooledBlob;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -38,6 +35,9 @@ import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
+import dev.ringo.storage.blob.BlobFiles;
+import dev.ringo.storage.blob.IncomingBlob;
+import dev.ringo.storage.blob.SpooledBlob;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -304,8 +304,7 @@ final class ErasedValuesTest {
   }
 
   @Test
-  void anErasureIsNotDoneWhileABlobOfAnUnknownKeyExists(@TempDir Path root)
-      throws Exception {
+  void anErasureIsNotDoneWhileABlobOfAnUnknownKeyExists(@TempDir Path root) throws Exception {
     NodeDirectory node = NodeDirectory.create(root, NodeId.random());
     Path replica = node.path().resolve(ChunkId.of(0, NAME).directoryName());
     Path orphan = replica.resolve("value-" + EntryId.at(1_000) + "-00000000");

@@ -1,29 +1,29 @@
 package dev.ringo.client.internal;
 
-import akka.stream.javadsl.Source;
-import dev.ringo.client.Codec;
-import dev.ringo.client.Domain;
-import dev.ringo.client.DomainEntry;
-import dev.ringo.client.ReadException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.typed.ActorSystem;
 import akka.persistence.typed.PersistenceId;
 import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
 import dev.ringo.catalog.Catalog;
+import dev.ringo.client.Codec;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.DeleteResult.Deleted;
 import dev.ringo.client.DeleteResult.NotDeleted;
+import dev.ringo.client.Domain;
+import dev.ringo.client.DomainEntry;
 import dev.ringo.client.EraseResult;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.PolicyResult;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
+import dev.ringo.client.ReadException;
 import dev.ringo.client.ScanCursor;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult;
@@ -102,7 +102,8 @@ final class ExpiryTest {
   }
 
   private static DomainName create(String name, PolicyChange... rules) throws Exception {
-    return cluster.create(name, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(3).withPolicy(rules));
+    return cluster.create(
+        name, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(3).withPolicy(rules));
   }
 
   private static RetentionPolicy change(DomainName domain, PolicyChange... changes)

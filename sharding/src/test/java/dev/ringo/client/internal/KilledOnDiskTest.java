@@ -1,10 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.entity.PutBatch;
-import dev.ringo.entity.PutReply;
-import dev.ringo.format.Frame;
-import dev.ringo.replication.Appender.Origin;
-import dev.ringo.replication.PutStatus;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -22,9 +17,14 @@ import dev.ringo.client.ValuesResult.Failed;
 import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.entity.CreateChunk;
 import dev.ringo.entity.Owners;
+import dev.ringo.entity.PutBatch;
+import dev.ringo.entity.PutReply;
 import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
 import dev.ringo.replica.NodeDirectory;
+import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.PutStatus;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import java.nio.file.Path;

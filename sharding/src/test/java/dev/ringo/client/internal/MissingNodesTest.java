@@ -1,47 +1,45 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.entity.ChunkOwner;
-import dev.ringo.replica.LocalReplicaInventory;
-import dev.ringo.replica.PublishedReplica;
-import dev.ringo.replication.CommittedPrefix;
-import akka.actor.ActorRef;
-import dev.ringo.replica.ReplicaHost;
-import akka.stream.javadsl.Sink;
-import akka.stream.javadsl.Source;
-import dev.ringo.client.Codec;
-import dev.ringo.client.Domain;
-import dev.ringo.client.DomainEntry;
-import dev.ringo.client.ScanCursor;
-import dev.ringo.client.ValueResult;
-import java.util.concurrent.CopyOnWriteArrayList;
-import dev.ringo.client.PutResult;
-import java.util.concurrent.CompletionStage;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.actor.ActorRef;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
 import dev.ringo.catalog.Catalog;
+import dev.ringo.client.Codec;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult.Created;
+import dev.ringo.client.Domain;
+import dev.ringo.client.DomainEntry;
 import dev.ringo.client.EraseResult.Erased;
 import dev.ringo.client.EraseResult.NotErased;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.RingoClient;
+import dev.ringo.client.ScanCursor;
 import dev.ringo.client.Value;
+import dev.ringo.client.ValueResult;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.client.ValuesResult.Failed;
 import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.MissingNode;
+import dev.ringo.entity.ChunkOwner;
 import dev.ringo.maintenance.proof.Proofs;
+import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
+import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.ReplicaReader;
+import dev.ringo.replication.CommittedPrefix;
 import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -55,6 +53,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -78,8 +78,8 @@ final class MissingNodesTest {
   @TempDir private Path root;
 
   /**
-   * Leaves a chunk with one of its three replicas, which is missing the key {@code two}.
-   * Member 1 has this replica. Returns the directory of a missing node that has the key.
+   * Leaves a chunk with one of its three replicas, which is missing the key {@code two}. Member 1
+   * has this replica. Returns the directory of a missing node that has the key.
    */
   private NodeDirectory loseMajority(LocalCluster cluster, CreateOptions options) throws Exception {
     List<NodeDirectory> directories = new ArrayList<>();
@@ -110,7 +110,8 @@ final class MissingNodesTest {
               return CommittedPrefix.of(replica.replica(), replica.log(), 0).upTo() >= index;
             });
     cluster.crash(1);
-    assertThat(await(client.put(DOMAIN, bytes("two"), bytes("v"), KEYED))).isInstanceOf(Stored.class);
+    assertThat(await(client.put(DOMAIN, bytes("two"), bytes("v"), KEYED)))
+        .isInstanceOf(Stored.class);
     cluster.crash(1, 1);
     cluster.join(directories.get(0));
     // A put that was resent to the old chunk has an unknown outcome.
@@ -200,7 +201,8 @@ final class MissingNodesTest {
     assertThat(read).extracting(DomainEntry::key).startsWith("all").doesNotContain("one");
     Domain<String, String> partial =
         domain.withGets(GetOptions.within(AWAIT_TIMEOUT).allowingPartial());
-    for (Source<String, ?> keys : List.of(partial.entries().map(DomainEntry::key), partial.keys())) {
+    for (Source<String, ?> keys :
+        List.of(partial.entries().map(DomainEntry::key), partial.keys())) {
       assertThat(await(keys.runWith(Sink.seq(), cluster.system(0)))).contains("all", "one");
     }
     return read;
@@ -222,7 +224,9 @@ final class MissingNodesTest {
       assertThat(older.chunk()).isEqualTo(CHUNK);
       Found<Value> all =
           (Found<Value>) await(client.get(DOMAIN, bytes("two"), GetOptions.within(AWAIT_TIMEOUT)));
-      assertThat(all.values()).extracting(Value::entry).containsExactly(older.entry(), newer.entry());
+      assertThat(all.values())
+          .extracting(Value::entry)
+          .containsExactly(older.entry(), newer.entry());
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.format.EntryScan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.PutResult;
@@ -8,6 +7,7 @@ import dev.ringo.client.PutSequence;
 import dev.ringo.entity.PutBatch;
 import dev.ringo.entity.PutReply;
 import dev.ringo.format.EntryId;
+import dev.ringo.format.EntryScan;
 import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.retention.RetentionPolicy;
@@ -31,7 +31,8 @@ final class PutBatcherTest {
   private final KnownChunks chunks =
       new KnownChunks(domain -> Optional.empty(), domain -> RetentionPolicy.NONE);
   private PutBatcher batcher =
-      new PutBatcher(new PutBatcher.Key(DOMAIN, false, false, false, Optional.empty()), chunks, messenger);
+      new PutBatcher(
+          new PutBatcher.Key(DOMAIN, false, false, false, Optional.empty()), chunks, messenger);
   private long now = System.nanoTime();
   private long requests;
 
@@ -230,7 +231,8 @@ final class PutBatcherTest {
   @Test
   void noRestoredPutIsStoredAfterAnEarlierOneFailed() {
     for (PutStatus status : List.of(PutStatus.FULL, PutStatus.BUSY)) {
-      PutBatcher.Key key = new PutBatcher.Key(DOMAIN, false, true, false, Optional.of(new PutSequence()));
+      PutBatcher.Key key =
+          new PutBatcher.Key(DOMAIN, false, true, false, Optional.of(new PutSequence()));
       batcher = new PutBatcher(key, chunks, messenger);
       CompletableFuture<PutResult> first = put();
       pump();

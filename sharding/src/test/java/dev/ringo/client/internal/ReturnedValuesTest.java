@@ -1,13 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.monitoring.ClusterHealth.State;
-import akka.stream.javadsl.Source;
-import dev.ringo.client.Codec;
-import dev.ringo.client.Domain;
-import dev.ringo.client.DomainEntry;
-import dev.ringo.client.ScanCursor;
-import dev.ringo.client.ValueResult;
-import dev.ringo.cluster.ClusterView;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -15,14 +7,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
 import akka.util.ByteString;
+import dev.ringo.client.Codec;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult.Created;
+import dev.ringo.client.Domain;
+import dev.ringo.client.DomainEntry;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
+import dev.ringo.client.ScanCursor;
 import dev.ringo.client.Value;
+import dev.ringo.client.ValueResult;
 import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.monitoring.ClusterHealth.State;
 import dev.ringo.replica.NodeDirectory;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -43,8 +43,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A replica that is missing a blob continues alone once the two replicas that have it are forgotten.
- * Then one of these returns. The first member of the cluster holds no replicas.
+ * A replica that is missing a blob continues alone once the two replicas that have it are
+ * forgotten. Then one of these returns. The first member of the cluster holds no replicas.
  */
 @Tag("system")
 final class ReturnedValuesTest {
@@ -148,7 +148,8 @@ final class ReturnedValuesTest {
       put(left, "k" + i, new byte[SHORT]);
     }
     // A reader that had passed many lost entries misses no new ones.
-    Domain<String, byte[]> domain = cluster.client(left).domain(DOMAIN, Codec.utf8(), Codec.bytes());
+    Domain<String, byte[]> domain =
+        cluster.client(left).domain(DOMAIN, Codec.utf8(), Codec.bytes());
     Source<String, ?> keys = domain.entries(new ScanCursor(0, 99)).map(DomainEntry::key);
     Awaitility.await()
         .atMost(AWAIT_TIMEOUT)

@@ -1,6 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.proof.ValuesProof;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.awaitNotStored;
@@ -31,6 +30,7 @@ import dev.ringo.entity.PutReply;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.maintenance.proof.Proofs;
+import dev.ringo.proof.ValuesProof;
 import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.PutStatus;

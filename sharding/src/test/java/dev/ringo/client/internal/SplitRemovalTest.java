@@ -1,6 +1,10 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.client.ValueResult;
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static dev.ringo.client.internal.LocalCluster.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.ringo.catalog.Catalog;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult;
@@ -13,6 +17,7 @@ import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Value;
+import dev.ringo.client.ValueResult;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.replica.LocalReplicaInventory;
@@ -34,10 +39,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
-import static dev.ringo.client.internal.LocalCluster.await;
-import static dev.ringo.client.internal.LocalCluster.bytes;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Two nodes protect data that the third removes without them. The sides run one after the other,
@@ -66,7 +67,8 @@ final class SplitRemovalTest {
 
   @AutoClose
   private final LocalCluster cluster =
-      LocalCluster.start(0, 1, Map.of("ringo.ring.rebalance-delay", "1 s", "ringo.domain.chunk-size", 1_000_000));
+      LocalCluster.start(
+          0, 1, Map.of("ringo.ring.rebalance-delay", "1 s", "ringo.domain.chunk-size", 1_000_000));
 
   private RingoClient node() {
     return cluster.client(1);
@@ -75,7 +77,9 @@ final class SplitRemovalTest {
   private void create(DomainName domain, String value) throws Exception {
     assertThat(await(node().create(domain, CreateOptions.within(AWAIT_TIMEOUT))))
         .isInstanceOf(CreateResult.Created.class);
-    assertThat(await(node().put(domain, KEY, bytes(value + PADDING), PutOptions.within(AWAIT_TIMEOUT))))
+    assertThat(
+            await(
+                node().put(domain, KEY, bytes(value + PADDING), PutOptions.within(AWAIT_TIMEOUT))))
         .isInstanceOf(PutResult.Stored.class);
   }
 
@@ -85,11 +89,13 @@ final class SplitRemovalTest {
   }
 
   private void delete(DomainName domain) throws Exception {
-    assertThat(await(node().delete(domain, AWAIT_TIMEOUT))).isInstanceOf(DeleteResult.Deleted.class);
+    assertThat(await(node().delete(domain, AWAIT_TIMEOUT)))
+        .isInstanceOf(DeleteResult.Deleted.class);
   }
 
   private void erase(DomainName domain) throws Exception {
-    assertThat(await(node().erase(domain, KEY, AWAIT_TIMEOUT))).isInstanceOf(EraseResult.Erased.class);
+    assertThat(await(node().erase(domain, KEY, AWAIT_TIMEOUT)))
+        .isInstanceOf(EraseResult.Erased.class);
     awaitValues(domain);
   }
 
@@ -104,7 +110,8 @@ final class SplitRemovalTest {
           .alias(domain.toString())
           .untilAsserted(
               () -> {
-                var result = await(client.get(domain, KEY, GetOptions.within(Duration.ofSeconds(3))));
+                var result =
+                    await(client.get(domain, KEY, GetOptions.within(Duration.ofSeconds(3))));
                 assertThat(result).isInstanceOf(ValuesResult.Found.class);
                 assertThat(((ValuesResult.Found<Value>) result).values())
                     .extracting(value -> text(client, value))
@@ -121,7 +128,9 @@ final class SplitRemovalTest {
   }
 
   private void awaitHealthy() {
-    eventually().until(() -> await(node().health(AWAIT_TIMEOUT)), it -> it.state() == ClusterHealth.State.OK);
+    eventually()
+        .until(
+            () -> await(node().health(AWAIT_TIMEOUT)), it -> it.state() == ClusterHealth.State.OK);
   }
 
   @Test
@@ -136,7 +145,9 @@ final class SplitRemovalTest {
     }
     for (DomainName domain : List.of(LOCKED, SEALED, HELD_ALONE)) {
       for (int i = 0; i < 3; i++) {
-        await(node().put(domain, bytes("filler"), new byte[400_000], PutOptions.within(AWAIT_TIMEOUT)));
+        await(
+            node()
+                .put(domain, bytes("filler"), new byte[400_000], PutOptions.within(AWAIT_TIMEOUT)));
       }
     }
     awaitHealthy();

@@ -1,11 +1,20 @@
 package dev.ringo.client.internal;
 
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static dev.ringo.client.internal.LocalCluster.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import akka.actor.typed.ActorSystem;
 import dev.ringo.client.CreateOptions;
+import dev.ringo.client.CreateTableResult;
+import dev.ringo.client.FetchResult;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult;
 import dev.ringo.client.Table;
 import dev.ringo.client.TableOptions;
+import dev.ringo.client.WriteResult;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
@@ -36,15 +45,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
-import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
-import static dev.ringo.client.internal.LocalCluster.await;
-import static dev.ringo.client.internal.LocalCluster.bytes;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.ringo.client.FetchResult;
-import dev.ringo.client.PutResult;
-import dev.ringo.client.WriteResult;
-import dev.ringo.client.CreateTableResult;
 
 /** A domain and a table on three disks, which lose data. Each test has its own cluster. */
 @Tag("system")
@@ -88,7 +88,8 @@ final class StorageFaultsTest {
     Path old = acknowledgeOnTwoNodesAndStop();
     for (DomainName name : List.of(DOMAIN, TABLE)) {
       Path data = dataOf(nodes.get(0).path(), name);
-      Files.write(data, Arrays.copyOf(Files.readAllBytes(data), (int) Files.size(dataOf(old, name))));
+      Files.write(
+          data, Arrays.copyOf(Files.readAllBytes(data), (int) Files.size(dataOf(old, name))));
     }
     // A busy node has overwritten these records.
     Files.delete(nodes.get(0).path().resolve("commit-0"));
@@ -97,7 +98,8 @@ final class StorageFaultsTest {
     start(2);
 
     GetOptions briefly = GetOptions.within(Duration.ofSeconds(2));
-    assertThat(await(table.withGets(briefly).fetch(bytes("k6")))).isInstanceOf(FetchResult.NotFetched.class);
+    assertThat(await(table.withGets(briefly).fetch(bytes("k6"))))
+        .isInstanceOf(FetchResult.NotFetched.class);
     assertThat(replica(0, DOMAIN)).isEmpty();
     start(1);
 
@@ -128,7 +130,8 @@ final class StorageFaultsTest {
     assertThat(await(table.delete(bytes("k1")))).isInstanceOf(WriteResult.Written.class);
     for (int node = 1; node < 3; node++) {
       while (replica(node, TABLE).orElseThrow().table().horizon() == 0) {
-        assertThat(await(table.put(bytes("k2"), new byte[2_000]))).isInstanceOf(WriteResult.Written.class);
+        assertThat(await(table.put(bytes("k2"), new byte[2_000])))
+            .isInstanceOf(WriteResult.Written.class);
       }
     }
     cluster.crash(1, 2);
@@ -150,7 +153,9 @@ final class StorageFaultsTest {
     ClusterView.get(system(0)).leave();
 
     Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> replica(0, DOMAIN).isEmpty());
-    assertThat(textOf(dataOf(nodes.get(1).path(), DOMAIN)) + textOf(dataOf(nodes.get(2).path(), DOMAIN)))
+    assertThat(
+            textOf(dataOf(nodes.get(1).path(), DOMAIN))
+                + textOf(dataOf(nodes.get(2).path(), DOMAIN)))
         .contains("value 1");
   }
 

@@ -1,19 +1,11 @@
 package dev.ringo.client.internal;
 
-import akka.actor.testkit.typed.javadsl.TestProbe;
-import dev.ringo.entity.Owners;
-import dev.ringo.entity.PutBatch;
-import dev.ringo.entity.PutReply;
-import dev.ringo.format.EntryId;
-import dev.ringo.format.Frame;
-import dev.ringo.replication.Appender.Origin;
-import dev.ringo.replication.PutStatus;
-import java.time.Instant;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.DispatcherSelector;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult.Created;
@@ -22,16 +14,24 @@ import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.entity.Owners;
+import dev.ringo.entity.PutBatch;
+import dev.ringo.entity.PutReply;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
 import dev.ringo.monitoring.ClusterHealth.State;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
+import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.LogPosition;
+import dev.ringo.replication.PutStatus;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -63,12 +63,7 @@ final class TwoReturnedTest {
   @TempDir private Path root;
 
   private final LocalCluster cluster =
-      LocalCluster.start(
-          0,
-          1,
-          Map.of(
-              "ringo.ring.rebalance-delay",
-              "1 s"));
+      LocalCluster.start(0, 1, Map.of("ringo.ring.rebalance-delay", "1 s"));
 
   private void put(String key) throws Exception {
     PutOptions options = PutOptions.within(AWAIT_TIMEOUT);

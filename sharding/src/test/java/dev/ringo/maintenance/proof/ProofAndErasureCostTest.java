@@ -1,15 +1,10 @@
 package dev.ringo.maintenance.proof;
 
-import dev.ringo.format.EntryId;
-import dev.ringo.format.EntryScan;
-import dev.ringo.proof.ChunkRoot;
-import java.time.Instant;
-import dev.ringo.format.Arrival;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.EraseResult.Erased;
@@ -18,8 +13,12 @@ import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.internal.LocalCluster;
+import dev.ringo.format.Arrival;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.EntryScan;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.journal.FileJournal;
+import dev.ringo.proof.ChunkRoot;
 import dev.ringo.proof.GrowthProof;
 import dev.ringo.proof.ValuesProof;
 import dev.ringo.replica.ErasedKeys;
@@ -38,6 +37,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -139,7 +139,8 @@ final class ProofAndErasureCostTest {
               assertThat(proofs.searchedChunks() - before).isEqualTo(2);
             });
 
-    ValuesProof proof = await(proofs.ofKey(domain(size), bytes(key), AWAIT_TIMEOUT)).proofs().get(0);
+    ValuesProof proof =
+        await(proofs.ofKey(domain(size), bytes(key), AWAIT_TIMEOUT)).proofs().get(0);
     ByteArrayInputStream value = new ByteArrayInputStream(bytes("value of " + key));
     assertThat(proof.values().get(0).check(value, proof.signed().state().log())).isPresent();
   }
@@ -201,7 +202,9 @@ final class ProofAndErasureCostTest {
           await(Proofs.get(cluster.system(1)).ofKey(domain, key, AWAIT_TIMEOUT)).proofs().get(0);
       ChunkRoot log = proof.signed().state().log();
       Arrival arrival =
-          proof.values().get(0)
+          proof
+              .values()
+              .get(0)
               .check(new ByteArrayInputStream(new byte[length]), log)
               .flatMap(EntryScan::arrival)
               .orElseThrow();

@@ -1,6 +1,5 @@
 package dev.ringo.rpc.serialization;
 
-import dev.ringo.replication.ReplicaLog;
 import dev.ringo.entity.PutReply;
 import dev.ringo.entity.TableWritten;
 import dev.ringo.format.IdempotencyKey;
@@ -23,6 +22,7 @@ import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.Protocol;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ReplicaLog;
 import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.RingPosition;
 import dev.ringo.storage.log.ReplicaSnapshot;
@@ -44,7 +44,11 @@ final class ComponentOrder {
   private static final Map<Class<?>, List<Function<Object, ?>>> ACCESSORS = new LinkedHashMap<>();
 
   static {
-    pin(ReplicaLog.Appended.class, ReplicaLog.Appended::keep, ReplicaLog.Appended::batches, ReplicaLog.Appended::committed);
+    pin(
+        ReplicaLog.Appended.class,
+        ReplicaLog.Appended::keep,
+        ReplicaLog.Appended::batches,
+        ReplicaLog.Appended::committed);
     pin(ChunkEnd.class, ChunkEnd::seal, ChunkEnd::next);
     pin(
         ChunkInfo.class,

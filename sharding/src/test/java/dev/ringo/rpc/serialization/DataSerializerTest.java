@@ -274,7 +274,8 @@ final class DataSerializerTest {
         new ReplicaHost.DropReplica(replica, chunk, epoch),
         new ReplicaHost.QuarantineReplica(
             chunk,
-            Optional.of(new ReplicaHost.QuarantineReplica.Conflict(replica, partition, epoch, true))),
+            Optional.of(
+                new ReplicaHost.QuarantineReplica.Conflict(replica, partition, epoch, true))),
         new ChunkOwner.Reconcile(chunk, replica, epoch, log, log.lastPosition(), true),
         new ReplicaHost.ListReplicas(Optional.empty(), Optional.of(chunk), ref()),
         new ReplicaList(

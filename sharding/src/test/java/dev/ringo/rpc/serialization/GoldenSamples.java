@@ -206,7 +206,12 @@ final class GoldenSamples {
     addEach(
         samples,
         "put",
-        List.of(Appender.Origin.WRITER, Appender.Origin.REPLICA, Appender.Origin.NEW, Appender.Origin.WRITER_WITH_UNUSED_KEYS, Appender.Origin.NEW_WITH_UNUSED_KEYS),
+        List.of(
+            Appender.Origin.WRITER,
+            Appender.Origin.REPLICA,
+            Appender.Origin.NEW,
+            Appender.Origin.WRITER_WITH_UNUSED_KEYS,
+            Appender.Origin.NEW_WITH_UNUSED_KEYS),
         origin -> new PutBatch(3, CHUNK, true, origin, FRAME, ref.narrow()));
     PutStatus[] statuses = {
       PutStatus.STORED,

@@ -199,7 +199,8 @@ public final class GatewayClient {
   private Optional<List<String>> tryToGet(String key, String parameters) {
     try (GatewayResponse response =
         send(request("GET", "/" + encode(key), parameters), ATTEMPT_TIMEOUT)) {
-      boolean isComplete = response.status() == 200 && response.header("Ringo-Incomplete").isEmpty();
+      boolean isComplete =
+          response.status() == 200 && response.header("Ringo-Incomplete").isEmpty();
       return isComplete ? decodeValues(response.readAllBytes()) : Optional.empty();
     } catch (IOException e) {
       return Optional.empty();

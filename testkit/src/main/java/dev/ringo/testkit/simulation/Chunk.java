@@ -102,7 +102,9 @@ final class Chunk {
    */
   void checkHeld() {
     Violation.unless(
-        !isCreated() || ledger.mayFork() || stored(node -> true).anyMatch(replica -> ledger.isIn(replica.log().log())),
+        !isCreated()
+            || ledger.mayFork()
+            || stored(node -> true).anyMatch(replica -> ledger.isIn(replica.log().log())),
         "what is committed is on some replica");
   }
 

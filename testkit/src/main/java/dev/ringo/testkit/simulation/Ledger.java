@@ -220,7 +220,12 @@ final class Ledger {
 
   /** Checks the end at which a replica closes. From then on, the replica answers reads alone. */
   void closed(SimulatedReplica replica, ChunkEnd at) {
-    Violation.unless(isForkedAfterSeal ? end.seal() == at.seal() : end.equals(at), "a replica closes at the committed end", replica, end, at);
+    Violation.unless(
+        isForkedAfterSeal ? end.seal() == at.seal() : end.equals(at),
+        "a replica closes at the committed end",
+        replica,
+        end,
+        at);
   }
 
   void acknowledged(EntryId id, long index) {

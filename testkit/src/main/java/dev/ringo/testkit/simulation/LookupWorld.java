@@ -1,18 +1,18 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.lookup.ValuePage;
-import java.util.HashMap;
-import java.util.Map;
 import dev.ringo.lookup.Candidates;
 import dev.ringo.lookup.CoverageCache;
 import dev.ringo.lookup.IndexScan;
 import dev.ringo.lookup.NodeHits;
+import dev.ringo.lookup.ValuePage;
 import dev.ringo.lookup.ValueSearch;
 import dev.ringo.lookup.ValueSearch.Mode;
 import dev.ringo.ring.NodeId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -20,8 +20,9 @@ import java.util.stream.Stream;
 
 /**
  * A simulated domain of tiny chunks, whose clients get keys through the nodes' indexes. Meanwhile
- * chunks are sealed, moved, expired, damaged, repaired, left unresolved, recovered by force and merged; keys are
- * erased; indexes lag, break and are killed in mid-write; and nodes and messages fail.
+ * chunks are sealed, moved, expired, damaged, repaired, left unresolved, recovered by force and
+ * merged; keys are erased; indexes lag, break and are killed in mid-write; and nodes and messages
+ * fail.
  *
  * <p>{@link SimulatedGet} checks each answer. At the end all faults are healed, and gets have to
  * succeed without reading any sealed chunk directly.

@@ -1,11 +1,11 @@
 package dev.ringo.testkit.simulation;
 
-import java.util.List;
 import dev.ringo.replica.memory.Promises;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog;
 import dev.ringo.ring.NodeId;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 

@@ -14,6 +14,7 @@ import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
 import dev.ringo.storage.log.TableLog;
 import java.util.Optional;
+
 /** A node of a {@link RecoveryWorld}, with at most one replica of the table. */
 final class RecoveryNode {
 

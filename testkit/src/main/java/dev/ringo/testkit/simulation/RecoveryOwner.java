@@ -31,6 +31,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+
 /** An owner in a {@link RecoveryWorld}. While it serves, it keeps writing new keys. */
 final class RecoveryOwner extends Replicators implements Takeover.Nodes {
 
@@ -107,7 +108,10 @@ final class RecoveryOwner extends Replicators implements Takeover.Nodes {
   private void toReplica(ReplicaId replica, Object message, Consumer<RecoveryNode> handler) {
     RecoveryNode to = world.node(replica.node());
     world.send(
-        node, to, message, () -> Optional.of(to).filter(it -> it.holds(replica)).ifPresent(handler));
+        node,
+        to,
+        message,
+        () -> Optional.of(to).filter(it -> it.holds(replica)).ifPresent(handler));
   }
 
   @Override

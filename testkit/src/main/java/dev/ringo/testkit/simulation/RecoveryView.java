@@ -6,6 +6,7 @@ import dev.ringo.ring.NodeId;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+
 /** The cluster of a {@link RecoveryWorld}, as one node sees it. Absent nodes look dead. */
 record RecoveryView(RecoveryWorld world, RecoveryNode self) implements ReplicaReconciler.Nodes {
 
@@ -51,7 +52,7 @@ record RecoveryView(RecoveryWorld world, RecoveryNode self) implements ReplicaRe
 
   @Override
   public int absentNodes() {
-    return (int) 
+    return (int)
         world.nodes.stream()
             .filter(node -> node.side != self.side && node.log.exists() && !node.wasForgotten)
             .count();

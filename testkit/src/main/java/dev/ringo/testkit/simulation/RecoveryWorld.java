@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+
 /**
  * A table's partition that loses most of its replicas, while messages are lost and owners restart.
  *
@@ -76,7 +77,8 @@ final class RecoveryWorld {
       new RecoveryWorld(seed, trace).run();
       return Optional.empty();
     } catch (RuntimeException e) {
-      return Optional.of(e instanceof Violation ? e.getMessage() : e + " at " + e.getStackTrace()[0]);
+      return Optional.of(
+          e instanceof Violation ? e.getMessage() : e + " at " + e.getStackTrace()[0]);
     }
   }
 
@@ -198,7 +200,10 @@ final class RecoveryWorld {
   void send(RecoveryNode from, RecoveryNode to, Object message, Runnable deliver) {
     if (from.side == to.side) {
       network.send(
-          from.index, to.index, () -> "n" + from.index + " to n" + to.index + ": " + message, deliver);
+          from.index,
+          to.index,
+          () -> "n" + from.index + " to n" + to.index + ": " + message,
+          deliver);
     }
   }
 }

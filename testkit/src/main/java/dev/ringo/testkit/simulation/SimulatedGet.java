@@ -1,6 +1,5 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.lookup.UnresolvedTails;
 import dev.ringo.lookup.ChunkHits;
 import dev.ringo.lookup.ChunkRange;
 import dev.ringo.lookup.ChunkSet;
@@ -8,6 +7,7 @@ import dev.ringo.lookup.Coverage;
 import dev.ringo.lookup.CoverageCache;
 import dev.ringo.lookup.LookupRound;
 import dev.ringo.lookup.NodeHits;
+import dev.ringo.lookup.UnresolvedTails;
 import dev.ringo.lookup.ValueMerge;
 import dev.ringo.lookup.ValuePage;
 import dev.ringo.lookup.ValueSearch;

@@ -1,8 +1,8 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.replication.CommittedPrefix;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChildProtocol.ChildId;
+import dev.ringo.replication.CommittedPrefix;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.LogPosition;
@@ -190,7 +190,9 @@ final class SimulatedOwner extends Replicators {
     chunk.isClaimed = true;
     if (isCreation) {
       Violation.unless(
-          !chunk.isSuccessor() || chunk.previous().ledger.isSealed() || chunk.previous().wasSuspended,
+          !chunk.isSuccessor()
+              || chunk.previous().ledger.isSealed()
+              || chunk.previous().wasSuspended,
           "a chunk is created only after the one before it is sealed or suspended");
       world.counters.count(Counter.CREATIONS);
     }

@@ -85,7 +85,9 @@ final class SimulatedPlacement implements ReplicaReconciler.Nodes {
 
   @Override
   public int absentNodes() {
-    return world.hasLongPartitions ? (int) world.nodes.stream().filter(Node::isExpelled).count() : 0;
+    return world.hasLongPartitions
+        ? (int) world.nodes.stream().filter(Node::isExpelled).count()
+        : 0;
   }
 
   @Override

@@ -1,7 +1,6 @@
 package dev.ringo.testkit.simulation;
 
 import dev.ringo.format.EntryId;
-import dev.ringo.replication.EpochRuns;
 import dev.ringo.format.file.HighWaterMark;
 import dev.ringo.replica.ReplicaState;
 import dev.ringo.replica.StorageLimit;
@@ -9,6 +8,7 @@ import dev.ringo.replica.memory.Promises.Reserved;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChildProtocol;
 import dev.ringo.replication.Epoch;
+import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.IncomingLog;
 import dev.ringo.replication.Protocol;
 import dev.ringo.replication.Protocol.Append;

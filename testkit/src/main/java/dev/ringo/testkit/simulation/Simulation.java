@@ -71,7 +71,8 @@ public final class Simulation {
         : new Simulation(seed, rules, UnaryOperator.identity(), trace).run();
   }
 
-  static SimulationReport runStorageFault(StorageFaults.Kind kind, long seed, Rules rules, Trace trace) {
+  static SimulationReport runStorageFault(
+      StorageFaults.Kind kind, long seed, Rules rules, Trace trace) {
     Simulation simulation = new Simulation(seed, rules, StorageFaults::scenarioOf, trace);
     simulation.world.storageFault = Optional.of(kind);
     return simulation.run();

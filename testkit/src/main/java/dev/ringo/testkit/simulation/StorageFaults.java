@@ -5,6 +5,7 @@ import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.NodeId;
 import java.util.List;
 import java.util.Set;
+
 /**
  * Makes a node lose acknowledged writes while one replica lags and an intact one is down. This is
  * the scenario in which Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage"
@@ -89,11 +90,13 @@ final class StorageFaults {
     lagging = world.node(holders.get(2));
     copiedEvents = faulty.replicaOf(chunk).events();
     copiedPromises = faulty.promises().facts();
-    within(100, () -> {
-      crash(lagging);
-      within(600, () -> world.stopOwnersOn(world.pick(world.nodes)));
-      within(1_000, this::loseWrites);
-    });
+    within(
+        100,
+        () -> {
+          crash(lagging);
+          within(600, () -> world.stopOwnersOn(world.pick(world.nodes)));
+          within(1_000, this::loseWrites);
+        });
   }
 
   private void loseWrites() {
@@ -108,7 +111,8 @@ final class StorageFaults {
       replica.rollBack(copiedEvents, false);
     } else {
       world.counters.count(Counter.ROLLED_BACK_FILES);
-      int kept = kind == Kind.OLDER_FILE ? copiedEvents : world.random.nextInt(replica.events() + 1);
+      int kept =
+          kind == Kind.OLDER_FILE ? copiedEvents : world.random.nextInt(replica.events() + 1);
       replica.rollBack(kept, world.rules.keepsHighWaterMarks());
     }
     within(200, faulty::restart);
@@ -116,11 +120,13 @@ final class StorageFaults {
     within(1_500, intact::restart);
     within(1_500, () -> world.stopOwnersOn(world.pick(world.nodes)));
     within(3_000, chunk::rebalance);
-    within(3_000, () -> {
-      Node node = world.pick(world.nodes);
-      crash(node);
-      within(300, node::restart);
-    });
+    within(
+        3_000,
+        () -> {
+          Node node = world.pick(world.nodes);
+          crash(node);
+          within(300, node::restart);
+        });
     if (replica.isUnreadable()) {
       quarantineOnceTheOthersAnswer();
     }

@@ -1,12 +1,12 @@
 package dev.ringo.testkit.simulation;
 
-import java.util.Optional;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.NodeId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -27,7 +27,9 @@ final class World {
   final List<Chunk> chunks = new ArrayList<>();
   private boolean healed;
 
-  /** Whether the faults are {@link LongPartitions}. In other worlds, expelled nodes are forgotten. */
+  /**
+   * Whether the faults are {@link LongPartitions}. In other worlds, expelled nodes are forgotten.
+   */
   boolean hasLongPartitions;
 
   /** The fault in a world of {@link StorageFaults}; empty in other worlds. */

@@ -1,27 +1,21 @@
 package dev.ringo.testkit.process;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.jr.ob.JSON;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
-import dev.ringo.testkit.history.DomainChecker;
-import dev.ringo.testkit.history.DomainHistory;
-import java.util.EnumSet;
-import java.util.Map;
-import java.util.UUID;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.io.TempDir;
 import dev.ringo.testkit.harness.GatewayClient;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.ringo.testkit.harness.NodeSpec;
 import dev.ringo.testkit.harness.ProcessHarness;
 import dev.ringo.testkit.harness.ProcessNode;
+import dev.ringo.testkit.history.DomainChecker;
+import dev.ringo.testkit.history.DomainHistory;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -33,21 +27,27 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Five nodes whose network is partitioned in different ways, one after the other, while
- * values are put through each node. After each partition, they become one cluster again by
- * themselves. In the end, every gateway returns each acknowledged value once.
+ * Five nodes whose network is partitioned in different ways, one after the other, while values are
+ * put through each node. After each partition, they become one cluster again by themselves. In the
+ * end, every gateway returns each acknowledged value once.
  *
  * <p>The system property {@code ringo.test.partition-seconds} sets the duration of the partitions.
  */
@@ -195,7 +195,8 @@ final class NetworkPartitionIT {
           load.add(clients.submit(() -> putAndGet(clientOf(node, domain, history, BRIEF))));
         }
         // Retries each put through all nodes until it is stored.
-        load.add(clients.submit(() -> putAndGet(GatewayClient.of(harness, domain, history, LIMIT))));
+        load.add(
+            clients.submit(() -> putAndGet(GatewayClient.of(harness, domain, history, LIMIT))));
       }
       harness.awaitHealthy();
       Awaitility.await("load").atMost(LIMIT).until(() -> history.size() > 100);

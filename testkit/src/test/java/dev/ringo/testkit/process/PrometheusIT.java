@@ -63,7 +63,8 @@ final class PrometheusIT {
         ProcessNode killed = nodes.get(2);
         killed.kill();
         EVENTUALLY.untilAsserted(
-            () -> assertThat(firing()).contains(NODE_MISSING, "RingoNodeDown", "RingoBackupTooOld"));
+            () ->
+                assertThat(firing()).contains(NODE_MISSING, "RingoNodeDown", "RingoBackupTooOld"));
 
         cluster.start(spec.withId(killed.id()));
         EVENTUALLY.untilAsserted(() -> assertThat(firing()).doesNotContain(NODE_MISSING));

@@ -1,5 +1,7 @@
 package dev.ringo.testkit.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.Ownership;
@@ -9,7 +11,6 @@ import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** The order of a domain's entries while its newest chunk has no majority. */
 final class LongPartitionsTest {

@@ -1,8 +1,5 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.lookup.ValuePage;
-import dev.ringo.lookup.ValueSearch.Mode;
-import java.util.function.BiPredicate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.lookup.ChunkAssignment;
@@ -12,11 +9,14 @@ import dev.ringo.lookup.Coverage;
 import dev.ringo.lookup.CoverageCache;
 import dev.ringo.lookup.IndexScan;
 import dev.ringo.lookup.NodeHits;
+import dev.ringo.lookup.ValuePage;
 import dev.ringo.lookup.ValueSearch;
+import dev.ringo.lookup.ValueSearch.Mode;
 import dev.ringo.ring.NodeId;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

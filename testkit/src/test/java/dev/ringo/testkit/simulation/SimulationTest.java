@@ -148,7 +148,8 @@ class SimulationTest {
             .findFirst()
             .orElseThrow();
 
-    assertThat(Simulation.runStorageFault(kind, broken, Rules.PRODUCTION, Trace.off()).failure()).isEmpty();
+    assertThat(Simulation.runStorageFault(kind, broken, Rules.PRODUCTION, Trace.off()).failure())
+        .isEmpty();
   }
 
   @Test

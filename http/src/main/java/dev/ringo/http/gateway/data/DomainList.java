@@ -45,7 +45,9 @@ record DomainList(
     return StreamedReply.chunked(
         MediaTypes.TEXT_PLAIN.toContentTypeWithMissingCharset(),
         Page.from(
-            () -> confirm().thenCompose(end -> page(only.flatMap(DomainName::previousInOrder), 0, end))));
+            () ->
+                confirm()
+                    .thenCompose(end -> page(only.flatMap(DomainName::previousInOrder), 0, end))));
   }
 
   /** Updates the catalog if that was requested, and returns further fields of the last line. */
@@ -69,7 +71,8 @@ record DomainList(
     return only.map(domain.domain().baseName()::equals).orElse(true);
   }
 
-  private CompletionStage<Page> page(Optional<DomainName> after, long listed, Map<String, Object> end) {
+  private CompletionStage<Page> page(
+      Optional<DomainName> after, long listed, Map<String, Object> end) {
     return client
         .domains(after, only.isPresent() ? 1 : PAGE, timeout)
         .thenApply(domains -> domains.stream().filter(this::isSelected).toList())
@@ -115,7 +118,8 @@ record DomainList(
     }
     Optional<DomainName> last = Optional.of(domains.get(domains.size() - 1).domain());
     return new Page(
-        StreamedReply.pieces(lines.result()), Optional.of(() -> page(last, listed + shown.size(), trailer)));
+        StreamedReply.pieces(lines.result()),
+        Optional.of(() -> page(last, listed + shown.size(), trailer)));
   }
 
   private boolean isShown(CatalogEntry domain) {

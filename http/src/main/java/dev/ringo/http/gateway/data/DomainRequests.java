@@ -80,7 +80,13 @@ public final class DomainRequests {
               .filter(Catalog::isStoredLocally);
       DomainList list =
           new DomainList(
-              client, call.caller(), only, withSizes, withEnds, confirmed, call.timeout(Timeouts::monitoring));
+              client,
+              call.caller(),
+              only,
+              withSizes,
+              withEnds,
+              confirmed,
+              call.timeout(Timeouts::monitoring));
       return () -> CompletableFuture.completedFuture(list.reply());
     }
     String[] parts = call.partsAfter(Call.DOMAINS + "/");

@@ -36,7 +36,8 @@ public record ErasureRequests(RingoClient client) {
     }
     Erased erased = (Erased) result;
     ErasureReport report = erased.report();
-    Map<String, Object> fields = Replies.object("values", erased.values(), "values_exact", erased.isCountExact());
+    Map<String, Object> fields =
+        Replies.object("values", erased.values(), "values_exact", erased.isCountExact());
     fields.putAll(fields(report));
     boolean isComplete = report.working().isEmpty() && report.unreachable().isEmpty();
     return Replies.json(isComplete ? StatusCodes.OK : StatusCodes.ACCEPTED, fields);

@@ -210,7 +210,9 @@ final class Gets {
     }
     return StreamedReply.chunked(
         Replies.BYTES,
-        page(first, first.incomplete().isPresent()).withFollowingPages().takeWhile(piece -> !isUnreadable(piece), true));
+        page(first, first.incomplete().isPresent())
+            .withFollowingPages()
+            .takeWhile(piece -> !isUnreadable(piece), true));
   }
 
   /** Whether a piece is the error sentinel itself, rather than a value with the same bytes. */
@@ -229,8 +231,7 @@ final class Gets {
     boolean endsWithError = page.more().isEmpty() && page.incomplete().isPresent() && !hasCaveat;
     ByteString end = endsWithError ? UNREADABLE : ByteString.emptyByteString();
     return new Page(
-        replies.holdDuring(
-            writer.write(frames(page), end), bytesOf(page.values())),
+        replies.holdDuring(writer.write(frames(page), end), bytesOf(page.values())),
         page.more().map(more -> () -> next(more).thenApply(next -> page(next, hasCaveat))));
   }
 
@@ -295,7 +296,8 @@ final class Gets {
     long sent = before + page.values().size();
     return new Page(
         json.write(
-            lineItems(page), page.more().isPresent() ? ByteString.emptyByteString() : end(page, sent)),
+            lineItems(page),
+            page.more().isPresent() ? ByteString.emptyByteString() : end(page, sent)),
         page.more().map(more -> () -> next(more).thenApply(next -> lines(next, sent))));
   }
 

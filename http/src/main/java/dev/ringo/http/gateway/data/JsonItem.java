@@ -1,17 +1,17 @@
 package dev.ringo.http.gateway.data;
 
-import com.fasterxml.jackson.jr.ob.JSON;
-import java.util.Arrays;
-import java.util.Base64;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.jr.ob.JSON;
 import dev.ringo.client.Codec;
 import dev.ringo.client.CodecException;
 import dev.ringo.http.exchange.PercentEncoding;
 import java.io.IOException;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +29,6 @@ public record JsonItem(byte[] key, byte[] value, Optional<String> idempotencyKey
           .streamReadConstraints(
               StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
           .build();
-
 
   private static final Set<String> FIELDS =
       Set.of("key", "path", "value", "text", "idempotency_key");

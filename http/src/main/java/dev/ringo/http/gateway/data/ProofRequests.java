@@ -1,7 +1,5 @@
 package dev.ringo.http.gateway.data;
 
-import java.util.ArrayList;
-import java.util.Map;
 import akka.actor.typed.ActorSystem;
 import akka.http.javadsl.model.HttpResponse;
 import akka.util.ByteString;
@@ -18,7 +16,9 @@ import dev.ringo.http.exchange.Timeouts;
 import dev.ringo.maintenance.proof.Proofs;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 

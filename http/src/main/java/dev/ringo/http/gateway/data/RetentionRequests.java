@@ -1,6 +1,5 @@
 package dev.ringo.http.gateway.data;
 
-import java.util.stream.Stream;
 import akka.http.javadsl.model.HttpResponse;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -31,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Handles requests that read and change the retention policy of a domain. */
 public record RetentionRequests(RingoClient client) {

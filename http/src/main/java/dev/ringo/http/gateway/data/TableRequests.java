@@ -1,6 +1,5 @@
 package dev.ringo.http.gateway.data;
 
-import java.util.List;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
@@ -34,6 +33,7 @@ import dev.ringo.http.exchange.Uploads;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;

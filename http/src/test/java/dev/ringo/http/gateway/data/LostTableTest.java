@@ -52,7 +52,7 @@ final class LostTableTest {
             Outage.NONE,
             IndexProgress.NONE,
             RebuildProgress.NONE,
-        Optional.empty());
+            Optional.empty());
     NodeName node = NodeName.parse("ringo-0000000000000000000000000000000a@one");
     return ClusterHealth.of(
         List.of(new ClusterHealth.MemberReport(node, true, false, true, Optional.of(health))),

@@ -1,16 +1,16 @@
 package dev.ringo.node.bulk.parquet;
 
 import com.fasterxml.jackson.core.JsonToken;
-import dev.ringo.client.CodecException;
-import java.util.Optional;
 import dev.ringo.client.Codec;
+import dev.ringo.client.CodecException;
+import dev.ringo.node.cli.CommandFailure;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
-import dev.ringo.node.cli.CommandFailure;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 

@@ -4,15 +4,15 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.jr.ob.JSON;
+import dev.ringo.client.Codec;
 import dev.ringo.client.CodecException;
 import java.io.IOException;
+import java.nio.CharBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import dev.ringo.client.Codec;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import java.nio.CharBuffer;
 
 /**
  * A JSON value that keeps its original text, so that parsing rounds no number.

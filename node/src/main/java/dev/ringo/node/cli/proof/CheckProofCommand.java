@@ -1,8 +1,7 @@
 package dev.ringo.node.cli.proof;
 
-import dev.ringo.format.EntryScan;
-import java.util.Map;
 import dev.ringo.format.Arrival;
+import dev.ringo.format.EntryScan;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.cli.Json;
@@ -26,6 +25,7 @@ import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

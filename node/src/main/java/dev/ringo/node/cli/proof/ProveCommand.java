@@ -1,15 +1,15 @@
 package dev.ringo.node.cli.proof;
 
-import java.io.BufferedReader;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.cli.StandardOutput;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.proof.ChunkRoot;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -52,7 +52,8 @@ public final class ProveCommand implements Callable<Integer> {
       path = Paths.proof(domain) + "?chunk=" + log.chunk() + "&entries=" + log.entries();
     }
     try (BufferedReader proof =
-            new BufferedReader(new InputStreamReader(gateway.get(path).body(), StandardCharsets.UTF_8));
+            new BufferedReader(
+                new InputStreamReader(gateway.get(path).body(), StandardCharsets.UTF_8));
         OutputStream out = StandardOutput.open()) {
       for (String line = proof.readLine(); line != null; line = proof.readLine()) {
         out.write((line + "\n").getBytes(StandardCharsets.UTF_8));

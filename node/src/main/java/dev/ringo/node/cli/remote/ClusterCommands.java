@@ -63,7 +63,8 @@ public final class ClusterCommands {
         ProgressLines.index(index).ifPresent(System.out::println);
       }
       if (health.get("certificate") instanceof Map<?, ?> first) {
-        System.out.println("certificate: valid until " + first.get("expires") + " on " + first.get("node"));
+        System.out.println(
+            "certificate: valid until " + first.get("expires") + " on " + first.get("node"));
       }
       if (health.get("backup") instanceof Map<?, ?> backup) {
         System.out.println(ProgressLines.backup(backup));

@@ -52,7 +52,8 @@ final class ProgressLines {
 
   static String backup(Map<?, ?> backup) {
     Duration age = Duration.ofSeconds(Reply.number(backup, "age_seconds"));
-    return "last good backup: %s, %s %s".formatted(backup.get("time"), time(age.abs()), age.isNegative() ? "in the future" : "ago");
+    return "last good backup: %s, %s %s"
+        .formatted(backup.get("time"), time(age.abs()), age.isNegative() ? "in the future" : "ago");
   }
 
   /** Formats a size such as {@code 1.5 GiB}. */

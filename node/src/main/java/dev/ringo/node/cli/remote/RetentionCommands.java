@@ -1,7 +1,7 @@
 package dev.ringo.node.cli.remote;
 
-import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.cli.JsonOption;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -28,19 +28,19 @@ public final class RetentionCommands {
         description = "The oldest values expire when the domain exceeds this size, like 500GB.")
     private String size;
 
-      @Option(
-              names = "--lock",
-              paramLabel = "DATE",
-              description = "Nothing is removed before this date, unless you change it.")
+    @Option(
+        names = "--lock",
+        paramLabel = "DATE",
+        description = "Nothing is removed before this date, unless you change it.")
     private String lock;
 
-      @Option(
-              names = "--compliance",
-              paramLabel = "DATE",
-              description = "Like --lock, but not even an administrator can shorten it.")
+    @Option(
+        names = "--compliance",
+        paramLabel = "DATE",
+        description = "Like --lock, but not even an administrator can shorten it.")
     private String compliance;
 
-      @Option(names = "--hold", paramLabel = "KEY", description = "Puts a key under a legal hold.")
+    @Option(names = "--hold", paramLabel = "KEY", description = "Puts a key under a legal hold.")
     private String hold;
 
     /** Returns the options as query parameters, each preceded by an ampersand. */

@@ -1,9 +1,9 @@
 package dev.ringo.node.cli.remote;
 
-import dev.ringo.node.cli.StandardOutput;
 import dev.ringo.httpclient.ReadException;
 import dev.ringo.httpclient.ValueListDecoder;
 import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.StandardOutput;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -17,8 +17,10 @@ final class Values {
 
   private Values() {}
 
-  /** Copies values in the format {@code <decimal length> ok <bytes>}, each to a line. A key's only
-   * value gets no line feed in a file or pipe. */
+  /**
+   * Copies values in the format {@code <decimal length> ok <bytes>}, each to a line. A key's only
+   * value gets no line feed in a file or pipe.
+   */
   static void copy(BufferedInputStream from, OutputStream out) throws IOException {
     ValueListDecoder values = new ValueListDecoder(from);
     try {

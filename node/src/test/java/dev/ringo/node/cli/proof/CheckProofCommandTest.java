@@ -1,9 +1,9 @@
 package dev.ringo.node.cli.proof;
 
-import dev.ringo.format.Arrival;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ringo.format.Arrival;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;

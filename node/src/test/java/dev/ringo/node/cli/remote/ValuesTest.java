@@ -1,10 +1,10 @@
 package dev.ringo.node.cli.remote;
 
-import java.io.BufferedInputStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ringo.node.cli.CommandFailure;
+import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -16,7 +16,9 @@ final class ValuesTest {
 
   private static String read(String answer) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    Values.copy(new BufferedInputStream(new ByteArrayInputStream(answer.getBytes(StandardCharsets.UTF_8))), out);
+    Values.copy(
+        new BufferedInputStream(new ByteArrayInputStream(answer.getBytes(StandardCharsets.UTF_8))),
+        out);
     return out.toString(StandardCharsets.UTF_8);
   }
 
