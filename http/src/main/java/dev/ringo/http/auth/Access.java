@@ -77,7 +77,9 @@ public record Access(Tokens tokens) {
   public CompletionStage<Operation> admit(Call call, Function<Call, Operation> dispatch) {
     RequiredPermission named = call.route().requiredPermission(call);
     boolean isProbe = call.route() == Route.READY;
-    if ((named.token() || isProbe) && !tokens.isDecided()) {
+    // The decision needs a cluster, which may not form until an operator forgets the lost nodes.
+    boolean cannotWait = call.route().isForRecovery() && tokens.isAloneWithoutTokens();
+    if ((named.token() || isProbe) && !tokens.isDecided() && !cannotWait) {
       Function<Timeouts, Duration> defaultTimeout = call.isGet() ? Timeouts::get : Timeouts::put;
       return tokens
           .awaitDecision(call.timeout(isProbe ? Timeouts::monitoring : defaultTimeout))

@@ -32,6 +32,7 @@ import dev.ringo.client.TableChange.Reset;
 import dev.ringo.client.TableCursor;
 import dev.ringo.client.TableOptions;
 import dev.ringo.client.WriteResult;
+import dev.ringo.cluster.ClusterView;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.http.exchange.Permission;
 import dev.ringo.http.exchange.Route;
@@ -100,6 +101,9 @@ public final class Tokens implements Extension {
   /** Whether the settings turn tokens on, or this node started with a replica of their table. */
   private volatile boolean areEnabledLocally;
 
+  /** Whether this node has listed its replicas, and found none of the tokens' table. */
+  private volatile boolean startedWithoutReplica;
+
   /** Completes when this node has found out whether other nodes have tokens on. */
   private final CompletableFuture<Boolean> decided = new CompletableFuture<>();
 
@@ -134,6 +138,7 @@ public final class Tokens implements Extension {
 
   private void decide(boolean hasReplica) {
     areEnabledLocally = hasReplica;
+    startedWithoutReplica = !hasReplica;
     if (areEnabled()) {
       decided.complete(true);
       return;
@@ -196,6 +201,11 @@ public final class Tokens implements Extension {
    */
   boolean isDecided() {
     return decided.isDone() || areEnabled();
+  }
+
+  /** Whether this node's disk shows no tokens, and it has no cluster to ask. */
+  boolean isAloneWithoutTokens() {
+    return startedWithoutReplica && ClusterView.get(system).isWaitingForMajority();
   }
 
   /** Completes with true when {@link #isDecided} holds, or with false after the timeout. */

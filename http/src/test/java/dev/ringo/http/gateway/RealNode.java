@@ -9,6 +9,7 @@ import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.client.RingoClient;
+import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
 import dev.ringo.embedded.RingoStore;
 import dev.ringo.http.auth.Tokens;
@@ -56,6 +57,14 @@ final class RealNode implements AutoCloseable {
       String overrides,
       Consumer<ActorSystem<?>> beforeStore,
       Consumer<ActorSystem<?>> beforeGateway) {
+    this(overrides, true, beforeStore, beforeGateway);
+  }
+
+  private RealNode(
+      String overrides,
+      boolean joins,
+      Consumer<ActorSystem<?>> beforeStore,
+      Consumer<ActorSystem<?>> beforeGateway) {
     List<String> roles = List.copyOf(Membership.roles(NodeId.random(), "localhost"));
     Config config =
         ConfigFactory.parseString(overrides)
@@ -65,11 +74,13 @@ final class RealNode implements AutoCloseable {
             .withFallback(ConfigFactory.load());
     system = ActorSystem.create(Behaviors.empty(), "ringo", config.resolve());
     Cluster cluster = Cluster.get(system);
-    cluster.manager().tell(Join.create(cluster.selfMember().address()));
+    if (joins) {
+      cluster.manager().tell(Join.create(cluster.selfMember().address()));
+    }
     beforeStore.accept(system);
     RingoStore.start(system);
     RingoClient client = RingoClient.get(system);
-    if (!client.awaitNodes(TIMEOUT).toCompletableFuture().join()) {
+    if (joins && !client.awaitNodes(TIMEOUT).toCompletableFuture().join()) {
       throw new IllegalStateException("the node does not join itself");
     }
     beforeGateway.accept(system);
@@ -85,6 +96,12 @@ final class RealNode implements AutoCloseable {
   /** Starts a node with changed settings, in HOCON. */
   static RealNode with(String overrides) {
     return new RealNode(overrides, system -> {}, system -> {});
+  }
+
+  /** Starts a node that waits for a majority, and never joins a cluster. */
+  static RealNode waiting(String overrides) {
+    return new RealNode(
+        overrides, false, any -> {}, system -> ClusterView.get(system).waitForMajority(List.of()));
   }
 
   RingoClient client() {
