@@ -103,7 +103,8 @@ public abstract class StoredReplicaState {
         log.replicaSet(),
         log.promised(),
         log.log(),
-        log.committed(),
+        // The owner of a suspended chunk sends no commit index to a restarted replica.
+        log.promised().isFinal() ? log.everCommitted() : log.committed(),
         log.ownerCommitIndex(),
         log.end().seal(),
         log.isClosed(),

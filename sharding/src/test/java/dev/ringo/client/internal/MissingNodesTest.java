@@ -6,7 +6,6 @@ import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import akka.actor.ActorRef;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ringo.catalog.Catalog;
@@ -32,14 +31,10 @@ import dev.ringo.client.ValuesResult.Failed;
 import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.MissingNode;
-import dev.ringo.entity.ChunkOwner;
 import dev.ringo.maintenance.proof.Proofs;
-import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
-import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.ReplicaReader;
-import dev.ringo.replication.CommittedPrefix;
 import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -91,24 +86,10 @@ final class MissingNodesTest {
     await(client.create(DOMAIN, options));
     assertThat(await(client.put(DOMAIN, bytes("all"), bytes("v"), PUT.withAck(PutOptions.Ack.ALL))))
         .isInstanceOf(Stored.class);
-    // Only a later ownership shows a restarted replica that the entry is committed.
-    LocalReplicaInventory survivor = LocalReplicaInventory.get(cluster.system(1));
-    long index = survivor.replicaOf(CHUNK).orElseThrow().log().last();
-    Awaitility.await("a put under the next owner")
-        .atMost(AWAIT_TIMEOUT)
-        .until(
-            () -> {
-              for (int node = 1; node <= 3; node++) {
-                cluster
-                    .system(node)
-                    .classicSystem()
-                    .actorSelection("/system/sharding/*/*/" + CHUNK)
-                    .tell(ChunkOwner.Stop.INSTANCE, ActorRef.noSender());
-              }
-              await(client.put(DOMAIN, bytes("next"), bytes("v"), PUT.withAck(PutOptions.Ack.ALL)));
-              PublishedReplica replica = survivor.replicaOf(CHUNK).orElseThrow();
-              return CommittedPrefix.of(replica.replica(), replica.log(), 0).upTo() >= index;
-            });
+    // Tells the replicas that the first entry is committed.
+    assertThat(
+            await(client.put(DOMAIN, bytes("next"), bytes("v"), PUT.withAck(PutOptions.Ack.ALL))))
+        .isInstanceOf(Stored.class);
     cluster.crash(1);
     assertThat(await(client.put(DOMAIN, bytes("two"), bytes("v"), KEYED)))
         .isInstanceOf(Stored.class);
