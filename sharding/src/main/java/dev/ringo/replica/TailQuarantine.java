@@ -42,8 +42,8 @@ public final class TailQuarantine {
 
   private static final Logger LOG = LoggerFactory.getLogger(TailQuarantine.class);
 
-  /** Ends the name of a tail's directory, unless it has to keep its chunk's blobs. */
-  private static final String SUFFIX = "-tail";
+  /** Distinguishes the name of a tail's directory from that of a whole replica. */
+  private static final String MARKER = "tail";
 
   private record Tail(long keep, LogPosition last) {}
 
@@ -96,13 +96,7 @@ public final class TailQuarantine {
       return;
     }
     Path root = FileJournal.directory(system);
-    String suffix = tail.stream().anyMatch(TailQuarantine::hasBlob) ? "" : SUFFIX;
-    String name =
-        FileJournal.QUARANTINE_PREFIX
-            + replica.info().id()
-            + "."
-            + System.currentTimeMillis()
-            + suffix;
+    String name = newName(replica.info(), tail.stream().anyMatch(TailQuarantine::hasBlob));
     Path directory = Files.createDirectory(root.resolve(name));
     try {
       InfoFile.write(directory, Map.of("persistenceId", replica.info().id().directoryName()));
@@ -120,6 +114,13 @@ public final class TailQuarantine {
         tail.get(tail.size() - 1).last(),
         replica.info().domain(),
         name);
+  }
+
+  /** Returns a name for a tail's directory. One that ends in a digit keeps the chunk's blobs. */
+  static String newName(ChunkInfo chunk, boolean hasBlobs) {
+    long now = System.currentTimeMillis();
+    String suffix = hasBlobs ? MARKER + "-" + now : now + "-" + MARKER;
+    return FileJournal.QUARANTINE_PREFIX + chunk.id() + "." + suffix;
   }
 
   /** Returns the readable entries, numbered from 1. Owners limit the size of uncommitted ones. */
@@ -180,7 +181,7 @@ public final class TailQuarantine {
   /** Deletes the tails of chunks that were deleted or have expired. Blocks, and logs failures. */
   public static void deleteRemoved(Path root, Predicate<ChunkInfo> isRemoved) {
     try (DirectoryStream<Path> tails =
-        Files.newDirectoryStream(root, FileJournal.QUARANTINE_PREFIX + "*" + SUFFIX)) {
+        Files.newDirectoryStream(root, FileJournal.QUARANTINE_PREFIX + "*" + MARKER + "*")) {
       for (Path directory : tails) {
         if (ChunkFile.infoOf(directory).filter(isRemoved).isPresent()) {
           delete(directory);

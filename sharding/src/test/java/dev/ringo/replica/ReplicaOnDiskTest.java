@@ -147,6 +147,30 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
   }
 
   @Test
+  void aTailKeepsLargeValuesOnlyUntilItsChunkIsRemoved() throws IOException {
+    append(EPOCH, 0, entry("a", "1"));
+    Path tail = Files.createDirectory(directory.resolve(TailQuarantine.newName(CHUNK, true)));
+    Files.copy(data(), tail.resolve("data"));
+    assertThat(BlobFiles.hasQuarantinedReplica(data().getParent())).isTrue();
+
+    TailQuarantine.deleteRemoved(directory, CHUNK::equals);
+    assertThat(BlobFiles.hasQuarantinedReplica(data().getParent())).isFalse();
+  }
+
+  @Test
+  void aRestartedReplicaOfASuspendedChunkPublishesTheCommitIndexThatItGrants() {
+    append(EPOCH, 0, entry("a", "1"), entry("a", "2"), entry("a", "in doubt"));
+    tellCommitted(EPOCH, 2, 2);
+    restart();
+
+    claim(REPLICA, new Epoch(4, 7));
+    assertThat(published.get(CHUNK.id()).committed()).isZero();
+    claim(REPLICA, new Epoch(1_000_000_001, 7));
+    assertThat(published.get(CHUNK.id()).committed()).isEqualTo(2);
+    assertThat(published.get(CHUNK.id()).canServeWithoutOwner()).isFalse();
+  }
+
+  @Test
   void aCommitThatAnotherReplicaMissedIsRememberedAfterARestart() {
     append(EPOCH, 0, entry("a", "1"), entry("a", "2"));
     tellCommitted(EPOCH, 2, 2);
