@@ -1,5 +1,8 @@
 package dev.ringo.catalog;
 
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Join;
+import dev.ringo.cluster.ClusterView;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -34,6 +37,7 @@ final class CatalogMemoryTest {
   private static final ChunkInfo CHUNK = new ChunkInfo(NAME, 0, 0, false, false, 1);
   private static final Instant END = Instant.parse("2100-01-01T00:00:00Z");
 
+  private final NodeId id = NodeId.random();
   private final NodeMemory memory = new NodeMemory();
 
   @Test
@@ -58,7 +62,7 @@ final class CatalogMemoryTest {
   }
 
   private void inNewSystem(ThrowingConsumer<Catalog> steps) throws Exception {
-    List<String> roles = List.copyOf(Membership.roles(NodeId.random(), "localhost"));
+    List<String> roles = List.copyOf(Membership.roles(id, "localhost"));
     Config config =
         LocalCluster.config(ConfigFactory.parseMap(Map.of("akka.cluster.roles", roles)));
     ActorSystem<Void> system =
@@ -67,6 +71,11 @@ final class CatalogMemoryTest {
             "ringo",
             ActorSystemSetup.create(BootstrapSetup.create(config), memory));
     try {
+      Cluster cluster = Cluster.get(system);
+      cluster.manager().tell(Join.create(cluster.selfMember().address()));
+      Awaitility.await()
+          .atMost(AWAIT_TIMEOUT)
+          .until(ClusterView.get(system)::reachesMajorityOfKnownNodes);
       steps.accept(Catalog.get(system));
     } finally {
       system.terminate();
