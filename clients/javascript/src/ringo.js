@@ -28,7 +28,13 @@ export class Ringo {
 
   async create(domain, { replicas, keep, keepSize, lock, compliance, timeout } = {}) {
     const query = { create: true, replicas, keep, 'keep-size': keepSize, lock, compliance };
-    await this.#acknowledged('POST', data(domain), query, { timeout });
+    const checkPolicy = (reply) => {
+      if ([keep, keepSize, lock, compliance].some(Boolean) && !reply.headers.get('ringo-retention')) {
+        const message = "An older gateway created the domain without its retention policy. Set it with 'ringo retention'.";
+        throw new RingoError('unexpected-reply', message);
+      }
+    };
+    await this.#acknowledged('POST', data(domain), query, { timeout }, checkPolicy);
   }
 
   async delete(domain, { timeout } = {}) {
@@ -257,12 +263,13 @@ export class Ringo {
   }
 
   /** Sends a write and returns the elements after "ok" in its response. */
-  async #acknowledged(method, path, query, options) {
+  async #acknowledged(method, path, query, options, check = () => {}) {
     return this.call(method, path, query, options, async (reply) => {
       const result = await reply.json();
       if (result[0] !== 'ok') {
         throw errorOf(reply.status, reply.headers, JSON.stringify(result));
       }
+      check(reply);
       return result.slice(1);
     });
   }

@@ -116,12 +116,17 @@ class Ringo:
         policy = {"keep": keep, "keep-size": keep_size, "lock": lock, "compliance": compliance}
         deadline = self._transport.deadline(timeout, WRITE_TIMEOUT)
 
+        def check_policy(reply: Reply) -> None:
+            if any(policy.values()) and reply.headers.get("ringo-retention") is None:
+                message = "an older gateway created the domain without its retention policy: call retention() to set it"
+                raise Fault("unexpected-reply", message, reply.status)
+
         def attempt() -> Created:
             target = with_query(
                 domain_path(domain), "create", *flags, replicas=replicas, **policy, timeout=deadline.server_timeout_ms()
             )
             # A pooled connection could be closed with the request in flight, leaving the outcome unknown.
-            owner = self._transport.request_ok("POST", target, deadline, fresh=True)[0]
+            owner = self._transport.request_ok("POST", target, deadline, fresh=True, check=check_policy)[0]
             return Created(owner[0], owner[1])
 
         return self._transport.retry(deadline, attempt)
