@@ -474,7 +474,6 @@
                   <ignored>org.apache.ratis</ignored>
                   <ignored>software.amazon.awssdk</ignored>
                   <ignored>org.apache.spark</ignored>
-                  <ignored>org.scala-lang:scala-library</ignored>
                   <ignored>com.typesafe.akka:akka-testkit_*</ignored>
                   <ignored>junit</ignored>
                   <ignored>org.junit.*</ignored>

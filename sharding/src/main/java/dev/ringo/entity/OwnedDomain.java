@@ -138,7 +138,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
           Catalog.get(chunk.actor().getSystem())
               .publishAndAwait(info, info.minChunkCount())
               .toCompletableFuture();
-      listing.thenAccept(
+      listing.minimalCompletionStage().thenAccept(
           isListed -> {
             if (isListed) {
               self.tell(new ChunkOwner.Callback(() -> {}));

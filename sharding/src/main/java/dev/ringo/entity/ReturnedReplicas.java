@@ -117,7 +117,7 @@ final class ReturnedReplicas implements DivergentLogMerge.Effects {
     if (!review.isDone()) {
       if (isFirst) {
         ActorRef<OwnerMessage> self = chunk.actor().getSelf();
-        review.thenRun(() -> self.tell(report));
+        review.minimalCompletionStage().thenRun(() -> self.tell(report));
       }
       return false;
     }

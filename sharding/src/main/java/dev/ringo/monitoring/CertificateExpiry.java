@@ -16,7 +16,7 @@ public record CertificateExpiry(String node, Instant time, long secondsLeft) {
   public static final Duration WARN_BEFORE = Duration.ofDays(14);
 
   static CertificateExpiry of(NodeName node, Instant time, Instant now) {
-    return new CertificateExpiry(node.toString(), time, Duration.between(now, time).getSeconds());
+    return new CertificateExpiry(node.toString(), time, Duration.between(now, time).toSeconds());
   }
 
   boolean hasPassed() {

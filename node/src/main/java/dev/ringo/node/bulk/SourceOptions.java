@@ -65,8 +65,8 @@ final class SourceOptions {
     if (path.isPresent() && Files.isDirectory(path.get())) {
       if (!encoded && Files.exists(Path.of(path.get() + ".ringo-export"))) {
         System.err.println(
-            "ringo import: the directory is an export: without --encoded, keys keep the %XX and #N"
-                + " of its file names");
+            "ringo import: the directory is an export: without --encoded, keys keep the escapes"
+                + " and #N suffixes of its file names");
       }
       return new DirectorySource(path.get(), encoded);
     }

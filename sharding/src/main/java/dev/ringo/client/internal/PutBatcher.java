@@ -210,7 +210,7 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
       case NO_REPLICA -> onNoReplica(put, key.domain());
       // A suspended chunk cannot tell whether it has the entry, and later puts must not wait.
       case UNAVAILABLE ->
-          put.isUncertain() && reply.chunks() > number + 1
+          (put.isUncertain() && reply.chunks() > number + 1)
               ? refuse(put, IN_UNRESOLVED_TAIL)
               : retryLater();
     };
