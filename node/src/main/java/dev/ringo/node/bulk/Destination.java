@@ -4,13 +4,19 @@ import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.DomainCommands;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
+import java.util.Map;
+import java.util.Optional;
 
 /** The domain or table that an import writes to. */
-record Destination(String name, boolean isTable, String creation, GatewayClient gateway) {
+record Destination(
+    String name, boolean isTable, boolean noindex, String creation, GatewayClient gateway) {
 
   static Destination of(String name, GatewayClient gateway) {
     boolean isTable = TablePuts.isTable(name, gateway);
-    return new Destination(name, isTable, DomainCommands.creationOf(name, gateway), gateway);
+    Optional<Map<?, ?>> listed = DomainCommands.describe(name, gateway);
+    boolean noindex = listed.filter(it -> Boolean.TRUE.equals(it.get("noindex"))).isPresent();
+    String creation = listed.map(DomainCommands::creationIn).orElse("");
+    return new Destination(name, isTable, noindex, creation, gateway);
   }
 
   Puts puts(String importId, Puts.Stored stored) {

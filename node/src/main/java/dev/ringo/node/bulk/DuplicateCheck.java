@@ -111,6 +111,9 @@ final class DuplicateCheck {
   }
 
   private boolean lookUp(Item item) throws IOException {
+    if (destination.noindex()) {
+      throw CommandFailure.failed("gets find nothing in a noindex domain");
+    }
     MessageDigest digest = Digests.sha256();
     String path = Paths.domain(destination.name()) + "/" + PercentEncoding.encode(item.key());
     Request request = destination.gateway().get(path);

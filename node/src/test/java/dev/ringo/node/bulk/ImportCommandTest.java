@@ -102,6 +102,15 @@ final class ImportCommandTest {
   }
 
   @Test
+  void duplicatesCannotBeSkippedInANoindexDomain() throws IOException {
+    gateway.on("GET /mon/data", 200, "{\"path\":\"d\",\"noindex\":true}\n{\"end\":true}\n");
+    Path source = file("in.jsonl", LINES);
+    assertThat(run(source, "--duplicates=skip").err()).contains("cannot check whether", "noindex");
+    assertThat(domain.stored()).isEmpty();
+    assertThat(warningsOf(source, "5 items, 5")).contains("cannot check whether");
+  }
+
+  @Test
   void aFirstImportNeedsNoPermissionToRead() throws IOException {
     gateway.on("GET /mon/data/d/k0", 403, "{\"code\":\"forbidden\",\"message\":\"No.\"}");
     assertThat(warningsOf(file("in.jsonl", LINES), "5 items, 5")).contains("cannot check whether");

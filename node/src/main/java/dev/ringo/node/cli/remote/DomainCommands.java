@@ -132,11 +132,18 @@ public final class DomainCommands {
    * the caller may not read it.
    */
   public static String creationOf(String name, GatewayClient gateway) {
-    return new Retries()
-        .retry(() -> find(Paths.encode("name", name), "", gateway))
-        // A table's creation is derived from its options, but its id changes with each deletion.
-        .map(found -> String.valueOf(found.get(found.containsKey("table") ? "id" : "creation")))
-        .orElse("");
+    return describe(name, gateway).map(DomainCommands::creationIn).orElse("");
+  }
+
+  /** Returns the listed fields of a domain or table; empty if the caller may not read it. */
+  public static Optional<Map<?, ?>> describe(String name, GatewayClient gateway) {
+    return new Retries().retry(() -> find(Paths.encode("name", name), "", gateway));
+  }
+
+  /** Like {@link #creationOf}, given the result of {@link #describe}. */
+  public static String creationIn(Map<?, ?> listed) {
+    // A table's creation is derived from its options, but its id changes with each deletion.
+    return String.valueOf(listed.get(listed.containsKey("table") ? "id" : "creation"));
   }
 
   /** Whether two known creations are not the same. */
