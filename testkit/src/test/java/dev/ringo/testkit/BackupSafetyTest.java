@@ -128,10 +128,19 @@ final class BackupSafetyTest {
         .containsPattern(Pattern.quote(target.toString()) + ": \\S+ .not synced");
     ringo(second, "delete", "people", "--yes");
     Files.move(offline, target);
-    ringo(second, "erasures", "--sync", target, "--key-file", key);
+    assertThat(ringo(second, "erasures", "--sync", target, "--key-file", key))
+        .containsPattern(Pattern.quote(target.toString()) + ": \\S+ .from another cluster");
+    assertThat(DomainReader.openBackup("people", target, key).entries().map(it -> it.valueText()))
+        .containsExactly("bob", "eve");
+    assertThat(ringo(second, "erasures", "--sync", target, "--key-file", key, "--all-clusters"))
+        .containsPattern(Pattern.quote(target.toString()) + ": \\S+ .a restore omits them");
     assertThat(DomainReader.openBackup("people", target, key).entries().map(it -> it.valueText()))
         .containsExactly("eve");
     assertThat(ringo(second, "restore", target, "people", "--key-file", key)).contains("1 entries");
+
+    // The option does not extend to later erasures.
+    assertThat(ringo(second, "erase", "people", "eve")).contains("from another cluster");
+    assertThat(DomainReader.openBackup("people", target, key).entries()).hasSize(1);
 
     ringo(first, "backup", target, "--key-file", key, "--full", "--keep", 1);
     assertThat(ringo(first, "erasures")).doesNotContain(target.toString());

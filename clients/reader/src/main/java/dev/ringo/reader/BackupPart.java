@@ -1,5 +1,6 @@
 package dev.ringo.reader;
 
+import java.util.Objects;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.backup.BackupManifest;
@@ -46,12 +47,12 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
     }
   }
 
-  /** The erasures that apply to the domain with this path. */
-  record Erased(String path, ErasureLedger ledger) implements Serializable {
+  /** The erasures that apply to a domain. */
+  record Erased(ErasureLedger.Source source, ErasureLedger ledger) implements Serializable {
 
     boolean has(Frame entry) {
       return !ledger.seconds().isEmpty()
-          && ledger.isErased(path, entry.key(), entry.id().seconds());
+          && ledger.isErased(source, entry.key(), entry.id().seconds());
     }
   }
 
@@ -78,14 +79,19 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
             .orElseThrow(() -> new NoSuchFileException(newest + " has no domain " + domain));
     ErasureLedger ledger = readLedger(directory.resolve(ErasureLedger.FOLDER), keyFile);
     ledger.addErasures(manifest.erased());
-    ledger.addDomain(dataset.fields());
-    Erased erased = new Erased(String.valueOf(dataset.fields().get("path")), ledger);
+    ErasureLedger.Source source =
+        new ErasureLedger.Source(
+            String.valueOf(dataset.fields().get("path")),
+            Objects.toString(dataset.fields().get("creation"), ""),
+            Objects.toString(manifest.origin().get("cluster"), ""),
+            newest.getFileName().toString().replaceFirst("-" + SHA, ""));
+    Erased erased = new Erased(source, ledger);
     List<Part> parts = new ArrayList<>();
     for (StoredObject object : dataset.objects()) {
       String file = directory.resolve("objects").resolve(object.name()).toString();
       parts.add(new BackupPart(file, object.entries(), keyFile, erased));
     }
-    if (manifest.incomplete().contains(String.valueOf(dataset.fields().get("path")))) {
+    if (manifest.incomplete().contains(source.path())) {
       parts.add(new MissingEntries(newest + " is missing entries of " + domain));
     }
     return parts;

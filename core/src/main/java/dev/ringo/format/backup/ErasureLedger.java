@@ -1,5 +1,7 @@
 package dev.ringo.format.backup;
 
+import java.util.Comparator;
+import java.util.function.BinaryOperator;
 import dev.ringo.format.Digests;
 import dev.ringo.format.backup.BackupManifest.Dataset;
 import dev.ringo.format.file.Erasure;
@@ -19,22 +21,38 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The erasures that apply to all backups of a target, including those made before them. It only
- * grows, so ledgers can be merged in any order. It is stored as a {@link BackupManifest} without
- * objects. Not thread-safe.
+ * The erasures of a target. Each applies to all backups of the domain in which it was made, and
+ * within its scopes to other domains of that name. Ledgers can be merged in any order. A ledger is
+ * stored as a {@link BackupManifest} without objects. Not thread-safe.
  *
  * @param seconds by key hash, the epoch second up to which the key's values were erased
  * @param creations by a domain's path, its creation ids in hex. They salt the key hashes, and each
  *     restore of a domain adds one
+ * @param scopes by key hash, a space and a cluster id or {@link #ALL_CLUSTERS}, the time in the
+ *     name of the last backup in the scope
  */
-public record ErasureLedger(Map<String, Long> seconds, Map<String, Set<String>> creations)
+public record ErasureLedger(
+    Map<String, Long> seconds, Map<String, Set<String>> creations, Map<String, String> scopes)
     implements Serializable {
 
   /** The folder of a target whose files add up to its ledger. */
   public static final String FOLDER = "erasures";
 
+  /** Stands for every cluster id in a scope. */
+  public static final String ALL_CLUSTERS = "*";
+
+  /**
+   * A domain in a backup.
+   *
+   * @param creation its creation id in hex
+   * @param cluster the id of the cluster that wrote the backup; empty if it is unknown
+   * @param backup the time in the name of the backup
+   */
+  public record Source(String path, String creation, String cluster, String backup)
+      implements Serializable {}
+
   public ErasureLedger() {
-    this(new TreeMap<>(), new TreeMap<>());
+    this(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
   }
 
   /** Adds erasures, given like {@link #seconds}. */
@@ -53,7 +71,26 @@ public record ErasureLedger(Map<String, Long> seconds, Map<String, Set<String>> 
     }
   }
 
+  /** Returns a copy whose erasures also apply to a cluster's backups up to the given one. */
+  public ErasureLedger scopedTo(String cluster, String lastBackup) {
+    ErasureLedger scoped = new ErasureLedger();
+    scoped.addAll(this);
+    seconds.keySet().forEach(hash -> scoped.addScope(hash + " " + cluster, lastBackup));
+    return scoped;
+  }
+
+  /**
+   * Every backup repeats the erasures of its cluster, which must not extend them to domains that
+   * were created since. Only the operator extends a scope.
+   */
+  private void addScope(String scope, String lastBackup) {
+    Comparator<String> order =
+        scope.endsWith(ALL_CLUSTERS) ? Comparator.reverseOrder() : Comparator.naturalOrder();
+    scopes.merge(scope, lastBackup, BinaryOperator.minBy(order));
+  }
+
   public void addAll(ErasureLedger other) {
+    other.scopes.forEach(this::addScope);
     addErasures(other.seconds);
     other.creations.forEach((path, all) -> all.forEach(creation -> addCreation(path, creation)));
   }
@@ -80,17 +117,35 @@ public record ErasureLedger(Map<String, Long> seconds, Map<String, Set<String>> 
                 key.orElseThrow(() -> new IOException(name + " is encrypted: pass the key file")));
     BackupManifest stored = BackupManifest.read(name, decoded);
     addErasures(stored.erased());
+    stored.origin().forEach((scope, last) -> addScope(scope.toString(), last.toString()));
     stored.datasets().forEach(dataset -> addDomain(dataset.fields()));
     return true;
   }
 
   /** Whether an entry of a domain was erased, given its key and the epoch second in its id. */
-  public boolean isErased(String path, byte[] key, long second) {
+  public boolean isErased(Source source, byte[] key, long second) {
+    return isErasedIn(source.creation(), key, second)
+        || creations.getOrDefault(source.path(), Set.of()).stream()
+            .filter(other -> !other.equals(source.creation()) && isErasedIn(other, key, second))
+            .map(other -> hash(other, key))
+            .anyMatch(
+                hash ->
+                    covers(hash, source.cluster(), source) || covers(hash, ALL_CLUSTERS, source));
+  }
+
+  /** Like {@link #isErased}, but only for erasures in the domain with this creation id. */
+  public boolean isErasedIn(String creation, byte[] key, long second) {
     return !seconds.isEmpty()
-        && creations.containsKey(path)
-        && creations.get(path).stream()
-            .map(creation -> Erasure.hash(Long.parseUnsignedLong(creation, 16), key))
-            .anyMatch(hash -> second <= seconds.getOrDefault(hash, -1L));
+        && !creation.isEmpty()
+        && second <= seconds.getOrDefault(hash(creation, key), -1L);
+  }
+
+  private boolean covers(String hash, String cluster, Source source) {
+    return source.backup().compareTo(scopes.getOrDefault(hash + " " + cluster, "")) <= 0;
+  }
+
+  private static String hash(String creation, byte[] key) {
+    return Erasure.hash(Long.parseUnsignedLong(creation, 16), key);
   }
 
   /** Writes the ledger, and leaves the stream open. */
@@ -101,6 +156,6 @@ public record ErasureLedger(Map<String, Long> seconds, Map<String, Set<String>> 
             all.stream()
                 .map(creation -> new TreeMap<>(Map.of("path", path, "creation", creation)))
                 .forEach(fields -> domains.add(new Dataset(fields, List.of()))));
-    new BackupManifest(Instant.EPOCH, seconds, List.of(), Map.of(), domains).writeTo(out);
+    new BackupManifest(Instant.EPOCH, seconds, List.of(), scopes, domains).writeTo(out);
   }
 }

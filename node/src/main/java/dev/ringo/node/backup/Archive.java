@@ -49,7 +49,7 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
   static final String LOOSE = "loose";
 
   /** Folder of a single file, whose name is the id of the target. */
-  private static final String ID = "id";
+  static final String ID = "id";
 
   /** The name of a file. A backup manifest's name also contains a time. */
   private static final Pattern NAME = Pattern.compile("\\w+/(?:([\\dTZ:.-]+)-)?\\p{XDigit}{64}");
@@ -161,6 +161,16 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
   /** Returns the time in the name of a backup. */
   static String timeOf(String backup) {
     return NAME.matcher(backup).replaceFirst("$1");
+  }
+
+  /** Returns the time in the name of the newest backup, or an empty string. Needs no key. */
+  String lastTime() throws IOException {
+    return backups().stream().map(Archive::timeOf).reduce("", (earlier, later) -> later);
+  }
+
+  /** Returns a view that reads unencrypted files. It shares the store and the damage found. */
+  Archive withoutKey() {
+    return new Archive(store, Optional.empty(), damaged);
   }
 
   /** Returns the time that names a new backup: always later than all existing ones. */

@@ -143,6 +143,10 @@ record Backup(
       return String.valueOf(options.get("path"));
     }
 
+    String creation() {
+      return Reply.text(options, "creation");
+    }
+
     boolean isTable() {
       return Boolean.TRUE.equals(options.get("table"));
     }

@@ -68,7 +68,8 @@ final class BackupExposure {
                   "backups", backups.number(),
                   "first", backups.first(),
                   "last", backups.last(),
-                  "synced", includes(target.synced(), erasure)));
+                  "synced", includes(target.synced(), erasure),
+                  "omitted", includes(target.appliedTo(backups), erasure)));
         }
       }
     }
@@ -85,8 +86,15 @@ final class BackupExposure {
         + ": "
         + backups.get("first")
         + (isOne ? "" : " to " + backups.get("last") + ", " + backups.get("backups") + " in total")
-        + (Boolean.TRUE.equals(backups.get("synced"))
-            ? " (a restore omits them)"
-            : " (not synced: a restore can bring them back)");
+        + outlookOf(backups);
+  }
+
+  private static String outlookOf(Map<String, Object> backups) {
+    if (Boolean.TRUE.equals(backups.get("omitted"))) {
+      return " (a restore omits them)";
+    }
+    return Boolean.TRUE.equals(backups.get("synced"))
+        ? " (from another cluster or release: a restore can bring them back; see --all-clusters)"
+        : " (not synced: a restore can bring them back)";
   }
 }

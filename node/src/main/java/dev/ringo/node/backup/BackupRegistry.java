@@ -93,6 +93,7 @@ final class BackupRegistry {
         clusterAt(id).orElse(""),
         archive.encryption().map(Encryption::ledgerKey),
         known.map(KnownTarget::synced).orElse(ErasureMark.NONE),
+        known.map(KnownTarget::shared).orElse(KnownTarget.Shared.NONE),
         known.map(KnownTarget::backups).orElse(List.of()));
   }
 

@@ -112,7 +112,10 @@ final class BackupRun {
     Set<String> lost = accountForUnlisted(base, listing, reusable, losses);
     Optional<ClusterErasures> erasures = readErasures();
     ErasureLedger ledger =
-        erasures.map(all -> all.toLedger(gateway, registry)).orElseGet(ErasureLedger::new);
+        erasures
+            .map(all -> all.toLedger(gateway, registry))
+            .orElseGet(ErasureLedger::new)
+            .scopedTo(cluster, archive.lastTime());
     ledger.addErasures(base.erased());
     boolean isSynced = sync(ledger) && erasures.isPresent();
     ObjectCheck objects = dropVanishedObjects();

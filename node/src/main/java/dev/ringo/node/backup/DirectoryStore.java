@@ -1,5 +1,13 @@
 package dev.ringo.node.backup;
 
+import dev.ringo.format.backup.ErasureLedger;
+import java.util.Set;
+import java.util.EnumSet;
+import java.nio.file.LinkOption;
+import java.nio.file.FileSystemException;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import dev.ringo.format.file.Disk;
 import dev.ringo.journal.JournalLock;
 import dev.ringo.node.cli.CommandFailure;
@@ -55,9 +63,45 @@ final class DirectoryStore implements Store {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
       channel.force(true);
     }
+    boolean isFirst = Files.notExists(target.getParent());
     Files.createDirectories(target.getParent());
+    if (name.startsWith(ErasureLedger.FOLDER + "/")) {
+      shareWithWriters(file);
+      if (isFirst) {
+        shareWithWriters(target.getParent());
+      }
+    }
     Files.move(file, target, StandardCopyOption.ATOMIC_MOVE);
     Disk.forceDirectory(target.getParent());
+  }
+
+  /**
+   * Makes a new file or folder accessible to all who may write to the target, because erasures and
+   * backups can run as different users. The model is a folder that the first backup has created.
+   */
+  private void shareWithWriters(Path path) throws IOException {
+    PosixFileAttributeView view =
+        Files.getFileAttributeView(path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+    if (view == null) {
+      return;
+    }
+    PosixFileAttributes model =
+        Files.readAttributes(directory.resolve(Archive.ID), PosixFileAttributes.class);
+    Set<PosixFilePermission> ofFile =
+        EnumSet.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
+    if (model.permissions().contains(PosixFilePermission.GROUP_WRITE)) {
+      ofFile.add(PosixFilePermission.GROUP_READ);
+    }
+    if (model.permissions().contains(PosixFilePermission.OTHERS_WRITE)) {
+      ofFile.add(PosixFilePermission.OTHERS_READ);
+    }
+    try {
+      view.setPermissions(Files.isDirectory(path) ? model.permissions() : ofFile);
+      view.setGroup(model.group());
+      view.setOwner(model.owner());
+    } catch (FileSystemException notPermitted) {
+      // Only root can change the owner. Other users rely on the permissions that let them write.
+    }
   }
 
   @Override

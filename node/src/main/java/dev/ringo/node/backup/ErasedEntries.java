@@ -14,22 +14,32 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The entries that a restore omits. The hash of an erased key depends on the domain's creation, and
- * a restored domain has a new one. So all known creations of a name count.
+ * The entries that a restore omits: those that were erased from the backup, and those that the
+ * receiving cluster has erased.
  *
+ * @param cluster the id of the cluster that wrote the backup
+ * @param time the time in the name of the backup
  * @param affected the paths of the domains in which erased entries were found so far
  */
-record ErasedEntries(ErasureLedger ledger, Set<String> affected) {
+record ErasedEntries(ErasureLedger ledger, String cluster, String time, Set<String> affected) {
 
   /** Collects the erasures of the target's ledger, of its backups and of the cluster. */
   static ErasedEntries in(
-      Archive archive, Backup restored, GatewayClient gateway, Optional<BackupRegistry> registry)
+      Archive archive,
+      Archive.Named restored,
+      GatewayClient gateway,
+      Optional<BackupRegistry> registry)
       throws IOException {
-    ErasureLedger ledger = new LedgerFiles(archive).read();
-    ledger.addErasures(restored.erased());
+    String cluster = restored.backup().generation().cluster();
+    String time = Archive.timeOf(restored.name());
+    ErasureLedger ledger = new LedgerFiles(archive).read(archive.isPlain(restored.name()));
+    ledger.addErasures(restored.backup().erased());
     archive.last().ifPresent(last -> ledger.addErasures(last.erased()));
     ledger.addAll(
-        new Retries().retry(() -> ClusterErasures.read(gateway)).toLedger(gateway, registry));
+        new Retries()
+            .retry(() -> ClusterErasures.read(gateway))
+            .toLedger(gateway, registry)
+            .scopedTo(cluster, time));
     if (!ledger.seconds().isEmpty()) {
       for (String name : archive.backups()) {
         archive.readIfIntact(name).stream()
@@ -37,15 +47,19 @@ record ErasedEntries(ErasureLedger ledger, Set<String> affected) {
             .forEach(part -> ledger.addDomain(part.options()));
       }
     }
-    return new ErasedEntries(ledger, new TreeSet<>());
+    return new ErasedEntries(ledger, cluster, time, new TreeSet<>());
   }
 
   /** Returns a predicate that matches the erased entries of a domain restored under a path. */
   Predicate<Entry> of(Part part, String path) {
-    List<String> paths = Stream.of(part.path(), path).distinct().toList();
+    List<ErasureLedger.Source> sources =
+        Stream.of(part.path(), path)
+            .distinct()
+            .map(name -> new ErasureLedger.Source(name, part.creation(), cluster, time))
+            .toList();
     return entry -> {
       boolean isErased =
-          paths.stream().anyMatch(name -> ledger.isErased(name, entry.key(), entry.id().seconds()));
+          sources.stream().anyMatch(it -> ledger.isErased(it, entry.key(), entry.id().seconds()));
       if (isErased) {
         affected.add(part.path());
       }

@@ -29,7 +29,7 @@ public final class ErasureCommands {
           "Erases all values of a key from the files of all nodes. This cannot be undone."
               + " Later puts of the key are not affected. Backups keep the values; the command"
               + " lists those that may contain them, and records the erasure in their targets so"
-              + " that a restore omits them.",
+              + " that a restore of this cluster's backups omits them.",
       footer = "  ringo erase archive ada@example.com")
   static void erase(
       @Parameters(paramLabel = "DOMAIN", description = "An existing domain.") String domain,
@@ -89,7 +89,7 @@ public final class ErasureCommands {
         // Fails for encrypted backups, whose restore would ignore an unencrypted ledger.
         archive.last();
       }
-      new LedgerFiles(archive.store(), target.ledgerKey()).add(ledger);
+      new LedgerFiles(archive.store(), target.ledgerKey()).add(target.scope(ledger, archive));
       return true;
     } catch (IOException | CommandFailure e) {
       System.err.printf(
@@ -122,9 +122,16 @@ public final class ErasureCommands {
               names = "--sync",
               paramLabel = "TARGET",
               description =
-                  "Records all erasures in this directory or bucket, so that no restore brings"
-                      + " their values back, and records its backups in the cluster.")
+                  "Records all erasures in this directory or bucket, so that a restore of this"
+                      + " cluster's backups omits their values, and records its backups in the"
+                      + " cluster.")
           String syncedTarget,
+      @Option(
+              names = "--all-clusters",
+              description =
+                  "With --sync, also applies the erasures to domains of the same name in the"
+                      + " existing backups of other clusters. This cannot be undone.")
+          boolean allClusters,
       @Option(
               names = "--confirm-targets",
               description = "Confirms that every target has been synced since a recovery.")
@@ -133,12 +140,15 @@ public final class ErasureCommands {
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json)
       throws IOException {
+    if (allClusters && syncedTarget == null) {
+      throw CommandFailure.usage("--all-clusters: requires --sync TARGET");
+    }
     if (removedTarget != null) {
       BackupRegistry.read(gateway).forget(removedTarget);
     }
     ClusterErasures erasures = ClusterErasures.read(gateway);
     if (syncedTarget != null) {
-      sync(syncedTarget, access, erasures, gateway);
+      sync(syncedTarget, allClusters, access, erasures, gateway);
     }
     if (confirms) {
       BackupRegistry.read(gateway).confirm();
@@ -177,7 +187,11 @@ public final class ErasureCommands {
   }
 
   private static void sync(
-      String target, TargetAccess access, ClusterErasures erasures, GatewayClient gateway)
+      String target,
+      boolean allClusters,
+      TargetAccess access,
+      ClusterErasures erasures,
+      GatewayClient gateway)
       throws IOException {
     try (Archive archive = access.open(target)) {
       if (archive.backups().isEmpty() && archive.list(Archive.OBJECTS).isEmpty()) {
@@ -190,8 +204,15 @@ public final class ErasureCommands {
         // A key for unencrypted backups would make the ledger unreadable to their restore.
         archive.readTrusted(Collections.max(archive.backups()));
       }
-      new LedgerFiles(archive).add(erasures.toLedger(gateway, Optional.of(registry)));
-      registry.put(known.with(ErasureMark.of(erasures.lines())));
+      ErasureLedger ledger = erasures.toLedger(gateway, Optional.of(registry));
+      ErasureMark mark = ErasureMark.of(erasures.lines());
+      if (allClusters) {
+        String last = archive.lastTime();
+        ledger = ledger.scopedTo(ErasureLedger.ALL_CLUSTERS, last);
+        known = known.with(new KnownTarget.Shared(mark, last));
+      }
+      new LedgerFiles(archive).add(known.scope(ledger, archive));
+      registry.put(known.with(mark));
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.ringo.node.backup;
 
+import dev.ringo.format.backup.ErasureLedger;
 import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.remote.Reply;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.util.Optional;
  * @param cluster the id under which this cluster writes to it; empty if it has not
  * @param ledgerKey see {@link Encryption#ledgerKey}; empty if the target is not encrypted
  * @param synced the erasures that its ledger has
+ * @param shared the erasures that also apply to the backups of other clusters
  */
 record KnownTarget(
     String id,
@@ -25,18 +27,42 @@ record KnownTarget(
     String cluster,
     Optional<String> ledgerKey,
     ErasureMark synced,
+    Shared shared,
     List<KnownBackups> backups) {
 
+  /** Erasures that apply to all backups up to the one with the time {@code lastBackup}. */
+  record Shared(ErasureMark erasures, String lastBackup) {
+    static final Shared NONE = new Shared(ErasureMark.NONE, "");
+  }
+
+  /** Returns the erasures that a restore of some backups is known to apply. */
+  ErasureMark appliedTo(KnownBackups some) {
+    boolean isOwn = !cluster.isEmpty() && cluster.equals(some.generation().cluster());
+    if (isOwn || some.number() == 0) {
+      return synced;
+    }
+    return some.last().compareTo(shared.lastBackup()) <= 0 ? shared.erasures() : ErasureMark.NONE;
+  }
+
+  /** Extends the cluster's erasures to the backups that it has written so far. */
+  ErasureLedger scope(ErasureLedger erasures, Archive archive) throws IOException {
+    return cluster.isEmpty() ? erasures : erasures.scopedTo(cluster, archive.lastTime());
+  }
+
+  KnownTarget with(Shared erasures) {
+    return new KnownTarget(id, location, cluster, ledgerKey, synced, erasures, backups);
+  }
+
   KnownTarget with(ErasureMark mark) {
-    return new KnownTarget(id, location, cluster, ledgerKey, mark, backups);
+    return new KnownTarget(id, location, cluster, ledgerKey, mark, shared, backups);
   }
 
   KnownTarget with(List<KnownBackups> all) {
-    return new KnownTarget(id, location, cluster, ledgerKey, synced, all);
+    return new KnownTarget(id, location, cluster, ledgerKey, synced, shared, all);
   }
 
   KnownTarget writtenBy(String clusterId) {
-    return new KnownTarget(id, location, clusterId, ledgerKey, synced, backups);
+    return new KnownTarget(id, location, clusterId, ledgerKey, synced, shared, backups);
   }
 
   /** Adds backups, and keeps the record of other generations, which may have loose objects. */
@@ -68,6 +94,9 @@ record KnownTarget(
       first.put("cluster", cluster);
       first.put("synced_until", synced.time().toString());
       first.put("synced", synced.digest());
+      first.put("shared_until", shared.erasures().time().toString());
+      first.put("shared", shared.erasures().digest());
+      first.put("shared_last", shared.lastBackup());
       location.endpoint().ifPresent(endpoint -> first.put("endpoint", endpoint.toString()));
       ledgerKey.ifPresent(key -> first.put("ledger_key", key));
     }
@@ -77,6 +106,7 @@ record KnownTarget(
   private Map<String, Object> lineOf(KnownBackups some) {
     return Json.object(
         "target", location.name(),
+        "writer", some.generation().cluster(),
         "begin", some.generation().begin().toString(),
         "erasures", some.generation().start().digest(),
         "first", some.first(),
@@ -92,12 +122,15 @@ record KnownTarget(
         Reply.text(first, "cluster"),
         field(first, "ledger_key"),
         first.containsKey("synced") ? mark(first, "synced_until", "synced") : ErasureMark.NONE,
+        first.containsKey("shared")
+            ? new Shared(mark(first, "shared_until", "shared"), Reply.text(first, "shared_last"))
+            : Shared.NONE,
         lines.stream().map(line -> backupsOf(Reply.map(line))).toList());
   }
 
   private static KnownBackups backupsOf(Map<?, ?> line) {
     return new KnownBackups(
-        new Generation("", mark(line, "begin", "erasures")),
+        new Generation(Reply.text(line, "writer"), mark(line, "begin", "erasures")),
         Reply.text(line, "first"),
         Reply.text(line, "last"),
         Reply.number(line, "number"));

@@ -29,13 +29,14 @@ final class LedgerFiles {
     this(archive.store(), archive.encryption().map(Encryption::ledgerKey));
   }
 
-  ErasureLedger read() throws IOException {
-    return contents().ledger();
+  /** Reads the ledger. With a key, unencrypted files count only if they are trusted. */
+  ErasureLedger read(boolean trustsPlain) throws IOException {
+    return contents(trustsPlain).ledger();
   }
 
   /** Adds erasures to the target, and returns all that it has. */
   ErasureLedger add(ErasureLedger more) throws IOException {
-    Contents before = contents();
+    Contents before = contents(false);
     ErasureLedger union = new ErasureLedger();
     union.addAll(before.ledger());
     union.addAll(more);
@@ -48,14 +49,17 @@ final class LedgerFiles {
     return union;
   }
 
-  private Contents contents() throws IOException {
+  private Contents contents(boolean trustsPlain) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
         Contents contents = new Contents(new ErasureLedger(), new ArrayList<>());
         for (String name : files.list(ErasureLedger.FOLDER)) {
           try (InputStream file = files.store().open(name)) {
-            if (contents.ledger().addFile(name, file.readAllBytes(), files.encryption())) {
+            byte[] bytes = file.readAllBytes();
+            if (contents.ledger().addFile(name, bytes, files.encryption())) {
               contents.files().add(name);
+            } else if (trustsPlain) {
+              contents.ledger().addFile(name, bytes, Optional.empty());
             }
           }
         }

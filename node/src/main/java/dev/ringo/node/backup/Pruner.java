@@ -13,7 +13,6 @@ import dev.ringo.retention.PruningRule.Kind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -135,8 +134,7 @@ final class Pruner {
       NavigableMap<Long, List<Piece>> before = byChunk(old);
       NavigableMap<Long, List<Piece>> after = byChunk(now);
       Expiry expiry = listing.expiryOf(now);
-      ErasureLedger erased = new ErasureLedger(newest.erased(), new HashMap<>());
-      erased.addDomain(now.options());
+      ErasureLedger erased = new ErasureLedger(newest.erased(), Map.of(), Map.of());
       return old.pieces().stream()
           .filter(piece -> names.contains(piece.object()))
           .filter(piece -> !piece.chunks().allMatch(expiry::has))
@@ -144,12 +142,12 @@ final class Pruner {
           .collect(Collectors.groupingBy(Piece::lastChunk))
           .values()
           .stream()
-          .allMatch(pieces -> haveAll(around(pieces.get(0), after), pieces, old.path(), erased));
+          .allMatch(pieces -> haveAll(around(pieces.get(0), after), pieces, now, erased));
     }
 
     /** Compares the entry ids in the pieces of about one chunk. */
     private boolean haveAll(
-        List<Piece> newer, List<Piece> older, String path, ErasureLedger erased) {
+        List<Piece> newer, List<Piece> older, Part domain, ErasureLedger erased) {
       LongHashSet missing = new LongHashSet();
       try {
         Optional<Encryption> key =
@@ -158,7 +156,7 @@ final class Pruner {
             new Archive(archive.store(), key),
             older,
             entry -> {
-              if (!erased.isErased(path, entry.key(), entry.id().seconds())) {
+              if (!erased.isErasedIn(domain.creation(), entry.key(), entry.id().seconds())) {
                 missing.add(entry.id().value());
               }
             });

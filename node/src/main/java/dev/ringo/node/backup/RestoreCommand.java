@@ -70,6 +70,13 @@ public final class RestoreCommand implements Callable<Integer> {
       description = "The tokens to make valid again. A backup does not know of later revocations.")
   private Set<String> tokens = new TreeSet<>();
 
+  @Option(
+      names = "--allow-unencrypted",
+      description =
+          "With --key-file, accepts a backup from before the target was encrypted. The key does"
+              + " not authenticate such a backup.")
+  private boolean allowsUnencrypted;
+
   @Mixin private GatewayClient gateway;
   @Mixin private JsonOption json;
   @Spec private CommandSpec spec;
@@ -84,7 +91,9 @@ public final class RestoreCommand implements Callable<Integer> {
       throw CommandFailure.usage("--as " + newName.get() + ": requires the NAME of a domain");
     }
     try (Archive archive = target.open()) {
-      Backup backup = archive.readTrusted(choose(archive.backups()));
+      String chosen = choose(archive.backups());
+      Archive source = sourceOf(archive, chosen);
+      Backup backup = source.readTrusted(chosen);
       List<Part> parts =
           backup.parts().stream()
               .filter(part -> name.map(requested -> hasName(part, requested)).orElse(true))
@@ -95,11 +104,12 @@ public final class RestoreCommand implements Callable<Integer> {
       }
       printOtherBackups(archive, backup);
       Optional<BackupRegistry> registry = register(archive);
-      ErasedEntries erased = ErasedEntries.in(archive, backup, gateway, registry);
+      ErasedEntries erased =
+          ErasedEntries.in(archive, new Archive.Named(chosen, backup), gateway, registry);
       List<String> missing = new ArrayList<>();
       for (Part part : parts) {
         try {
-          restore(archive, erased, part, newName.map(PercentEncoding::encode).orElse(part.path()));
+          restore(source, erased, part, newName.map(PercentEncoding::encode).orElse(part.path()));
         } catch (CommandFailure e) {
           if (e.isTemporary() || parts.size() == 1) {
             throw e;
@@ -121,6 +131,17 @@ public final class RestoreCommand implements Callable<Integer> {
       }
     }
     return ExitCode.OK;
+  }
+
+  /** Returns the view of the archive that reads a backup and its objects. */
+  private Archive sourceOf(Archive archive, String backup) throws IOException {
+    if (archive.encryption().isEmpty() || !archive.isPlain(backup)) {
+      return archive;
+    } else if (!allowsUnencrypted) {
+      throw CommandFailure.failed(
+          backup + " is not encrypted: if you trust it, add --allow-unencrypted");
+    }
+    return archive.withoutKey();
   }
 
   private static String hintAt(Archive archive, String name) throws IOException {
@@ -153,7 +174,11 @@ public final class RestoreCommand implements Callable<Integer> {
   private Optional<BackupRegistry> register(Archive archive) throws IOException {
     try {
       BackupRegistry registry = new Retries().retry(() -> BackupRegistry.read(gateway));
-      KnownTarget known = registry.recordOf(archive, target.location());
+      // A needless key must not make the cluster encrypt the ledger of an unencrypted target.
+      Optional<Archive.Named> last = archive.last(any -> true);
+      boolean isPlain = last.isPresent() && archive.isPlain(last.get().name());
+      KnownTarget known =
+          registry.recordOf(isPlain ? archive.withoutKey() : archive, target.location());
       if (known.backups().isEmpty()) {
         registry.put(known.asIn(archive));
       }

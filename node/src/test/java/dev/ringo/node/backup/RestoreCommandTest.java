@@ -1,5 +1,6 @@
 package dev.ringo.node.backup;
 
+import java.nio.file.attribute.PosixFilePermissions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -361,6 +362,62 @@ final class RestoreCommandTest {
     cluster.list(end);
     gateway.on("GET /mon/erasures", 200, end);
     assertThat(run("restore", "d", "--at", "2026-12-21T00:00:00Z").out()).contains("d, 0 entries");
+  }
+
+  private void switchToNewCluster(String creation) {
+    cluster.list(domain("d").replace("c1", creation) + "{\"end\":true}\n");
+    gateway.on("GET /mon/table/ringo.backups", 200, "{\"end\":true}\n");
+    gateway.on("GET /mon/erasures", 200, "{\"end\":true,\"time\":\"2026-12-21T00:00:00Z\"}\n");
+  }
+
+  @Test
+  void anErasureLeavesTheBackupsOfAnotherClusterAlone() {
+    switchToNewCluster("c2");
+    erase(0xc2, "old");
+    assertThat(run("backup").code()).isZero();
+    switchToNewCluster("c3");
+    assertThat(run("restore", "d", "--at", "2026-12-21T00:00:00Z").out()).contains("d, 1 entries");
+    assertThat(run("restore", "d").out()).contains("d, 0 entries");
+  }
+
+  /** The new values are not later than the erasure, as if its clock had been ahead. */
+  @Test
+  void anErasureHidesNothingInALaterDomainOfTheSameName() {
+    erase(0xc1, "old");
+    assertThat(run("backup", "--full").code()).isZero();
+    cluster.list(domain("d").replace("c1", "c2") + "{\"end\":true}\n");
+    assertThat(run("backup", "--full").code()).isZero();
+    assertThat(run("backup", "--full").code()).isZero();
+    assertThat(run("restore", "d", "--at", "2026-12-21T00:00:02Z").out()).contains("d, 1 entries");
+    switchToNewCluster("c3");
+    assertThat(run("backup").code()).isZero();
+    assertThat(run("restore", "d").out()).contains("d, 1 entries");
+  }
+
+  @Test
+  void anUnencryptedBackupIsRestoredWithTheErasuresOfAnEncryptedLedger() throws IOException {
+    String key = "--key-file=" + Files.writeString(directory.resolve("key"), "k".repeat(40));
+    entry("e", "kept");
+    assertThat(run("backup", "--full").code()).isZero();
+    erase(0xc1, "old");
+    assertThat(run("backup", key).code()).isZero();
+    switchToNewCluster("c2");
+    String at = "--at=2026-12-21T00:00:01Z";
+    assertThat(run("restore", at, key).err()).contains("add --allow-unencrypted");
+    assertThat(run("restore", at, key, "--allow-unencrypted").out())
+        .contains("d, 0 entries", "e, 1 entries");
+  }
+
+  @Test
+  void allWritersOfATargetCanReadAndReplaceItsLedger() throws IOException {
+    var shared = PosixFilePermissions.fromString("rwxrwxr-x");
+    Files.setPosixFilePermissions(directory.resolve("id"), shared);
+    erase(0xc1, "old");
+    assertThat(run("backup", "--full").code()).isZero();
+    Path folder = directory.resolve("erasures");
+    assertThat(Files.getPosixFilePermissions(folder)).isEqualTo(shared);
+    assertThat(Files.getPosixFilePermissions(folder.toFile().listFiles()[0].toPath()))
+        .isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
   }
 
   /** Backs up a, b and c in {@code d}, and then leaves the domain with only some of them. */
