@@ -1,5 +1,6 @@
 package dev.ringo.entity;
 
+import dev.ringo.membership.KnownNode;
 import akka.actor.typed.ActorRef;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Connectivity;
@@ -112,7 +113,18 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   /** Whether a replica is lost. A replica on disk survives its process, and comes back with it. */
   @Override
   public boolean isLost(ReplicaId replica) {
-    return !settings.onDisk() && isDead(replica);
+    return !settings.onDisk() && isDead(replica) && !awaitsOperator(replica);
+  }
+
+  /**
+   * Whether all members of a domain's replica set have died. A learner may lack any number of
+   * entries, so it continues alone only once their nodes are forgotten or replaced.
+   */
+  private boolean awaitsOperator(ReplicaId replica) {
+    Voter store = new Voter(replica.node(), replica.store());
+    return !info.isTable()
+        && ownership.replicas().members().stream().allMatch(this::isDead)
+        && view.known().find(store).map(KnownNode::state).filter(state -> state == KnownNode.State.MEMBER || state == KnownNode.State.DEAD).isPresent();
   }
 
   @Override
@@ -133,7 +145,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
         view.known().find(store).isPresent()
             ? view.awaitedStores().contains(store)
             : view.mayBeMissingDomains(1);
-    return isAwaited && !info.isTable();
+    return (isAwaited && !info.isTable()) || awaitsOperator(replica);
   }
 
   /** Waits longer in a minority, and while nodes are joining, as after a full restart. */

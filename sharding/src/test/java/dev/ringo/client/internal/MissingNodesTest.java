@@ -1,5 +1,7 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.replica.LocalReplicaInventory;
+import java.util.stream.IntStream;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -318,6 +320,15 @@ final class MissingNodesTest {
             .atMost(AWAIT_TIMEOUT)
             .until(() -> !view.membership().ring().nodes().contains(lost.id()));
       }
+      // The empty replica that the handover creates must not stand in for the lost one.
+      Awaitility.await("a learner")
+          .atMost(AWAIT_TIMEOUT)
+          .until(
+              () ->
+                  IntStream.range(0, 3)
+                      .filter(node -> node != holder)
+                      .mapToObj(node -> LocalReplicaInventory.get(cluster.system(node)))
+                      .anyMatch(replicas -> replicas.replicaOf(CHUNK).isPresent()));
       cluster.crash(holder);
       Awaitility.await("the node to be removed")
           .atMost(AWAIT_TIMEOUT)
@@ -327,13 +338,18 @@ final class MissingNodesTest {
           .atMost(AWAIT_TIMEOUT)
           .untilAsserted(
               () -> {
-                Failed<Value> failed =
-                    (Failed<Value>)
-                        await(
-                            cluster.client(0).get(DOMAIN, bytes("k"), GetOptions.within(ONE_GET)));
+                ValuesResult<Value> result = get(cluster.client(0), "k");
+                if (!(result instanceof Failed<Value> failed)) {
+                  throw new IllegalStateException("the get was answered: " + result);
+                }
                 assertThat(failed.failure().reason()).isEqualTo(Reason.UNAVAILABLE);
                 assertThat(failed.failure().message()).contains(lost.toString());
               });
+
+      assertThat(await(cluster.client(0).forget(lost.toString(), AWAIT_TIMEOUT))).isTrue();
+      Awaitility.await("the learner to continue")
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> get(cluster.client(0), "k") instanceof Found);
     }
   }
 }
