@@ -197,7 +197,7 @@ final class CatCommandTest {
     gateway.on("GET /mon/data/d/k?partial", 200, "1 ok v");
 
     CommandRun get = run("get d k");
-    assertThat(get.out()).isEqualTo("v\n");
+    assertThat(get.out()).isEqualTo("v");
     assertThat(get.err()).contains("node 7 is missing", "--partial");
     assertThat(get.code()).isOne();
     assertThat(run("get d k --partial").code()).isZero();

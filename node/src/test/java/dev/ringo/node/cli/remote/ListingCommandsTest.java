@@ -103,8 +103,8 @@ final class ListingCommandsTest {
   }
 
   @Test
-  void createReportsAFailureToSetRetention() {
-    gateway.on("POST /mon/data/d?create", 200, "[\"ok\",[\"node\",\"AA\"]]");
+  void createReportsAFailureToSetRetentionOnAnOlderGateway() {
+    gateway.on("POST /mon/data/d?create&keep=90", 200, "[\"ok\",[\"node\",\"AA\"]]");
     gateway.on(
         "POST /mon/retention/d?keep=90",
         400,
