@@ -138,12 +138,14 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
           Catalog.get(chunk.actor().getSystem())
               .publishAndAwait(info, info.minChunkCount())
               .toCompletableFuture();
-      listing.minimalCompletionStage().thenAccept(
-          isListed -> {
-            if (isListed) {
-              self.tell(new ChunkOwner.Callback(() -> {}));
-            }
-          });
+      listing
+          .minimalCompletionStage()
+          .thenAccept(
+              isListed -> {
+                if (isListed) {
+                  self.tell(new ChunkOwner.Callback(() -> {}));
+                }
+              });
     }
     return false;
   }

@@ -1,9 +1,9 @@
 package dev.ringo.entity;
 
-import dev.ringo.membership.KnownNode;
 import akka.actor.typed.ActorRef;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Connectivity;
+import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.Voter;
 import dev.ringo.replica.OwnerMessage;
 import dev.ringo.replication.ChunkInfo;
@@ -124,7 +124,11 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
     Voter store = new Voter(replica.node(), replica.store());
     return !info.isTable()
         && ownership.replicas().members().stream().allMatch(this::isDead)
-        && view.known().find(store).map(KnownNode::state).filter(state -> state == KnownNode.State.MEMBER || state == KnownNode.State.DEAD).isPresent();
+        && view.known()
+            .find(store)
+            .map(KnownNode::state)
+            .filter(state -> state == KnownNode.State.MEMBER || state == KnownNode.State.DEAD)
+            .isPresent();
   }
 
   @Override

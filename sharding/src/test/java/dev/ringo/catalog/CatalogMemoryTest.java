@@ -1,8 +1,5 @@
 package dev.ringo.catalog;
 
-import akka.cluster.typed.Cluster;
-import akka.cluster.typed.Join;
-import dev.ringo.cluster.ClusterView;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,9 +8,12 @@ import akka.actor.BootstrapSetup;
 import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.client.internal.LocalCluster;
+import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
 import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.replication.ChunkInfo;

@@ -1,7 +1,5 @@
 package dev.ringo.format.backup;
 
-import java.util.Comparator;
-import java.util.function.BinaryOperator;
 import dev.ringo.format.Digests;
 import dev.ringo.format.backup.BackupManifest.Dataset;
 import dev.ringo.format.file.Erasure;
@@ -12,6 +10,7 @@ import java.io.OutputStream;
 import java.io.Serializable;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 
 /**
  * The erasures of a target. Each applies to all backups of the domain in which it was made, and

@@ -1,13 +1,6 @@
 package dev.ringo.node.backup;
 
 import dev.ringo.format.backup.ErasureLedger;
-import java.util.Set;
-import java.util.EnumSet;
-import java.nio.file.LinkOption;
-import java.nio.file.FileSystemException;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermission;
 import dev.ringo.format.file.Disk;
 import dev.ringo.journal.JournalLock;
 import dev.ringo.node.cli.CommandFailure;
@@ -15,16 +8,23 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Backups in a directory. A lock lets only one command write at a time. */

@@ -1,7 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.replica.LocalReplicaInventory;
-import java.util.stream.IntStream;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -34,6 +32,7 @@ import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.MissingNode;
 import dev.ringo.maintenance.proof.Proofs;
+import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.ReplicaReader;
@@ -52,6 +51,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;

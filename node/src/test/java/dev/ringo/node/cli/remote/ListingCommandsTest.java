@@ -111,7 +111,8 @@ final class ListingCommandsTest {
         "{\"code\":\"bad-parameter\",\"message\":\"Like 90d.\"}");
     CommandRun create = run("create d --keep 90");
     assertThat(create.code()).isEqualTo(ExitCode.USAGE);
-    assertThat(create.err()).contains("Like 90d. (the domain is created, but has no retention policy:");
+    assertThat(create.err())
+        .contains("Like 90d. (the domain is created, but has no retention policy:");
   }
 
   @Test
