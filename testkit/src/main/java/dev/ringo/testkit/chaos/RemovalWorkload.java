@@ -187,13 +187,15 @@ final class RemovalWorkload extends Workload {
     return GatewayRequest.of(method, "/mon/data/" + domain + suffix);
   }
 
-  /** Sends a request once, to a random node. Returns the body if the status is 200. */
+  /** Sends a request once, to a random node. Returns the body of a complete 200 reply. */
   private Optional<String> send(GatewayRequest request) {
     List<ProcessNode> nodes = cluster.nodes();
     URI gateway = nodes.get(ThreadLocalRandom.current().nextInt(nodes.size())).gateway();
     try (GatewayResponse response = transport.send(gateway, request, TIMEOUT)) {
       String body = new String(response.readAllBytes(), StandardCharsets.ISO_8859_1);
-      return response.status() == 200 ? Optional.of(body) : Optional.empty();
+      boolean isComplete =
+          response.status() == 200 && response.header("Ringo-Incomplete").isEmpty();
+      return isComplete ? Optional.of(body) : Optional.empty();
     } catch (IOException e) {
       return Optional.empty();
     }

@@ -155,7 +155,9 @@ final class OutsideProjectIT {
     assertThat(printed)
         .as(Files.readString(project.resolve(ERRORS)))
         .hasSize(4)
-        .contains("Found[values=[hello 0, hello 1, hello 2], more=Optional.empty]");
+        .contains(
+            "Found[values=[hello 0, hello 1, hello 2], more=Optional.empty,"
+                + " incomplete=Optional.empty]");
     assertThat(printed.get(3)).as("Netty's version").startsWith("4.1.");
   }
 
