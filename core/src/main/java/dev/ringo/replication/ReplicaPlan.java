@@ -68,7 +68,10 @@ public record ReplicaPlan(
   }
 
   private boolean canBeCommitted(Step change) {
-    ReplicaSet replicaSet = ((Change) change).next();
+    return hasMajority(((Change) change).next());
+  }
+
+  private boolean hasMajority(ReplicaSet replicaSet) {
     return replicaSet.members().stream().filter(replica -> !isLost(replica)).count()
         >= replicaSet.majority();
   }
@@ -101,9 +104,12 @@ public record ReplicaPlan(
     return targets;
   }
 
+  /** Keeps the learners of a set that has lost its majority: they may have an entry's last copy. */
   private Optional<Step> dropLearner() {
     return learners.keySet().stream()
-        .filter(learner -> isLost(learner) || !targets().contains(learner.node()))
+        .filter(
+            learner ->
+                isLost(learner) || (hasMajority(replicas) && !targets().contains(learner.node())))
         .min(ReplicaId::compareTo)
         .map(DropLearner::new);
   }

@@ -61,6 +61,11 @@ class ReplicaPlanTest {
   }
 
   @Test
+  void aLearnerIsKeptWhileItMayHaveTheLastCopy() {
+    assertThat(plan(list(A), Map.of(B, 5L), nodes(B), stores(B, C), Set.of(A)).next()).isEmpty();
+  }
+
+  @Test
   void aCorrectPlacementIsUnchanged() {
     ReplicaPlan plan = plan(list(C, A, B), Map.of(), nodes(A, B, C), stores(A, B, C, D), Set.of());
     assertThat(plan.next()).isEmpty();
