@@ -474,6 +474,11 @@ public final class ClusterView implements Extension {
     listener.tell(Refresh.INSTANCE);
   }
 
+  /** Whether replicas are kept in memory, so that they are lost when their node stops. */
+  public boolean isInMemory() {
+    return isInMemory;
+  }
+
   public boolean isLeaving() {
     return isSelfLeaving;
   }

@@ -1,6 +1,5 @@
 package dev.ringo.cluster;
 
-import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -17,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Lets any member ask a node to leave. Unlike {@code Cluster.leave}, which removes the node first,
- * this starts the node's coordinated shutdown, whose first phase hands its replicas over.
+ * this lets the node hand its replicas over.
  */
 public final class LeaveRequests {
 
@@ -30,15 +29,15 @@ public final class LeaveRequests {
 
   private LeaveRequests() {}
 
-  /** Starts accepting requests on this node. */
-  public static void start(ActorSystem<?> system) {
+  /** Starts accepting requests on this node. {@code leave} must not block. */
+  public static void start(ActorSystem<?> system, Runnable leave) {
     long uid = Cluster.get(system).selfMember().uniqueAddress().longUid();
     Behavior<Leave> listener =
         Behaviors.receiveMessage(
             request -> {
               if (request.uid() == uid) {
                 request.replyTo().tell(new Accepted(uid));
-                CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.clusterLeavingReason());
+                leave.run();
               }
               return Behaviors.same();
             });

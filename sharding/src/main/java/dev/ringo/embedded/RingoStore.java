@@ -61,7 +61,7 @@ public final class RingoStore {
         Props.empty());
     Connectivity.get(system);
     HandOver.install(system);
-    LeaveRequests.start(system);
+    LeaveRequests.start(system, () -> HandOver.get(system).leave());
     Owners.get(system);
     Eraser.start(system, host);
     RootRecorder.start(system);

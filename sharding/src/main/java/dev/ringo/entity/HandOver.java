@@ -1,5 +1,7 @@
 package dev.ringo.entity;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
@@ -29,7 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decommissions a node: it announces that it is leaving, serves until other nodes have its
- * replicas, and only then leaves the cluster. The first phase of the coordinated shutdown.
+ * replicas, and only then leaves the cluster. A requested {@link #leave} stops the node only when
+ * that is complete. Any other shutdown cannot be refused, so its hand-over has a timeout.
  */
 public final class HandOver implements Extension {
 
@@ -54,6 +57,8 @@ public final class HandOver implements Extension {
 
   /** Whether a client has polled the progress, and may be waiting for completion. */
   private volatile boolean isWatched;
+
+  private final AtomicBoolean isRequested = new AtomicBoolean();
 
   private HandOver(ActorSystem<?> system) {
     this.system = system;
@@ -84,6 +89,45 @@ public final class HandOver implements Extension {
     CoordinatedShutdown.get(system).addTask(PHASE, "hand-over-replicas", () -> get(system).begin());
   }
 
+  /**
+   * Moves all replicas to other nodes, and then shuts the actor system down. Returns at once. If no
+   * node is left to take them, a node on disk stops, and one in memory waits for a node to join.
+   */
+  public void leave() {
+    if (isRequested.compareAndSet(false, true)) {
+      view.leave();
+      BackgroundTask.start("ringo-leave", this::stopWhenHandedOver);
+    }
+  }
+
+  private void stopWhenHandedOver() {
+    CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
+    awaitHandOver(
+        () ->
+            shutdown.getShutdownReason().isPresent()
+                || system.whenTerminated().isCompleted()
+                || (isLastNode() && !view.isInMemory()));
+    if (!system.whenTerminated().isCompleted()) {
+      shutdown.runAll(CoordinatedShutdown.clusterLeavingReason());
+    }
+  }
+
+  private boolean isLastNode() {
+    return view.membership().ring().isEmpty();
+  }
+
+  /** Waits until other nodes have all replicas, or there is a reason to give up. */
+  private void awaitHandOver(BooleanSupplier mustGiveUp) {
+    long reported = System.nanoTime();
+    while (hasChunks() && !mustGiveUp.getAsBoolean()) {
+      if (System.nanoTime() - reported > REPORT_INTERVAL.toNanos()) {
+        reported = System.nanoTime();
+        LOG.info("Leaving: {} chunks are to be handed over: {}", chunks().size(), waitingFor());
+      }
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+    }
+  }
+
   private CompletionStage<Done> begin() {
     // The others have continued without a downed node, and take over nothing from it.
     boolean isDowned = isReason(CoordinatedShutdown.clusterDowningReason());
@@ -107,23 +151,14 @@ public final class HandOver implements Extension {
   /** Waits until other nodes have all replicas, or the timeout expires. */
   private Done handOver() {
     long started = System.nanoTime();
-    long reported = started;
-    while (hasChunks() && !view.membership().ring().isEmpty()) {
-      long now = System.nanoTime();
-      if (now - started > timeout.toNanos()) {
-        LOG.warn(
-            "Leaving without having handed over {} chunks within {} s (ringo.leave.timeout): {}",
-            chunks().size(),
-            timeout.toSeconds(),
-            waitingFor());
-        return Done.done();
-      } else if (now - reported > REPORT_INTERVAL.toNanos()) {
-        reported = now;
-        LOG.info("Leaving: {} chunks are to be handed over: {}", chunks().size(), waitingFor());
-      }
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-    }
-    if (isWatched && isReason(CoordinatedShutdown.clusterLeavingReason())) {
+    awaitHandOver(() -> isLastNode() || System.nanoTime() - started > timeout.toNanos());
+    if (hasChunks() && !isLastNode()) {
+      LOG.warn(
+          "Leaving without having handed over {} chunks within {} s (ringo.leave.timeout): {}",
+          chunks().size(),
+          timeout.toSeconds(),
+          waitingFor());
+    } else if (isWatched && isReason(CoordinatedShutdown.clusterLeavingReason())) {
       LockSupport.parkNanos(WATCHER_GRACE.toNanos());
     }
     return Done.done();
@@ -150,8 +185,11 @@ public final class HandOver implements Extension {
     return chunks;
   }
 
-  /** Returns the names of some chunks that are to be handed over. */
+  /** Returns the names of some chunks that are to be handed over, or what prevents that. */
   public List<String> waitingFor() {
+    if (isLastNode() && hasChunks()) {
+      return List.of("another node to join, because no node is left to take the replicas");
+    }
     return chunks().stream()
         .limit(MAX_NAMED)
         .map(

@@ -1,9 +1,9 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.entity.HandOver;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.NotUsed;
-import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
@@ -437,6 +437,6 @@ final class ClusterClient extends StatusClient implements Extension {
 
   @Override
   public void leave() {
-    CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.clusterLeavingReason());
+    HandOver.get(system).leave();
   }
 }

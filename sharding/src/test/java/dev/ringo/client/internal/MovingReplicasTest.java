@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import java.util.HashMap;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -185,6 +186,24 @@ final class MovingReplicasTest {
       cluster.awaitTermination(3);
       awaitBalanced(cluster.client(0), 3);
       checkAll(cluster.client(1));
+    }
+  }
+
+  @Test
+  void nodesInMemoryThatAllLeaveKeepTheirReplicasUntilAnotherJoins() throws Exception {
+    Map<String, Object> settings = new HashMap<>(SOON);
+    settings.put("ringo.leave.timeout", "1 ms");
+    try (LocalCluster cluster = LocalCluster.start(2, 0, settings)) {
+      fill(cluster.client(0));
+      cluster.client(0).leave();
+      cluster.client(1).leave();
+      Awaitility.await("a node to wait for a successor")
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> cluster.client(1).leaveStatus().waitingFor().toString().contains("to join"));
+      cluster.join();
+      cluster.awaitTermination(1);
+      cluster.awaitTermination(0);
+      checkAll(cluster.client(0));
     }
   }
 

@@ -229,7 +229,11 @@ public final class ClusterCommands {
       Thread.sleep(POLL_INTERVAL.toMillis());
       Request status = gateway.get(LEAVE);
       try {
+        long before = replicas;
         replicas = reportLeaving(status.map(), json);
+        if (replicas < before) {
+          deadline = System.nanoTime() + LEAVE_TIMEOUT.toNanos();
+        }
         lastError = "";
       } catch (CommandFailure failure) {
         if (status.isRefused()) {
@@ -241,7 +245,7 @@ public final class ClusterCommands {
       }
     }
     throw CommandFailure.failed(
-        "the node has not left within " + LEAVE_TIMEOUT.toMinutes() + " minutes" + lastError);
+        "the node is still leaving, but has handed over nothing for " + LEAVE_TIMEOUT.toMinutes() + " minutes (see 'ringo status')" + lastError);
   }
 
   /** A node that has handed over all replicas says so before it closes its gateway. */
