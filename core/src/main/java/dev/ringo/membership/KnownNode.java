@@ -17,7 +17,12 @@ public record KnownNode(
     @JsonProperty("address") String address,
     @JsonProperty("state") State state,
     @JsonProperty("version") long version,
-    @JsonProperty("forgottenAt") long forgottenAt) {
+    @JsonProperty("forgottenAt") long forgottenAt,
+    @JsonProperty("history") StoreHistory history) {
+
+  public KnownNode {
+    history = history == null ? StoreHistory.NONE : history;
+  }
 
   /** Of two concurrent changes, the later state in this list wins. */
   public enum State {
@@ -39,17 +44,23 @@ public record KnownNode(
 
   /** Returns the record of a store that has just joined. */
   public static KnownNode joined(Voter store, String name, String address) {
-    return new KnownNode(store, name, address, State.MEMBER, 0, 0);
+    return new KnownNode(store, name, address, State.MEMBER, 0, 0, StoreHistory.NONE);
   }
 
   KnownNode in(State next, long at) {
     return new KnownNode(
-        store, name, address, next, at, next == State.FORGOTTEN ? at : forgottenAt);
+        store, name, address, next, at, next == State.FORGOTTEN ? at : forgottenAt, history);
+  }
+
+  KnownNode with(StoreHistory other) {
+    return new KnownNode(store, name, address, state, version, forgottenAt, other);
   }
 
   KnownNode merge(KnownNode other) {
     KnownNode newer = BY_AGE.compare(this, other) >= 0 ? this : other;
     long forgotten = Math.max(forgottenAt, other.forgottenAt);
-    return new KnownNode(store, newer.name, newer.address, newer.state, newer.version, forgotten);
+    StoreHistory both = history.merge(other.history);
+    return new KnownNode(
+        store, newer.name, newer.address, newer.state, newer.version, forgotten, both);
   }
 }

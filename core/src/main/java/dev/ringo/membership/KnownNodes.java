@@ -100,7 +100,8 @@ public record KnownNodes(Map<Voter, KnownNode> byStore) {
 
   private boolean replaces(KnownNode member, KnownNode old) {
     return member.store().node().equals(old.store().node())
-        || (member.address().equals(old.address()) && member.equals(byStore.get(member.store())));
+        || (member.address().equals(old.address())
+            && find(member.store()).filter(it -> it.equals(member.with(it.history()))).isPresent());
   }
 
   /**
@@ -119,6 +120,62 @@ public record KnownNodes(Map<Voter, KnownNode> byStore) {
     in(states).forEach(node -> addresses.add(node.address()));
     in(State.MEMBER).forEach(node -> addresses.remove(node.address()));
     return addresses;
+  }
+
+  /** Returns a known store's record with the next stamp of its current run. */
+  public KnownNode stamp(Voter store, StoreHistory.Run current, long nowMillis) {
+    KnownNode node = find(store).orElseThrow();
+    return node.with(node.history().stamp(current, nowMillis, rollbackVersion()));
+  }
+
+  /** Whether a running store needs a stamp to show that it has outlasted what is known. */
+  public boolean needsStamp(Voter store, StoreHistory.Run current) {
+    StoreHistory history = find(store).orElseThrow().history();
+    return history.isOutlived() || !history.run().equals(current) || hasMissedRollback(history);
+  }
+
+  /** Records that a running member has seen some stores depart. */
+  public KnownNodes markOutlived(Predicate<Voter> hasDeparted) {
+    return merge(
+        notOutlived()
+            .filter(node -> hasDeparted.test(node.store()))
+            .map(node -> node.with(node.history().markOutlived()))
+            .toList());
+  }
+
+  /**
+   * Returns the members that nobody saw depart. An absent one may have been the last to run, and
+   * have accepted puts alone (Skeen, "Determining the Last Process to Fail", 1985).
+   */
+  public Stream<KnownNode> notOutlived() {
+    return in(State.MEMBER).filter(node -> !node.history().isOutlived());
+  }
+
+  /**
+   * Returns the absent stores among some that have not run since one of them was rolled back. They
+   * alone may have writes that it acknowledged.
+   */
+  public List<KnownNode> awaitedAfterRollback(Collection<Voter> stores, Predicate<Voter> isPresent) {
+    List<KnownNode> members = in(State.MEMBER).filter(it -> stores.contains(it.store())).toList();
+    if (members.stream().noneMatch(it -> it.history().rolledBack() > 0 && isPresent.test(it.store()))) {
+      return List.of();
+    }
+    return members.stream()
+        .filter(node -> !isPresent.test(node.store()) && hasMissedRollback(node.history()))
+        .toList();
+  }
+
+  private boolean hasMissedRollback(StoreHistory history) {
+    return !history.equals(StoreHistory.NONE) && history.run().rollbacksSeen() < rollbackVersion();
+  }
+
+  /** Returns a number that grows whenever a rolled-back directory is detected. */
+  public long rollbackVersion() {
+    long sum = 0;
+    for (KnownNode node : byStore.values()) {
+      sum += node.history().rolledBack();
+    }
+    return sum;
   }
 
   /** Returns a number that changes whenever a store is forgotten. */

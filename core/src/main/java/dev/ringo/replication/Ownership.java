@@ -274,6 +274,28 @@ public class Ownership extends OwnershipState {
     return info.replicationFactor() > 2 && !replicaSetAt().forced().equals(LogPosition.ORIGIN);
   }
 
+  /**
+   * Returns the first divergent epoch of a returned log if its readers would skip entries of this
+   * one: it has committed positions at which this log may have other user entries.
+   *
+   * @param committed see {@link ReplicaSetAt#protectedIn}
+   */
+  public Optional<Epoch> conflictWithReadersOf(EpochRuns other, LogPosition committed) {
+    // A deposed owner must not take its successor's entries for a divergence.
+    if (phase != Phase.SERVING || committed.epoch().compareTo(epoch) > 0 || log().holds(committed)) {
+      return Optional.empty();
+    }
+    long common = log().commonWith(other);
+    // A log without user entries is reported as empty, so where it diverges is unknown.
+    boolean isEmpty = common == other.last();
+    // No put follows such a recovery in its chunk.
+    boolean endsWithRecovery =
+        mayHaveLostEntries() && (isEmpty || replicaSetAt().forced().index() <= common + 1);
+    return endsWithRecovery || isAllUpTo(common)
+        ? Optional.empty()
+        : Optional.of(isEmpty ? committed.epoch() : other.epochAt(common + 1));
+  }
+
   /** Whether a claimed replica has the record that the next chunk exists. */
   boolean hasFoundNext() {
     return election.hasNext();

@@ -1,5 +1,6 @@
 package dev.ringo.retention;
 
+import dev.ringo.replication.Epoch;
 import dev.ringo.membership.Voter;
 import dev.ringo.replication.LogPosition;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +27,9 @@ public record PolicyChange(String rule, long value) {
   static final String WITHOUT = "without ";
 
   static final String REUNITED = "reunited";
+
+  /** Prefix of a chunk number and the epoch of a log that was replaced in that chunk. */
+  static final String DIVERGED = "diverged ";
 
   /** The number of recently expired chunks whose last log position is recorded. */
   private static final int EXPIRED_LOGS = 64;
@@ -97,6 +101,7 @@ public record PolicyChange(String rule, long value) {
   boolean onlyGrows() {
     return List.of(COMPLIANCE, FIRST, SEEN_SECOND, SEEN_BEFORE, EXPIRED_END).contains(rule)
         || rule.startsWith(CHUNK)
+        || rule.startsWith(DIVERGED)
         || rule.startsWith(WITHOUT)
         || rule.startsWith(NEWEST);
   }
@@ -115,6 +120,11 @@ public record PolicyChange(String rule, long value) {
   /** Records when a store of {@link #decidedWithout} has returned. */
   public static PolicyChange reunited(Instant time) {
     return new PolicyChange(REUNITED, time.getEpochSecond());
+  }
+
+  /** Records that readers may have passed a chunk in a log that another one has replaced. */
+  public static PolicyChange diverged(long chunk, Epoch replaced) {
+    return new PolicyChange(DIVERGED + chunk + " " + replaced, 1);
   }
 
   /** Whether users can weaken a rule, or the rule of a marker. */

@@ -1,5 +1,6 @@
 package dev.ringo.membership;
 
+import java.util.function.Predicate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.membership.KnownNode.State;
@@ -66,5 +67,47 @@ final class KnownNodesTest {
     }
     assertThat(known.all()).hasSize(KnownNodes.MAX_FORMER + 1).contains(A);
     assertThat(known.in(State.FORGOTTEN)).isEmpty();
+  }
+
+  /** Returns the set after a store has started with it, and saved a stamp. */
+  private static KnownNodes start(KnownNodes disk, KnownNode node, long millis) {
+    StoreHistory.Run run = disk.find(node.store()).orElseThrow().history().run().restart();
+    return disk.merge(List.of(disk.stamp(node.store(), run, millis)));
+  }
+
+  @Test
+  void aDepartureCountsOnlyUntilTheStoreRunsAgain() {
+    KnownNodes running = start(ALL, C, 10);
+    KnownNodes witness = running.markOutlived(C.store()::equals);
+    assertThat(running.notOutlived()).extracting(KnownNode::name).containsExactly("n3");
+    assertThat(running.merge(witness.all()).notOutlived()).isEmpty();
+    assertThat(witness.merge(start(running, C, 5).all()).notOutlived()).hasSize(1);
+    assertThat(running.mark(any -> true, State.FORGOTTEN).notOutlived()).isEmpty();
+  }
+
+  @Test
+  void aPeerDetectsARollbackAndAwaitsTheAbsentReplica() {
+    List<Voter> replicas = List.of(A.store(), B.store(), C.store());
+    Predicate<Voter> withoutC = store -> !store.equals(C.store());
+    KnownNodes snapshot = start(start(ALL, C, 10), A, 10);
+    KnownNodes peer = start(snapshot, A, 20);
+    assertThat(start(peer, A, 5).merge(snapshot.all()).rollbackVersion()).isZero();
+
+    KnownNodes detected = peer.merge(start(snapshot, A, 30).all());
+    assertThat(detected).isEqualTo(start(snapshot, A, 30).merge(peer.all()));
+    assertThat(detected.awaitedAfterRollback(replicas, withoutC)).hasSize(1);
+    assertThat(detected.awaitedAfterRollback(replicas.subList(1, 3), withoutC)).isEmpty();
+    assertThat(start(detected, A, 40).awaitedAfterRollback(replicas, withoutC)).hasSize(1);
+    assertThat(start(detected, C, 40).awaitedAfterRollback(replicas, withoutC)).isEmpty();
+  }
+
+  @Test
+  void aRollbackIsDetectedAlthoughTheClockWasRolledBackToo() {
+    KnownNodes snapshot = start(ALL, A, 10);
+    KnownNodes restored = start(snapshot, A, 11);
+    StoreHistory.Run run = restored.find(A.store()).orElseThrow().history().run();
+    KnownNodes merged = restored.merge(start(start(snapshot, A, 20), A, 30).all());
+    assertThat(merged.needsStamp(A.store(), run)).isTrue();
+    assertThat(merged.stamp(A.store(), run, 12).history().isRolledBack()).isTrue();
   }
 }

@@ -1,5 +1,7 @@
 package dev.ringo.catalog;
 
+import dev.ringo.replication.Epoch;
+import java.util.concurrent.CompletableFuture;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.actor.typed.ActorRef;
@@ -119,15 +121,23 @@ public final class Catalog extends CatalogView implements Extension {
    */
   public RetentionPolicy policyOrRefresh(DomainName internalName) {
     RetentionPolicy known = policy(internalName);
-    if (!isStoredLocally() && known.first() > 0) {
+    if (known.first() > 0) {
+      refreshPolicyIfStale(internalName);
+    }
+    return known;
+  }
+
+  /** Reads a policy on a client member, unless it has done so recently. Never fails. */
+  public CompletionStage<?> refreshPolicyIfStale(DomainName internalName) {
+    if (!isStoredLocally()) {
       long now = System.nanoTime();
       Long last = policyRefreshedAt.get(internalName.baseName());
       boolean isStale = last == null || now - last >= POLICY_REFRESH_INTERVAL.toNanos();
       if (isStale && Objects.equals(last, policyRefreshedAt.put(internalName.baseName(), now))) {
-        resolveName(internalName.baseName());
+        return resolveName(internalName.baseName());
       }
     }
-    return known;
+    return CompletableFuture.completedFuture(internalName);
   }
 
   /**
@@ -506,6 +516,19 @@ public final class Catalog extends CatalogView implements Extension {
     List<PolicyChange> mark = List.of(PolicyChange.reunited(clock.now()));
     localChanges()
         .update(internalName, policy -> policy.wasReunited() ? policy : policy.with(mark));
+  }
+
+  /**
+   * Applies {@link PolicyChange#diverged} in the background, and returns whether it is applied
+   * already. For storage nodes only.
+   */
+  public boolean markDiverged(ChunkInfo chunk, Epoch replaced) {
+    PolicyChange mark = PolicyChange.diverged(chunk.number(), replaced);
+    boolean isApplied = policy(chunk.domain()).registers().containsKey(mark.rule());
+    if (!isApplied) {
+      localChanges().update(chunk.domain(), policy -> policy.with(List.of(mark)));
+    }
+    return isApplied;
   }
 
   /** Explains why the removal of data is paused and what to do; empty if it is not. */

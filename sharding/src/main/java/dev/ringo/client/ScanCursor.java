@@ -10,7 +10,7 @@ public record ScanCursor(long chunk, long index) implements Comparable<ScanCurso
   /** The position before the oldest entry of a domain that has not expired. */
   public static final ScanCursor START = new ScanCursor(0, 1);
 
-  private static final Pattern TEXT = Pattern.compile("(\\d{1,9}):(\\d{1,9})");
+  private static final Pattern TEXT = Pattern.compile("(\\d{1,9}):(\\d{1,15})");
 
   /** Parses a position written by {@link #toString}; empty if the text is not valid. */
   public static Optional<ScanCursor> parse(String text) {

@@ -1,5 +1,6 @@
 package dev.ringo.cluster;
 
+import akka.actor.CoordinatedShutdown;
 import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
@@ -102,6 +103,7 @@ public final class ClusterView implements Extension {
   private final Duration rebalanceDelay;
   private final ActorRef<Object> listener;
   private final Absences absences = new Absences();
+  private final LastNodes lastNodes = new LastNodes();
   private final UnseenMembers unseen = new UnseenMembers();
   private final Map<String, Long> missingSince = new ConcurrentHashMap<>();
   private final Logger log = LoggerFactory.getLogger(ClusterView.class);
@@ -130,7 +132,10 @@ public final class ClusterView implements Extension {
     this.exits = ProcessExits.get(system);
     this.isInMemory =
         self().isPresent() && !system.settings().config().getBoolean("ringo.store.on-disk");
-    this.registry = new NodeRegistry(system, () -> localActor(NAME).tell(Refresh.INSTANCE));
+    this.registry = new NodeRegistry(
+            system,
+            StoreMembers.voterOf(cluster.selfMember()).filter(store -> !isInMemory),
+            () -> localActor(NAME).tell(Refresh.INSTANCE));
     this.listener = PermanentActor.start(system, listener(), NAME, Props.empty());
   }
 
@@ -203,6 +208,7 @@ public final class ClusterView implements Extension {
     }
     List<Long> sameProcesses = now.storesNotRestartedSince(membership);
     featureLevels = readFeatureLevels();
+    updateLastNodes(now);
     membership = now;
     absences.update(membership, exits::isProvenDead);
     leaving.retainAll(sameProcesses);
@@ -213,6 +219,38 @@ public final class ClusterView implements Extension {
     updateMissing();
   }
 
+  private void updateLastNodes(Membership now) {
+    // A member that is shutting down sees all others as removed.
+    if (isUp(now) && CoordinatedShutdown.get(system).getShutdownReason().isEmpty()) {
+      registry.update(known -> lastNodes.witness(known, now));
+    }
+    lastNodes.update(known(), now);
+  }
+
+  /** Whether this member is up, and is not a second process on a copy of a node's directory. */
+  private boolean isUp(Membership now) {
+    Member member = cluster.selfMember();
+    return member.status().equals(MemberStatus.up())
+        && !cluster.isTerminated()
+        && (self().isEmpty() || now.addresses().containsValue(member.uniqueAddress()));
+  }
+
+  /**
+   * Returns the names of the absent nodes that may have been the last to run, and may have accepted
+   * puts alone. While there are any, the end of every domain is unknown.
+   */
+  public List<String> lastNodes() {
+    return lastNodes.names();
+  }
+
+  /** See {@link KnownNodes#awaitedAfterRollback}. */
+  public List<KnownNode> awaitedAfterRollback(Stream<Voter> stores) {
+    KnownNodes known = known();
+    return known.rollbackVersion() == 0
+        ? List.of()
+        : known.awaitedAfterRollback(stores.toList(), membership::contains);
+  }
+
   private void updateRegistry(Membership now) {
     Predicate<NodeId> speaksFor = node -> isSelf(node) || !supports(node, Feature.KNOWN_NODES);
     Predicate<Voter> hasLostMemory =
@@ -221,7 +259,7 @@ public final class ClusterView implements Extension {
     registry.get().addressesOf(State.FORGOTTEN, State.RETIRED).forEach(unseen::forget);
     // Once this member is up, all others know of it, and include it in their surveys.
     Set<UniqueAddress> reachable =
-        cluster.selfMember().status().equals(MemberStatus.up())
+        isUp(now)
             ? otherRegistries(now).map(now.addresses()::get).collect(Collectors.toSet())
             : Set.of();
     if (!reachable.equals(peers)) {

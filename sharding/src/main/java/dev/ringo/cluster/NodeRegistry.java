@@ -1,5 +1,8 @@
 package dev.ringo.cluster;
 
+import dev.ringo.membership.StoreHistory;
+import dev.ringo.membership.Voter;
+import java.util.Optional;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -33,6 +36,9 @@ final class NodeRegistry {
   /** The interval of exchanges with a random peer, which make up for lost messages. */
   private static final Duration GOSSIP_INTERVAL = Duration.ofSeconds(10);
 
+  /** The interval of stamps while the members do not change. Older snapshots are detected. */
+  private static final Duration STAMP_INTERVAL = Duration.ofMinutes(10);
+
   /** A member's set. The receiver merges and saves it, and replies with its own. */
   record Exchange(List<KnownNode> nodes, ActorRef<Exchanged> replyTo) implements ControlMessage {}
 
@@ -42,11 +48,13 @@ final class NodeRegistry {
 
   private enum Signal {
     CHANGED,
-    GOSSIP
+    GOSSIP,
+    STAMP
   }
 
   private final akka.actor.ActorSystem system;
   private final VoteStorage storage;
+  private final Optional<Voter> storeOnDisk;
   private final Runnable onLearned;
   private final ActorRef<Object> actor;
   private volatile KnownNodes known;
@@ -54,14 +62,19 @@ final class NodeRegistry {
   // Only the actor uses these.
   private Map<UniqueAddress, ActorRef<Object>> peers = Map.of();
   private KnownNodes saved;
+  private StoreHistory.Run run;
+  private boolean isStampDue = true;
 
   /** Reads the saved set. {@code onLearned} is called when another member has changed it. */
-  NodeRegistry(ActorSystem<?> system, Runnable onLearned) {
+  NodeRegistry(ActorSystem<?> system, Optional<Voter> storeOnDisk, Runnable onLearned) {
     this.system = system.classicSystem();
     this.storage = VoteStorage.of(this.system);
     this.onLearned = onLearned;
     this.known = storage.readKnownNodes(this.system);
     this.saved = known;
+    this.storeOnDisk = storeOnDisk;
+    this.run =
+        storeOnDisk.flatMap(known::find).map(KnownNode::history).orElse(StoreHistory.NONE).run().restart();
     this.actor = PermanentActor.start(system, behavior(), NAME, DispatcherSelector.blocking());
   }
 
@@ -91,6 +104,7 @@ final class NodeRegistry {
     return Behaviors.withTimers(
         timers -> {
           timers.startTimerWithFixedDelay(Signal.GOSSIP, GOSSIP_INTERVAL);
+          timers.startTimerWithFixedDelay(Signal.STAMP, STAMP_INTERVAL);
           return Behaviors.receive(
               (context, message) -> {
                 handle(message, context.getSelf().narrow());
@@ -103,6 +117,7 @@ final class NodeRegistry {
     List<ActorRef<Object>> targets = new ArrayList<>();
     if (message instanceof Exchange request) {
       boolean isSaved = learn(request.nodes());
+      stampIfDue(self);
       request.replyTo().tell(new Exchanged(known.all(), isSaved));
     } else if (message instanceof Exchanged reply) {
       learn(reply.nodes());
@@ -111,14 +126,40 @@ final class NodeRegistry {
           .filter(process -> !peers.containsKey(process))
           .forEach(process -> targets.add(now.reachable().get(process)));
       peers = now.reachable();
+      isStampDue = true;
+    } else if (message == Signal.STAMP) {
+      isStampDue = true;
     } else {
-      save();
+      save(known);
       targets.addAll(peers.values());
       Collections.shuffle(targets);
+    }
+    if (!peers.isEmpty() && stampIfDue(self)) {
+      return;
     }
     targets.stream()
         .limit(message == Signal.GOSSIP ? 1 : targets.size())
         .forEach(peer -> peer.tell(new Exchange(known.all(), self)));
+  }
+
+  /**
+   * Stamps this store's record, sends the set to all peers, and returns whether it did so. The
+   * stamp is saved first: otherwise a crash would look like a rollback.
+   */
+  private boolean stampIfDue(ActorRef<Exchanged> self) {
+    Optional<KnownNode> stamped =
+        storeOnDisk
+            .filter(store -> known.find(store).isPresent())
+            .filter(store -> isStampDue || known.needsStamp(store, run))
+            .map(store -> known.stamp(store, run, System.currentTimeMillis()));
+    if (stamped.isEmpty() || !save(known.merge(List.of(stamped.get())))) {
+      return false;
+    }
+    isStampDue = false;
+    run = stamped.get().history().run();
+    apply(current -> current.merge(List.of(stamped.get())));
+    peers.values().forEach(peer -> peer.tell(new Exchange(known.all(), self)));
+    return true;
   }
 
   /** Merges another member's set, and returns whether the result is saved. */
@@ -126,11 +167,10 @@ final class NodeRegistry {
     if (apply(current -> current.merge(nodes))) {
       onLearned.run();
     }
-    return save();
+    return save(known);
   }
 
-  private boolean save() {
-    KnownNodes now = known;
+  private boolean save(KnownNodes now) {
     try {
       if (!now.equals(saved)) {
         storage.writeKnownNodes(system, now);

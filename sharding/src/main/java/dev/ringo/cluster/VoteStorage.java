@@ -1,5 +1,6 @@
 package dev.ringo.cluster;
 
+import dev.ringo.membership.StoreHistory;
 import akka.actor.ActorSystem;
 import akka.actor.Address;
 import akka.actor.setup.Setup;
@@ -202,7 +203,8 @@ public final class VoteStorage extends Setup {
   }
 
   private static Stream<KnownNode> parse(String line) {
-    String[] fields = line.split("[ /]", 7);
+    String[] parts = line.split("\t", 2);
+    String[] fields = parts[0].split("[ /]", 7);
     try {
       return Stream.of(
           new KnownNode(
@@ -211,11 +213,30 @@ public final class VoteStorage extends Setup {
               fields[5],
               KnownNode.State.valueOf(fields[2]),
               Long.parseLong(fields[3]),
-              Long.parseLong(fields[4])));
+              Long.parseLong(fields[4]),
+              parts.length == 1 ? StoreHistory.NONE : parseHistory(parts[1])));
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       LOG.warn("Ignoring a damaged line in the file {}: {}", KNOWN_NODES, e.toString());
       return Stream.empty();
     }
+  }
+
+  private static StoreHistory parseHistory(String text) {
+    long[] fields = Stream.of(text.split(" ", -1)).mapToLong(Long::parseLong).toArray();
+    return new StoreHistory(
+        new StoreHistory.Run(fields[0], fields[1], fields[2], fields[3]), fields[4], fields[5]);
+  }
+
+  private static String format(StoreHistory history) {
+    StoreHistory.Run run = history.run();
+    return "%s %s %s %s %s %s"
+        .formatted(
+            run.found(),
+            run.first(),
+            run.last(),
+            run.rollbacksSeen(),
+            history.outlived(),
+            history.rolledBack());
   }
 
   private static String format(KnownNode node) {
@@ -227,15 +248,15 @@ public final class VoteStorage extends Setup {
             node.address(),
             node.name())
         .map(Object::toString)
-        .collect(Collectors.joining(" ", "", "\n"));
+        .collect(Collectors.joining(" ", "", "\t" + format(node.history()) + "\n"));
   }
 
   /** Writes the known nodes, durably if the node has a disk. Throws an UncheckedIOException. */
   void writeKnownNodes(ActorSystem system, KnownNodes known) {
-    knownNodes = known;
     String text = known.all().stream().map(VoteStorage::format).collect(Collectors.joining());
     file(system, KNOWN_NODES)
         .ifPresent(file -> replace(file, text.getBytes(StandardCharsets.UTF_8)));
+    knownNodes = known;
   }
 
   private static void replace(Path file, byte[] contents) {

@@ -323,7 +323,8 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
       // The chunk was deleted or has expired, but its replicas are not dropped yet.
       waiting.refuseAll(ReadStatus.NO_SUCH_DOMAIN);
       passivate();
-    } else if (finding instanceof Takeover.Claimable claimable) {
+    } else if (finding instanceof Takeover.Claimable claimable
+        && nodes.mayElect(claimable.replicaSet().replicas())) {
       if (preparation != null) {
         preparation.withdraw();
       }

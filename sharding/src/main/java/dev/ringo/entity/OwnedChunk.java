@@ -1,5 +1,6 @@
 package dev.ringo.entity;
 
+import dev.ringo.cluster.ClusterView;
 import akka.actor.typed.javadsl.ActorContext;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.entity.CreateChunk.CreateReply;
@@ -67,6 +68,10 @@ final class OwnedChunk extends Replicators {
   private final long startedNanos = System.nanoTime();
   private final Duration takeoverTimeout;
   private final long forgetVersion;
+  private final long rollbackVersion;
+
+  /** Whether a node that may have fenced this chunk was absent at the claim. It takes no puts. */
+  private final boolean isProvisional;
 
   /** The members at the time of the claim. */
   private final Map<NodeId, ?> members;
@@ -107,6 +112,8 @@ final class OwnedChunk extends Replicators {
     this.ownership = new Ownership(found.epoch(), info, found.replicaSet(), this);
     this.chunk = new ChunkContext(context, info, ownership, settings, limits);
     this.forgetVersion = chunk.view().known().forgetVersion();
+    this.rollbackVersion = chunk.view().known().rollbackVersion();
+    this.isProvisional = awaitsLastNodes();
     this.members = chunk.view().membership().addresses();
     this.placement = new ReplicaPlacement(chunk);
     this.service = info.isTable() ? new OwnedTable(chunk) : new OwnedDomain(chunk);
@@ -134,16 +141,25 @@ final class OwnedChunk extends Replicators {
   }
 
   /**
-   * Whether this node has learned of a forgotten node since it claimed a table's partition. The
-   * forgotten node may be this one, and the table may have continued elsewhere.
+   * Whether the claim has to be repeated: a rolled-back replica may have granted it, a last node
+   * may have returned with a fence, or a node was forgotten since a table's partition was claimed.
+   * The forgotten node may be this one, and the table may have continued elsewhere.
    */
   boolean mayBeSuperseded() {
-    return info.isTable() && forgetVersion != chunk.view().known().forgetVersion();
+    ClusterView view = chunk.view();
+    return rollbackVersion != view.known().rollbackVersion()
+        || isProvisional != awaitsLastNodes()
+        || (isProvisional && !members.equals(view.membership().addresses()))
+        || (info.isTable() && forgetVersion != view.known().forgetVersion());
+  }
+
+  private boolean awaitsLastNodes() {
+    return !info.isTable() && !chunk.view().lastNodes().isEmpty();
   }
 
   /** Prepares for a put, and returns whether it can be served now. */
   boolean admits(PutBatch put) {
-    if (isServing()) {
+    if (isServing() && !isProvisional) {
       step(() -> service.beforePut(put));
     }
     return isReadyForPuts();
@@ -343,6 +359,8 @@ final class OwnedChunk extends Replicators {
                 .tell(
                     new GetTableInfo.TableFound(
                         ask.request(), Optional.empty(), Optional.of(info)));
+          } else if (isProvisional && request instanceof PutBatch) {
+            request.refuse(ReadStatus.UNAVAILABLE, chunk.self());
           } else if (!service.serve(request)) {
             request.refuse(ReadStatus.NO_SUCH_DOMAIN, chunk.self());
           }
@@ -435,7 +453,10 @@ final class OwnedChunk extends Replicators {
 
   @Override
   public void publish(OwnedLog log) {
-    chunk.local().owned().publish(id, log);
+    // Readers of a published log bypass the entity, which must notice a last node's return.
+    if (!isProvisional) {
+      chunk.local().owned().publish(id, log);
+    }
   }
 
   @Override

@@ -396,7 +396,13 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
 
   @Override
   public boolean mayDrop(ChunkOwner.Reconcile ask) {
-    return returned.mayDrop(ask);
+    Catalog catalog = Catalog.get(chunk.actor().getSystem());
+    boolean areReadersTold =
+        ownership
+            .conflictWithReadersOf(ask.log(), ask.forced())
+            .map(replaced -> catalog.markDiverged(info, replaced))
+            .orElse(true);
+    return returned.mayDrop(ask) && areReadersTold;
   }
 
   @Override

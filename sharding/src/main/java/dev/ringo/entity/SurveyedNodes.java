@@ -1,5 +1,7 @@
 package dev.ringo.entity;
 
+import dev.ringo.replication.ReplicaSet;
+import java.util.stream.Stream;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import dev.ringo.cluster.ClusterView;
@@ -48,6 +50,12 @@ final class SurveyedNodes implements PreparedCreation.Nodes {
         .find(new Voter(replica.node(), replica.store()))
         .filter(node -> node.forgottenAt() > 0)
         .isPresent();
+  }
+
+  /** Whether a claim cannot let a rolled-back replica outvote an absent one. */
+  boolean mayElect(ReplicaSet replicas) {
+    Stream<Voter> stores = replicas.members().stream().map(it -> new Voter(it.node(), it.store()));
+    return view.awaitedAfterRollback(stores).isEmpty();
   }
 
   @Override

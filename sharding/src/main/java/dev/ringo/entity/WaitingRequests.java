@@ -117,7 +117,9 @@ final class WaitingRequests {
    * the catalog does not list. Creating it again would hide its values.
    */
   private boolean mayExistOnUnseenNodes(ChunkInfo info, Optional<CatalogEntry> listed) {
-    if (listed.isEmpty()) {
+    if (!info.isTable() && !view.lastNodes().isEmpty()) {
+      return listed.filter(entry -> entry.chunks() > info.number()).isEmpty();
+    } else if (listed.isEmpty()) {
       // An existing domain of this name may have fewer replicas than the new one.
       return view.mayBeMissingDomains(info.isTable() ? info.replicationFactor() : 1);
     }
@@ -183,7 +185,9 @@ final class WaitingRequests {
     // missing.
     int minReplicas = isBuiltIn() ? Math.max(1, view.membership().ring().nodes().size()) : 1;
     boolean mayExist =
-        catalog.findByChunk(chunk).isPresent() || view.mayBeMissingDomains(minReplicas);
+        catalog.findByChunk(chunk).isPresent()
+            || view.mayBeMissingDomains(minReplicas)
+            || view.lastNodes().size() >= minReplicas;
     refuseAll(mayExist ? ReadStatus.NO_REPLICA : ReadStatus.NO_SUCH_DOMAIN);
   }
 

@@ -90,7 +90,9 @@ public record Advice(String works, String todo, String command, String page) {
         working == 0
             ? "Nothing can be written. A get with read=any returns the data on the reachable"
                 + " nodes."
-            : "All other domains can be read and written.";
+            : health.outage().ahead().isEmpty()
+                ? "All other domains can be read and written."
+                : "Reads that depend on the missing nodes fail, or say that they are incomplete.";
     if (health.forgettable().isEmpty()) {
       return health.unavailable() > 0
           ? new Advice(

@@ -25,15 +25,20 @@ import java.util.stream.Stream;
  * @param hasUnseenNodes whether a node has been missing since all nodes started, so that its
  *     domains may be unknown
  * @param forgetVersion changes whenever a node is forgotten, but not when it returns; 0 before
+ * @param ahead the names of absent nodes that alone may have the newest writes: they may have been
+ *     the last to run, or have been absent since another node was rolled back
+ * @param rolledBack the names of the nodes that have started on a rolled-back directory
  */
 public record Outage(
     List<DomainName> tables,
     List<AwaitedStore> awaited,
     List<String> forgotten,
     boolean hasUnseenNodes,
-    long forgetVersion) {
+    long forgetVersion,
+    List<String> ahead,
+    List<String> rolledBack) {
 
-  public static final Outage NONE = new Outage(List.of(), List.of(), List.of(), false, 0);
+  public static final Outage NONE = new Outage(List.of(), List.of(), List.of(), false, 0, List.of(), List.of());
 
   private static final int MAX_TABLES = 100;
 
@@ -48,7 +53,13 @@ public record Outage(
             .limit(MAX_TABLES)
             .toList();
     awaited = awaited.stream().distinct().toList();
-    forgotten = forgotten.stream().distinct().sorted().toList();
+    forgotten = sorted(forgotten);
+    ahead = sorted(ahead);
+    rolledBack = sorted(rolledBack);
+  }
+
+  private static List<String> sorted(List<String> names) {
+    return names == null ? List.of() : names.stream().distinct().sorted().toList();
   }
 
   /** Describes the unavailable chunks that a node's replicas represent. */
@@ -69,7 +80,17 @@ public record Outage(
             .toList(),
         view.forgottenNodes(),
         view.mayBeMissingDomains(1),
-        view.known().forgetVersion());
+        view.known().forgetVersion(),
+        concat(
+            view.lastNodes(),
+            view.awaitedAfterRollback(view.known().byStore().keySet().stream()).stream()
+                .map(KnownNode::name)
+                .toList()),
+        view.known()
+            .in(KnownNode.State.MEMBER)
+            .filter(node -> node.history().isRolledBack())
+            .map(KnownNode::name)
+            .toList());
   }
 
   /** Omits forgotten stores, and those that are listed as missing for as long as they are down. */
@@ -102,7 +123,9 @@ public record Outage(
         concat(awaited, other.awaited),
         concat(forgotten, other.forgotten),
         hasUnseenNodes || other.hasUnseenNodes,
-        Math.max(forgetVersion, other.forgetVersion));
+        Math.max(forgetVersion, other.forgetVersion),
+        concat(ahead, other.ahead),
+        concat(rolledBack, other.rolledBack));
   }
 
   private static <T> List<T> concat(List<T> first, List<T> second) {

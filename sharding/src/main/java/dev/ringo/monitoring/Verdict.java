@@ -16,7 +16,8 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
   }
 
   static Verdict on(ClusterHealth health) {
-    Verdict verdict = worst(health).withCertificate(health.certificate());
+    Verdict verdict = 
+        worst(health).withCertificate(health.certificate()).withRollbacks(health.outage());
     if (health.missingNodes().isEmpty()) {
       return verdict;
     }
@@ -24,6 +25,15 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
         verdict.state(),
         verdict.advice().orElseGet(() -> Advice.restart(health)),
         verdict.summary() + " Missing: " + names(health.missingNodes()));
+  }
+
+  private Verdict withRollbacks(Outage outage) {
+    return outage.rolledBack().isEmpty()
+        ? this
+        : new Verdict(
+            state,
+            advice,
+            summary + " Started on a rolled-back directory: " + names(outage.rolledBack()));
   }
 
   private Verdict withCertificate(Optional<CertificateExpiry> certificate) {
@@ -69,6 +79,11 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
           Advice.restartOrForget(health),
           count(health.missing(), "chunk has", "chunks have")
               + " no replica on any reachable node.");
+    } else if (!health.outage().ahead().isEmpty()) {
+      return new Verdict(
+          State.SOME_UNAVAILABLE,
+          Advice.restartOrForget(health),
+          "Writes are rejected, because only a missing node may have the newest values.");
     } else if (!health.readOnlyNodes().isEmpty()) {
       return new Verdict(
           State.READ_ONLY,

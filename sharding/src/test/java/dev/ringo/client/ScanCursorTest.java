@@ -20,7 +20,7 @@ final class ScanCursorTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"", "0", "0:0", ":1", "0:", "-1:1", "0:1 ", "0:1:2", "0:1234567890", "a:b"})
+      strings = {"", "0", "0:0", ":1", "0:", "-1:1", "0:1 ", "0:1:2", "0:1234567890123456", "a:b"})
   void invalidTextIsRejected(String text) {
     assertThat(ScanCursor.parse(text)).isEmpty();
   }

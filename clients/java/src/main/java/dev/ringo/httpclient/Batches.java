@@ -44,6 +44,7 @@ final class Batches {
   private final List<PutResult> results = new ArrayList<>();
   private final List<Item> batch = new ArrayList<>();
   private int size;
+  private boolean areKeysUnused;
   private String type = "application/octet-stream";
 
   /** The idempotency key of the batch. */
@@ -83,6 +84,12 @@ final class Batches {
     }
     batch.add(item);
     size += item.bytes().length;
+  }
+
+  /** Sets whether no earlier put can have used the items' own idempotency keys. */
+  Batches withUnusedKeys(boolean areUnused) {
+    areKeysUnused = areUnused;
+    return this;
   }
 
   List<PutResult> results() {
@@ -128,7 +135,7 @@ final class Batches {
     return request
         .withHeader("Content-Type", type)
         .withHeader("Idempotency-Key", batchKey)
-        .withHeader(GatewayRequest.UNUSED_KEY, String.valueOf(batch.get(0).ownKey().isEmpty()))
+        .withHeader(GatewayRequest.UNUSED_KEY, String.valueOf(areKeysUnused || batch.get(0).ownKey().isEmpty()))
         .withBody(RequestBody.of(body.toByteArray()));
   }
 

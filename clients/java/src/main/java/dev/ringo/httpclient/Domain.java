@@ -40,6 +40,7 @@ public final class Domain<K, V> {
   private final String path;
   private final Codec<K> keys;
   private final Codec<V> values;
+  private final boolean areKeysUnused;
 
   /** Parameters of all reads of values. */
   private final Map<String, String> reads;
@@ -51,7 +52,7 @@ public final class Domain<K, V> {
   public record Item<K, V>(K key, V value) {}
 
   Domain(Gateways gateways, Settings settings, byte[] name, Codec<K> keys, Codec<V> values) {
-    this(gateways, settings, "/mon/data/" + GatewayRequest.segment(name), keys, values, Map.of());
+    this(gateways, settings, "/mon/data/" + GatewayRequest.segment(name), keys, values, Map.of(), false);
   }
 
   private Domain(
@@ -60,13 +61,24 @@ public final class Domain<K, V> {
       String path,
       Codec<K> keys,
       Codec<V> values,
-      Map<String, String> reads) {
+      Map<String, String> reads,
+      boolean areKeysUnused) {
     this.gateways = gateways;
     this.settings = settings;
     this.path = path;
     this.keys = keys;
     this.values = values;
     this.reads = reads;
+    this.areKeysUnused = areKeysUnused;
+  }
+
+  /**
+   * Returns a view whose puts declare that no earlier put with their idempotency keys can have been
+   * stored, so they do not wait for unavailable chunks. Repeating a put with an unknown outcome
+   * through this view can store it twice.
+   */
+  public Domain<K, V> withUnusedKeys() {
+    return new Domain<>(gateways, settings, path, keys, values, reads, true);
   }
 
   /** Returns a view of the values that were put at or after a time, with one-second resolution. */
@@ -110,7 +122,7 @@ public final class Domain<K, V> {
   private Domain<K, V> withReads(String name, String value) {
     Map<String, String> more = new HashMap<>(reads);
     more.put(name, value);
-    return new Domain<>(gateways, settings, path, keys, values, more);
+    return new Domain<>(gateways, settings, path, keys, values, more, areKeysUnused);
   }
 
   private GatewayRequest read(String target) {
@@ -205,7 +217,7 @@ public final class Domain<K, V> {
     GatewayRequest request =
         GatewayRequest.of("POST", pathOf(key))
             .withHeader("Idempotency-Key", idempotencyKey)
-            .withHeader(GatewayRequest.UNUSED_KEY, String.valueOf(givenKey.isEmpty()))
+            .withHeader(GatewayRequest.UNUSED_KEY, String.valueOf(areKeysUnused || givenKey.isEmpty()))
             .withBody(body);
     Duration more = uploadTime(body.length());
     try {
@@ -238,7 +250,7 @@ public final class Domain<K, V> {
           "%d items need as many idempotency keys, not %d"
               .formatted(items.size(), idempotencyKeys.size()));
     }
-    Batches batches = new Batches(gateways, path, settings.writeTimeout());
+    Batches batches = new Batches(gateways, path, settings.writeTimeout()).withUnusedKeys(areKeysUnused);
     for (int i = 0; i < items.size(); i++) {
       Item<K, V> item = items.get(i);
       batches.add(keys.encode(item.key()), values.encode(item.value()), idempotencyKeys.get(i));

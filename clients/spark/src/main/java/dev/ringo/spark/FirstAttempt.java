@@ -47,8 +47,13 @@ record FirstAttempt(Instant time, boolean isOfEarlierRun) implements Serializabl
 
   /** Whether the current task is a repetition, and its first idempotency keys may have expired. */
   boolean isRepeatedLate() {
+    return isRepeated() && Instant.now().isAfter(time.plus(DEDUPLICATION_WINDOW));
+  }
+
+  /** Whether an earlier attempt at the current task may have stored rows. */
+  boolean isRepeated() {
     TaskContext task = TaskContext.get();
     boolean isRetry = task != null && (task.attemptNumber() > 0 || task.stageAttemptNumber() > 0);
-    return (isOfEarlierRun || isRetry) && Instant.now().isAfter(time.plus(DEDUPLICATION_WINDOW));
+    return isOfEarlierRun || isRetry;
   }
 }

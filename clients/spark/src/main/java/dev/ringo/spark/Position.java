@@ -14,7 +14,7 @@ import org.apache.spark.sql.connector.read.streaming.Offset;
  */
 record Position(long chunk, long index) implements Comparable<Position>, Serializable {
 
-  private static final Pattern TEXT = Pattern.compile("\"?(\\d{1,9}):([1-9]\\d{0,8})\"?");
+  private static final Pattern TEXT = Pattern.compile("\"?(\\d{1,9}):([1-9]\\d{0,14})\"?");
   private static final Comparator<Position> ORDER =
       Comparator.comparingLong(Position::chunk).thenComparingLong(Position::index);
 

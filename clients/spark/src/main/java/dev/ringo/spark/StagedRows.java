@@ -201,12 +201,14 @@ final class StagedRows implements DataWriter<InternalRow> {
   private void put(List<Row> batch) throws IOException {
     long end = System.nanoTime() + TIMEOUT.toNanos();
     List<Row> left = batch;
+    boolean areKeysUnused = !write.first().isRepeated();
     while (!left.isEmpty()) {
       List<Row> open = new ArrayList<>();
       left = withoutDuplicates(left);
       long sent = System.nanoTime();
-      List<PutResult> results = results(left);
+      List<PutResult> results = results(areKeysUnused ? domain.withUnusedKeys() : domain, left);
       if (results.stream().anyMatch(Unknown.class::isInstance)) {
+        areKeysUnused = false;
         end = Math.min(end, sent + FirstAttempt.DEDUPLICATION_WINDOW.toNanos());
       }
       for (int i = 0; i < results.size(); i++) {
@@ -223,7 +225,7 @@ final class StagedRows implements DataWriter<InternalRow> {
     }
   }
 
-  private List<PutResult> results(List<Row> left) {
+  private static List<PutResult> results(Domain<byte[], byte[]> domain, List<Row> left) {
     // A value that is too large for a batch is put on its own.
     if (left.size() == 1) {
       Row row = left.get(0);

@@ -62,6 +62,9 @@ final class RemovalSafety {
     if (tables.contains(BuiltInTables.ERASURES)) {
       risks.add("a recent erasure may have to be repeated");
     }
+    if (!health.outage().ahead().isEmpty()) {
+      risks.add("the newest values are lost if only the missing nodes have them");
+    }
     if (health.outage().hasUnseenNodes()) {
       risks.add(
           "domains and tables that were only on the missing nodes are lost, if there are any");

@@ -183,11 +183,11 @@ export const createTable = (path, options) =>
   send(`/mon/table/${path}?${['create', ...options].join('&')}`, { method: 'POST' }, WRITE_TIMEOUT_MS);
 
 /** Puts a value; one that is sent again with the same idempotency key is stored once. */
-export const put = async (domain, key, body, idempotencyKey) =>
+export const put = async (domain, key, body, idempotencyKey, isKeyUnused) =>
   requireOk(await send(`/mon/data/${domain.path}/${key}`, {
     method: 'POST',
     body,
-    headers: { 'Content-Type': 'application/octet-stream', 'Idempotency-Key': idempotencyKey },
+    headers: { 'Content-Type': 'application/octet-stream', 'Idempotency-Key': idempotencyKey, 'Ringo-Unused-Key': `${isKeyUnused}` },
   }, WRITE_TIMEOUT_MS));
 
 /** Precondition headers for a version: 0 requires a missing key, undefined means unconditional. */

@@ -68,8 +68,9 @@ function Put({ domain, path, version, onDone }) {
   /** Resubmitting the same value after a failure reuses the idempotency key. */
   const put = async (at, body) => {
     const what = `${at}\n${body instanceof File ? `${body.name} ${body.size} ${body.lastModified}` : body}`;
-    if (pending.current.what !== what) pending.current = { what, id: newIdempotencyKey() };
-    await api.put(domain, at, body, pending.current.id);
+    const isNew = pending.current.what !== what;
+    if (isNew) pending.current = { what, id: newIdempotencyKey() };
+    await api.put(domain, at, body, pending.current.id, isNew);
     pending.current = {};
   };
   const action = async ({ key, value, file, encoded }, button) => {

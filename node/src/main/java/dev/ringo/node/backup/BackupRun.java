@@ -98,7 +98,8 @@ final class BackupRun {
     Generation fresh = new Generation(cluster, start);
     Backup base = named.map(Archive.Named::backup).orElse(new Backup(fresh, List.of()));
     ReusablePieces reusable =
-        named.isPresent() && lossesBefore.hasReunitedSince(base.history())
+        named.isPresent()
+                && (lossesBefore.hasReunitedSince(base.history()) || listing.hasDivergedSince(base))
             ? reusableAfterReunion(base, isOwn, fresh)
             : reusable(named, isOwn, fresh);
     Generation generation = reusable.generation();
@@ -155,7 +156,7 @@ final class BackupRun {
   /** Starts a new generation, or resumes the one that an interrupted backup has started. */
   private ReusablePieces reusableAfterReunion(
       Backup base, Predicate<Backup> isOwn, Generation fresh) throws IOException {
-    notices.accept("forgotten nodes may have returned with other entries: making a full backup");
+    notices.accept("nodes may have returned with other entries: making a full backup");
     Predicate<Backup> isNewer = it -> it.generation().begin().isAfter(base.generation().begin());
     return reusable(Optional.empty(), isOwn.and(isNewer), fresh);
   }

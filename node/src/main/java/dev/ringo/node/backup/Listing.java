@@ -86,6 +86,19 @@ final class Listing {
     return datasets.values();
   }
 
+  /** Whether a log of one of a backup's domains has been replaced by another one since. */
+  boolean hasDivergedSince(Backup backup) {
+    return backup.parts().stream()
+        .anyMatch(
+            part ->
+                divergencesOf(datasets.getOrDefault(part.identity(), Map.of()))
+                    > divergencesOf(part.options()));
+  }
+
+  private static long divergencesOf(Map<?, ?> dataset) {
+    return dataset.get("divergences") instanceof Number count ? count.longValue() : 0;
+  }
+
   Expiry expiryOf(Part part) {
     return expiries.getOrDefault(part.identity(), Expiry.NONE);
   }

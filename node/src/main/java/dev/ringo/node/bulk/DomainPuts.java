@@ -1,5 +1,6 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.httpclient.GatewayRequest;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.jr.ob.JSON;
@@ -51,11 +52,21 @@ final class DomainPuts implements Puts {
   /** The time of the first attempt that may have stored a pending item. */
   private Optional<Instant> uncertainSince = Optional.empty();
 
+  private boolean expectsRepetitions;
+
+  /** Whether no attempt can have stored a pending item. */
+  private boolean areKeysUnused;
+
   DomainPuts(GatewayClient gateway, String domain, String importId, Stored stored) {
     this.gateway = gateway;
     this.domain = domain;
     this.importId = importId;
     this.stored = stored;
+  }
+
+  @Override
+  public void expectRepetitions() {
+    expectsRepetitions = true;
   }
 
   /** Sends at most one value of a key per request, so that retries cannot reorder its values. */
@@ -76,6 +87,7 @@ final class DomainPuts implements Puts {
   private void putAll(Collection<Item> items) throws IOException {
     List<Item> pending = new ArrayList<>(items);
     uncertainSince = Optional.empty();
+    areKeysUnused = !expectsRepetitions;
     while (!pending.isEmpty()) {
       Instant sent = Instant.now();
       int before = pending.size();
@@ -93,12 +105,14 @@ final class DomainPuts implements Puts {
   @Override
   public void single(Item item) throws IOException {
     uncertainSince = Optional.empty();
+    areKeysUnused = !expectsRepetitions;
     while (true) {
       Instant sent = Instant.now();
       Request request =
           gateway
               .post(Paths.domain(domain) + "/" + PercentEncoding.encode(item.key()))
               .with("Content-Type", "application/octet-stream")
+              .with(GatewayRequest.UNUSED_KEY, String.valueOf(areKeysUnused))
               .with("Idempotency-Key", item.digest(domain, importId));
       try {
         Reply.ok(item.file().map(request::send).orElseGet(() -> request.send(item.value())).text());
@@ -114,6 +128,7 @@ final class DomainPuts implements Puts {
   /** Waits for the next attempt, unless it could store an item twice. */
   private void backOff(CommandFailure failure, Instant sent) {
     retries.backOff(failure);
+    areKeysUnused &= failure.isBusy();
     if (uncertainSince.isEmpty() && !failure.isBusy()) {
       uncertainSince = Optional.of(sent);
     }
@@ -130,11 +145,13 @@ final class DomainPuts implements Puts {
         gateway
             .post(Paths.domain(domain) + "?batch")
             .with("Content-Type", "application/x-ndjson")
+            .with(GatewayRequest.UNUSED_KEY, String.valueOf(areKeysUnused))
             .with("Accept", "application/x-ndjson");
     try (BufferedReader lines = request.send(body(batch)).lines()) {
       for (Item item : batch) {
         String line = lines.readLine();
         if (line == null || line.startsWith("{")) {
+          areKeysUnused = false;
           return failure;
         }
         List<?> reply = Reply.list(Reply.parse(line));
@@ -143,6 +160,7 @@ final class DomainPuts implements Puts {
           stored.item(item);
         } else {
           failure = refused(reply).withSubject(item.name());
+          areKeysUnused &= failure.isBusy();
         }
       }
       return failure;

@@ -96,6 +96,7 @@ final class Importer {
       } else if (record.containsKey(SENT)) {
         // The items may have been stored by the first of several attempts.
         long time = Reply.number(record, SENT);
+        puts.expectRepetitions();
         sent = sent == 0 ? time : Math.min(sent, time);
       }
     }

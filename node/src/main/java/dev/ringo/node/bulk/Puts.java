@@ -12,6 +12,9 @@ interface Puts {
     void item(Item item) throws IOException;
   }
 
+  /** Declares that an earlier run may have stored some of the following items. */
+  default void expectRepetitions() {}
+
   /** Puts items, and returns when all are stored. */
   void batch(List<Item> items) throws IOException;
 

@@ -412,6 +412,17 @@ final class BackupCommandsTest {
   }
 
   @Test
+  void sealedChunksAreReadAgainAfterALogWasReplaced() throws IOException {
+    threeChunks("");
+    backup(3);
+    threeChunks(",\"divergences\":1");
+    entries("1:1&to=2", "2:1", "b", "x");
+    assertThat(tryBackup().err()).contains("making a full backup");
+    assertThat(keys()).isEqualTo("abxc");
+    backup(0);
+  }
+
+  @Test
   void sealedChunksAreReadAgainAfterAForgottenNodeHasReturned() throws IOException {
     threeChunks("");
     backup(3);

@@ -23,6 +23,7 @@ final class FakeDomain {
   private final List<String> stored = new ArrayList<>();
   private final List<String> sent = new ArrayList<>();
   private Function<String, String> refuse = key -> "";
+  private final List<String> unusedKeyHeaders = new ArrayList<>();
   private int answersBeforeItBreaks = Integer.MAX_VALUE;
 
   FakeDomain(FakeGateway gateway) {
@@ -66,7 +67,13 @@ final class FakeDomain {
     answersBeforeItBreaks = answers;
   }
 
+  /** Returns the header {@code Ringo-Unused-Key} of each batch. */
+  synchronized List<String> unusedKeyHeaders() {
+    return List.copyOf(unusedKeyHeaders);
+  }
+
   private synchronized void batch(HttpExchange exchange) throws IOException {
+    unusedKeyHeaders.add(exchange.getRequestHeaders().getFirst("Ringo-Unused-Key"));
     String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
     List<String> answers = new ArrayList<>();
     for (String line : body.lines().toList()) {

@@ -55,6 +55,19 @@ final class ImportCommandTest {
   }
 
   @Test
+  void keysAreDeclaredUnusedUnlessAnAttemptOrARunMayHaveUsedThem() throws IOException {
+    Path source = file("in.jsonl", LINES);
+    domain.breakAfter(1);
+    domain.refuse(key -> key.equals("k4") ? "value-too-large" : "");
+    assertThat(run(source).code()).isEqualTo(ExitCode.FAILED);
+    domain.refuse(key -> "");
+    assertThat(run(source).code()).isZero();
+    Files.writeString(source, LINES + "{\"key\":\"k5\",\"text\":\"new\"}\n");
+    assertThat(run(source).code()).isZero();
+    assertThat(domain.unusedKeyHeaders()).containsExactly("true", "false", "false", "true");
+  }
+
+  @Test
   void skippedFilesAreReported() throws IOException {
     file("in/a", "1");
     file("other/b", "2");

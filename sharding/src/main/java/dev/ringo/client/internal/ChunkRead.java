@@ -17,6 +17,11 @@ import java.util.Optional;
 
 sealed interface ChunkRead {
 
+  /** Marks the result of reading a chunk as incomplete, unless it reports a later chunk. */
+  default ChunkRead incompleteIfLast(long chunk) {
+    return this;
+  }
+
   /** One chunk's result for a get or key search. */
   sealed interface Result extends ChunkRead {
 
@@ -36,6 +41,11 @@ sealed interface ChunkRead {
   record Values(List<Value> values, long next, long upTo, long chunks, boolean mayBeIncomplete)
       implements Result {
 
+    @Override
+    public ChunkRead incompleteIfLast(long chunk) {
+      return new Values(values, next, upTo, chunks, mayBeIncomplete || chunks == chunk + 1);
+    }
+
     ChunkHits<Value> hits(long chunk) {
       return new ChunkHits<>(chunk, values, next, 0);
     }
@@ -51,13 +61,18 @@ sealed interface ChunkRead {
       if (following instanceof Values more) {
         List<Value> all = new ArrayList<>(values);
         all.addAll(more.values);
-        return new Values(all, more.next, more.upTo, more.chunks, more.mayBeIncomplete);
+        return new Values(all, more.next, more.upTo, more.chunks, mayBeIncomplete || more.mayBeIncomplete);
       }
       return following;
     }
   }
 
   record Keys(KeyPage page, long chunks, boolean mayBeIncomplete) implements Result {
+
+    @Override
+    public ChunkRead incompleteIfLast(long chunk) {
+      return new Keys(page, chunks, mayBeIncomplete || chunks == chunk + 1);
+    }
 
     /** Returns the first keys of both pages, at most {@code max}. */
     Keys merge(Keys other, int max) {
@@ -77,7 +92,13 @@ sealed interface ChunkRead {
    */
   record Scanned(
       List<ScanResult.Entry> entries, long next, long upTo, long chunks, boolean mayBeIncomplete)
-      implements ChunkRead {}
+      implements ChunkRead {
+
+    @Override
+    public ChunkRead incompleteIfLast(long chunk) {
+      return new Scanned(entries, next, upTo, chunks, mayBeIncomplete || chunks == chunk + 1);
+    }
+  }
 
   /** The result of a scan of a chunk that has expired. */
   record Expired() implements ChunkRead {}

@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import java.util.concurrent.TimeUnit;
 import dev.ringo.entity.HandOver;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -413,7 +414,12 @@ final class ClusterClient extends StatusClient implements Extension {
         LocalLog.MAX_READ_BYTES,
         options,
         ScanFailed::new,
-        budget -> scans.page(domain, scan, max, options, budget),
+        budget ->
+            catalog
+                .refreshPolicyIfStale(domain)
+                .toCompletableFuture()
+                .completeOnTimeout(null, options.timeout().toMillis() / 2, TimeUnit.MILLISECONDS)
+                .thenCompose(any -> scans.page(domain, scan, max, options, budget)),
         (outcome, nanos) -> {});
   }
 

@@ -46,7 +46,7 @@ final class CompletenessCheck {
   CompletenessCheck(ClusterView view) {
     this(
         new UnmergedNodes(view)::of,
-        () -> List.of(view.membership().reachable(), view.missing()),
+        () -> List.of(view.membership().reachable(), view.missing(), view.lastNodes()),
         System::nanoTime);
   }
 

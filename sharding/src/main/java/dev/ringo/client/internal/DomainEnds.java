@@ -39,6 +39,7 @@ record DomainEnds(ClusterView view, Catalog catalog, Duration timeout) {
             .toList();
     if (newest.isEmpty()
         || !catalog.isStoredLocally()
+        || !view.lastNodes().isEmpty()
         || !view.allSupport(Feature.REPLICA_BOUNDS)) {
       return completedFuture(Map.of());
     }
@@ -94,7 +95,9 @@ record DomainEnds(ClusterView view, Catalog catalog, Duration timeout) {
   }
 
   private CompletionStage<Map.Entry<DomainName, DomainEnd>> withPolicy(ChunkInfo chunk, long end) {
-    ScanCursor next = new ScanCursor(chunk.number(), end);
+    ScanCursor next =
+        new CursorGenerations(catalog.policy(chunk.domain()))
+            .toCursor(new ScanCursor(chunk.number(), end));
     return catalog
         .timeFor(chunk.domain(), timeout)
         .thenApply(now -> new PolicyResult.Found(catalog.policy(chunk.domain()), now))

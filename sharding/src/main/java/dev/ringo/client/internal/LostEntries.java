@@ -27,6 +27,8 @@ record LostEntries(StatusClient client, KnownChunks chunks) {
   CompletionStage<Optional<ScanCursor>> positionAfter(
       DomainName domain, ScanCursor from, Duration timeout) {
     ScanCursor position = chunks.live(domain, from);
+    long index = CursorGenerations.toPosition(position).index();
+    CursorGenerations generations = new CursorGenerations(chunks.policy(domain));
     ChunkId chunk = ChunkId.of(position.chunk(), domain);
     return client
         .replicasOf(chunk, timeout)
@@ -34,14 +36,14 @@ record LostEntries(StatusClient client, KnownChunks chunks) {
             found ->
                 RequestSender.all(
                     newestReplicaSet(found).stream()
-                        .map(replica -> isDamaged(replica, chunk, position.index(), timeout))
+                        .map(replica -> isDamaged(replica, chunk, index, timeout))
                         .toList()))
         .thenCombine(
             client.health(timeout),
             (damaged, health) ->
                 damaged.isEmpty() || damaged.contains(false) || !health.missingNodes().isEmpty()
                     ? Optional.empty()
-                    : Optional.of(new ScanCursor(position.chunk(), position.index() + 1)));
+                    : Optional.of(generations.toCursor(new ScanCursor(position.chunk(), index + 1))));
   }
 
   private static List<ReplicaId> newestReplicaSet(ChunkReplicas found) {

@@ -37,6 +37,12 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
       new Failure(
           Reason.UNAVAILABLE, "the put was sent to a chunk that has lost most of its replicas");
 
+  private static final Failure END_UNKNOWN =
+      new Failure(
+          Reason.UNAVAILABLE,
+          "a node may have accepted puts after the others stopped: start it, or run 'ringo forget'"
+              + " if it is lost");
+
   private static final Failure KEYS_UNKNOWN =
       new Failure(
           Reason.UNAVAILABLE,
@@ -141,7 +147,10 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
 
   @Override
   protected Failure notAccepted() {
-    if (areKeysUnknown) {
+    List<String> last = messenger().lastNodes();
+    if (!last.isEmpty()) {
+      return END_UNKNOWN.withMissing(last);
+    } else if (areKeysUnknown) {
       return KEYS_UNKNOWN;
     }
     return isWithoutReplicas ? Failure.NO_REPLICA : super.notAccepted();

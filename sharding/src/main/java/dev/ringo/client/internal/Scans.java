@@ -50,9 +50,12 @@ record Scans(
 
     Page page(List<ScanResult.Entry> entries, ScanCursor next, Optional<ScanCursor> scanEnd) {
       Optional<DomainName> internalName = Optional.of(domain);
+      // Index 1 is a barrier, and a cursor before it cannot carry a generation.
+      ScanCursor resumeAt =
+          scanEnd.isPresent() ? new ScanCursor(next.chunk(), Math.max(2, next.index())) : next;
       return new Page(
           entries,
-          new Scan(next, Optional.empty(), internalName, scan.atStart()),
+          new Scan(resumeAt, Optional.empty(), internalName, scan.atStart()),
           scanEnd.map(end -> new Scan(next, Optional.of(end), internalName, scan.atStart())));
     }
   }
@@ -60,14 +63,24 @@ record Scans(
   /** Returns the next page, with at most {@code max} entries. */
   CompletionStage<ScanResult> page(
       DomainName domain, Scan scan, int max, GetOptions options, ReplyBudget budget) {
-    ScanContext context = new ScanContext(domain, scan, max, options, budget);
-    return scan.end()
+    CursorGenerations generations = new CursorGenerations(chunks.policy(domain));
+    Optional<Failure> outdated = generations.check(scan.from());
+    if (outdated.isPresent()) {
+      return completedFuture(new ScanFailed(outdated.get()));
+    }
+    Scan positions = CursorGenerations.toPositions(scan);
+    ScanContext context = new ScanContext(domain, positions, max, options, budget);
+    return positions
+        .end()
         .map(end -> seekAndRead(context, end))
-        .orElseGet(() -> readToEndOf(context, chunks.of(domain) - 1));
+        .orElseGet(() -> readToEndOf(context, chunks.of(domain) - 1))
+        .thenApply(result -> generations.toCursors(result, scan.from()));
   }
 
   /** Finds the end of the domain first, in this chunk or a later one. */
   private CompletionStage<ScanResult> readToEndOf(ScanContext context, long chunk) {
+    // A last node may return with any number of chunks while the scan runs.
+    long afterTail = view.lastNodes().isEmpty() ? chunk + 1 : Integer.MAX_VALUE;
     return reads
         .read(context.of(chunk, Long.MAX_VALUE, 0), false, context.budget())
         .thenCompose(
@@ -86,7 +99,7 @@ record Scans(
               return seekAndRead(
                   context,
                   last.mayBeIncomplete()
-                      ? new ScanCursor(chunk + 1, 1)
+                      ? new ScanCursor(afterTail, 1)
                       : new ScanCursor(chunk, last.upTo() + 1));
             });
   }

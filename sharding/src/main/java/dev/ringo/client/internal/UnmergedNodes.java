@@ -1,5 +1,7 @@
 package dev.ringo.client.internal;
 
+import java.util.stream.Stream;
+import java.util.concurrent.CompletableFuture;
 import dev.ringo.client.Failure;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Feature;
@@ -31,6 +33,10 @@ public record UnmergedNodes(ClusterView view) {
 
   /** Asks all reachable nodes, and returns the names of those that may have more. */
   public CompletionStage<List<String>> of(DomainName internalName, Duration timeout) {
+    List<String> last = view.lastNodes();
+    if (!last.isEmpty()) {
+      return CompletableFuture.completedFuture(last);
+    }
     Membership membership = view.membership();
     return RequestSender.all(
             membership.reachable().stream().map(node -> ask(membership, node, timeout)).toList())
@@ -68,7 +74,14 @@ public record UnmergedNodes(ClusterView view) {
     if (isSettled) {
       return List.of();
     }
-    return (missing.isEmpty() ? present.stream() : missing.stream().map(MissingNode::name))
+    // The list of missing nodes can lag behind the membership, and no name would mean "complete".
+    Stream<String> unreachable =
+        membership.addresses().keySet().stream()
+            .filter(node -> !membership.reachable().contains(node))
+            .map(node -> view.nameOf(node).toString());
+    return (missing.isEmpty()
+            ? Stream.concat(present.stream(), unreachable)
+            : missing.stream().map(MissingNode::name))
         .sorted()
         .toList();
   }

@@ -172,7 +172,8 @@ public final class Proofs implements Extension {
       }
       gaps.add(TRUNCATED);
     }
-    if (chunks.stream().noneMatch(chunk -> chunk.reply().mayBeIncomplete())) {
+    if (view.lastNodes().isEmpty()
+        && chunks.stream().noneMatch(chunk -> chunk.reply().mayBeIncomplete())) {
       return CompletableFuture.completedFuture(new Result<>(proofs, gaps));
     }
     return new UnmergedNodes(view)
@@ -208,6 +209,8 @@ public final class Proofs implements Extension {
   private CompletionStage<List<String>> gapsOf(LogEnd newest, List<String> nodes, long deadline) {
     if (nodes.isEmpty()) {
       return CompletableFuture.completedFuture(List.of());
+    } else if (!view.lastNodes().isEmpty()) {
+      return CompletableFuture.completedFuture(List.of(gapOf(nodes)));
     }
     // The search for any key includes a recovered chunk, if there is one.
     byte[] key = new byte[1];

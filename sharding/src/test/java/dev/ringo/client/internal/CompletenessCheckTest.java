@@ -33,6 +33,13 @@ final class CompletenessCheckTest {
   }
 
   @Test
+  void aReadStaysFlaggedIfItsTailIsResolvedBetweenTwoPages() {
+    ChunkRead.Values prefix = new ChunkRead.Values(List.of(), 5, 9, 2, true);
+    assertThat(prefix.with(new ChunkRead.Values(List.of(), 0, 9, 2, false)))
+        .isEqualTo(new ChunkRead.Values(List.of(), 0, 9, 2, true));
+  }
+
+  @Test
   void anOrdinaryReadAsksNobody() {
     assertThat(read(false)).isEqualTo(new Checked<>(1, List.of()));
     assertThat(questions).isZero();

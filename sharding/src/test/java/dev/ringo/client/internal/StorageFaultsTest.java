@@ -1,5 +1,9 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.client.Scan;
+import dev.ringo.client.ScanCursor;
+import dev.ringo.client.ScanResult;
+import dev.ringo.client.ValuesResult;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -60,6 +64,7 @@ final class StorageFaultsTest {
 
   private final List<NodeDirectory> nodes = new ArrayList<>();
   private LocalCluster cluster;
+  private ScanCursor endBeforeStop;
   private Table<byte[], byte[]> table;
 
   @BeforeEach
@@ -109,8 +114,35 @@ final class StorageFaultsTest {
   }
 
   @Test
-  void entriesThatARolledBackDirectoryOutvotedAreMergedOrQuarantined() throws Exception {
+  void aDetectedRollbackWaitsForTheIntactReplica() throws Exception {
     rollBack(acknowledgeOnTwoNodesAndStop());
+    start(0);
+    start(2);
+    GetOptions briefly = GetOptions.within(Duration.ofSeconds(4));
+    var fetch = table.withGets(briefly).fetch(bytes("k6"));
+    assertThat(await(cluster.client(0).get(DOMAIN, bytes("k6"), briefly)))
+        .isInstanceOf(ValuesResult.Failed.class);
+    assertThat(await(fetch)).isInstanceOf(FetchResult.NotFetched.class);
+
+    start(1);
+    awaitEverywhere(DOMAIN, 6);
+    awaitEverywhere(TABLE, 6);
+    assertThat(await(cluster.client(0).health(AWAIT_TIMEOUT)).summary())
+        .contains("rolled-back directory: ringo-" + nodes.get(0).node());
+  }
+
+  private ScanResult scan(ScanCursor from) throws Exception {
+    GetOptions options = GetOptions.within(AWAIT_TIMEOUT);
+    return await(cluster.client(0).entries(DOMAIN, Scan.of(from), 100, options));
+  }
+
+  @Test
+  void entriesThatARolledBackDirectoryOutvotedAreMergedOrQuarantined() throws Exception {
+    Path old = acknowledgeOnTwoNodesAndStop();
+    // As if the snapshot were newer than all that the others know of the node.
+    Files.write(
+        old.resolve("known-nodes"), Files.readAllBytes(nodes.get(0).path().resolve("known-nodes")));
+    rollBack(old);
     start(0);
     start(2);
     put(7, 7);
@@ -118,6 +150,12 @@ final class StorageFaultsTest {
 
     awaitEverywhere(DOMAIN, 7);
     awaitEverywhere(TABLE, 3);
+    Awaitility.await("a reader of the replaced log to be told")
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> scan(endBeforeStop).toString().contains("read again from 0:1"));
+    List<ScanResult.Entry> again = ((ScanResult.Page) scan(ScanCursor.START)).entries();
+    ScanCursor second = ScanCursor.parse(again.get(0).next().toString()).orElseThrow();
+    assertThat(((ScanResult.Page) scan(second)).entries()).hasSize(6);
     assertThat(quarantined(1)).isEqualTo(1);
     try (DirectoryStream<Path> found = Files.newDirectoryStream(nodes.get(1).path(), "damaged.*")) {
       assertThat(textOf(found.iterator().next().resolve("data"))).contains("value 3", "value 6");
@@ -164,6 +202,7 @@ final class StorageFaultsTest {
     Path old = copyOfFirstNode();
     cluster.crash(cluster.indexOf(nodes.get(2).node()));
     put(3, 6);
+    endBeforeStop = ((ScanResult.Page) scan(ScanCursor.START)).next();
     cluster.crash(1, 1);
     return old;
   }
