@@ -1,5 +1,7 @@
 package dev.ringo.node.bulk;
 
+import java.nio.file.Path;
+import java.util.Optional;
 import dev.ringo.format.Digests;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.httpclient.ValueListDecoder;
@@ -36,19 +38,28 @@ final class DuplicateCheck {
   /** How long an import relies on an idempotency key: ten minutes, less a margin. */
   private static final Duration DEDUPLICATION_WINDOW = Duration.ofMinutes(9);
 
+  /** Limits the search of an import without a state file. */
+  private static final Duration SEARCH_LIMIT = Duration.ofSeconds(10);
+
+  /** After this many items, the search advances by a hundredth of those that it has read. */
+  private static final int SAMPLE_AFTER_ITEMS = 1000;
+
+  private static final int SAMPLE_DIVISOR = 100;
+
   private final Destination destination;
   private final Policy policy;
 
   /** The number of further items to look up. */
   private int doubtful;
 
+  private long checked;
   private boolean isResumed;
+  private boolean isUnreadable;
 
   DuplicateCheck(Destination destination, Policy policy) {
     this.destination = destination;
     // Setting a table's key again creates no duplicate.
     this.policy = destination.isTable() ? Policy.STORE : policy;
-    this.doubtful = this.policy == Policy.SKIP ? Importer.BATCH_ITEMS : 0;
   }
 
   /** Whether the idempotency keys of a request may have expired. */
@@ -56,9 +67,51 @@ final class DuplicateCheck {
     return Duration.between(sent, Instant.now()).abs().compareTo(DEDUPLICATION_WINDOW) > 0;
   }
 
-  /** Checks the first item, because a lost state file looks like a first run. */
-  void onMissingState() {
-    doubtful = Math.max(doubtful, 1);
+  /**
+   * Looks for the items of a source before any is stored, because a lost state file looks like a
+   * first run. Fails if it finds one, and warns unless it has looked up all of them.
+   */
+  void onMissingState(Optional<Path> path, SourceOptions options) throws IOException {
+    if (policy != Policy.FAIL || (!destination.noindex() && destination.isEmpty())) {
+      return;
+    } else if (path.filter(it -> Files.isRegularFile(it) || Files.isDirectory(it)).isEmpty()) {
+      // A pipe can be read only once.
+      doubtful = 1;
+      return;
+    }
+    long deadline = System.nanoTime() + SEARCH_LIMIT.toNanos();
+    long read = 0;
+    long due = 1;
+    try (ImportSource source = options.open(path)) {
+      for (Optional<Item> item = nextValid(source); item.isPresent(); item = nextValid(source)) {
+        read++;
+        if (isUnreadable || System.nanoTime() - deadline > 0) {
+          break;
+        } else if (read == due) {
+          check(item.get());
+          due += read < SAMPLE_AFTER_ITEMS ? 1 : read / SAMPLE_DIVISOR;
+        }
+      }
+    }
+    if (checked < read) {
+      warnOfUnchecked();
+    }
+  }
+
+  /** The import itself reports an invalid item, and stores nothing after it. */
+  private static Optional<Item> nextValid(ImportSource source) throws IOException {
+    try {
+      return source.read();
+    } catch (CommandFailure e) {
+      return Optional.empty();
+    }
+  }
+
+  private void warnOfUnchecked() {
+    System.err.printf(
+        "ringo import: only %d items were looked up in %s, so others may be stored twice if they"
+            + " were imported before; --duplicates skip looks up all%n",
+        checked, destination.name());
   }
 
   /** Checks the items that may have been in flight when the import was interrupted. */
@@ -69,14 +122,26 @@ final class DuplicateCheck {
 
   /** Whether to skip the next item. Fails if it may be a duplicate and no policy was chosen. */
   boolean skips(Item item) throws IOException {
-    if (policy == Policy.STORE || doubtful == 0) {
+    if (policy == Policy.SKIP && !isResumed) {
+      return check(item);
+    } else if (policy == Policy.STORE || doubtful == 0) {
       return false;
     }
-    doubtful--;
+    boolean isStored = check(item);
+    doubtful = isStored ? Importer.BATCH_ITEMS : doubtful - 1;
+    if (!isResumed) {
+      warnOfUnchecked();
+    } else if (doubtful == 0 && policy == Policy.SKIP) {
+      System.err.println("ringo import: the items after " + item.name() + " are not looked up");
+    }
+    return isStored;
+  }
+
+  private boolean check(Item item) throws IOException {
+    checked++;
     if (!isStored(item)) {
       return false;
     } else if (policy == Policy.SKIP) {
-      doubtful = Importer.BATCH_ITEMS;
       return true;
     }
     throw CommandFailure.temporary(
@@ -104,6 +169,7 @@ final class DuplicateCheck {
       if (isRequired) {
         throw CommandFailure.temporary(message);
       }
+      isUnreadable = true;
       // A token may have permission to append but not to read.
       System.err.println("ringo import: " + message);
       return false;

@@ -141,7 +141,7 @@ public final class ImportCommand implements Callable<Integer> {
     }
     DuplicateCheck duplicates = new DuplicateCheck(destination, onDuplicate);
     if (state.isMissing()) {
-      duplicates.onMissingState();
+      duplicates.onMissingState(path, options);
     }
     ImportSource from = options.open(path);
     try {

@@ -115,6 +115,41 @@ final class ImportCommandTest {
   }
 
   @Test
+  void aLostStateFileIsNoticedAlthoughTheFirstItemIsNew() throws IOException {
+    assertThat(run(file("old.jsonl", LINES)).code()).isZero();
+    gateway.on("GET /mon/data/d/a", 200, "");
+    file("in/a", "new");
+    file("in/k3", "v3");
+    for (Path source :
+        List.of(
+            file("a.jsonl", LINES.replace("k0", "a")),
+            file("a.csv", "key,value\na,new\nk4,v4\n"),
+            directory.resolve("in"))) {
+      assertThat(run(source).err()).contains("is already in d", "no state file");
+    }
+    assertThat(domain.stored()).isEqualTo(ALL);
+    assertThat(warningsOf(file("b.csv", "key,value\na,1\na,1\n"), "2 items, 2")).isEmpty();
+  }
+
+  @Test
+  void anImportThatLooksUpOnlySomeItemsSaysSo() throws IOException {
+    assertThat(run(file("old.jsonl", LINES)).code()).isZero();
+    assertThat(warningsOf(newRowsAndAnOldOne("a", 1001), "1002 items, 1002"))
+        .contains("others may be stored twice");
+    assertThat(run(newRowsAndAnOldOne("b", 501), "--duplicates=skip").warnings())
+        .contains("skipped 1 items");
+  }
+
+  private Path newRowsAndAnOldOne(String name, int count) throws IOException {
+    StringBuilder rows = new StringBuilder("key,value\n");
+    for (int i = 0; i < count; i++) {
+      rows.append(name).append(i).append(",v\n");
+      gateway.on("GET /mon/data/d/" + name + i, 200, "");
+    }
+    return file(name + ".csv", rows + "k4,v4\n");
+  }
+
+  @Test
   void duplicatesCannotBeSkippedInANoindexDomain() throws IOException {
     gateway.on("GET /mon/data", 200, "{\"path\":\"d\",\"noindex\":true}\n{\"end\":true}\n");
     Path source = file("in.jsonl", LINES);
@@ -125,6 +160,7 @@ final class ImportCommandTest {
 
   @Test
   void aFirstImportNeedsNoPermissionToRead() throws IOException {
+    gateway.on("GET /mon/data/d?keys&limit=1", 403, "{\"code\":\"forbidden\"}");
     gateway.on("GET /mon/data/d/k0", 403, "{\"code\":\"forbidden\",\"message\":\"No.\"}");
     assertThat(warningsOf(file("in.jsonl", LINES), "5 items, 5")).contains("cannot check whether");
   }
