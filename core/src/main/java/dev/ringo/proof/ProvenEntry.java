@@ -54,6 +54,7 @@ public record ProvenEntry(
       boolean isValid =
           scan.end() == whole.length
               && scan.frame().isIntact()
+              && !scan.frame().has(Frame.SKIP)
               // An erased frame only states its hash, so a forged one could claim any hash.
               && !Frame.at(whole, 0).has(Frame.ERASED)
               && (scan.isBlob()

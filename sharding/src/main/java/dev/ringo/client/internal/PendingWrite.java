@@ -92,6 +92,10 @@ final class PendingWrite<T> extends PendingRequest<T> {
     }
   }
 
+  Frame frame() {
+    return Frame.at(entry, metadata.length);
+  }
+
   EntryId id() {
     return Frame.at(entry, metadata.length).id();
   }

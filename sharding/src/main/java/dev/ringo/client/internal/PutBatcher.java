@@ -206,7 +206,7 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
                 "the idempotency key was used for another key or value: this entry is not stored;"
                     + " put it with a new idempotency key"));
       }
-      case FORGOTTEN -> onIdTooOld(put);
+      case FORGOTTEN -> onIdRejected(put);
       case BUSY -> onNoCapacity(put, Failure.busy("domain"));
       case TOO_MANY_IDEMPOTENCY_KEYS ->
           onNoCapacity(
@@ -223,6 +223,11 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
               ? refuse(put, IN_UNRESOLVED_TAIL)
               : retryLater();
     };
+  }
+
+  /** Handles a put whose id predates the deduplication window or an erasure of its key. */
+  protected boolean onIdRejected(PendingWrite<PutResult> put) {
+    return onIdTooOld(put);
   }
 
   private PutResult stored(PutReply reply, int item) {

@@ -1,5 +1,8 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.format.Frame;
+import java.util.ArrayList;
+import java.util.List;
 import dev.ringo.client.PutResult;
 import dev.ringo.client.PutSequence;
 import dev.ringo.client.ReadException;
@@ -18,6 +21,9 @@ final class RestoreBatcher extends PutBatcher {
   private final DomainName domain;
   private final KnownChunks chunks;
   private final RestoreGuard guard;
+
+  /** The entries of the last batch whose ids the owner rejected, until the next check begins. */
+  private final List<Frame> rejected = new ArrayList<>();
 
   /** The check in flight; null if there is none. */
   private CompletableFuture<RestoreGuard.UsedIds> check;
@@ -47,10 +53,12 @@ final class RestoreBatcher extends PutBatcher {
       isChecked = true;
     }
     long newest = chunks.of(domain) - 1;
-    if (first.isUncertain() || (isChecked && used.covers(newest, first.second()))) {
+    if (rejected.isEmpty()
+        && (first.isUncertain() || (isChecked && used.covers(newest, first.second())))) {
       return true;
     }
-    check = guard.check(domain, newest, first.second()).toCompletableFuture();
+    check = guard.check(domain, newest, first.second(), List.copyOf(rejected)).toCompletableFuture();
+    rejected.clear();
     check.minimalCompletionStage().whenComplete((ids, failure) -> messenger().wake());
     return false;
   }
@@ -68,6 +76,12 @@ final class RestoreBatcher extends PutBatcher {
     } finally {
       check = null;
     }
+  }
+
+  @Override
+  protected boolean onIdRejected(PendingWrite<PutResult> put) {
+    rejected.add(put.frame());
+    return super.onIdRejected(put);
   }
 
   @Override

@@ -1,5 +1,12 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.client.FetchResult;
+import dev.ringo.format.Frame;
+import dev.ringo.maintenance.erasure.Eraser;
+import akka.Done;
+import akka.stream.javadsl.Source;
+import dev.ringo.format.file.Erasure;
+import dev.ringo.maintenance.erasure.ErasedKey;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.actor.typed.ActorSystem;
@@ -40,6 +47,18 @@ final class RestoreGuard {
           Failure.Reason.LOCKED,
           "the domain is locked and in use, so nothing can be restored into it: restore under"
               + " another name");
+
+  private static final Failure NOT_UPGRADED =
+      new Failure(
+          Failure.Reason.LOCKED,
+          "a locked domain can be restored only when all nodes are upgraded: finish the upgrade,"
+              + " or restore under another name");
+
+  private static final Failure ERASED =
+      new Failure(
+          Failure.Reason.INVALID,
+          "the key of a restored entry was erased in this domain: continue with 'ringo restore"
+              + " --other-erasures apply', or restore under another name");
 
   private static final Failure TOO_MANY_IDS =
       new Failure(
@@ -107,8 +126,10 @@ final class RestoreGuard {
    * accepts no restored entries, or cannot be read.
    *
    * @param chunk the number of the chunk that will receive the entries
+   * @param rejected entries that are about to get later ids, which must not undo their erasure
    */
-  CompletionStage<UsedIds> check(DomainName internalName, long chunk, long second) {
+  CompletionStage<UsedIds> check(
+      DomainName internalName, long chunk, long second, List<Frame> rejected) {
     return Catalog.get(system)
         .resolveName(internalName.baseName(), TIMEOUT)
         .thenApply(ReadException::nameOrThrow)
@@ -120,22 +141,56 @@ final class RestoreGuard {
               return checkLock(internalName);
             },
             system.executionContext())
+        .thenCompose(allowed -> requireNotErased(internalName, rejected))
         .thenCompose(allowed -> usedIds(internalName, chunk, second));
+  }
+
+  private CompletionStage<Done> requireNotErased(DomainName domain, List<Frame> entries) {
+    if (entries.isEmpty()) {
+      return completedFuture(Done.done());
+    }
+    return ClusterClient.get(system)
+        .newestChunk(domain.baseName(), TIMEOUT)
+        .thenCompose(
+            chunk ->
+                Source.from(entries)
+                    .mapAsync(1, entry -> requireNotErased(chunk.creation(), entry))
+                    .run(system));
+  }
+
+  private CompletionStage<Done> requireNotErased(long creation, Frame entry) {
+    return Eraser.table(ClusterClient.get(system))
+        .withGets(GetOptions.within(TIMEOUT))
+        .fetch(Erasure.hash(creation, entry.key()))
+        .thenApply(
+            result -> {
+              if (result instanceof FetchResult.Present<ErasedKey> erased
+                  && entry.id().seconds() <= erased.value().upTo()) {
+                throw new ReadException(ERASED);
+              } else if (result instanceof FetchResult.NotFetched<ErasedKey> failed
+                  && failed.failure().reason() != Failure.Reason.NO_SUCH_DOMAIN) {
+                throw new ReadException(failed.failure());
+              }
+              return Done.done();
+            });
   }
 
   private CompletionStage<Void> checkLock(DomainName domain) {
     Instant now = ClusterClock.get(system).reached().orElse(Instant.EPOCH);
-    // Nodes of an earlier release make restored entries look like ordinary ones.
-    if (!now.isBefore(Catalog.get(system).policy(domain).lockEnd())
-        || !ClusterView.get(system).allSupport(Feature.ARRIVAL_TIMES)) {
+    if (!now.isBefore(Catalog.get(system).policy(domain).lockEnd())) {
       return completedFuture(null);
+    } else if (!ClusterView.get(system).allSupport(Feature.ARRIVAL_TIMES)) {
+      // Nodes of an earlier release make restored entries look like ordinary ones.
+      throw new ReadException(NOT_UPGRADED);
     }
     return requireOnlyRestored(
         domain, prefixes.get(domain, any -> new RestoredPrefix(Scan.of(ScanCursor.START), 0)));
   }
 
   private CompletionStage<Void> requireOnlyRestored(DomainName domain, RestoredPrefix prefix) {
-    return read(domain, prefix.rest(), from(prefix.since()))
+    // An arrival by a clock that was ahead says nothing about the ids of later puts.
+    boolean isAhead = prefix.since() > ClusterClock.get(system).now().getEpochSecond();
+    return read(domain, prefix.rest(), from(isAhead ? 0 : prefix.since()))
         .thenCompose(
             page -> {
               long since = prefix.since();

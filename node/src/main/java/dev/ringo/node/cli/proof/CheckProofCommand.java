@@ -1,5 +1,7 @@
 package dev.ringo.node.cli.proof;
 
+import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.format.Arrival;
 import dev.ringo.format.EntryScan;
 import dev.ringo.node.cli.CommandFailure;
@@ -138,8 +140,15 @@ public final class CheckProofCommand implements Callable<Integer> {
             "signer", signer));
     json.report(
         "proven: '%s' in %s had this value at %s. %s\n%s"
-            .formatted(key, nameIn(state), state.time(), origin, signer),
+            .formatted(quotable(entry.frame().key()), nameIn(state), state.time(), origin, signer),
         fields);
+  }
+
+  /** Encodes a key that could pass for another key, or for a statement of the proof. */
+  private static String quotable(byte[] key) {
+    String text = new String(key, StandardCharsets.UTF_8);
+    String path = PercentEncoding.encode(key);
+    return text.contains("'") || text.contains("%") ? path : Paths.display(text, path);
   }
 
   private static String nameIn(DomainState state) {

@@ -144,6 +144,19 @@ final class CheckProofCommandTest {
   }
 
   @Test
+  void aKeyCannotForgeAStatement() throws IOException {
+    byte[] key = "k' in a had this value at 2020.\n".getBytes(StandardCharsets.UTF_8);
+    entries.set(9, Frame.encode(new EntryId(10), 0, key, SHORT));
+    assertThat(check(proofOf(10), SHORT).out()).hasLineCount(2).containsOnlyOnce("had this value");
+  }
+
+  @Test
+  void aControlRecordIsNoValue() throws IOException {
+    entries.set(9, Frame.encode(new EntryId(10), Frame.SKIP, KEY, SHORT));
+    assertThat(check(proofOf(10), SHORT).err()).contains("not proven");
+  }
+
+  @Test
   void aPartOfTheValueIsNotTheValue() throws IOException {
     byte[] entry = entries.get(9);
     int last = entry.length - Frame.MAGIC_BYTES;
