@@ -135,8 +135,15 @@ export class Ringo {
   /** Streams the first value of a key, for large values. Resumes after a lost connection. */
   getStream(domain: Name, key: Name, options?: Timeout & PartialRead): AsyncGenerator<Uint8Array, void>;
 
-  /** Irreversibly erases all values of a key from the files of all nodes. */
-  erase(domain: Name, key: Name, options?: Timeout): Promise<{ values: number; [nodes: string]: unknown }>;
+  /**
+   * Irreversibly erases all values of a key from the files of all nodes. If `backups_need_sync` is true, a restore into
+   * another cluster can bring them back until the next `ringo backup` or `ringo erasures --sync`.
+   */
+  erase(
+    domain: Name,
+    key: Name,
+    options?: Timeout,
+  ): Promise<{ values: number; backups_need_sync?: boolean; [nodes: string]: unknown }>;
 
   /** Lists keys in the order of their bytes. */
   keys(domain: Name, options?: KeySearch & PartialRead): AsyncGenerator<Uint8Array, void>;

@@ -534,7 +534,8 @@ class Ringo:
         """Irreversibly erases all values of a key from the files of all nodes.
 
         :return: the number of ``values``, and the nodes that have finished (``done``), are still erasing (``working``),
-            or will erase when they are reachable again (``unreachable``)
+            or will erase when they are reachable again (``unreachable``). If ``backups_need_sync`` is true, a restore
+            into another cluster can bring the values back until the next ``ringo backup`` or ``ringo erasures --sync``
         :raises NotFound: the domain does not exist
         """
         deadline = self._transport.deadline(timeout, READ_TIMEOUT)

@@ -254,7 +254,8 @@ paths:
         '200':
           description: >-
             All nodes have erased the key. Lists the nodes, and the number of `values`, which is only a lower bound
-            if `values_exact` is false
+            if `values_exact` is false. If `backups_need_sync` is true, a restore into another cluster can bring the
+            values back until the next `ringo backup` or `ringo erasures --sync`
           content:
             text/plain: {}
         '202':

@@ -17,6 +17,9 @@ public final class BuiltInTables {
   /** The key in {@link #BACKUPS} of the last backup that had no errors. */
   public static final String LAST_GOOD_BACKUP = "last-good";
 
+  /** Starts the names of the empty domains that stand for targets missing from {@link #BACKUPS}. */
+  public static final String PENDING_BACKUP_PREFIX = BACKUPS + "-pending.";
+
   public static final List<DomainName> ALL = List.of(ERASURES, ROOTS, BACKUPS);
 
   private BuiltInTables() {}

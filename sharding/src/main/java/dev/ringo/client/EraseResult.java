@@ -9,8 +9,12 @@ public sealed interface EraseResult {
    * @param values number of values found before the erasure
    * @param isCountExact if not, there may have been more: counting stops after half of the timeout,
    *     and omits unavailable values and those of a {@code noindex} domain
+   * @param needsBackupSync whether the cluster has or may have backups. Nodes cannot reach them, so
+   *     a restore into another cluster brings the values back until the next {@code ringo backup}
+   *     or {@code ringo erasures --sync}
    */
-  record Erased(ErasureReport report, long values, boolean isCountExact) implements EraseResult {}
+  record Erased(ErasureReport report, long values, boolean isCountExact, boolean needsBackupSync)
+      implements EraseResult {}
 
   /**
    * After {@link Failure.Reason#TIMEOUT} the outcome is unknown; after any other reason nothing was

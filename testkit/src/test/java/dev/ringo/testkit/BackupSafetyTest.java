@@ -1,5 +1,6 @@
 package dev.ringo.testkit;
 
+import java.net.HttpURLConnection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.node.Main;
@@ -64,6 +65,16 @@ final class BackupSafetyTest {
 
   private static String get(String path) throws IOException {
     try (InputStream reply = first.node(0).gateway().resolve(path).toURL().openStream()) {
+      return new String(reply.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  private static String eraseOverHttp(String item) throws IOException {
+    HttpURLConnection request =
+        (HttpURLConnection)
+            first.node(0).gateway().resolve("/mon/data/" + item).toURL().openConnection();
+    request.setRequestMethod("DELETE");
+    try (InputStream reply = request.getInputStream()) {
       return new String(reply.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
@@ -144,8 +155,12 @@ final class BackupSafetyTest {
 
     ringo(first, "backup", target, "--key-file", key, "--full", "--keep", 1);
     assertThat(ringo(first, "erasures")).doesNotContain(target.toString());
+    assertThat(eraseOverHttp("people/bob")).contains("\"backups_need_sync\":true");
     ringo(first, "table", "drop", "ringo.backups", "--yes");
     assertThat(ringo(first, "erasures")).contains("unknown").doesNotContain("none");
     assertThat(ringo(first, "erasures", "--confirm-targets")).contains("none");
+    ringo(first, "create", "ringo.backups-pending.0");
+    assertThat(ringo(first, "erasures")).contains("unknown");
+    assertThat(ringo(first, "erasures", "--confirm-targets")).doesNotContain("unknown");
   }
 }

@@ -62,6 +62,20 @@ public final class BackupCommand implements Callable<Integer> {
               + " and modification times, and replaces damaged ones.")
   private boolean verifies;
 
+  @Option(
+      names = "--take-over",
+      description =
+          "Continues backups that are not known to be this cluster's, as after all of its nodes"
+              + " have moved. Never use it on a clone whose original still needs them.")
+  private boolean takesOver;
+
+  @Option(
+      names = "--allow-unrecorded",
+      description =
+          "Writes to a new target even if the cluster cannot record it. 'ringo erasures' does not"
+              + " know of the target until you sync it.")
+  private boolean allowsUnrecorded;
+
   @Mixin private GatewayClient gateway;
   @Mixin private JsonOption json;
   @Spec private CommandSpec spec;
@@ -75,7 +89,8 @@ public final class BackupCommand implements Callable<Integer> {
     try (Archive archive = target.open()) {
       archive.lock();
       BackupRun.Settings settings =
-          new BackupRun.Settings(isFull, verifies, compresses, rateLimit, keep);
+          new BackupRun.Settings(
+              isFull, verifies, compresses, takesOver, allowsUnrecorded, rateLimit, keep);
       BackupRun.Result result =
           new BackupRun(gateway, archive, target.location(), settings, this::printNotice).run();
       report(result.time(), result.backup(), result.read());

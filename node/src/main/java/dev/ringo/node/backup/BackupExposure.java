@@ -1,5 +1,6 @@
 package dev.ringo.node.backup;
 
+import java.io.IOException;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
 import java.util.ArrayList;
@@ -12,10 +13,6 @@ import java.util.function.Predicate;
 
 /** Tells which backups may have the values of an erasure, and whether a restore omits them. */
 final class BackupExposure {
-
-  private static final String LOST_RECORDS =
-      "the cluster may have lost its record of some targets. Run 'ringo erasures --sync TARGET' for"
-          + " each target, then 'ringo erasures --confirm-targets'";
 
   private final List<KnownTarget> targets;
   private final List<Map<?, ?>> erasures;
@@ -30,9 +27,9 @@ final class BackupExposure {
   }
 
   static BackupExposure of(
-      BackupRegistry registry, List<KnownTarget> targets, ClusterErasures erasures) {
-    Optional<String> doubt = Optional.of(LOST_RECORDS).filter(any -> registry.mayLackTargets());
-    return new BackupExposure(targets, erasures.lines(), doubt);
+      BackupRegistry registry, List<KnownTarget> targets, ClusterErasures erasures)
+      throws IOException {
+    return new BackupExposure(targets, erasures.lines(), registry.doubt());
   }
 
   static BackupExposure unknown(CommandFailure cause) {
@@ -47,6 +44,8 @@ final class BackupExposure {
   /** Returns the fields of an erasure, and those that describe its backups. */
   Map<?, ?> annotate(Map<?, ?> erasure) {
     Map<Object, Object> fields = new LinkedHashMap<>(erasure);
+    // The list of backups supersedes what the gateway said before the command synced them.
+    fields.remove("backups_need_sync");
     fields.put("backups", backupsOf(erasure));
     doubt.ifPresent(reason -> fields.put("backups_unknown", reason));
     return fields;

@@ -1,5 +1,8 @@
 package dev.ringo.node.backup;
 
+import java.util.HashMap;
+import java.util.UUID;
+import java.util.stream.Stream;
 import dev.ringo.format.Digests;
 import dev.ringo.format.backup.Encryption;
 import dev.ringo.node.cli.CommandFailure;
@@ -26,7 +29,7 @@ import java.util.TreeMap;
 /**
  * A snapshot of the table {@code ringo.backups}, and its updates. The cluster has no access to its
  * backup targets, so the commands record them there. Earlier releases parse every value as a {@link
- * KnownTarget}, so other facts are keys with an empty array.
+ * KnownTarget}, so other facts are keys with an empty array, or with a line that they skip.
  */
 final class BackupRegistry {
 
@@ -39,7 +42,14 @@ final class BackupRegistry {
   /** Followed by the hash of the losses after which the operator confirmed the targets. */
   private static final String CONFIRMED = "confirmed.";
 
+  /** Followed by the id of a target. */
+  private static final String TOKENS = "tokens.";
+
+  /** Older tokens serve targets that were put back to an earlier state, and rotated copies. */
+  private static final int MAX_TOKENS = 100;
+
   private final GatewayClient gateway;
+  private final Map<String, List<String>> tokens = new HashMap<>();
   private final Map<String, KnownTarget> targets = new LinkedHashMap<>();
   private final NavigableMap<String, String> versions = new TreeMap<>();
 
@@ -66,7 +76,10 @@ final class BackupRegistry {
     byte[] value = Base64.getDecoder().decode(Reply.text(entry, "value"));
     List<?> lines = Reply.list(Reply.parse(new String(value, StandardCharsets.UTF_8)));
     versions.put(key, Reply.text(entry, "version"));
-    if (!lines.isEmpty() && !key.equals(BuiltInTables.LAST_GOOD_BACKUP)) {
+    if (key.startsWith(TOKENS)) {
+      List<?> recorded = Reply.list(Reply.map(lines.get(0)).get("tokens"));
+      tokens.put(key, recorded.stream().map(String::valueOf).toList());
+    } else if (!lines.isEmpty() && !key.equals(BuiltInTables.LAST_GOOD_BACKUP)) {
       targets.put(key, KnownTarget.of(key.replaceFirst("\\..*", ""), lines));
     }
   }
@@ -147,11 +160,30 @@ final class BackupRegistry {
 
   /** Records a backup without errors, for the cluster's health. */
   void putLastGood(Instant started) {
+    putFact(BuiltInTables.LAST_GOOD_BACKUP, "time", started.toString());
+  }
+
+  /** Returns the tokens of this cluster's recent {@link Claims} in a target. */
+  List<String> tokensAt(String targetId) {
+    return tokens.getOrDefault(TOKENS + targetId, List.of());
+  }
+
+  /** Records and returns a new token. Those in use stay, however many backups fail after this. */
+  String newToken(String targetId, List<String> inUse) {
+    String token = UUID.randomUUID().toString();
+    List<String> recent =
+        Stream.of(List.of(token), inUse, tokensAt(targetId))
+            .flatMap(List::stream)
+            .distinct()
+            .limit(MAX_TOKENS)
+            .toList();
+    putFact(TOKENS + targetId, "tokens", recent);
+    return token;
+  }
+
+  private void putFact(String key, String field, Object value) {
     // No erasure is newer than this begin, so earlier releases never list the record.
-    put(
-        BuiltInTables.LAST_GOOD_BACKUP,
-        List.of(
-            Json.object("time", started.toString(), "begin", Instant.MAX.toString(), "number", 0)));
+    put(key, List.of(Json.object(field, value, "begin", Instant.MAX.toString(), "number", 0)));
   }
 
   /** Records the creation id of a restored domain, which its erasures need after its deletion. */
@@ -185,12 +217,26 @@ final class BackupRegistry {
   }
 
   /** Whether the table was dropped or may have lost writes since the last {@link #confirm}. */
-  boolean mayLackTargets() {
+  boolean mayHaveLostWrites() {
     return confirmationKey().filter(key -> !versions.containsKey(key)).isPresent();
   }
 
+  /** Returns why the cluster may have targets that are not recorded. */
+  Optional<String> doubt() throws IOException {
+    Listing listing = new Listing(gateway);
+    if (mayHaveLostWrites() || !listing.markers().isEmpty()) {
+      return Optional.of(
+          "the cluster may lack its record of some targets. Run 'ringo erasures --sync TARGET' for"
+              + " each target, then 'ringo erasures --confirm-targets'");
+    }
+    return listing.isConfirmed() && NodeLosses.of(gateway).hasAllNodes()
+        ? Optional.empty()
+        : Optional.of("a node that does not answer may know of further targets");
+  }
+
   /** Records the operator's statement that all targets are known. */
-  void confirm() {
+  void confirm() throws IOException {
+    Listing.of(gateway).markers().forEach(new PendingTargets(gateway)::remove);
     confirmationKey().ifPresent(key -> put(key, List.of()));
   }
 
@@ -202,7 +248,7 @@ final class BackupRegistry {
         : Optional.of(CONFIRMED + hash(drops + " " + recoveries));
   }
 
-  private static String hash(String text) {
+  static String hash(String text) {
     return HexFormat.of().formatHex(Digests.sha256().digest(text.getBytes(StandardCharsets.UTF_8)));
   }
 }

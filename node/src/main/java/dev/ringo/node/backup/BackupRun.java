@@ -43,6 +43,8 @@ final class BackupRun {
       boolean isFull,
       boolean verifies,
       boolean compresses,
+      boolean takesOver,
+      boolean allowsUnrecorded,
       ReadRateLimit rateLimit,
       Optional<Integer> keep) {}
 
@@ -92,6 +94,9 @@ final class BackupRun {
     NodeLosses lossesBefore = NodeLosses.of(gateway);
     Listing listing = Listing.of(gateway);
     String cluster = clusterId(registry, listing);
+    Claims claims = Claims.read(archive, cluster, listing.creations(), gateway);
+    Claims.Ownership ownership = claims.ownership(registry);
+    boolean isOwner = admit(ownership);
     Predicate<Backup> isOwn =
         backup -> backup.generation().cluster().equals(cluster) || listing.sharesDomainWith(backup);
     Optional<Archive.Named> named = archive.last(isOwn);
@@ -99,19 +104,24 @@ final class BackupRun {
     Backup base = named.map(Archive.Named::backup).orElse(new Backup(fresh, List.of()));
     ReusablePieces reusable =
         named.isPresent()
-                && (lossesBefore.hasReunitedSince(base.history()) || listing.hasDivergedSince(base))
-            ? reusableAfterReunion(base, isOwn, fresh)
+                && (ownership == Claims.Ownership.FOREIGN
+                    || lossesBefore.hasReunitedSince(base.history())
+                    || listing.hasDivergedSince(base))
+            ? reusableAfterDivergence(base, isOwn, fresh)
             : reusable(named, isOwn, fresh);
     Generation generation = reusable.generation();
     String time = archive.timeAfterLast(start.time());
-    if (registry.isPresent()) {
-      announce(registry.get(), new KnownBackups(generation, time, time, 1));
+    KnownBackups planned = new KnownBackups(generation, time, time, 1);
+    if (registry.isEmpty() || !announce(registry.get(), planned)) {
+      markPending(claims);
+    } else if (isOwner) {
+      renew(claims, registry.get());
     }
 
     long read = readAll(listing, base, reusable);
     NodeLosses losses = lossesBefore.until(NodeLosses.of(gateway));
     Set<String> lost = accountForUnlisted(base, listing, reusable, losses);
-    Optional<ClusterErasures> erasures = readErasures();
+    Optional<ClusterErasures> erasures = isOwner ? readErasures() : Optional.empty();
     ErasureLedger ledger =
         erasures
             .map(all -> all.toLedger(gateway, registry))
@@ -128,15 +138,34 @@ final class BackupRun {
             ledger.seconds(),
             List.copyOf(incomplete.keySet()),
             List.copyOf(parts.values()));
+    if (isSynced) {
+      claims.markSynced(erasures.get());
+    }
     archive.add(time, backup);
 
-    prune(new Pruner(archive, listing, objects, backup), isOwn, losses);
+    if (isOwner) {
+      prune(new Pruner(archive, listing, objects, backup), isOwn, losses);
+    }
     removeUnusedObjects(reusable, backup);
     if (!incomplete.isEmpty()) {
       problems.add("the backup is missing entries of " + String.join("; ", incomplete.values()));
     }
-    recordResult(fresh, erasures.filter(all -> isSynced));
+    recordResult(fresh, listing, erasures.filter(all -> isSynced));
     return new Result(time, backup, read, List.copyOf(problems));
+  }
+
+  /** Refuses a clone, and returns whether the run may remove backups and record erasures. */
+  private boolean admit(Claims.Ownership ownership) {
+    if (ownership == Claims.Ownership.OWN || settings.takesOver()) {
+      return true;
+    } else if (ownership == Claims.Ownership.FOREIGN) {
+      throw Claims.refusal();
+    }
+    notices.accept(
+        "keeping all backups and recording no erasures, as the record of who wrote them is"
+            + " unavailable. "
+            + Claims.ADVICE);
+    return false;
   }
 
   /** Returns the id under which the cluster writes to this target. A new id prunes nothing. */
@@ -154,9 +183,10 @@ final class BackupRun {
   }
 
   /** Starts a new generation, or resumes the one that an interrupted backup has started. */
-  private ReusablePieces reusableAfterReunion(
+  private ReusablePieces reusableAfterDivergence(
       Backup base, Predicate<Backup> isOwn, Generation fresh) throws IOException {
-    notices.accept("nodes may have returned with other entries: making a full backup");
+    notices.accept(
+        "after a takeover or the return of nodes, entries may differ: making a full backup");
     Predicate<Backup> isNewer = it -> it.generation().begin().isAfter(base.generation().begin());
     return reusable(Optional.empty(), isOwn.and(isNewer), fresh);
   }
@@ -180,27 +210,59 @@ final class BackupRun {
   }
 
   /** Records the backup before it starts, as an interrupted one may hold erased keys, too. */
-  private void announce(BackupRegistry registry, KnownBackups planned) throws IOException {
+  private boolean announce(BackupRegistry registry, KnownBackups planned) throws IOException {
     KnownTarget target =
         registry
             .recordOf(archive, location)
             .writtenBy(planned.generation().cluster())
             .plus(List.of(planned))
             .plus(archive.known());
-    withRegistry(
-        () -> {
-          registry.put(target);
-          return target;
-        });
+    return withRegistry(
+            () -> {
+              registry.put(target);
+              return target;
+            })
+        .isPresent();
   }
 
-  private void recordResult(Generation fresh, Optional<ClusterErasures> synced) throws IOException {
+  private void renew(Claims claims, BackupRegistry registry) throws IOException {
+    Optional<String> token = withRegistry(() -> registry.newToken(archive.id(), claims.tokens()));
+    if (token.isPresent()) {
+      claims.renew(token.get());
+    }
+  }
+
+  /** Makes the cluster report its backups as unknown. A target with a claim was recorded before. */
+  private void markPending(Claims claims) {
+    try {
+      new PendingTargets(gateway).add(location);
+    } catch (CommandFailure e) {
+      if (claims.isEmpty() && !settings.allowsUnrecorded()) {
+        throw e.withSubject("the cluster cannot record this new target, so erasures would miss it")
+            .withHint(" (use an existing target, or add --allow-unrecorded)");
+      }
+    }
+  }
+
+  private void unmarkPending() {
+    try {
+      new PendingTargets(gateway).remove(PendingTargets.markerOf(location));
+    } catch (CommandFailure e) {
+      notices.accept("'ringo erasures' says unknown until the next backup: " + e.getMessage());
+    }
+  }
+
+  private void recordResult(Generation fresh, Listing listing, Optional<ClusterErasures> synced)
+      throws IOException {
     withRegistry(
         () -> {
           BackupRegistry registry = BackupRegistry.read(gateway);
           KnownTarget target =
               registry.recordOf(archive, location).writtenBy(fresh.cluster()).asIn(archive);
           registry.put(synced.map(all -> target.with(ErasureMark.of(all.lines()))).orElse(target));
+          if (listing.markers().contains(PendingTargets.markerOf(location))) {
+            unmarkPending();
+          }
           if (problems.isEmpty()) {
             registry.putLastGood(fresh.begin());
           }
@@ -340,7 +402,7 @@ final class BackupRun {
 
   private <T> Optional<T> withRegistry(Retries.Attempt<T, IOException> attempt) throws IOException {
     return withBuiltIn(
-        "cannot record the backup in ringo.backups, so 'ringo erasures' may not list it", attempt);
+        "cannot record the backup in ringo.backups, so 'ringo erasures' cannot list it", attempt);
   }
 
   private <T> Optional<T> withBuiltIn(String subject, Retries.Attempt<T, IOException> attempt)

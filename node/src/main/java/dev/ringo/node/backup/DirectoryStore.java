@@ -65,7 +65,7 @@ final class DirectoryStore implements Store {
     }
     boolean isFirst = Files.notExists(target.getParent());
     Files.createDirectories(target.getParent());
-    if (name.startsWith(ErasureLedger.FOLDER + "/")) {
+    if (name.startsWith(ErasureLedger.FOLDER + "/") || name.startsWith(Claims.FOLDER + "/")) {
       shareWithWriters(file);
       if (isFirst) {
         shareWithWriters(target.getParent());

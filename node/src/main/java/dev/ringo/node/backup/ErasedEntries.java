@@ -1,5 +1,6 @@
 package dev.ringo.node.backup;
 
+import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.format.backup.ErasureLedger;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.bulk.Entry;
@@ -17,29 +18,43 @@ import java.util.stream.Stream;
  * The entries that a restore omits: those that were erased from the backup, and those that the
  * receiving cluster has erased.
  *
+ * @param ledger the erasures that are known to concern the backup
+ * @param byName also those that the receiving cluster made in another domain of the same name
+ * @param policy what to do with entries that only {@code byName} matches; empty to fail
  * @param cluster the id of the cluster that wrote the backup
  * @param time the time in the name of the backup
  * @param affected the paths of the domains in which erased entries were found so far
  */
-record ErasedEntries(ErasureLedger ledger, String cluster, String time, Set<String> affected) {
+record ErasedEntries(
+    ErasureLedger ledger,
+    ErasureLedger byName,
+    Optional<Policy> policy,
+    String cluster,
+    String time,
+    Set<String> affected) {
+
+  /** Only the operator knows whether two domains of one name hold the same data. */
+  enum Policy {
+    APPLY,
+    IGNORE
+  }
 
   /** Collects the erasures of the target's ledger, of its backups and of the cluster. */
   static ErasedEntries in(
       Archive archive,
       Archive.Named restored,
       GatewayClient gateway,
-      Optional<BackupRegistry> registry)
+      Optional<BackupRegistry> registry,
+      Optional<Policy> policy)
       throws IOException {
     String cluster = restored.backup().generation().cluster();
     String time = Archive.timeOf(restored.name());
     ErasureLedger ledger = new LedgerFiles(archive).read(archive.isPlain(restored.name()));
     ledger.addErasures(restored.backup().erased());
     archive.last().ifPresent(last -> ledger.addErasures(last.erased()));
-    ledger.addAll(
-        new Retries()
-            .retry(() -> ClusterErasures.read(gateway))
-            .toLedger(gateway, registry)
-            .scopedTo(cluster, time));
+    ErasureLedger received =
+        new Retries().retry(() -> ClusterErasures.read(gateway)).toLedger(gateway, registry);
+    ledger.addAll(received);
     if (!ledger.seconds().isEmpty()) {
       for (String name : archive.backups()) {
         archive.readIfIntact(name).stream()
@@ -47,7 +62,9 @@ record ErasedEntries(ErasureLedger ledger, String cluster, String time, Set<Stri
             .forEach(part -> ledger.addDomain(part.options()));
       }
     }
-    return new ErasedEntries(ledger, cluster, time, new TreeSet<>());
+    ErasureLedger byName = received.scopedTo(cluster, time);
+    byName.addAll(ledger);
+    return new ErasedEntries(ledger, byName, policy, cluster, time, new TreeSet<>());
   }
 
   /** Returns a predicate that matches the erased entries of a domain restored under a path. */
@@ -58,12 +75,23 @@ record ErasedEntries(ErasureLedger ledger, String cluster, String time, Set<Stri
             .map(name -> new ErasureLedger.Source(name, part.creation(), cluster, time))
             .toList();
     return entry -> {
+      long second = entry.id().seconds();
       boolean isErased =
-          sources.stream().anyMatch(it -> ledger.isErased(it, entry.key(), entry.id().seconds()));
+          ledger.isErased(sources.get(0), entry.key(), second)
+              || (sources.stream().anyMatch(it -> byName.isErased(it, entry.key(), second))
+                  && policy.orElseThrow(() -> undecided(entry)) == Policy.APPLY);
       if (isErased) {
         affected.add(part.path());
       }
       return isErased;
     };
+  }
+
+  private static CommandFailure undecided(Entry entry) {
+    return CommandFailure.failed(
+        ("the key of entry %s was erased in another domain of this name. To continue, add"
+                + " --other-erasures apply if both hold the same data, or else --other-erasures"
+                + " ignore")
+            .formatted(entry.id()));
   }
 }

@@ -1,5 +1,7 @@
 package dev.ringo.node.backup;
 
+import java.util.Set;
+import java.util.stream.Stream;
 import dev.ringo.format.backup.ErasureLedger;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.JsonOption;
@@ -66,7 +68,7 @@ public final class ErasureCommands {
       ErasureLedger ledger = erasures.toLedger(gateway, Optional.of(registry));
       List<KnownTarget> targets = new ArrayList<>();
       for (KnownTarget target : registry.targets()) {
-        if (write(ledger, target)) {
+        if (write(ledger, target, erasures, gateway)) {
           KnownTarget synced = target.with(ErasureMark.of(erasures.lines()));
           registry.putIfUnchanged(synced);
           targets.add(synced);
@@ -81,7 +83,11 @@ public final class ErasureCommands {
   }
 
   /** Returns whether the ledger was written, and prints the reason if not. */
-  private static boolean write(ErasureLedger ledger, KnownTarget target) {
+  private static boolean write(
+      ErasureLedger ledger,
+      KnownTarget target,
+      ClusterErasures erasures,
+      GatewayClient gateway) {
     try (Archive archive = new Archive(target.location().open(), Optional.empty())) {
       if (!archive.hasId(target.id())) {
         throw CommandFailure.failed("the backups are not there");
@@ -89,7 +95,9 @@ public final class ErasureCommands {
         // Fails for encrypted backups, whose restore would ignore an unencrypted ledger.
         archive.last();
       }
+      Claims claims = ownClaims(archive, target, ledger, gateway);
       new LedgerFiles(archive.store(), target.ledgerKey()).add(target.scope(ledger, archive));
+      claims.markSynced(erasures);
       return true;
     } catch (IOException | CommandFailure e) {
       System.err.printf(
@@ -99,6 +107,19 @@ public final class ErasureCommands {
           e instanceof IOException failure ? CommandFailure.reason(failure) : e.getMessage());
       return false;
     }
+  }
+
+  /** Fails if the erasures may be those of a clone, which would hide its original's values. */
+  private static Claims ownClaims(
+      Archive archive, KnownTarget target, ErasureLedger ledger, GatewayClient gateway)
+      throws IOException {
+    Stream<String> creations = ledger.creations().values().stream().flatMap(Set::stream);
+    Claims claims = Claims.read(archive, target.cluster(), creations, gateway);
+    // Read after the claims, because a concurrent backup records its token in the cluster first.
+    if (claims.ownership(Optional.of(BackupRegistry.read(gateway))) != Claims.Ownership.OWN) {
+      throw Claims.refusal();
+    }
+    return claims;
   }
 
   @Command(
@@ -177,7 +198,8 @@ public final class ErasureCommands {
         .ifPresent(why -> System.err.println("ringo erasures: backups are unknown: " + why));
   }
 
-  private static BackupExposure exposureOf(ClusterErasures erasures, GatewayClient gateway) {
+  private static BackupExposure exposureOf(ClusterErasures erasures, GatewayClient gateway)
+      throws IOException {
     try {
       BackupRegistry registry = BackupRegistry.read(gateway);
       return BackupExposure.of(registry, registry.targets(), erasures);
@@ -211,7 +233,9 @@ public final class ErasureCommands {
         ledger = ledger.scopedTo(ErasureLedger.ALL_CLUSTERS, last);
         known = known.with(new KnownTarget.Shared(mark, last));
       }
+      Claims claims = ownClaims(archive, known, ledger, gateway);
       new LedgerFiles(archive).add(known.scope(ledger, archive));
+      claims.markSynced(erasures);
       registry.put(known.with(mark));
     }
   }

@@ -1,5 +1,7 @@
 package dev.ringo.node.backup;
 
+import java.util.HashSet;
+import java.util.stream.Stream;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.cli.CommandFailure;
@@ -40,9 +42,11 @@ final class Listing {
   private final Map<String, Map<?, ?>> datasets = new LinkedHashMap<>();
   private final Map<String, Expiry> expiries = new HashMap<>();
   private final Map<String, Long> deletions = new HashMap<>();
+  private final Set<String> markers = new HashSet<>();
   private final boolean isConfirmed;
 
-  private Listing(GatewayClient gateway) throws IOException {
+  /** Lists once, without retries. */
+  Listing(GatewayClient gateway) throws IOException {
     this.gateway = gateway;
     // Gateways of earlier releases do not send the field.
     isConfirmed =
@@ -66,6 +70,10 @@ final class Listing {
   }
 
   private void add(Map<?, ?> line) {
+    if (PendingTargets.isMarker(Reply.text(line, "path"))) {
+      markers.add(Reply.text(line, "path"));
+      return;
+    }
     Map<?, ?> options = new LinkedHashMap<>(line);
     if (options.remove("expired") instanceof Number first) {
       Set<Long> retained =
@@ -97,6 +105,18 @@ final class Listing {
 
   private static long divergencesOf(Map<?, ?> dataset) {
     return dataset.get("divergences") instanceof Number count ? count.longValue() : 0;
+  }
+
+  /** Returns the paths of the markers of {@link PendingTargets}. */
+  Set<String> markers() {
+    return markers;
+  }
+
+  /** Returns the creation ids of the domains. */
+  Stream<String> creations() {
+    return datasets().stream()
+        .filter(line -> !line.containsKey("table"))
+        .map(line -> Reply.text(line, "creation"));
   }
 
   Expiry expiryOf(Part part) {

@@ -1,5 +1,6 @@
 package dev.ringo.node.backup;
 
+import java.util.stream.Stream;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.cli.CommandFailure;
@@ -77,6 +78,14 @@ public final class RestoreCommand implements Callable<Integer> {
               + " not authenticate such a backup.")
   private boolean allowsUnencrypted;
 
+  @Option(
+      names = "--other-erasures",
+      paramLabel = "apply|ignore",
+      description =
+          "Whether to omit values whose key this cluster erased in another domain of the same"
+              + " name. By default, the domain's restore stops at the first such value.")
+  private Optional<ErasedEntries.Policy> otherErasures = Optional.empty();
+
   @Mixin private GatewayClient gateway;
   @Mixin private JsonOption json;
   @Spec private CommandSpec spec;
@@ -104,8 +113,10 @@ public final class RestoreCommand implements Callable<Integer> {
       }
       printOtherBackups(archive, backup);
       Optional<BackupRegistry> registry = register(archive);
+      printErasureHorizon(archive, backup, registry);
       ErasedEntries erased =
-          ErasedEntries.in(archive, new Archive.Named(chosen, backup), gateway, registry);
+          ErasedEntries.in(
+              archive, new Archive.Named(chosen, backup), gateway, registry, otherErasures);
       List<String> missing = new ArrayList<>();
       for (Part part : parts) {
         try {
@@ -187,7 +198,28 @@ public final class RestoreCommand implements Callable<Integer> {
       printNotice(
           "erasures will not reach the target until you run 'ringo erasures --sync %s': %s"
               .formatted(target, e.getMessage()));
+      markPending();
       return Optional.empty();
+    }
+  }
+
+  private void markPending() {
+    try {
+      new PendingTargets(gateway).add(target.location());
+    } catch (CommandFailure e) {
+      printNotice("until then, 'ringo erasures' does not know of the target: " + e.getMessage());
+    }
+  }
+
+  /** Says which erasures of another cluster the restore cannot know. */
+  private void printErasureHorizon(
+      Archive archive, Backup backup, Optional<BackupRegistry> registry) throws IOException {
+    Claims claims = Claims.read(archive, backup.generation().cluster(), Stream.empty(), gateway);
+    if (claims.isEmpty() || claims.ownership(registry) != Claims.Ownership.OWN) {
+      printNotice(
+          ("values that the original cluster has erased since %s may come back. If there are any,"
+                  + " erase them again")
+              .formatted(claims.synced().orElse(backup.generation().begin().toString())));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.ringo.node.backup;
 
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.format.EntryId;
@@ -420,6 +421,26 @@ final class BackupCommandsTest {
     assertThat(tryBackup().err()).contains("making a full backup");
     assertThat(keys()).isEqualTo("abxc");
     backup(0);
+  }
+
+  @Test
+  void aNewTargetIsMarkedInTheClusterBeforeItGetsEntries() {
+    entries("0:1", "0:4", "a", "b");
+    gateway.on("GET /mon/table/ringo.backups", 500, "{\"message\":\"broken\"}");
+    assertThat(tryBackup().err()).contains("cannot record this new target");
+    assertThat(directory.resolve("objects")).doesNotExist();
+    assertThat(tryBackup("--allow-unrecorded").out()).contains("\"read\":2");
+
+    String marker = PendingTargets.markerOf(new Location(directory.toString(), Optional.empty()));
+    gateway.on("POST /mon/data/" + marker + "?create", 200, "[\"ok\",[\"n\",\"C\"]]");
+    assertThat(tryBackup("--full").out()).contains("\"read\":2");
+
+    cluster.startFrom(Map.of());
+    cluster.list(LINE.formatted("c1") + "{\"path\":\"" + marker + "\"}\n{\"end\":true}\n");
+    assertThat(CommandRun.of("erasures", "--url", gateway.url()).warnings()).contains("unknown");
+    gateway.on("DELETE /mon/data/" + marker, 200, "{}");
+    backup(2, "--full");
+    assertThat(gateway.requests()).contains("DELETE /mon/data/" + marker);
   }
 
   @Test

@@ -42,7 +42,8 @@ final class ErasureCommandsTest {
             "{\"path\":\"p\",\"value\":\"" + value + "\"}\n{\"end\":true}\n")
         .on("GET /mon/data", 200, "{\"end\":true}\n")
         .on("GET /mon/data?confirmed&name=ringo.backups", 200, "{\"end\":true}\n")
-        .on("GET /mon/ring/health", 200, "{}")
+        .on("GET /mon/data?confirmed", 200, "{\"end\":true}\n")
+        .on("GET /mon/ring/health", 200, "{\"unreachable\":[],\"missing_nodes\":[]}")
         .on("GET /mon/erasures", 200, ERASURE.formatted("") + "\n{\"end\":true,\"erasures\":1}\n")
         .on("DELETE /mon/data/d/k", 200, ERASURE.formatted(",\"values\":2"));
   }
@@ -86,6 +87,12 @@ final class ErasureCommandsTest {
     gateway.on("GET /mon/ring/health", 200, "{\"forget_version\":\"1\"}");
     assertThat(run("erase d k")).contains("unknown", "--confirm-targets");
     assertThat(run("erasures")).contains("unknown").doesNotContain("none");
+  }
+
+  @Test
+  void backupsAreUnknownWhileANodeIsMissing() {
+    gateway.on("GET /mon/ring/health", 200, "{\"unreachable\":[],\"missing_nodes\":[{}]}");
+    assertThat(run("erasures")).contains("unknown");
   }
 
   @Test

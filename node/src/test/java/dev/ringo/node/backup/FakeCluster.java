@@ -1,5 +1,7 @@
 package dev.ringo.node.backup;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import com.sun.net.httpserver.HttpExchange;
 import dev.ringo.node.FakeGateway;
 import dev.ringo.node.cli.Json;
@@ -23,6 +25,7 @@ final class FakeCluster {
   static final String RECORD_SUCCESS = "PUT " + TABLE + "/last-good";
 
   private final FakeGateway gateway;
+  private final Map<String, String> lines = new ConcurrentHashMap<>();
   private volatile String known = "";
 
   /** Answers like a healthy cluster without tokens, and gives the target a fixed id. */
@@ -36,15 +39,38 @@ final class FakeCluster {
         .on("GET /mon/table/ringo.tokens?backup", 404, noTable)
         .on("GET " + TABLE, 404, noTable)
         .on(RECORD, this::record)
+        .on("PUT " + TABLE + "/tokens." + ID, put -> store("tokens." + ID, put))
+        .on("GET /mon/data?confirmed&name=ringo.backups", 200, "{\"end\":true}\n")
         .on(RECORD_SUCCESS, 200, "{}");
+    moveTo("host:1");
+  }
+
+  void moveTo(String address) {
+    gateway.on("GET /cluster/members", 200, "{\"members\":[{\"node\":\"" + address + "\"}]}");
+  }
+
+  /** Returns the contents of the table of backups. */
+  Map<String, String> snapshot() {
+    return Map.copyOf(lines);
+  }
+
+  void startFrom(Map<String, String> snapshot) {
+    lines.clear();
+    lines.putAll(snapshot);
+    gateway.on("GET " + TABLE, 200, String.join("", lines.values()) + "{\"end\":true}\n");
   }
 
   void record(HttpExchange exchange) throws IOException {
+    store(ID, exchange);
+  }
+
+  private void store(String key, HttpExchange exchange) throws IOException {
     byte[] value = exchange.getRequestBody().readAllBytes();
-    known = new String(value, StandardCharsets.UTF_8);
+    known = key.equals(ID) ? new String(value, StandardCharsets.UTF_8) : known;
     String line =
-        Json.text(Json.object("path", ID, "value", Base64.getEncoder().encodeToString(value)));
-    gateway.on("GET " + TABLE, 200, line + "\n{\"end\":true}\n");
+        Json.text(Json.object("path", key, "value", Base64.getEncoder().encodeToString(value)));
+    lines.put(key, line + "\n");
+    startFrom(snapshot());
     FakeGateway.answer(exchange, 200, "{}".getBytes(StandardCharsets.UTF_8));
   }
 

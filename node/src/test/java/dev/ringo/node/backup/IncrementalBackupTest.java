@@ -105,8 +105,8 @@ final class IncrementalBackupTest {
     gateway.on("GET /mon/data/d0" + from, get -> FakeGateway.answer(get, 200, entry));
     gateway.on("GET /mon/data/d1" + from, get -> FakeGateway.answer(get, 200, barrier));
 
+    assertThat(requestsOfBackup()).isEqualTo(16);
     assertThat(requestsOfBackup()).isEqualTo(14);
-    assertThat(requestsOfBackup()).isEqualTo(12);
 
     try (Archive archive = new Archive(new DirectoryStore(directory), Optional.empty())) {
       Backup last = archive.last().orElseThrow();

@@ -1,5 +1,7 @@
 package dev.ringo.node.backup;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -112,6 +114,10 @@ final class RestoreCommandTest {
   private CommandRun run(String command, String... more) {
     Stream<String> fixed = Stream.of(command, directory.toString(), "--url", gateway.url());
     return CommandRun.of(Stream.concat(fixed, Stream.of(more)).toArray(String[]::new));
+  }
+
+  private CommandRun sync() {
+    return CommandRun.of("erasures", "--sync", directory.toString(), "--url", gateway.url());
   }
 
   /** Returns the number of backups after a further one, of which one is to be kept. */
@@ -354,7 +360,13 @@ final class RestoreCommandTest {
     erase(0xc2, "old");
     gateway.on("POST /mon/data/copy?create", 200, "[\"ok\",[\"n\",\"C\"]]");
     gateway.on("POST /mon/data/copy?restore", 200, "{\"end\":true}");
-    assertThat(run("restore", "d", "--as", "copy").out()).contains("copy, 0 entries");
+    CommandRun undecided = run("restore", "d", "--as", "copy");
+    assertThat(undecided.code()).isEqualTo(ExitCode.FAILED);
+    assertThat(undecided.err()).contains("erased in another domain of this name");
+    assertThat(run("restore", "d", "--as", "copy", "--other-erasures=ignore").out())
+        .contains("copy, 1 entries");
+    assertThat(run("restore", "d", "--as", "copy", "--other-erasures=apply").out())
+        .contains("copy, 0 entries");
     assertThat(run("restore", "e").out()).contains("e, 1 entries");
 
     assertThat(run("backup").code()).isZero();
@@ -366,8 +378,53 @@ final class RestoreCommandTest {
 
   private void switchToNewCluster(String creation) {
     cluster.list(domain("d").replace("c1", creation) + "{\"end\":true}\n");
-    gateway.on("GET /mon/table/ringo.backups", 200, "{\"end\":true}\n");
+    cluster.startFrom(Map.of());
     gateway.on("GET /mon/erasures", 200, "{\"end\":true,\"time\":\"2026-12-21T00:00:00Z\"}\n");
+  }
+
+  @Test
+  void aRestoreIntoAnotherClusterSaysWhichErasuresItCannotKnow() {
+    gateway.on("GET /mon/erasures", 200, "{\"end\":true,\"time\":\"2026-12-24T00:00:00Z\"}\n");
+    assertThat(sync().code()).isZero();
+    assertThat(run("restore", "d").err()).doesNotContain("may come back");
+    switchToNewCluster("c2");
+    assertThat(run("restore", "d").err()).contains("since 2026-12-24T00:00:00Z may come back");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"elsewhere", "overtaken", "older than the target"})
+  void aCloneNeitherPrunesNorErasesTheBackupsOfItsOriginal(String clone) {
+    Map<String, String> snapshot = cluster.snapshot();
+    assertThat(keptAfterBackup("--full")).isOne();
+    String[] originals = directory.resolve("backups").toFile().list();
+    switch (clone) {
+      case "elsewhere" -> cluster.moveTo("other:1");
+      case "overtaken" -> cluster.startFrom(snapshot);
+      default -> cluster.startFrom(Map.of());
+    }
+    erase(0xc1, "old");
+    gateway.on(
+        "DELETE /mon/data/d/old",
+        200,
+        "{\"time\":\"2026-12-21T00:00:00Z\",\"done\":[],\"working\":[],\"unreachable\":[]}");
+    assertThat(CommandRun.of("erase", "d", "old", "--url", gateway.url()).code()).isZero();
+    assertThat(sync().err()).contains("--take-over");
+    assertThat(run("backup", "--full", "--keep", "1").code()).isEqualTo(ExitCode.FAILED);
+    assertThat(directory.resolve("backups").toFile().list()).isEqualTo(originals);
+    assertThat(directory.resolve("erasures")).doesNotExist();
+
+    assertThat(run("backup", "--take-over").out()).contains("4 entries read");
+    assertThat(keptAfterBackup("--full")).isOne();
+  }
+
+  @Test
+  void aSurvivorThatLostItsRecordsBacksUpButDestroysNothing() {
+    cluster.startFrom(Map.of());
+    cluster.delete("ringo.backups");
+    erase(0xc1, "old");
+    assertThat(run("backup", "--full").code()).isZero();
+    assertThat(keptAfterBackup("--full")).isEqualTo(3);
+    assertThat(directory.resolve("erasures")).doesNotExist();
   }
 
   @Test

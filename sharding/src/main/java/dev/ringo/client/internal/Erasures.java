@@ -1,5 +1,7 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.catalog.CatalogEntry;
+import dev.ringo.ring.BuiltInTables;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ringo.client.EraseResult;
@@ -106,7 +108,33 @@ record Erasures(StatusClient client) {
       ChunkInfo newest, byte[] key, Existing found, long deadline) {
     return commitAll(newest, key, found, deadline)
         .thenCompose(erasure -> await(erasure, deadline))
-        .thenApply(report -> new Erased(report, found.values(), found.isExact()));
+        .thenCompose(
+            report ->
+                mayHaveBackups()
+                    .thenApply(may -> new Erased(report, found.values(), found.isExact(), may)));
+  }
+
+  /** Looks for the table of backups and for the markers of pending targets. True when in doubt. */
+  private CompletionStage<Boolean> mayHaveBackups() {
+    DomainName table = BuiltInTables.BACKUPS;
+    if (!client.view.missing().isEmpty() || client.view.known().forgetVersion() != 0) {
+      return CompletableFuture.completedFuture(true);
+    }
+    return client
+        .catalog
+        .resolveName(table, REPLY_TIMEOUT)
+        .thenCompose(
+            name ->
+                name.equals(Optional.of(table))
+                    ? client
+                        .domains(table.previousInOrder(), 1, REPLY_TIMEOUT)
+                        .thenApply(next -> next.stream().anyMatch(Erasures::recordsBackups))
+                    : CompletableFuture.completedFuture(true))
+        .exceptionally(unknown -> true);
+  }
+
+  private static boolean recordsBackups(CatalogEntry entry) {
+    return entry.domain().toString().startsWith(BuiltInTables.BACKUPS.toString());
   }
 
   static Duration remaining(long deadlineNanos) {

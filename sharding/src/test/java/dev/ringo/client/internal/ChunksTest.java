@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.retention.PolicyChange;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -107,6 +108,34 @@ final class ChunksTest {
       page.values().forEach(value -> numbers.add(numberOf(value)));
     }
     return numbers;
+  }
+
+  @Test
+  void aLockedDomainAcceptsRestoredEntriesOnlyUntilItsFirstPut() throws Exception {
+    DomainName domain = cluster.create("locked-restore", CREATE);
+    List<PolicyChange> lock = List.of(PolicyChange.lock(Instant.now().plusSeconds(3_600)));
+    await(cluster.client(0).changePolicy(domain, lock, AWAIT_TIMEOUT));
+    assertThat(restore(0, domain)).isInstanceOf(PutResult.Stored.class);
+    assertThat(restore(1, domain)).isInstanceOf(PutResult.Stored.class);
+    put(0, domain, "k", value(1, 10));
+    for (int member = 0; member < MEMBERS; member++) {
+      assertThat(restore(member, domain)).asString().contains("locked and in use");
+    }
+  }
+
+  @Test
+  void aRestoreDoesNotUndoAnErasureThatOvertakesIt() throws Exception {
+    DomainName domain = cluster.create("erased-restore", CREATE);
+    assertThat(restore(0, domain)).isInstanceOf(PutResult.Stored.class);
+    Erased erased = (Erased) await(cluster.client(0).erase(domain, bytes("k"), AWAIT_TIMEOUT));
+    assertThat(erased.needsBackupSync()).isFalse();
+    assertThat(restore(MEMBERS - 1, domain)).asString().contains("was erased in this domain");
+    assertThat(numbers(0, domain, "k", GET)).isEmpty();
+  }
+
+  private static PutResult restore(int member, DomainName domain) throws Exception {
+    PutOptions old = PUT.withId(EntryId.at(1_577_836_800));
+    return await(cluster.client(member).put(domain, bytes("k"), value(0, 10), old));
   }
 
   @Test

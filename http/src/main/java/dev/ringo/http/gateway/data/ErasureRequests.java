@@ -39,6 +39,7 @@ public record ErasureRequests(RingoClient client) {
     Map<String, Object> fields =
         Replies.object("values", erased.values(), "values_exact", erased.isCountExact());
     fields.putAll(fields(report));
+    fields.put("backups_need_sync", erased.needsBackupSync());
     boolean isComplete = report.working().isEmpty() && report.unreachable().isEmpty();
     return Replies.json(isComplete ? StatusCodes.OK : StatusCodes.ACCEPTED, fields);
   }
@@ -55,9 +56,10 @@ public record ErasureRequests(RingoClient client) {
         "unreachable", report.unreachable());
   }
 
-  /** Lists the erasures. The last line has the time that an erasure would get now. */
+  /** Lists the erasures. The last line has the cluster's time before the read. */
   public Operation list(Call call, Supplier<Instant> clock) {
     Duration timeout = call.timeout(Timeouts::get);
+    Instant start = clock.get().truncatedTo(ChronoUnit.SECONDS);
     return () ->
         client
             .erasures(timeout)
@@ -67,7 +69,7 @@ public record ErasureRequests(RingoClient client) {
                         all.stream().map(ErasureRequests::fields),
                         "erasures",
                         "time",
-                        clock.get().truncatedTo(ChronoUnit.SECONDS).toString()))
+                        start.toString()))
             .exceptionally(failed -> Failures.coded(ReadException.failureOf(failed)));
   }
 }

@@ -1,0 +1,217 @@
+package dev.ringo.node.backup;
+
+import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.Json;
+import dev.ringo.node.cli.remote.Retries;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import dev.ringo.node.cli.remote.GatewayClient;
+import dev.ringo.node.cli.remote.Reply;
+
+/**
+ * The claims that a cluster, or a clone of it, has left in a target. A clone from disk snapshots has
+ * all ids of its original. So each backup records a new random token, first in the cluster and then
+ * in the target, together with the addresses of the nodes. A cluster that does not know the token,
+ * or has none of the addresses, is not the one that wrote the backups.
+ */
+final class Claims {
+
+  static final String FOLDER = "claims";
+
+  static final String ADVICE =
+      "If this cluster is a clone, use another target. If the backups are its own, or their"
+          + " cluster is gone for good, run 'ringo backup' once with --take-over";
+
+  private static final int MAX_ATTEMPTS = 10;
+  private static final int FINGERPRINT_DIGITS = 16;
+
+  /** Whether the cluster is the one that made the claims. */
+  enum Ownership {
+    /** It is, or there is no claim. */
+    OWN,
+    /** It may add backups, but neither remove any nor apply erasures to them. */
+    DOUBTFUL,
+    FOREIGN
+  }
+
+  /**
+   * A file of {@link #FOLDER}. It is not encrypted, so addresses and creation ids are hashed.
+   *
+   * @param synced the time before which the target has all erasures of the cluster; may be empty
+   */
+  private record Claim(
+      String cluster, String token, Set<String> addresses, Set<String> creations, String synced) {
+
+    static Claim of(Map<?, ?> fields) {
+      return new Claim(
+          Reply.text(fields, "cluster"),
+          Reply.text(fields, "token"),
+          Reply.texts(fields, "addresses"),
+          Reply.texts(fields, "creations"),
+          Reply.text(fields, "synced"));
+    }
+
+    void writeTo(OutputStream out) throws IOException {
+      Map<String, Object> fields =
+          Json.object(
+              "cluster", cluster,
+              "token", token,
+              "addresses", List.copyOf(addresses),
+              "creations", List.copyOf(creations),
+              "synced", synced);
+      out.write(Json.text(fields).getBytes(StandardCharsets.UTF_8));
+    }
+  }
+
+  private final Archive files;
+  private final String cluster;
+  private final Set<String> creations;
+  private final Set<String> addresses;
+  private final Map<String, Claim> byFile = new HashMap<>();
+  private final Set<String> damaged = new HashSet<>();
+
+  private Claims(Archive archive, String cluster, Set<String> creations, Set<String> addresses) {
+    this.files = archive.withoutKey();
+    this.cluster = cluster;
+    this.creations = creations;
+    this.addresses = addresses;
+  }
+
+  /** Reads the claims that have a cluster's id, or the creation id of one of its domains. */
+  static Claims read(
+      Archive archive, String cluster, Stream<String> creations, GatewayClient gateway)
+      throws IOException {
+    Claims claims = new Claims(archive, cluster, fingerprints(creations), addressesOf(gateway));
+    for (int attempt = 1; ; attempt++) {
+      try {
+        claims.load();
+        return claims;
+      } catch (NoSuchFileException replaced) {
+        if (attempt == MAX_ATTEMPTS) {
+          throw replaced;
+        }
+      }
+    }
+  }
+
+  private void load() throws IOException {
+    for (String name : files.list(FOLDER)) {
+      if (!files.isIntact(name)) {
+        damaged.add(name);
+        continue;
+      }
+      try (InputStream file = files.store().open(name)) {
+        Claim claim = Claim.of(Reply.map(new String(file.readAllBytes(), StandardCharsets.UTF_8)));
+        if (claim.cluster().equals(cluster) || !Collections.disjoint(claim.creations(), creations)) {
+          byFile.put(name, claim);
+        }
+      }
+    }
+  }
+
+  /** Returns no addresses if the gateway is of an earlier release, which does not list them. */
+  private static Set<String> addressesOf(GatewayClient gateway) {
+    try {
+      Map<?, ?> reply = new Retries().retry(() -> gateway.get("/cluster/members").map());
+      return fingerprints(
+          Reply.list(reply.get("members")).stream()
+              .map(member -> Reply.text(Reply.map(member), "node")));
+    } catch (CommandFailure e) {
+      if (e.isTemporary()) {
+        throw e;
+      }
+      return Set.of();
+    }
+  }
+
+  private boolean isFromElsewhere(Claim claim) {
+    return !addresses.isEmpty()
+        && !claim.addresses().isEmpty()
+        && Collections.disjoint(claim.addresses(), addresses);
+  }
+
+  private static Set<String> fingerprints(Stream<String> texts) {
+    return texts
+        .map(text -> BackupRegistry.hash(text).substring(0, FINGERPRINT_DIGITS))
+        .collect(Collectors.toSet());
+  }
+
+  boolean isEmpty() {
+    return byFile.isEmpty();
+  }
+
+  /** Compares the claims with the cluster's records, which are empty if they are unavailable. */
+  Ownership ownership(Optional<BackupRegistry> registry) throws IOException {
+    String target = files.id();
+    if (byFile.values().stream().anyMatch(this::isFromElsewhere)) {
+      return Ownership.FOREIGN;
+    } else if (registry.map(it -> it.tokensAt(target)).orElse(List.of()).containsAll(tokens())) {
+      return damaged.isEmpty() ? Ownership.OWN : Ownership.DOUBTFUL;
+    }
+    return registry.map(BackupRegistry::mayHaveLostWrites).orElse(true)
+        ? Ownership.DOUBTFUL
+        : Ownership.FOREIGN;
+  }
+
+  static CommandFailure refusal() {
+    return CommandFailure.failed(
+        "the last backup of this data is not known to come from this cluster. " + ADVICE);
+  }
+
+  List<String> tokens() {
+    return byFile.values().stream().map(Claim::token).toList();
+  }
+
+  /** Returns the time before which the target has all erasures of the cluster, if it is known. */
+  Optional<String> synced() {
+    return byFile.values().stream()
+        .map(Claim::synced)
+        .filter(time -> !time.isEmpty())
+        .min(Comparator.naturalOrder());
+  }
+
+  /** Replaces the claims by one with a token that the cluster has recorded. Needs the lock. */
+  void renew(String token) throws IOException {
+    replaceBy(List.of(new Claim(cluster, token, addresses, creations, synced().orElse(""))));
+    for (String name : damaged) {
+      files.store().delete(name);
+    }
+  }
+
+  /** Records that the ledger has these erasures. A race leaves two claims, which is harmless. */
+  void markSynced(ClusterErasures erasures) throws IOException {
+    String time = Reply.text(erasures.trailer(), "time");
+    replaceBy(
+        byFile.values().stream()
+            .map(it -> new Claim(it.cluster(), it.token(), it.addresses(), it.creations(), time))
+            .toList());
+  }
+
+  private void replaceBy(List<Claim> claims) throws IOException {
+    Set<String> obsolete = new HashSet<>(byFile.keySet());
+    byFile.clear();
+    for (Claim claim : claims) {
+      // A unique name keeps a concurrent command from deleting the new file as an obsolete one.
+      String prefix = Instant.now() + "-";
+      byFile.put(FOLDER + "/" + files.add(FOLDER, prefix, false, claim::writeTo).name(), claim);
+    }
+    obsolete.removeAll(byFile.keySet());
+    for (String name : obsolete) {
+      files.store().delete(name);
+    }
+  }
+}

@@ -1,0 +1,37 @@
+package dev.ringo.node.backup;
+
+import dev.ringo.node.cli.remote.Retries;
+import dev.ringo.ring.BuiltInTables;
+import dev.ringo.node.cli.remote.GatewayClient;
+import dev.ringo.node.cli.remote.Paths;
+import dev.ringo.node.cli.remote.Reply;
+
+/**
+ * The targets that the {@link BackupRegistry} could not record. Each is marked by an empty domain,
+ * because domains, unlike tables, stay writable without a majority of the nodes.
+ */
+record PendingTargets(GatewayClient gateway) {
+
+  private static final int HASH_DIGITS = 16;
+
+  static boolean isMarker(String path) {
+    return path.startsWith(BuiltInTables.PENDING_BACKUP_PREFIX);
+  }
+
+  static String markerOf(Location target) {
+    return BuiltInTables.PENDING_BACKUP_PREFIX
+        + BackupRegistry.hash(target.name()).substring(0, HASH_DIGITS);
+  }
+
+  void add(Location target) {
+    String create = Paths.domain(markerOf(target)) + "?create";
+    String reply = new Retries().retry(() -> gateway.post(create).text());
+    if (!reply.contains("domain already exists")) {
+      Reply.ok(reply);
+    }
+  }
+
+  void remove(String marker) {
+    gateway.request("DELETE", Paths.DOMAINS + "/" + marker).text();
+  }
+}
