@@ -283,17 +283,6 @@ public final class Appender {
     return missing.toByteArray();
   }
 
-  /** Returns the entries of which the log {@link Chunk#mayBePlaceholder may have placeholders}. */
-  byte[] possiblyErased(byte[] entries) {
-    ByteArrayOutputStream found = new ByteArrayOutputStream();
-    for (EntryScan scan = new EntryScan(entries, 0); scan.next(); ) {
-      if (chunk.mayBePlaceholder(scan.frame())) {
-        found.write(entries, scan.start(), scan.end() - scan.start());
-      }
-    }
-    return found.toByteArray();
-  }
-
   private PutStatus admission(int bytes) {
     return ownership.isSealed() ? PutStatus.SEALED : chunk.admission(bytes);
   }

@@ -40,14 +40,6 @@ public final class DivergentLogMerge {
       return chunk + 1;
     }
 
-    /**
-     * Whether this log may have only the placeholders of entries that a lock or a hold protects.
-     * Then the part of a returned log that both have in common is read, too.
-     */
-    default boolean hasSuspendedErasures() {
-      return false;
-    }
-
     /** Puts entries into another chunk of the domain; {@link #onPutReply} receives the reply. */
     void put(long request, long chunk, byte[] entries);
 
@@ -96,9 +88,6 @@ public final class DivergentLogMerge {
   private long next;
 
   private long last;
-
-  /** The index up to which both logs have the same entries, or placeholders of them. */
-  private long common;
 
   /** The index in the owner's log up to which the replica's entries are stored. */
   private long storedUpTo;
@@ -155,8 +144,7 @@ public final class DivergentLogMerge {
    */
   public boolean mayDrop(ReplicaId returned, Epoch promised, EpochRuns log, LogPosition forced) {
     return ownership.mayDrop(
-            returned, promised, log, forced, () -> !info.isTable() && resume(returned, log))
-        && (!effects.hasSuspendedErasures() || resume(returned, log));
+            returned, promised, log, forced, () -> !info.isTable() && resume(returned, log));
   }
 
   /** Continues merging a replica. Returns whether all its entries are stored. */
@@ -197,8 +185,7 @@ public final class DivergentLogMerge {
     if (!returned.equals(replica) || log.last() > last) {
       outcomes.remove(returned);
       replica = returned;
-      common = ownership.log().commonWith(log);
-      next = effects.hasSuspendedErasures() ? 1 : common + 1;
+      next = ownership.log().commonWith(log) + 1;
       last = log.last();
       storedUpTo = 0;
       hasSkipped = false;
@@ -247,7 +234,7 @@ public final class DivergentLogMerge {
       outcomes.put(replica, new Outcome(last, storedUpTo, hasSkipped));
       replica = null;
     } else if (!effects.fetch(
-        beginRequest(requestTimeout), replica, next, next <= common ? common : last)) {
+        beginRequest(requestTimeout), replica, next, last)) {
       pauseFor(0);
     }
   }
@@ -262,9 +249,7 @@ public final class DivergentLogMerge {
         return;
       }
       if (batch.kind() == Batch.Kind.DATA) {
-        byte[] candidates =
-            batch.last() <= common ? appender.possiblyErased(batch.bytes()) : batch.bytes();
-        Entries missing = Entries.split(appender.missing(candidates));
+        Entries missing = Entries.split(appender.missing(batch.bytes()));
         if (!missing.isEmpty()) {
           // Entries missing from a sealed chunk go to later chunks, which deduplicate them.
           long to = ownership.isSealed() ? effects.chunkAfter(info.number()) : info.number();

@@ -1,5 +1,8 @@
 package dev.ringo.retention;
 
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import dev.ringo.retention.RetentionPolicy.Register;
 import dev.ringo.ring.NodeId;
 import java.util.List;
@@ -18,6 +21,9 @@ public record PolicyConflicts(RetentionPolicy policy) {
 
   /** A pin that also stands for unlimited retention, which a new domain has by default. */
   private static final String CREATED = "created";
+
+  /** Prefix of the registers of pins that take effect only when they are confirmed. */
+  private static final String PROPOSED = "proposed ";
 
   private ObservedWrites writes(String rule) {
     return ObservedWrites.of(policy, rule);
@@ -97,12 +103,39 @@ public record PolicyConflicts(RetentionPolicy policy) {
   }
 
   public boolean wasEverPinned() {
-    return writes(PIN).last() + writes(CREATED).last() > 0;
+    return writes(PIN).last() + writes(CREATED).last() > 0 || hasUnconfirmedPins();
   }
 
-  /** Revokes the known pins, before a deletion. */
+  /**
+   * Applies a change, but only proposes its pins. They may be {@link #confirm confirmed} once a
+   * majority has stored the result, so that every later deletion in that cluster sees them.
+   */
+  public RetentionPolicy propose(UnaryOperator<RetentionPolicy> change) {
+    List<String> pins = List.of(writes(PIN).prefix(), writes(CREATED).prefix());
+    SortedMap<String, Register> changed = new TreeMap<>();
+    for (Map.Entry<String, Register> rule : change.apply(confirm()).registers().entrySet()) {
+      String name = rule.getKey();
+      if (!rule.getValue().equals(policy.register(name))) {
+        boolean isPin = pins.stream().anyMatch(name::startsWith);
+        changed.put(isPin ? PROPOSED + name : name, rule.getValue());
+      }
+    }
+    return policy.merge(new RetentionPolicy(changed));
+  }
+
+  /** Puts the proposed pins into effect, except those that a deletion has revoked. */
+  public RetentionPolicy confirm() {
+    return policy.activated(PROPOSED);
+  }
+
+  public boolean hasUnconfirmedPins() {
+    return !confirm().equals(policy);
+  }
+
+  /** Revokes the known pins, including proposed ones, before a deletion. */
   public RetentionPolicy unpin() {
-    return policy.merge(writes(PIN).revocation()).merge(writes(CREATED).revocation());
+    PolicyConflicts all = confirm().conflicts();
+    return policy.merge(all.writes(PIN).revocation()).merge(all.writes(CREATED).revocation());
   }
 
   /**

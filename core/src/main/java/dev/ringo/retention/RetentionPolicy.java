@@ -101,7 +101,11 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
 
   /** Returns this policy with the rules that were {@link #stagedFor staged for} a creation. */
   public RetentionPolicy activatedFor(long creation) {
-    String prefix = stagePrefix(creation);
+    return activated(stagePrefix(creation));
+  }
+
+  /** Returns this policy with the rules that are stored under a prefix. */
+  RetentionPolicy activated(String prefix) {
     SortedMap<String, Register> active = new TreeMap<>();
     startingWith(prefix)
         .forEach((rule, register) -> active.put(rule.substring(prefix.length()), register));

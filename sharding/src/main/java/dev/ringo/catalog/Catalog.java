@@ -2,6 +2,8 @@ package dev.ringo.catalog;
 
 import dev.ringo.replication.Epoch;
 import java.util.concurrent.CompletableFuture;
+import akka.NotUsed;
+import akka.stream.javadsl.Source;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.actor.typed.ActorRef;
@@ -96,6 +98,21 @@ public final class Catalog extends CatalogView implements Extension {
         data ->
             PermanentActor.start(
                 system, CatalogHost.create(this, data.replicator()), NAME, Props.empty()));
+    if (shared.isEmpty()) {
+      followRevokedDeletions(system);
+    }
+  }
+
+  /**
+   * Resolves reused names again while a forgotten node is back. It may have revoked a deletion, and
+   * a client member's requests to the successor would not fail.
+   */
+  private void followRevokedDeletions(ActorSystem<?> system) {
+    Source.tick(POLICY_REFRESH_INTERVAL, POLICY_REFRESH_INTERVAL, NotUsed.getInstance())
+        .filter(tick -> nodes.known().in(KnownNode.State.MEMBER).anyMatch(it -> it.forgottenAt() > 0))
+        .mapConcat(tick -> deletedNames())
+        .mapAsync(1, this::resolveName)
+        .run(system);
   }
 
   public static Catalog get(ActorSystem<?> system) {
@@ -134,7 +151,7 @@ public final class Catalog extends CatalogView implements Extension {
       Long last = policyRefreshedAt.get(internalName.baseName());
       boolean isStale = last == null || now - last >= POLICY_REFRESH_INTERVAL.toNanos();
       if (isStale && Objects.equals(last, policyRefreshedAt.put(internalName.baseName(), now))) {
-        return resolveName(internalName.baseName());
+        return resolveName(internalName);
       }
     }
     return CompletableFuture.completedFuture(internalName);
@@ -357,7 +374,7 @@ public final class Catalog extends CatalogView implements Extension {
                 replyTo -> new CatalogHost.ResolveName(visibleName, replyTo),
                 timeout,
                 majorityTimeout.plusSeconds(1))
-            .thenApply(internalName -> internalName.map(this::learnName));
+            .thenApply(reply -> reply.map(resolved -> learnName(visibleName, resolved)));
   }
 
   /**
@@ -378,10 +395,13 @@ public final class Catalog extends CatalogView implements Extension {
                             List.of(attempt.multipliedBy(2), remainingAfter, DECISION_TIMEOUT))));
   }
 
-  private DomainName learnName(CatalogHost.ResolvedName internalName) {
-    deleteUpTo(internalName.name());
-    learn(internalName.name(), internalName.policy());
-    return current(internalName.name().baseName());
+  private DomainName learnName(DomainName requested, CatalogHost.ResolvedName resolved) {
+    deleteUpTo(resolved.name());
+    learn(resolved.name(), resolved.policy());
+    resolved.displaced().ifPresent(it -> learn(it.name(), it.policy()));
+    Optional<DomainName> displaced = resolved.displaced().map(CatalogHost.ResolvedName::name);
+    learnAlias(requested, displaced);
+    return displaced.orElseGet(() -> current(resolved.name().baseName()));
   }
 
   /** Returns this node's coordinator of catalog changes; throws on a client member. */

@@ -1,5 +1,6 @@
 package dev.ringo.catalog;
 
+import java.util.concurrent.atomic.AtomicReference;
 import static dev.ringo.catalog.Catalog.DECISION_TIMEOUT;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -78,7 +79,7 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
                 return completedFuture(allowed);
               } else if (!nodes.reachesMajorityOfKnownNodes()) {
                 return completedFuture(Decision.UNAVAILABLE);
-              } else if (!seen.conflicts().isPinned()) {
+              } else if (seen.conflicts().unpin().equals(seen)) {
                 return markDeleted(internalName);
               }
               return update(internalName, any -> seen.conflicts().unpin())
@@ -112,8 +113,55 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
     return catalog
         .refreshName(internalName, DECISION_TIMEOUT)
         .thenCompose(
-            any -> CatalogHost.broadcastDeletion(nodes, internalName, catalog.policy(internalName)))
-        .thenApply(announced -> catalog.isDeleted(internalName) ? Decision.DONE : Decision.LOCKED);
+            isRead ->
+                isRead
+                    ? confirmPins(internalName, catalog.policy(internalName))
+                    : completedFuture(false))
+        .thenCompose(
+            isSettled ->
+                CatalogHost.broadcastDeletion(nodes, internalName, catalog.policy(internalName))
+                    .thenApply(any -> isSettled ? outcomeOfDeletion(internalName) : Decision.UNKNOWN));
+  }
+
+  private Decision outcomeOfDeletion(DomainName internalName) {
+    return catalog.isDeleted(internalName) ? Decision.DONE : Decision.LOCKED;
+  }
+
+  /**
+   * Like {@link #update}, for a change that may pin the domain. It proposes the pins and then reads
+   * the tombstones, and a deletion does the reverse, so at least one sees the other.
+   */
+  private CompletionStage<Boolean> updateAndPin(
+      DomainName internalName, UnaryOperator<RetentionPolicy> change) {
+    AtomicReference<RetentionPolicy> proposed = new AtomicReference<>();
+    return update(
+            internalName,
+            before -> {
+              proposed.set(before.conflicts().propose(change));
+              return proposed.get();
+            })
+        .thenCompose(
+            isDone ->
+                isDone && proposed.get().conflicts().hasUnconfirmedPins()
+                    ? confirmUnlessDeleted(internalName, proposed.get())
+                    : completedFuture(isDone));
+  }
+
+  private CompletionStage<Boolean> confirmUnlessDeleted(
+      DomainName internalName, RetentionPolicy proposed) {
+    return catalog
+        .refreshName(internalName, DECISION_TIMEOUT)
+        .thenCompose(
+            isRead ->
+                isRead && !catalog.isDeleted(internalName)
+                    ? confirmPins(internalName, proposed)
+                    : completedFuture(false));
+  }
+
+  private CompletionStage<Boolean> confirmPins(DomainName internalName, RetentionPolicy seen) {
+    return seen.conflicts().hasUnconfirmedPins()
+        ? update(internalName, any -> seen.conflicts().confirm())
+        : completedFuture(true);
   }
 
   /**
@@ -145,7 +193,7 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
       return completedFuture(Decision.UNAVAILABLE);
     }
     AtomicBoolean isOutdated = new AtomicBoolean();
-    return update(
+    return updateAndPin(
             internalName,
             before -> {
               isOutdated.set(
@@ -197,7 +245,7 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
         .refreshName(name, DECISION_TIMEOUT)
         .thenCompose(
             any ->
-                update(name, before -> catalog.isDeleted(name) ? before : created(before, first)))
+                updateAndPin(name, before -> catalog.isDeleted(name) ? before : created(before, first)))
         .thenApply(isDone -> isDone ? Decision.DONE : Decision.UNKNOWN);
   }
 

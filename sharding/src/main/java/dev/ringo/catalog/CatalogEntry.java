@@ -1,5 +1,6 @@
 package dev.ringo.catalog;
 
+import java.util.Objects;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -13,6 +14,8 @@ import java.util.stream.LongStream;
  * @param nrepl the stored encoding of the {@link #replicationFactor()}
  * @param creation the creation id, see {@link ChunkInfo}
  * @param chunks number of its chunks or partitions, which only grows
+ * @param alias in a listing, the name under which it is available if an earlier domain or table has
+ *     regained its name
  */
 public record CatalogEntry(
     DomainName domain,
@@ -21,7 +24,8 @@ public record CatalogEntry(
     boolean noindex,
     long creation,
     long chunks,
-    boolean table) {
+    boolean table,
+    Optional<DomainName> alias) {
 
   private static final Comparator<CatalogEntry> BY_KIND_AND_CREATION =
       Comparator.comparing(CatalogEntry::table)
@@ -29,6 +33,31 @@ public record CatalogEntry(
           .thenComparingInt(CatalogEntry::nrepl)
           .thenComparing(CatalogEntry::keycache)
           .thenComparing(CatalogEntry::noindex);
+
+  public CatalogEntry {
+    alias = Objects.requireNonNullElse(alias, Optional.empty());
+  }
+
+  public CatalogEntry(
+      DomainName domain,
+      int nrepl,
+      boolean keycache,
+      boolean noindex,
+      long creation,
+      long chunks,
+      boolean table) {
+    this(domain, nrepl, keycache, noindex, creation, chunks, table, Optional.empty());
+  }
+
+  CatalogEntry withAlias(DomainName name) {
+    return new CatalogEntry(
+        domain, nrepl, keycache, noindex, creation, chunks, table, Optional.of(name));
+  }
+
+  /** Returns the name to use in requests. */
+  public DomainName visibleName() {
+    return alias.orElseGet(domain::baseName);
+  }
 
   static CatalogEntry of(ChunkInfo info, long chunks) {
     return new CatalogEntry(

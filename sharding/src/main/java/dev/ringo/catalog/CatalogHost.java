@@ -70,12 +70,16 @@ final class CatalogHost {
     public void run(Catalog catalog) {
       catalog
           .resolveName(visibleName, Catalog.DECISION_TIMEOUT)
-          .thenApply(found -> found.map(any -> catalog.oldestLive(visibleName.baseName())))
-          .thenApply(
-              internalName ->
-                  internalName.map(
-                      name -> new NameReply(new ResolvedName(name, catalog.policy(name)))))
-          .thenAccept(reply -> reply.ifPresent(replyTo::tell));
+          .thenAccept(found -> found.ifPresent(name -> replyTo.tell(reply(catalog, name))));
+    }
+
+    private NameReply reply(Catalog catalog, DomainName found) {
+      DomainName name = catalog.oldestLive(visibleName.baseName());
+      Optional<ResolvedName> displaced =
+          Optional.of(found)
+              .filter(catalog::isDisplaced)
+              .map(it -> new ResolvedName(it, catalog.policy(it), Optional.empty()));
+      return new NameReply(new ResolvedName(name, catalog.policy(name), displaced));
     }
   }
 
@@ -168,7 +172,16 @@ final class CatalogHost {
     T value();
   }
 
-  record ResolvedName(DomainName name, RetentionPolicy policy) {}
+  /**
+   * An internal name, which implies that all earlier domains of that name were deleted.
+   *
+   * @param displaced the requested domain, if it is a {@link Catalog#displaced} one
+   */
+  record ResolvedName(DomainName name, RetentionPolicy policy, Optional<ResolvedName> displaced) {
+    ResolvedName {
+      displaced = Objects.requireNonNullElse(displaced, Optional.empty());
+    }
+  }
 
   record NameReply(ResolvedName value) implements Reply<ResolvedName> {}
 

@@ -16,16 +16,14 @@ import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** The catalog as one node knows it, sorted by name. Thread-safe. */
 class CatalogView {
 
-  /** Matches the name under which a {@link #displaced} domain is available. */
-  private static final Pattern ALIAS = Pattern.compile("(.+)~([1-9]\\d{0,8})", Pattern.DOTALL);
+  /** On a client member, the internal names of the {@link #displaced} domains that it has used. */
+  private final Map<DomainName, DomainName> resolvedAliases = new ConcurrentHashMap<>();
 
   /**
    * The generations of each user-visible name, oldest first. There is only one, unless an earlier
@@ -235,15 +233,24 @@ class CatalogView {
 
   /**
    * Returns the domains and tables that were created after a deletion that was then revoked. The
-   * earlier one has the name, so they are available as {@code NAME~DELETIONS}.
+   * earlier one has the name, so they are available under an {@link #aliasOf alias}.
    */
   public List<DomainName> displaced() {
     return survivors.stream()
         .flatMap(survivor -> generations(survivor).stream())
         .map(CatalogEntry::domain)
-        .filter(name -> !name.equals(oldestLive(name.baseName())))
+        .filter(this::isDisplaced)
         .distinct()
         .toList();
+  }
+
+  boolean isDisplaced(DomainName internalName) {
+    return survivorsOf(internalName).anyMatch(it -> it.deletions() < internalName.deletions());
+  }
+
+  /** Returns the user-visible names that have been deleted at least once. */
+  List<DomainName> deletedNames() {
+    return List.copyOf(deletions.keySet());
   }
 
   private int deletionsOf(DomainName name) {
@@ -270,7 +277,7 @@ class CatalogView {
    * first.
    */
   public DomainName current(DomainName visibleName) {
-    return survivors.isEmpty()
+    return survivors.isEmpty() && resolvedAliases.isEmpty()
         ? oldestLive(visibleName)
         : resolveAlias(visibleName).orElseGet(() -> oldestLive(visibleName));
   }
@@ -285,11 +292,26 @@ class CatalogView {
   }
 
   private Optional<DomainName> resolveAlias(DomainName name) {
-    Matcher alias = ALIAS.matcher(name.latin1());
-    return alias.matches() && generations(name).isEmpty()
-        ? Optional.of(new DomainName(alias.group(1)).after(Integer.parseInt(alias.group(2))))
-            .filter(displaced()::contains)
-        : Optional.empty();
+    return name.latin1().indexOf('~') < 0
+        ? Optional.empty()
+        : Optional.ofNullable(resolvedAliases.get(name))
+            .or(() -> displaced().stream().filter(it -> aliasOf(it).equals(name)).findFirst());
+  }
+
+  /**
+   * Returns the name of a {@link #displaced} domain: {@code NAME~DELETIONS}. If that is in use or
+   * too long, it is {@code ID~DELETIONS}, with the id of the domain's first chunk.
+   */
+  public DomainName aliasOf(DomainName internalName) {
+    String suffix = "~" + internalName.deletions();
+    String alias = internalName.baseName().latin1() + suffix;
+    boolean isUsable = alias.length() <= DomainName.MAX_BYTES && !byName.containsKey(alias);
+    return new DomainName(isUsable ? alias : ChunkId.of(0, internalName) + suffix);
+  }
+
+  /** Records which displaced domain a name stands for, if any. For client members. */
+  void learnAlias(DomainName name, Optional<DomainName> internalName) {
+    resolvedAliases.compute(name, (key, before) -> internalName.orElse(null));
   }
 
   public Optional<CatalogEntry> find(DomainName domain) {
@@ -311,15 +333,25 @@ class CatalogView {
     return Collections.unmodifiableSet(byChunk.keySet());
   }
 
-  /** Returns domains after a name, in the order of the names. */
+  /**
+   * Returns domains after a name, in the order of the names. A {@link #displaced} one follows the
+   * domain that has its name.
+   */
   public List<CatalogEntry> page(Optional<DomainName> after, int max) {
     return after
-        .map(domain -> byName.tailMap(domain.baseName().latin1(), false))
+        .map(domain -> byName.tailMap(domain.baseName().latin1(), true))
         .orElse(byName)
         .values()
         .stream()
-        .map(generations -> generations.get(0))
+        .flatMap(List::stream)
+        .map(it -> isDisplaced(it.domain()) ? it.withAlias(aliasOf(it.domain())) : it)
+        .filter(entry -> after.map(name -> follows(entry, name)).orElse(true))
         .limit(max)
         .toList();
+  }
+
+  private static boolean follows(CatalogEntry entry, DomainName name) {
+    return !entry.domain().baseName().equals(name.baseName())
+        || (entry.alias().isPresent() && entry.domain().deletions() > name.deletions());
   }
 }

@@ -30,12 +30,12 @@ public record RemovalStatus(
     /**
      * Describes a domain that lost its name, because the deletion of an earlier one was revoked.
      */
-    public static Conflict displaced(DomainName internalName) {
+    public static Conflict displaced(DomainName internalName, DomainName alias) {
       return new Conflict(
           internalName,
-          ("the deletion of '%s' was revoked, so its successor is now named '%s~%s' and is neither"
-                  + " listed nor backed up. Copy what you need from it, and delete it")
-              .formatted(internalName, internalName, internalName.deletions()));
+          ("the deletion of '%s' was revoked, so its successor is now named '%s'."
+                  + " Copy what you need from it, and delete it")
+              .formatted(internalName, alias));
     }
   }
 }

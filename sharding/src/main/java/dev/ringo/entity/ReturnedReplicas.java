@@ -125,11 +125,6 @@ final class ReturnedReplicas implements DivergentLogMerge.Effects {
     return review.join().isPresent();
   }
 
-  @Override
-  public boolean hasSuspendedErasures() {
-    return !suspended.hashes().isEmpty();
-  }
-
   boolean mayBePlaceholder(Frame entry) {
     return suspended.mayCover(chunk.info(), entry);
   }

@@ -1,5 +1,8 @@
 package dev.ringo.replica;
 
+import dev.ringo.format.Frame;
+import dev.ringo.ring.DomainName;
+import java.util.Collection;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.format.BlobRef;
@@ -25,7 +28,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Verifies, before a replica is dropped, that each of its entries and blobs is intact in a
  * remaining replica. Reading a damaged one makes its node repair it, if necessary from this
- * replica, so a later check passes. Checks run one at a time, in the background. Thread-safe.
+ * replica, so a later check passes. Likewise, locked or held values that were erased in the
+ * others must be restored there first. Checks run one at a time, in the background. Thread-safe.
  */
 final class DropCheck {
 
@@ -61,10 +65,52 @@ final class DropCheck {
    * Whether a drop needs a check. In a full replica set, the replacement verified every entry when
    * it copied it. A table's replicas serve from memory, and verify their files when they start.
    */
-  static boolean isNeeded(PublishedReplica replica, Remaining remaining) {
+  boolean isNeeded(PublishedReplica replica, Remaining remaining) {
     return !replica.info().isTable()
         && replica.entries().entries() > 0
+        && (mayBeDamagedElsewhere(replica, remaining) || ifProtected(replica).isPresent());
+  }
+
+  private static boolean mayBeDamagedElsewhere(PublishedReplica replica, Remaining remaining) {
+    return replica.stored().isOnDisk()
         && remaining.holders().size() < replica.info().replicationFactor();
+  }
+
+  private Optional<ErasureConflicts> ifProtected(PublishedReplica replica) {
+    return ErasedKeys.get(system).conflicts().filter(it -> it.isProtected(replica.info().domain()));
+  }
+
+  private boolean passes(PublishedReplica replica, Remaining remaining) {
+    DomainName domain = replica.info().domain();
+    long common = remaining.log().commonWith(replica.log());
+    if (ifProtected(replica).filter(it -> it.mayHaveErasedProtected(domain)).isPresent()
+        && !remaining.holders().stream().allMatch(it -> isRestored(it, replica, common))) {
+      return false;
+    }
+    return !mayBeDamagedElsewhere(replica, remaining) || isIntactElsewhere(replica, remaining);
+  }
+
+  /** Whether a holder has placeholders only where this node's replica has them too. */
+  private boolean isRestored(ReplicaId holder, PublishedReplica replica, long last) {
+    for (long next = 1; next <= last; ) {
+      List<Batch> page = fetch(replica.info().id(), List.of(holder), next, last);
+      if (page.isEmpty() && !isDamagedHere(replica, next)) {
+        return false;
+      }
+      for (long index : VerifiedPrefixes.placeholdersIn(page).keySet()) {
+        if (!replica.stored().entryAt(index).frame().has(Frame.ERASED)) {
+          return false;
+        }
+      }
+      next = (page.isEmpty() ? next : page.get(page.size() - 1).last()) + 1;
+    }
+    return true;
+  }
+
+  /** There is nothing to lose if an entry is damaged here too. */
+  private static boolean isDamagedHere(PublishedReplica replica, long index) {
+    replica.stored().check(index, index);
+    return replica.stored().damage().has(index);
   }
 
   /** Starts a check unless one is pending. Calls {@code onIntact}, on any thread, if it passes. */
@@ -80,7 +126,7 @@ final class DropCheck {
       PublishedReplica replica = published.get(chunk);
       if (replica == null || system.whenTerminated().isCompleted()) {
         return;
-      } else if (isIntactElsewhere(replica, remaining)) {
+      } else if (passes(replica, remaining)) {
         pending.get(chunk).run();
       } else {
         LOG.info("Keeping the replica of {} until the others can provide all its values", chunk);
@@ -97,13 +143,9 @@ final class DropCheck {
     ChunkId chunk = replica.info().id();
     long last = remaining.log().commonWith(replica.log());
     for (long next = 1; next <= last; ) {
-      List<Batch> batches = fetch(chunk, remaining, next, last);
-      if (batches.isEmpty()) {
-        // There is nothing to lose if the entry is damaged here too.
-        replica.stored().check(next, next);
-        if (!replica.stored().damage().has(next++)) {
-          return false;
-        }
+      List<Batch> batches = fetch(chunk, remaining.holders(), next, last);
+      if (batches.isEmpty() && !isDamagedHere(replica, next++)) {
+        return false;
       }
       for (Batch batch : batches) {
         for (EntryScan scan = new EntryScan(batch.bytes(), 0); scan.next(); ) {
@@ -118,8 +160,8 @@ final class DropCheck {
   }
 
   /** Returns verified entries from an index on; none if no holder provides the first. */
-  private List<Batch> fetch(ChunkId chunk, Remaining remaining, long from, long upTo) {
-    for (ReplicaId holder : remaining.holders()) {
+  private List<Batch> fetch(ChunkId chunk, Collection<ReplicaId> holders, long from, long upTo) {
+    for (ReplicaId holder : holders) {
       Optional<ReplicaReader.Fetched> reply =
           ClusterView.get(system)
               .await(

@@ -65,6 +65,7 @@ public final class ErasedKeys extends ErasureList implements Extension {
 
   private final LongAdder searchedReplicas = new LongAdder();
 
+  private volatile Optional<ErasureConflicts> conflicts = Optional.empty();
   private volatile long newest;
   private volatile long generation;
 
@@ -104,6 +105,25 @@ public final class ErasedKeys extends ErasureList implements Extension {
     }
     newest = Math.max(newest, erasure.version());
     return isNew;
+  }
+
+  void attach(ErasureConflicts started) {
+    conflicts = Optional.of(started);
+  }
+
+  /** Returns what suspends erasures; empty until the node applies any. */
+  Optional<ErasureConflicts> conflicts() {
+    return conflicts;
+  }
+
+  /**
+   * Whether a replica must not serve a read, because a suspended erasure may have removed entries
+   * that are not restored yet. May read the replica.
+   *
+   * @param key empty for a read of all keys
+   */
+  public boolean awaitsRestoration(PublishedReplica replica, Optional<byte[]> key) {
+    return conflicts.isPresent() && conflicts.get().awaitsRestoration(replica, key);
   }
 
   /** Stops applying an erasure. If it is added again, it is unfinished again. */

@@ -1,5 +1,10 @@
 package dev.ringo.replica;
 
+import dev.ringo.membership.Voter;
+import dev.ringo.ring.BuiltInTables;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -84,6 +89,12 @@ public final class ErasureConflicts implements Extension {
   private final Map<String, Erasure> suspended = new ConcurrentHashMap<>();
   private final Map<DomainName, Grounds> reviewed = new ConcurrentHashMap<>();
   private final AtomicBoolean hasUnsaved = new AtomicBoolean();
+  private final Map<DomainName, VerifiedPrefixes> verified = new ConcurrentHashMap<>();
+
+  /** The forgotten stores whose return each domain's verification has taken into account. */
+  private final Map<DomainName, Set<Voter>> returned = new HashMap<>();
+
+  private volatile boolean knowsAllErasures;
   private volatile Instant lastTrustedTime = Instant.EPOCH;
 
   private ErasureConflicts(ActorSystem<?> system) {
@@ -93,6 +104,7 @@ public final class ErasureConflicts implements Extension {
     this.erased = ErasedKeys.get(system);
     PermanentActor.start(
         system, Behaviors.<Review>receiveMessage(this::onReview), NAME, Props.empty());
+    erased.attach(this);
   }
 
   public static ErasureConflicts get(ActorSystem<?> system) {
@@ -160,6 +172,7 @@ public final class ErasureConflicts implements Extension {
     if (!isSuspended(erasure.key())) {
       LOG.warn("Erasure {} in {} is suspended after a split", erasure.key(), erasure.domain());
       erased.withdraw(erasure);
+      verifyAgain(erasure.domain());
       hasUnsaved.set(true);
     }
     suspended.merge(
@@ -170,6 +183,8 @@ public final class ErasureConflicts implements Extension {
   public void reviewAll() {
     Stream.concat(erased.domains().stream(), reviewed.keySet().stream()).forEach(this::review);
     if (hasUnsaved.getAndSet(false)) {
+      // The last pass may have applied an erasure after it was suspended.
+      verified.clear();
       try {
         erased.saveWithdrawals();
       } catch (IOException e) {
@@ -184,6 +199,10 @@ public final class ErasureConflicts implements Extension {
       return;
     }
     RetentionPolicy policy = catalog.policy(domain);
+    List<Voter> present = policy.decidedWithout().filter(view.membership()::contains).toList();
+    if (returned.computeIfAbsent(domain, any -> new HashSet<>()).addAll(present)) {
+      verifyAgain(domain);
+    }
     Grounds grounds = new Grounds(policy, isLocked(policy), catalog.find(domain).isPresent());
     if (grounds.equals(reviewed.put(domain, grounds))) {
       return;
@@ -201,8 +220,72 @@ public final class ErasureConflicts implements Extension {
     }
   }
 
+  /** Records that all committed erasures have been {@link #admit admitted} since the start. */
+  public void onCaughtUp() {
+    knowsAllErasures = true;
+  }
+
+  /** Returns a domain's current verification. Extending it has no effect once it is obsolete. */
+  public VerifiedPrefixes verified(DomainName domain) {
+    return verified.computeIfAbsent(domain, any -> new VerifiedPrefixes());
+  }
+
+  public void verifyAgain(DomainName domain) {
+    verified.remove(domain);
+  }
+
+  /** See {@link ErasedKeys#awaitsRestoration}. An open replica's new entries are checked here. */
+  boolean awaitsRestoration(PublishedReplica replica, Optional<byte[]> key) {
+    if (!maySuspend(replica.info(), key)) {
+      return false;
+    }
+    VerifiedPrefixes prefixes = verified(replica.info().domain());
+    return !(replica.isClosed() ? prefixes.covers(replica) : prefixes.extendToPlaceholder(replica));
+  }
+
+  /** Whether any closed replica of a domain awaits the restoration of a key. No I/O. */
+  boolean awaitsRestoration(DomainName domain, Optional<byte[]> key) {
+    if (!isContested(domain)) {
+      return false;
+    }
+    Collection<PublishedReplica> replicas = LocalReplicaInventory.get(system).ofDomain(domain).values();
+    return replicas.stream().limit(1).anyMatch(first -> maySuspend(first.info(), key))
+        && !replicas.stream().filter(PublishedReplica::isClosed).allMatch(verified(domain)::covers);
+  }
+
+  /** Whether an erasure of a key, or of any key, is suspended or may turn out to be. */
+  private boolean maySuspend(ChunkInfo chunk, Optional<byte[]> key) {
+    DomainName domain = chunk.domain();
+    if (chunk.isTable() || !isContested(domain)) {
+      return false;
+    }
+    review(domain);
+    if (!knowsAllErasures && catalog.find(BuiltInTables.ERASURES).isPresent()) {
+      return isProtected(domain);
+    }
+    return key.map(it -> isSuspended(Erasure.hash(chunk.creation(), it)))
+        .orElseGet(() -> suspended().anyMatch(erasure -> erasure.domain().equals(domain)));
+  }
+
+  /** Whether a domain has a lock or a hold. */
+  boolean isProtected(DomainName domain) {
+    RetentionPolicy policy = catalog.policy(domain);
+    return isLocked(policy) || !policy.holds().isEmpty();
+  }
+
+  /** Whether other nodes may have erased locked or held values. Blocks while it asks them. */
+  boolean mayHaveErasedProtected(DomainName domain) {
+    boolean isRead = catalog.refreshPolicy(domain).toCompletableFuture().join();
+    return isProtected(domain)
+        && (catalog.policy(domain).decidedWithout().findAny().isPresent()
+            || (!isRead && view.known().forgetVersion() > 0));
+  }
+
   private boolean isContested(DomainName domain) {
     RetentionPolicy policy = catalog.policy(domain);
+    if (policy.registers().isEmpty()) {
+      return reviewed.containsKey(domain);
+    }
     return policy.wasReunited()
         || reviewed.containsKey(domain)
         || policy.decidedWithout().anyMatch(view.membership()::contains);
@@ -239,10 +322,9 @@ public final class ErasureConflicts implements Extension {
    * that a returned replica still has. Empty if one does not respond. Never fails.
    */
   public CompletionStage<Optional<Suspended>> suspendEverywhere(DomainName domain) {
-    RetentionPolicy known = catalog.policy(domain);
     CompletionStage<Optional<Suspended>> none =
         CompletableFuture.completedFuture(Optional.of(Suspended.NONE));
-    if (!isContested(domain) && !isLocked(known) && known.holds().isEmpty()) {
+    if (!isContested(domain) && !isProtected(domain)) {
       return none;
     }
     return catalog

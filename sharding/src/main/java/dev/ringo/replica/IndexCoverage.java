@@ -98,7 +98,7 @@ final class IndexCoverage {
   }
 
   /**
-   * Only erasures change a closed replica, and they lower its number of entries. So a source with
+   * Only erasures change an indexed replica, and they lower its number of entries. So a source with
    * more records than that has erased keys, whichever build of Ringo erased them.
    */
   private boolean covers(Source source, PublishedReplica replica) {

@@ -397,9 +397,9 @@ final class LocalReplicas {
             tell(command.chunk(), new Replica.Drop(command.epoch(), false, log, onDropping));
           }
         };
-    if (remaining.isPresent() && DropCheck.isNeeded(replica, remaining.get())) {
+    if (command.remaining().filter(others -> dropCheck.isNeeded(replica, others)).isPresent()) {
       ActorRef<ReplicaHost.Command> host = context.getSelf();
-      dropCheck.start(command.chunk(), remaining.get(), () -> host.tell(new Step(drop)));
+      dropCheck.start(command.chunk(), command.remaining().get(), () -> host.tell(new Step(drop)));
     } else {
       drop.run();
     }

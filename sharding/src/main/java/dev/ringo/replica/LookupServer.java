@@ -1,5 +1,6 @@
 package dev.ringo.replica;
 
+import java.util.Optional;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Extension;
@@ -73,7 +74,7 @@ public final class LookupServer implements Extension {
   public CompletionStage<Answers> execute(DomainName domain, List<Query> queries) {
     Result[] results = new Result[queries.size()];
     Arrays.fill(results, new LookupReply.Refused());
-    if (catalog.isDeleted(domain) || !capacity.tryAcquire(queries.size())) {
+    if (catalog.isDeleted(domain) || awaitsRestoration(domain, queries) || !capacity.tryAcquire(queries.size())) {
       return CompletableFuture.completedFuture(new Answers(Coverage.UNKNOWN, List.of(results)));
     }
     SealedKeyIndex.View view = local.keyIndex().open(domain);
@@ -99,6 +100,18 @@ public final class LookupServer implements Extension {
               }
               return new Answers(coverage, List.of(results));
             });
+  }
+
+  /** See {@link ErasedKeys#awaitsRestoration}. */
+  private boolean awaitsRestoration(DomainName domain, List<Query> queries) {
+    for (Query query : queries) {
+      Optional<byte[]> key =
+          query instanceof LookupRequest.Values values ? Optional.of(values.key()) : Optional.empty();
+      if (erased.conflicts().filter(it -> it.awaitsRestoration(domain, key)).isPresent()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static Result resultOf(Query query, IndexedDomain domain) {

@@ -1,5 +1,6 @@
 package dev.ringo.replica;
 
+import dev.ringo.ring.ChunkId;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.ring.DomainName;
@@ -173,6 +174,24 @@ final class NodeKeyIndex implements SealedKeyIndex {
       }
     }
     return found;
+  }
+
+  @Override
+  public CompletionStage<Void> exclude(ChunkId chunk) {
+    return ask(
+        index -> {
+          index.exclude(chunk);
+          return null;
+        });
+  }
+
+  @Override
+  public CompletionStage<Void> include(ChunkId chunk) {
+    return ask(
+        index -> {
+          index.include(chunk);
+          return null;
+        });
   }
 
   @Override

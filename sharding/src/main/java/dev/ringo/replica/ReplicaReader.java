@@ -323,6 +323,9 @@ public final class ReplicaReader {
     int max = read.maxEntries();
     int bytes = read.maxBytes();
     try {
+      if (read.from() <= upTo && erased.awaitsRestoration(replica, read.selection().onlyKey())) {
+        return ReadReply.failed(read.request(), ReadStatus.UNAVAILABLE);
+      }
       if (!isTable && read.isKeyListing() && !replica.stored().hasSortedKeys(upTo)) {
         return ReadReply.failed(read.request(), ReadStatus.UNSORTED);
       }

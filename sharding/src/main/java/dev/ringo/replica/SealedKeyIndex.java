@@ -1,5 +1,6 @@
 package dev.ringo.replica;
 
+import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.util.BitSet;
 import java.util.Iterator;
@@ -99,6 +100,14 @@ public interface SealedKeyIndex {
    * repeated.
    */
   CompletionStage<List<byte[]>> findStoredKeys(DomainName domain, Predicate<byte[]> matches);
+
+  /**
+   * Durably removes a replica from the index, so that entries can be restored in it. It is indexed
+   * again after {@link #include} or a restart.
+   */
+  CompletionStage<Void> exclude(ChunkId chunk);
+
+  CompletionStage<Void> include(ChunkId chunk);
 
   /** Completes once views reflect the files that the index had when the node started. */
   CompletionStage<Void> whenLoaded();

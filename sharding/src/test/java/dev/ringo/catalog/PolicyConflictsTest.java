@@ -100,6 +100,36 @@ final class PolicyConflictsTest {
   }
 
   @Test
+  void aPinThatOnlyAFailedNodeStoredDoesNotRevokeALaterDeletion() {
+    for (RetentionPolicy proposed :
+        List.of(
+            NONE.conflicts().propose(it -> on(LEFT, it, lock(9))),
+            NONE.conflicts().propose(it -> on(LEFT, it, HOLD)),
+            NONE.conflicts().propose(it -> it.conflicts().created(LEFT, 7)))) {
+      RetentionPolicy confirmed = proposed.conflicts().confirm();
+      assertThat(confirmed.conflicts().isPinned()).isTrue();
+
+      CatalogView missedProposal = new CatalogView();
+      missedProposal.delete(NAME, true);
+      missedProposal.learn(NAME, proposed);
+      assertThat(missedProposal.isDeleted(NAME)).isTrue();
+
+      CatalogView missedConfirmation = new CatalogView();
+      missedConfirmation.learn(NAME, proposed.conflicts().unpin());
+      missedConfirmation.delete(NAME, true);
+      missedConfirmation.learn(NAME, confirmed);
+      assertThat(missedConfirmation.isDeleted(NAME)).isTrue();
+    }
+  }
+
+  @Test
+  void aProposalLeavesEarlierPinsInEffect() {
+    RetentionPolicy proposed = on(LEFT, NONE, HOLD).conflicts().propose(it -> on(RIGHT, it, lock(9)));
+
+    assertThat(proposed.conflicts().isPinned()).isTrue();
+  }
+
+  @Test
   void theDeletionOfAnEarlierReleaseIsFinal() {
     view.delete(NAME);
     view.learn(NAME, on(LEFT, NONE, lock(1)));
@@ -113,9 +143,17 @@ final class PolicyConflictsTest {
     view.learn(entry(NAME.successor()));
     view.delete(NAME, true);
     assertThat(view.current(NAME)).isEqualTo(NAME);
-    assertThat(view.page(Optional.empty(), 9)).containsExactly(entry(NAME));
+    CatalogEntry listed = entry(NAME.successor()).withAlias(DomainName.of("letters~1"));
+    assertThat(view.page(Optional.empty(), 9)).containsExactly(entry(NAME), listed);
+    assertThat(view.page(Optional.of(NAME), 9)).containsExactly(listed);
+    assertThat(view.page(Optional.of(listed.domain()), 9)).isEmpty();
     assertThat(view.current(DomainName.of("letters~1"))).isEqualTo(NAME.successor());
     assertThat(view.chunks()).hasSize(2);
+
+    view.learn(entry(listed.visibleName()));
+    assertThat(view.page(Optional.empty(), 9))
+        .hasSize(3)
+        .allMatch(it -> view.current(it.visibleName()).equals(it.domain()));
     view.delete(NAME.successor(), true);
     assertThat(view.displaced()).isEmpty();
     assertThat(view.find(NAME)).isPresent();

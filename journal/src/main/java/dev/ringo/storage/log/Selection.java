@@ -1,5 +1,6 @@
 package dev.ringo.storage.log;
 
+import java.util.Optional;
 import dev.ringo.format.CodecTag;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
@@ -63,6 +64,11 @@ public record Selection(Kind kind, byte[] key, byte[] after, TimeSpan times) {
   /** Selects the keys that begin with a prefix and come after another key. */
   public static Selection keys(byte[] prefix, byte[] after) {
     return new Selection(Kind.KEYS, prefix, after, TimeSpan.ALWAYS);
+  }
+
+  /** Returns the selected key; empty if the selection is not limited to one. */
+  public Optional<byte[]> onlyKey() {
+    return kind == Kind.ALL || kind == Kind.KEYS ? Optional.empty() : Optional.of(key);
   }
 
   /** Returns a lower bound of the selected keys. */

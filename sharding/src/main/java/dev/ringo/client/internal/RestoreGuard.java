@@ -131,7 +131,7 @@ final class RestoreGuard {
   CompletionStage<UsedIds> check(
       DomainName internalName, long chunk, long second, List<Frame> rejected) {
     return Catalog.get(system)
-        .resolveName(internalName.baseName(), TIMEOUT)
+        .resolveName(internalName, TIMEOUT)
         .thenApply(ReadException::nameOrThrow)
         .thenComposeAsync(
             current -> {
@@ -255,7 +255,7 @@ final class RestoreGuard {
             .until(Instant.ofEpochSecond(Math.min(span.until(), Instant.MAX.getEpochSecond())));
     // Local replicas in memory reply synchronously, and each of their pages would deepen the stack.
     return ClusterClient.get(system)
-        .entries(domain.baseName(), scan, PAGE_SIZE, options)
+        .entries(domain, scan, PAGE_SIZE, options)
         .thenApplyAsync(result -> (Page) FailedResult.orThrow(result), system.executionContext());
   }
 }

@@ -146,7 +146,7 @@ abstract class StatusClient extends AbstractRingoClient {
         catalog.removalPause(),
         ClusterClock.get(system).status(),
         Stream.concat(
-                catalog.displaced().stream().map(RemovalStatus.Conflict::displaced),
+                catalog.displaced().stream().map(name -> RemovalStatus.Conflict.displaced(name, catalog.aliasOf(name))),
                 ErasureConflicts.get(system)
                     .suspended()
                     .map(erasure -> erasure.domain())

@@ -23,7 +23,6 @@ import dev.ringo.client.TableCursor;
 import dev.ringo.client.TableOptions;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.format.file.Erasure;
-import dev.ringo.maintenance.repair.PlaceholderRepair;
 import dev.ringo.replica.BackgroundTask;
 import dev.ringo.replica.ErasedKeys;
 import dev.ringo.replica.ErasureConflicts;
@@ -152,7 +151,7 @@ public final class Eraser {
     this.host = host;
     this.erased = ErasedKeys.get(system);
     this.conflicts = ErasureConflicts.get(system);
-    this.placeholders = new PlaceholderRepair(system);
+    this.placeholders = new PlaceholderRepair(system, host);
   }
 
   /** Starts the eraser of a node that stores replicas. */
@@ -202,7 +201,9 @@ public final class Eraser {
     Catalog catalog = Catalog.get(system);
     hints.removeExpired();
     conflicts.reviewAll();
-    placeholders.runIfDue();
+    if (hasCaughtUp && placeholders.step()) {
+      wakeUps.release();
+    }
     if (catalog.find(BuiltInTables.ERASURES).isPresent()
         || catalog.isDeleted(BuiltInTables.ERASURES)) {
       follow();
@@ -279,6 +280,7 @@ public final class Eraser {
       return conflicts.admit(erasure).thenApply(any -> Done.getInstance());
     } else if (change instanceof TableChange.CaughtUp<String, ErasedKey>) {
       erased.readUpTo(listed.stream().mapToLong(Erasure::version).max().orElse(0));
+      conflicts.onCaughtUp();
       hasCaughtUp = true;
       wakeUps.release();
       return Source.fromJavaStream(() -> Stream.concat(erased.all(), conflicts.suspended()))

@@ -1,9 +1,9 @@
 package dev.ringo.maintenance.erasure;
 
-import akka.Done;
+import static dev.ringo.maintenance.erasure.ReplicaActors.await;
+
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.AskPattern;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.format.Frame;
@@ -13,7 +13,6 @@ import dev.ringo.format.file.EventReader;
 import dev.ringo.journal.ErasedRange;
 import dev.ringo.journal.ErasureFilter;
 import dev.ringo.journal.FileJournal;
-import dev.ringo.journal.FileSnapshots;
 import dev.ringo.replica.ErasedKeys;
 import dev.ringo.replica.ErasureConflicts;
 import dev.ringo.replica.LocalReplicaInventory;
@@ -21,7 +20,6 @@ import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.SealedKeyIndex;
-import dev.ringo.replica.StoreHealth;
 import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.ChunkId;
@@ -33,7 +31,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -42,8 +39,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -66,16 +61,6 @@ final class ErasurePass {
 
   private static final Logger LOG = LoggerFactory.getLogger(ErasurePass.class);
 
-  /** Time after which a replica is asked again, as it may have stopped without replying. */
-  private static final long MIN_REPLY_MILLIS = 25;
-
-  private static final long MAX_REPLY_MILLIS = 1000;
-
-  /** Maximum wait for a replica that is not published, which may stay unreadable. */
-  private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(5);
-
-  private static final long DISK_TIMEOUT_MINUTES = 5;
-
   /** Time to hash all keys of a domain, which may be billions. */
   private static final long KEY_SCAN_TIMEOUT_MINUTES = 24 * 60;
 
@@ -84,7 +69,7 @@ final class ErasurePass {
   private final Set<Erasure> searched;
   private final Set<Erasure> unfinished;
   private final LocalReplicaInventory local;
-  private final ActorRef<ReplicaHost.Command> host;
+  private final ReplicaActors replicas;
   private final KeyHints hints;
   private final Map<DomainName, KeysToErase> domains = new HashMap<>();
 
@@ -110,7 +95,7 @@ final class ErasurePass {
     this.searched = searched;
     this.unfinished = erased.unfinished();
     this.local = LocalReplicaInventory.get(system);
-    this.host = host;
+    this.replicas = new ReplicaActors(system, host);
     this.hints = hints;
     unfinished.stream()
         .collect(Collectors.groupingBy(Erasure::domain))
@@ -132,7 +117,7 @@ final class ErasurePass {
     for (DomainName domain : domains.keySet()) {
       local.ofDomain(domain).values().stream()
           .filter(replica -> !replica.isClosed() && isSearched(replica.info()))
-          .forEach(replica -> awaitAppends(replica.info().id()));
+          .forEach(replica -> replicas.awaitAppends(replica.info().id()));
       ruledOut.put(
           domain, domains.get(domain).chunksWithoutKeys(() -> local.keyIndex().open(domain)));
     }
@@ -185,15 +170,6 @@ final class ErasurePass {
     keys.known().forEach(key -> await(index.purge(domain, key)));
   }
 
-  /** If the disk hangs, the pass fails and is repeated. */
-  private static <T> T await(CompletionStage<T> step) {
-    return await(step, DISK_TIMEOUT_MINUTES);
-  }
-
-  private static <T> T await(CompletionStage<T> step, long minutes) {
-    return step.toCompletableFuture().copy().orTimeout(minutes, TimeUnit.MINUTES).join();
-  }
-
   private boolean isSearched(ChunkInfo chunk) {
     return !chunk.isTable() && domains.containsKey(chunk.domain());
   }
@@ -216,39 +192,6 @@ final class ErasurePass {
     return system.whenTerminated().isCompleted();
   }
 
-  private void tellReplica(ChunkId chunk, Replica.Command command) {
-    host.tell(new ReplicaHost.ForReplica(chunk, command));
-  }
-
-  /**
-   * Waits until a replica has persisted the appends that it accepted before it knew of the
-   * erasures, and has no file with erased keys. If the replica stops in the meantime, its successor
-   * replies.
-   */
-  private void awaitAppends(ChunkId chunk) {
-    boolean hasReplied = false;
-    long restartDeadline = System.nanoTime() + RESTART_TIMEOUT.toNanos();
-    for (long millis = MIN_REPLY_MILLIS;
-        !hasReplied && !isStopped() && mayReply(chunk, restartDeadline);
-        millis = Math.min(2 * millis, MAX_REPLY_MILLIS)) {
-      hasReplied =
-          AskPattern.<ReplicaHost.Command, Done>ask(
-                  host,
-                  replyTo -> new ReplicaHost.ForReplica(chunk, new Replica.AwaitAppends(replyTo)),
-                  Duration.ofMillis(millis),
-                  system.scheduler())
-              .handle((reply, failure) -> failure == null)
-              .toCompletableFuture()
-              .join();
-    }
-  }
-
-  private boolean mayReply(ChunkId chunk, long restartDeadline) {
-    return local.replicaOf(chunk).isPresent()
-        || (System.nanoTime() - restartDeadline < 0
-            && await(StoreHealth.get(system).hasReplica(chunk)));
-  }
-
   private void eraseInMemory(ChunkInfo info) {
     ChunkId chunk = info.id();
     erased.countSearchedReplica();
@@ -257,8 +200,8 @@ final class ErasurePass {
             .replaceBatches(
                 Replica.persistenceIdOf(chunk).id(), batches -> erased.without(info, batches));
     if (isChanged) {
-      tellReplica(chunk, Replica.Reload.INSTANCE);
-      awaitAppends(chunk);
+      replicas.tell(chunk, Replica.Reload.INSTANCE);
+      replicas.awaitAppends(chunk);
     }
   }
 
@@ -396,33 +339,24 @@ final class ErasurePass {
           system,
           id,
           filter,
-          deleteDerived.andThen(found -> deleteSnapshots(id)).andThen(ranges::addAll));
+          deleteDerived.andThen(found -> replicas.deleteSnapshots(id)).andThen(ranges::addAll));
       if (!ranges.isEmpty()) {
         notification = new Replica.Erased(sizesOf(ranges), startNanos);
         // The replica may have written another snapshot meanwhile.
-        deleteSnapshots(id);
+        replicas.deleteSnapshots(id);
       }
     } finally {
       // Even after a failure, because another pass would not find the overwritten ranges.
       if (!ranges.isEmpty()) {
-        tellReplica(chunk, notification);
+        replicas.tell(chunk, notification);
         // The replica may be writing the erased keys to a file.
-        awaitAppends(chunk);
+        replicas.awaitAppends(chunk);
       }
     }
   }
 
   private static Map<Long, Long> sizesOf(List<ErasedRange> ranges) {
     return ranges.stream().collect(Collectors.toMap(ErasedRange::offset, ErasedRange::storedBytes));
-  }
-
-  /** Deletes the snapshots of a replica, which have the old number of entries. */
-  private void deleteSnapshots(String persistenceId) {
-    FileSnapshots.deleteBefore(system, persistenceId, Long.MAX_VALUE)
-        .toCompletableFuture()
-        .copy()
-        .completeOnTimeout(null, DISK_TIMEOUT_MINUTES, TimeUnit.MINUTES)
-        .join();
   }
 
   /** Deletes the blobs of puts that were redirected to the next chunk because this one was full. */

@@ -1,5 +1,6 @@
 package dev.ringo.maintenance.repair;
 
+import dev.ringo.replica.ErasureConflicts;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.cluster.ClusterView;
@@ -164,6 +165,7 @@ final class Repairer {
       round.repaired(repair.isGap());
       if (repair.hasErasedEntry()) {
         erasedByRepair.add(repair.replica().info().id());
+        ErasureConflicts.get(system).verifyAgain(repair.replica().info().domain());
       }
       return;
     }

@@ -1,5 +1,7 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.catalog.CatalogEntry;
+import java.util.Optional;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -54,12 +56,18 @@ final class SplitRemovalTest {
   private static final DomainName MERGED = DomainName.of("merged");
   private static final DomainName SEALED = DomainName.of("sealed");
   private static final DomainName HELD_ALONE = DomainName.of("held-alone");
+
+  /** Each side erases the key that the other holds, in one closed chunk. */
+  private static final DomainName CROSSED = DomainName.of("crossed");
+
+  private static final DomainName ALIAS = DomainName.of("locked~1");
   private static final DomainName FREE = DomainName.of("free");
 
   /** Makes each value a blob. */
   private static final String PADDING = " ".repeat(400_000);
 
   private static final byte[] KEY = bytes("k");
+  private static final byte[] OTHER_KEY = bytes("other");
   private static final PolicyChange HOLD = PolicyChange.hold(KEY, true);
   private static final PolicyChange RELEASE = PolicyChange.hold(KEY, false);
 
@@ -77,9 +85,13 @@ final class SplitRemovalTest {
   private void create(DomainName domain, String value) throws Exception {
     assertThat(await(node().create(domain, CreateOptions.within(AWAIT_TIMEOUT))))
         .isInstanceOf(CreateResult.Created.class);
+    put(domain, KEY, value + PADDING);
+  }
+
+  private void put(DomainName domain, byte[] key, String value) throws Exception {
     assertThat(
             await(
-                node().put(domain, KEY, bytes(value + PADDING), PutOptions.within(AWAIT_TIMEOUT))))
+                node().put(domain, key, bytes(value), PutOptions.within(AWAIT_TIMEOUT))))
         .isInstanceOf(PutResult.Stored.class);
   }
 
@@ -105,7 +117,11 @@ final class SplitRemovalTest {
 
   private void awaitValues(DomainName domain, String... expected) {
     for (int member = 1; member < cluster.size(); member++) {
-      RingoClient client = cluster.client(member);
+      awaitValues(cluster.client(member), domain, expected);
+    }
+  }
+
+  private static void awaitValues(RingoClient client, DomainName domain, String... expected) {
       eventually()
           .alias(domain.toString())
           .untilAsserted(
@@ -117,7 +133,6 @@ final class SplitRemovalTest {
                     .extracting(value -> text(client, value))
                     .containsExactly(expected);
               });
-    }
   }
 
   private static String text(RingoClient client, Value value) throws Exception {
@@ -140,10 +155,11 @@ final class SplitRemovalTest {
       directories.add(NodeDirectory.create(root, NodeId.random()));
       cluster.join(directories.get(i));
     }
-    for (DomainName domain : List.of(LOCKED, HELD, SEALED, HELD_ALONE, FREE)) {
+    for (DomainName domain : List.of(LOCKED, HELD, SEALED, HELD_ALONE, CROSSED, FREE)) {
       create(domain, "common");
     }
-    for (DomainName domain : List.of(LOCKED, SEALED, HELD_ALONE)) {
+    put(CROSSED, OTHER_KEY, "inline");
+    for (DomainName domain : List.of(LOCKED, SEALED, HELD_ALONE, CROSSED)) {
       for (int i = 0; i < 3; i++) {
         await(
             node()
@@ -157,6 +173,8 @@ final class SplitRemovalTest {
     change(HELD, HOLD);
     change(SEALED, HOLD);
     erase(HELD_ALONE);
+    change(CROSSED, HOLD);
+    assertThat(await(node().erase(CROSSED, OTHER_KEY, AWAIT_TIMEOUT))).isInstanceOf(EraseResult.Erased.class);
     create(TWICE, "majority");
     create(MERGED, "majority");
     cluster.crash(1, 1);
@@ -166,27 +184,73 @@ final class SplitRemovalTest {
     removeEverything();
 
     cluster.join(directories.get(0));
+    assertNoReadMisses(CROSSED, KEY, "common");
+    assertNoReadMisses(CROSSED, OTHER_KEY, "inline");
     cluster.join(directories.get(1));
+    assertNoReadMisses(HELD, KEY, "common", "later");
     awaitValues(LOCKED, "common");
     awaitValues(TWICE, "majority");
     awaitValues(MERGED, "majority");
-    awaitValues(DomainName.of("locked~1"), "successor");
+    awaitValues(ALIAS, "successor");
+    aMemberWithoutReplicasUsesBothDomains();
     awaitHealthy();
-    List<DomainName> held = List.of(HELD, SEALED, HELD_ALONE);
+    List<DomainName> held = List.of(SEALED, HELD_ALONE, CROSSED);
     held.forEach(domain -> awaitValues(domain, "common"));
+    awaitValues(HELD, "common", "later");
+    for (int member = 1; member < cluster.size(); member++) {
+      LocalReplicaInventory local = LocalReplicaInventory.get(cluster.system(member));
+      for (byte[] key : List.of(KEY, OTHER_KEY)) {
+        eventually().until(() -> local.keyIndex().open(CROSSED).find(key, 0, 1).hasNext());
+      }
+    }
     awaitHealthy();
-    assertThat(await(node().erasures(AWAIT_TIMEOUT)).get(0).done()).isEmpty();
-    eventually().until(() -> node().removalStatus().conflicts().size() == held.size() + 2);
+    assertThat(await(node().erasures(AWAIT_TIMEOUT)))
+        .filteredOn(erasure -> erasure.domain().deletions() == 0)
+        .isNotEmpty()
+        .allMatch(erasure -> erasure.done().isEmpty());
+    eventually().until(() -> node().removalStatus().conflicts().size() == held.size() + 3);
     eventually().until(() -> Catalog.get(cluster.system(2)).isDeleted(FREE));
 
     for (DomainName domain : held) {
       change(domain, RELEASE);
     }
-    delete(DomainName.of("locked~1"));
+    delete(ALIAS);
+    change(HELD, RELEASE);
+    change(CROSSED, PolicyChange.hold(OTHER_KEY, false));
     held.forEach(this::awaitValues);
+    awaitValues(HELD, "later");
     erase(MERGED);
     awaitValues(LOCKED, "common");
     eventually().until(() -> node().removalStatus().conflicts().isEmpty());
+  }
+
+  /** Once all nodes know of the hold, the first get that succeeds has all values in order. */
+  private void assertNoReadMisses(DomainName domain, byte[] key, String... expected) {
+    for (int member = 1; member < cluster.size(); member++) {
+      Catalog catalog = Catalog.get(cluster.system(member));
+      eventually().until(() -> await(catalog.refreshPolicy(domain)) && catalog.policy(domain).holds(key));
+    }
+    ValuesResult<Value> first =
+        eventually()
+            .pollDelay(Duration.ZERO)
+            .until(
+                () -> await(node().get(domain, key, GetOptions.within(BRIEF))),
+                ValuesResult.Found.class::isInstance);
+    assertThat(((ValuesResult.Found<Value>) first).values())
+        .extracting(value -> text(node(), value))
+        .containsExactly(expected);
+  }
+
+  private void aMemberWithoutReplicasUsesBothDomains() throws Exception {
+    RingoClient client = cluster.client(0);
+    assertThat(await(client.domains(Optional.of(LOCKED), 1, AWAIT_TIMEOUT)))
+        .extracting(CatalogEntry::visibleName)
+        .containsExactly(ALIAS);
+    awaitValues(client, LOCKED, "common");
+    awaitValues(client, ALIAS, "successor");
+    assertThat(await(client.erase(ALIAS, KEY, AWAIT_TIMEOUT))).isInstanceOf(EraseResult.Erased.class);
+    awaitValues(client, ALIAS);
+    awaitValues(client, LOCKED, "common");
   }
 
   private void aMinorityRemovesNothing() throws Exception {
@@ -207,6 +271,9 @@ final class SplitRemovalTest {
     change(HELD_ALONE, HOLD);
     erase(HELD);
     erase(SEALED);
+    put(HELD, KEY, "later");
+    change(CROSSED, PolicyChange.hold(OTHER_KEY, true));
+    erase(CROSSED);
     create(TWICE, "minority");
     create(MERGED, "minority");
     erase(MERGED);
@@ -216,5 +283,6 @@ final class SplitRemovalTest {
     LocalReplicaInventory local = LocalReplicaInventory.get(cluster.system(1));
     eventually().until(() -> local.ofDomain(LOCKED).isEmpty() && local.ofDomain(TWICE).isEmpty());
     create(LOCKED, "successor");
+    awaitValues(cluster.client(0), LOCKED, "successor");
   }
 }

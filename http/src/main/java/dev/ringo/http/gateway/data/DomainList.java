@@ -47,7 +47,27 @@ record DomainList(
         Page.from(
             () ->
                 confirm()
-                    .thenCompose(end -> page(only.flatMap(DomainName::previousInOrder), 0, end))));
+                    .thenCompose(end -> start().thenCompose(after -> page(after, 0, end)))));
+  }
+
+  /** Returns the name after which the list begins. */
+  private CompletionStage<Optional<DomainName>> start() {
+    return only.filter(name -> name.latin1().contains("~")).isPresent()
+        ? predecessor(Optional.empty())
+        : CompletableFuture.completedFuture(only.flatMap(DomainName::previousInOrder));
+  }
+
+  /** Searches for the entry before the selected one, because aliases are not listed in order. */
+  private CompletionStage<Optional<DomainName>> predecessor(Optional<DomainName> after) {
+    return client
+        .domains(after, PAGE, timeout)
+        .thenComposeAsync(
+            domains ->
+                domains.stream()
+                    .takeWhile(domain -> !isSelected(domain))
+                    .reduce((earlier, later) -> later)
+                    .map(last -> predecessor(Optional.of(last.domain())))
+                    .orElseGet(() -> CompletableFuture.completedFuture(after)));
   }
 
   /** Updates the catalog if that was requested, and returns further fields of the last line. */
@@ -68,7 +88,7 @@ record DomainList(
   }
 
   private boolean isSelected(CatalogEntry domain) {
-    return only.map(domain.domain().baseName()::equals).orElse(true);
+    return only.map(domain.visibleName()::equals).orElse(true);
   }
 
   private CompletionStage<Page> page(
@@ -123,7 +143,7 @@ record DomainList(
   }
 
   private boolean isShown(CatalogEntry domain) {
-    return Route.systemTablePath(domain.domain()).isEmpty() && caller.mayRead(domain.domain());
+    return Route.systemTablePath(domain.domain()).isEmpty() && caller.mayRead(domain.visibleName());
   }
 
   private static void put(Map<String, Object> line, DomainSize size) {
@@ -150,8 +170,8 @@ record DomainList(
   private static Map<String, Object> fieldsOf(CatalogEntry domain) {
     Map<String, Object> line =
         Replies.object(
-            "domain", domain.domain().toString(),
-            "path", PercentEncoding.encode(domain.domain().baseName().bytes()),
+            "domain", domain.visibleName().toString(),
+            "path", PercentEncoding.encode(domain.visibleName().bytes()),
             "id", ChunkId.of(0, domain.domain()).toString(),
             "creation", Long.toHexString(domain.creation()));
     line.putAll(TableReplies.replicas(domain.replicationFactor()));
