@@ -125,8 +125,12 @@ final class ReturnedReplicas implements DivergentLogMerge.Effects {
     return review.join().isPresent();
   }
 
+  /**
+   * Without a current replica, the owner is on the returned node. It loaded its deduplication
+   * window after the erasure, so the window lists no placeholder.
+   */
   boolean mayBePlaceholder(Frame entry) {
-    return suspended.mayCover(chunk.info(), entry);
+    return suspended.mayCover(chunk.info(), entry) && localReplica().isPresent();
   }
 
   boolean isBusy() {
