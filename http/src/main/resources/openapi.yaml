@@ -671,7 +671,7 @@ paths:
       summary: Returns the cluster's time, and whether it is trusted
       responses:
         '200':
-          description: 'time, expected and trusted'
+          description: 'time, expected, trusted and delay_seconds'
           content:
             text/plain: {}
         default:
@@ -682,7 +682,7 @@ paths:
         - $ref: '#/components/parameters/command'
       responses:
         '200':
-          description: 'time, expected and trusted'
+          description: 'time, expected, trusted and delay_seconds'
           content:
             text/plain: {}
         default:

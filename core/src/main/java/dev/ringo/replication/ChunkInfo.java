@@ -66,6 +66,11 @@ public record ChunkInfo(
     return isTable() ? partitions : number + 1;
   }
 
+  /** Returns the number of the partition that has a key, given the key's CRC-32. For tables only. */
+  public int partitionOf(int keyCrc) {
+    return Integer.remainderUnsigned(keyCrc, partitions);
+  }
+
   public ChunkId id() {
     return isTable()
         ? ChunkId.ofPartition((int) number, domain, creation)

@@ -22,9 +22,19 @@ public record ClockRule(long maxStepMillis) {
   }
 
   /**
+   * Returns by how many milliseconds removal has to lag behind a plausible clock, so that it is
+   * never more than one step early. A clock that was set ahead while all nodes were stopped looks
+   * exactly like downtime.
+   */
+  public long delayMillis(ExpectedTime expected, long clockMillis) {
+    return Math.max(0, clockMillis - expected.lowerBound() - maxStepMillis);
+  }
+
+  /**
    * Returns a node's expectation after it has read the clocks. Only the expectations since the last
    * confirmation count, and those of restarted nodes only if no node kept running. One of them is
-   * enough to accept the clock, because a suspended machine loses monotonic time.
+   * enough to accept the clock, because a suspended machine loses monotonic time. Of several, the
+   * one that has measured the most time is adopted.
    *
    * @param own empty on a new node
    * @param others the expectations of the nodes that replied and have one
@@ -41,6 +51,8 @@ public record ClockRule(long maxStepMillis) {
         Comparator.comparingLong(ExpectedTime::confirmations)
             .thenComparing(time -> time.downtimeMillis() == 0)
             .thenComparing(time -> isPlausible(time, clockMillis))
+            .thenComparingLong(
+                time -> time.downtimeMillis() == 0 ? -time.unmeasuredMillis() : time.lowerBound())
             .thenComparing(time -> own.equals(Optional.of(time)))
             .thenComparingLong(time -> -time.distanceTo(clockMillis));
     return Stream.concat(own.stream(), others.stream())
@@ -53,7 +65,7 @@ public record ClockRule(long maxStepMillis) {
     if (!isPlausible(expected, clockMillis)) {
       return expected;
     } else if (expected.downtimeMillis() > 0) {
-      return new ExpectedTime(expected.confirmations(), clockMillis, 0);
+      return expected.resumeAt(clockMillis);
     }
     long drift = elapsedMillis / ELAPSED_PER_DRIFT;
     return expected.plus(Math.max(-drift, Math.min(drift, clockMillis - expected.millis())));

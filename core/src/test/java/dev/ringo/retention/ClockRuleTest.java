@@ -74,4 +74,13 @@ final class ClockRuleTest {
   void lateRepliesDoNotMoveTheExpectationTowardsAWrongClock() {
     assertThat(update(-YEAR, RUNNING, RUNNING.plus(-100))).isEqualTo(RUNNING);
   }
+
+  @Test
+  void onlyDowntimeThatNoNodeMeasuredDelaysRemoval() {
+    ExpectedTime alone = update(DAY, RESTARTED);
+    assertThat(RULE.delayMillis(alone, DAY)).isEqualTo(DAY - 5 * MINUTE);
+    assertThat(RULE.delayMillis(update(DAY, RESTARTED, alone), DAY)).isEqualTo(DAY - 5 * MINUTE);
+    assertThat(RULE.delayMillis(update(DAY, alone, RUNNING.plus(DAY)), DAY)).isZero();
+    assertThat(RULE.delayMillis(update(DAY, RESTARTED, RESTARTED.plus(DAY - MINUTE)), DAY)).isZero();
+  }
 }

@@ -1,5 +1,7 @@
 package dev.ringo.catalog;
 
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.ring.BuiltInTables;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -253,6 +255,11 @@ class CatalogView {
     return List.copyOf(deletions.keySet());
   }
 
+  /** Whether a domain or table exists although it has a tombstone. */
+  public boolean hasRevokedDeletion() {
+    return !survivors.isEmpty();
+  }
+
   private int deletionsOf(DomainName name) {
     return deletions.getOrDefault(name.baseName(), 0);
   }
@@ -321,6 +328,26 @@ class CatalogView {
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * Whether a partition belongs to a table that has lost its name to a domain, or to a table with
+   * other parameters. Learning more entries never reverses this.
+   */
+  public boolean isSuperseded(ChunkInfo chunk) {
+    return chunk.isTable()
+        && find(chunk.domain())
+            .filter(listed -> !listed.table() || listed.creation() < chunk.creation())
+            .isPresent();
+  }
+
+  /** Returns the first 100 domains that have the values of a losing table. */
+  public List<DomainName> conflictDomains() {
+    return byName.tailMap(BuiltInTables.CONFLICT_PREFIX, false).keySet().stream()
+        .takeWhile(name -> name.startsWith(BuiltInTables.CONFLICT_PREFIX))
+        .limit(100)
+        .map(DomainName::new)
+        .toList();
   }
 
   /** Finds the domain of a chunk. */

@@ -11,12 +11,25 @@ import java.util.Optional;
  * @param pause why removal is paused and what to do; empty if it is not
  * @param clock empty until a majority of the clocks has been read
  * @param conflicts removals by one side of a split cluster that conflict with the other side
+ * @param rollbackBlock why the previous release cannot replace this node; empty if it can
  */
 public record RemovalStatus(
-    Optional<String> pause, Optional<ClockStatus> clock, List<Conflict> conflicts) {
+    Optional<String> pause,
+    Optional<ClockStatus> clock,
+    List<Conflict> conflicts,
+    Optional<String> rollbackBlock) {
 
   /** A conflict about a domain or table, with a sentence for the operator. */
   public record Conflict(DomainName domain, String description) {
+
+    /** Describes a domain with the values of a table that was created twice. */
+    public static Conflict salvagedTable(DomainName domain) {
+      return new Conflict(
+          domain,
+          ("both sides of a split cluster created a table, and the values that it does not serve"
+                  + " are in the domain '%s'. Copy what you need from it, and delete it")
+              .formatted(domain));
+    }
 
     /** Describes a domain with suspended erasures. */
     public static Conflict suspendedErasure(DomainName domain) {

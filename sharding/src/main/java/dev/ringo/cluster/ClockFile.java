@@ -1,5 +1,7 @@
 package dev.ringo.cluster;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import dev.ringo.format.file.CheckedFile;
 import dev.ringo.retention.ExpectedTime;
 import java.io.IOException;
@@ -53,7 +55,9 @@ final class ClockFile {
           new ExpectedTime(
               Long.parseLong(fields[0]),
               Long.parseLong(fields[1]),
-              Boolean.parseBoolean(fields[2]) ? downtime : 0));
+              Boolean.parseBoolean(fields[2]) ? downtime : 0,
+              fields.length > 3 ? Long.parseLong(fields[3]) : 0,
+              Long.parseLong(fields[1])));
     } catch (IOException | NumberFormatException | IndexOutOfBoundsException e) {
       LOG.warn("{} is unreadable, so another node or an operator must confirm the time", file, e);
       return Optional.of(new ExpectedTime(0, 0, downtime));
@@ -68,12 +72,27 @@ final class ClockFile {
     }
   }
 
+  /** Writes the file even if it is recent, so that only the actual downtime is unmeasured. */
+  CompletionStage<Void> flush(ExpectedTime time, boolean allowsDowntime) {
+    pending.set(new Saved(time, allowsDowntime));
+    return CompletableFuture.runAsync(this::write, disk);
+  }
+
   private synchronized void write() {
     Saved next = pending.getAndSet(null);
+    if (next == null) {
+      return;
+    }
+    ExpectedTime time = next.time();
     try {
       CheckedFile.replace(
           file,
-          next.time().confirmations() + " " + next.time().millis() + " " + next.allowsDowntime());
+          "%s %s %s %s"
+              .formatted(
+                  time.confirmations(),
+                  time.millis(),
+                  next.allowsDowntime(),
+                  time.unmeasuredMillis()));
       written = Optional.of(next);
     } catch (IOException e) {
       // Health reports disk errors. An outdated file only makes the next start more cautious.

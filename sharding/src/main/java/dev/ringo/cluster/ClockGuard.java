@@ -1,5 +1,7 @@
 package dev.ringo.cluster;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import com.typesafe.config.Config;
@@ -58,9 +60,23 @@ final class ClockGuard {
 
   /** After a restart, nothing is trusted until {@link #update} has consulted the other nodes. */
   boolean trusts(Instant clock) {
+    return trusted(clock, Duration.ZERO).isPresent();
+  }
+
+  /** Returns a clock's present time, if it {@link #trusts} the clock. */
+  Optional<TrustedTime> trusted(Instant clock, Duration age) {
     return expected
         .filter(time -> time.downtimeMillis() == 0 && rule.isPlausible(time, clock.toEpochMilli()))
-        .isPresent();
+        .map(
+            time ->
+                new TrustedTime(
+                    clock.plus(age),
+                    Duration.ofMillis(rule.delayMillis(time, clock.toEpochMilli())),
+                    Instant.ofEpochMilli(time.resumedMillis())));
+  }
+
+  private Duration delay(Instant clock) {
+    return trusted(clock, Duration.ZERO).map(TrustedTime::delay).orElse(Duration.ZERO);
   }
 
   /** Replaces a present time that is implausibly early: entries with it would expire too soon. */
@@ -76,7 +92,7 @@ final class ClockGuard {
         clock ->
             expectedAt(age)
                 .map(time -> Instant.ofEpochMilli(time.millis()))
-                .map(time -> new ClockStatus(clock.plus(age), time, trusts(clock))));
+                .map(time -> new ClockStatus(clock.plus(age), time, trusts(clock), delay(clock))));
   }
 
   synchronized void update(
@@ -99,6 +115,13 @@ final class ClockGuard {
       expected = Optional.of(other);
       status(age).ifPresent(status -> record(status, age));
     }
+  }
+
+  /** Saves the expectation before the node stops. */
+  synchronized CompletionStage<Void> flush(Duration age) {
+    return file.filter(any -> checked.filter(this::trusts).isPresent())
+        .map(it -> it.flush(expectedAt(age).orElseThrow(), true))
+        .orElseGet(() -> CompletableFuture.completedFuture(null));
   }
 
   private void record(ClockStatus status, Duration age) {

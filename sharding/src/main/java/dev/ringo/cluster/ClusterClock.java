@@ -1,5 +1,7 @@
 package dev.ringo.cluster;
 
+import akka.actor.CoordinatedShutdown;
+import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -124,6 +126,11 @@ public final class ClusterClock implements Extension {
     view = ClusterView.get(system);
     guard = ClockGuard.of(system);
     PermanentActor.start(system, Behaviors.withTimers(this::run), NAME, Props.empty());
+    CoordinatedShutdown.get(system)
+        .addTask(
+            CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
+            NAME,
+            () -> guard.flush(age()).thenApply(saved -> Done.done()));
   }
 
   public static ClusterClock get(ActorSystem<?> system) {
@@ -162,8 +169,13 @@ public final class ClusterClock implements Extension {
    * Returns the time that a majority of the nodes' clocks has reached. Empty for a few seconds
    * after a membership change, and longer if no majority responds or the time is implausible.
    */
+  public Optional<TrustedTime> trusted() {
+    return majorityAtStart().flatMap(clock -> guard.trusted(clock, age()));
+  }
+
+  /** Returns the {@link #trusted} time without the downtime that no operator has confirmed. */
   public Optional<Instant> reached() {
-    return majorityAtStart().filter(guard::trusts).map(clock -> clock.plus(age()));
+    return trusted().map(TrustedTime::reached);
   }
 
   private Optional<Instant> majorityAtStart() {

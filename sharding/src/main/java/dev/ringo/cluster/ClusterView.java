@@ -297,6 +297,14 @@ public final class ClusterView implements Extension {
     return membership.addresses().keySet().stream().allMatch(node -> supports(node, feature));
   }
 
+  /** Returns the members that certainly lack a feature, even while the membership changes. */
+  public List<NodeId> lacking(Feature feature) {
+    return membership.addresses().entrySet().stream()
+        .filter(it -> featureLevels.getOrDefault(it.getValue(), feature.level()) < feature.level())
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
   static String hostPort(Address address) {
     return address.getHost().orElse("") + ":" + address.getPort().orElse(0);
   }

@@ -34,6 +34,9 @@ public enum Feature {
 
   /** Reads that return the arrival times of restored entries. */
   ARRIVAL_TIMES(2),
+
+  /** The announcement of states that earlier releases must not run in. */
+  ROLLBACK_BLOCKS(2),
   ;
 
   /** The feature level of this release. */

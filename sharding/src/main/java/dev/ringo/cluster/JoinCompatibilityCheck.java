@@ -1,5 +1,10 @@
 package dev.ringo.cluster;
 
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import akka.cluster.ConfigValidation;
 import akka.cluster.Invalid;
 import akka.cluster.JoinConfigCompatChecker;
@@ -18,9 +23,31 @@ public final class JoinCompatibilityCheck extends JoinConfigCompatChecker {
   private static final String TOKENS = "ringo.ring.tokens";
   private static final String PROTOCOL = "ringo.ring.protocol";
 
+  /** A joining node sends only its own required keys, and earlier releases lack this one. */
+  private static final String ROLES = "akka.cluster.roles";
+
+  /** By store id, because Akka gives a checker no access to its actor system. */
+  private static final Map<Long, Supplier<Optional<String>>> REFUSALS = new ConcurrentHashMap<>();
+
+  /**
+   * Makes a storage node refuse joins by earlier releases while there is a reason.
+   *
+   * @param reason must be thread-safe, and must not block
+   * @return an action that ends this
+   */
+  public static Runnable refuseEarlierReleases(Config node, Supplier<Optional<String>> reason) {
+    long store = storeOf(node).orElseThrow();
+    REFUSALS.put(store, reason);
+    return () -> REFUSALS.remove(store, reason);
+  }
+
+  private static Optional<Long> storeOf(Config node) {
+    return Membership.storeOf(Set.copyOf(node.getStringList(ROLES)));
+  }
+
   @Override
   public Seq<String> requiredKeys() {
-    return CollectionConverters.asScala(List.of(TOKENS, PROTOCOL)).toSeq();
+    return CollectionConverters.asScala(List.of(TOKENS, PROTOCOL, ROLES)).toSeq();
   }
 
   @Override
@@ -29,6 +56,10 @@ public final class JoinCompatibilityCheck extends JoinConfigCompatChecker {
       if (!joining.hasPath(key)) {
         return new Invalid(seq(key + " is missing"));
       }
+    }
+    Optional<String> refusal = storeOf(members).map(REFUSALS::get).flatMap(Supplier::get);
+    if (refusal.isPresent() && !joining.hasPath(ROLES)) {
+      return new Invalid(seq("upgrade it, as an earlier release cannot join: " + refusal.get()));
     }
     // One value may be a number and the other a string.
     int theirs = joining.getInt(TOKENS);

@@ -1,5 +1,7 @@
 package dev.ringo.embedded;
 
+import dev.ringo.maintenance.salvage.TableSalvage;
+import dev.ringo.replica.RollbackGuard;
 import static dev.ringo.format.BlobRef.BLOCK_BYTES;
 
 import akka.actor.typed.ActorRef;
@@ -53,6 +55,7 @@ public final class RingoStore {
     RemovedSettings.warn(system.settings().config(), LoggerFactory.getLogger(RingoStore.class));
     long maxBytes = new ConfigSection(ringo, "ringo").bytesOrShare("memory.max-bytes");
     ActorRef<ReplicaHost.Command> host = LocalReplicaInventory.get(system).start(system, maxBytes);
+    RollbackGuard.get(system);
     RepairService.start(system, host);
     PermanentActor.start(
         system,
@@ -64,6 +67,7 @@ public final class RingoStore {
     LeaveRequests.start(system, () -> HandOver.get(system).leave());
     Owners.get(system);
     Eraser.start(system, host);
+    TableSalvage.start(system, host);
     RootRecorder.start(system);
     PermanentActor.start(system, HealthHost.create(), HealthHost.NAME, Props.empty());
     HealthLog.start(system);

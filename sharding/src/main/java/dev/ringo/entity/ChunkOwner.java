@@ -324,6 +324,11 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
       waiting.refuseAll(ReadStatus.NO_SUCH_DOMAIN);
       passivate();
     } else if (finding instanceof Takeover.Claimable claimable
+        && catalog.isSuperseded(claimable.info())) {
+      // Its replicas are about to be retired.
+      waiting.refuseAll(ReadStatus.UNAVAILABLE);
+      passivate();
+    } else if (finding instanceof Takeover.Claimable claimable
         && nodes.mayElect(claimable.replicaSet().replicas())) {
       if (preparation != null) {
         preparation.withdraw();
@@ -428,7 +433,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
       owned.close();
       owned = null;
       waiting.refuseAll(ReadStatus.NO_SUCH_DOMAIN);
-    } else if (owned != null && owned.mayBeSuperseded()) {
+    } else if (owned != null && (owned.mayBeSuperseded() || catalog.isSuperseded(owned.info()))) {
       waiting.requestReconcile();
       stepDown();
     }

@@ -1,5 +1,8 @@
 package dev.ringo.entity;
 
+import dev.ringo.format.EntryScan;
+import dev.ringo.format.Frame;
+import java.util.stream.IntStream;
 import dev.ringo.entity.Acknowledgements.Condition;
 import dev.ringo.replica.OwnerMessage.Request;
 import dev.ringo.replica.PublishedReplica;
@@ -28,11 +31,15 @@ final class OwnedTable implements ChunkService {
   private final Acknowledgements reads;
   private final Acknowledgements watchers;
 
+  /** Whether a superseded table with more partitions may have had this partition's id. */
+  private final boolean mayHaveTwin;
+
   OwnedTable(ChunkContext chunk) {
     this.chunk = chunk;
     this.ownership = chunk.ownership();
     this.appender = new TableAppender(chunk);
     this.reads = new Acknowledgements(chunk);
+    this.mayHaveTwin = chunk.info().number() == 0 && chunk.view().known().forgetVersion() != 0;
     this.watchers = new Acknowledgements(chunk);
   }
 
@@ -48,7 +55,9 @@ final class OwnedTable implements ChunkService {
 
   @Override
   public boolean serve(Request request) {
-    if (request instanceof TableWrite write) {
+    if (mayHaveTwin && hasForeignKey(request)) {
+      request.refuse(ReadStatus.UNAVAILABLE, chunk.self());
+    } else if (request instanceof TableWrite write) {
       appender.write(write);
     } else if (request instanceof TableWatchRequest watch && watch.waits()) {
       watch(watch);
@@ -61,6 +70,21 @@ final class OwnedTable implements ChunkService {
       return false;
     }
     return true;
+  }
+
+  /** Whether the sender has assigned a key to this partition that belongs to another one. */
+  private boolean hasForeignKey(Request request) {
+    IntStream.Builder crcs = IntStream.builder();
+    if (request instanceof TableWrite write) {
+      for (EntryScan scan = new EntryScan(write.entries(), 0); scan.next(); ) {
+        crcs.add(scan.frame().keyCrc());
+      }
+    } else if (request instanceof TableReadRequest read) {
+      read.keys().forEach(key -> crcs.add(Frame.crcOf(key)));
+    } else if (request instanceof TableWatchRequest watch) {
+      watch.key().ifPresent(key -> crcs.add(Frame.crcOf(key)));
+    }
+    return crcs.build().anyMatch(crc -> chunk.info().partitionOf(crc) != chunk.info().number());
   }
 
   /**

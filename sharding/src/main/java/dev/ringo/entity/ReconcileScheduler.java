@@ -1,5 +1,6 @@
 package dev.ringo.entity;
 
+import dev.ringo.replica.LosingReplica;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
@@ -267,12 +268,19 @@ final class ReconcileScheduler {
     if ((isRemoved || !replica.isSealed()) && !catalog.isDeleted(info.domain())) {
       watched.computeIfAbsent(info.domain(), domain -> new HashSet<>()).add(chunk);
     }
-    if (isRemoved) {
+    boolean isSuperseded = catalog.isSuperseded(info);
+    if (isSuperseded) {
+      local.losing().put(chunk, new LosingReplica(replica.replica(), replica.promised()));
+    }
+    if (isRemoved || isSuperseded) {
       suspects.remove(chunk);
       return Optional.empty();
     }
-    // The catalog is rebuilt from the replicas that the nodes have.
-    catalog.publish(info, info.minChunkCount());
+    // The catalog is rebuilt from the replicas that the nodes have. What a failed creation has left
+    // must not supersede a table.
+    if (!info.isTable() || replica.log().last() > 0) {
+      catalog.publish(info, info.minChunkCount());
+    }
     if (!isMember()) {
       return Optional.empty();
     }
@@ -345,11 +353,15 @@ final class ReconcileScheduler {
           chunk, placeholder, Epoch.NONE, EpochRuns.EMPTY, LogPosition.ORIGIN, false);
     }
     PublishedReplica replica = found.get();
+    // The owner of a table's first partition may serve another table, which this one supersedes.
+    boolean isDispensable =
+        replica.entries().entries() == 0
+            && !(replica.info().isTable() && replica.info().number() == 0);
     return new Reconcile(
         chunk,
         replica.replica(),
         replica.promised(),
-        replica.entries().entries() == 0 ? EpochRuns.EMPTY : replica.log(),
+        isDispensable ? EpochRuns.EMPTY : replica.log(),
         replica
             .replicaSetAt()
             .protectedIn(replica.log(), replica.info().isTable() ? 0 : replica.committed()),

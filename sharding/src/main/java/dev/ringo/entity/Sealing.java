@@ -1,5 +1,6 @@
 package dev.ringo.entity;
 
+import dev.ringo.replica.RollbackGuard;
 import akka.actor.typed.ActorRef;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
@@ -107,6 +108,11 @@ final class Sealing implements Rollover.Successor {
 
   @Override
   public void create(Optional<Epoch> permit) {
+    if (ownership.isSuspended()
+        && !RollbackGuard.get(chunk.actor().getSystem()).ensureBlockedForTail()) {
+      // An owner of the previous release would add values to this chunk, ahead of older ones.
+      return;
+    }
     chunk
         .actor()
         .getLog()

@@ -171,6 +171,11 @@ public final class LocalReplicaInventory implements Extension, PublishedReplicas
     return published.damaged();
   }
 
+  /** Returns the replicas of tables whose values have to be saved before they are retired. */
+  public Map<ChunkId, LosingReplica> losing() {
+    return published.losing;
+  }
+
   public OwnedLogs owned() {
     return owned;
   }

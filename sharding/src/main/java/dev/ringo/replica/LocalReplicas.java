@@ -415,9 +415,9 @@ final class LocalReplicas {
     }
   }
 
-  /** Quarantines a readable replica, unless it follows a higher epoch. */
-  void quarantineConflicting(ChunkId chunk, Epoch epoch) {
-    tell(chunk, new Replica.Drop(epoch, true, onDropping));
+  /** Quarantines a readable replica, unless it follows a higher epoch or its log has grown. */
+  void quarantineConflicting(ChunkId chunk, Epoch epoch, EpochRuns log) {
+    tell(chunk, new Replica.Drop(epoch, true, Optional.of(log), onDropping));
   }
 
   private void handleDropping(Replica.Dropping dropping) {

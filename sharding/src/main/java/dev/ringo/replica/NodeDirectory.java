@@ -25,6 +25,10 @@ public record NodeDirectory(Path path, NodeId node, long store) {
 
   private static final String FILE = "node";
   private static final int FORMAT = 1;
+
+  /** Has the same contents as {@link #FORMAT}, but the previous release refuses to open it. */
+  private static final int NO_ROLLBACK_FORMAT = 2;
+
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private record Contents(
@@ -135,6 +139,19 @@ public record NodeDirectory(Path path, NodeId node, long store) {
     }
   }
 
+  /** Whether the previous release refuses to open a directory. */
+  static boolean blocksRollback(Path path) throws IOException {
+    return contentsOf(path.resolve(FILE)).format() == NO_ROLLBACK_FORMAT;
+  }
+
+  static void setBlocksRollback(Path path, boolean blocks) throws IOException {
+    Contents old = contentsOf(path.resolve(FILE));
+    Contents next = new Contents(blocks ? NO_ROLLBACK_FORMAT : FORMAT, old.node(), old.store());
+    if (!next.equals(old)) {
+      CheckedFile.replace(path.resolve(FILE), JSON.writeValueAsString(next));
+    }
+  }
+
   private static Contents contentsOf(Path file) throws IOException {
     Contents contents;
     try {
@@ -144,10 +161,10 @@ public record NodeDirectory(Path path, NodeId node, long store) {
     } catch (IOException | RuntimeException e) {
       throw new IOException(file + " is damaged: " + e.getMessage(), e);
     }
-    if (contents.format() > FORMAT) {
+    if (contents.format() > NO_ROLLBACK_FORMAT) {
       throw new IOException(
           "%s is in format %d, and this version reads up to %d: start a newer version"
-              .formatted(file, contents.format(), FORMAT));
+              .formatted(file, contents.format(), NO_ROLLBACK_FORMAT));
     }
     return contents;
   }

@@ -1,5 +1,6 @@
 package dev.ringo.replica;
 
+import java.util.Set;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.log.StoredLog;
@@ -33,6 +34,12 @@ final class NodeReplicas extends ConcurrentSkipListMap<ChunkId, PublishedReplica
   /** The keys are the damaged replicas, and those that were repaired since the last query. */
   private final transient Map<ChunkId, Boolean> damaged = new ConcurrentHashMap<>();
 
+  /** See {@link LocalReplicaInventory#losing}. */
+  final transient Map<ChunkId, LosingReplica> losing = new ConcurrentHashMap<>();
+
+  /** The names for which two replicas have had one number, because a table was created twice. */
+  private final transient Set<DomainName> ambiguous = ConcurrentHashMap.newKeySet();
+
   @Override
   public PublishedReplica put(ChunkId chunk, PublishedReplica replica) {
     if (!replica.info().isTable()) {
@@ -43,7 +50,10 @@ final class NodeReplicas extends ConcurrentSkipListMap<ChunkId, PublishedReplica
         (domain, known) -> {
           NavigableMap<Long, PublishedReplica> chunks =
               known == null ? new ConcurrentSkipListMap<>() : known;
-          chunks.put(replica.info().number(), replica);
+          PublishedReplica hidden = chunks.put(replica.info().number(), replica);
+          if (hidden != null && hidden.info().creation() != replica.info().creation()) {
+            ambiguous.add(domain);
+          }
           return chunks;
         });
     PublishedReplica previous = super.put(chunk, replica);
@@ -75,6 +85,11 @@ final class NodeReplicas extends ConcurrentSkipListMap<ChunkId, PublishedReplica
           removed.info().domain(),
           (domain, chunks) -> {
             chunks.remove(removed.info().number());
+            if (ambiguous.contains(domain)) {
+              values().stream()
+                  .filter(other -> other.info().domain().equals(domain))
+                  .forEach(other -> chunks.putIfAbsent(other.info().number(), other));
+            }
             return chunks.isEmpty() ? null : chunks;
           });
       changed((ChunkId) chunk);

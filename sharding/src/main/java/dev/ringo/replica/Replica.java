@@ -109,6 +109,8 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   /**
    * Permanently stops this replica, unless it follows a higher epoch.
    *
+   * @param keepsFiles whether to quarantine files with values. The command is then ignored if the
+   *     replica has entries beyond {@code ownerLog}
    * @param ownerLog empty if the entries that the owner lacks were merged, or are not needed
    */
   public record Drop(

@@ -234,6 +234,12 @@ abstract class ReplicaActor<S extends StoredReplicaState>
       return Effect().none();
     }
     long storedUpTo = command.ownerLog().map(state.log().log()::commonWith).orElse(Long.MAX_VALUE);
+    if (command.keepsFiles() && storedUpTo < state.log().log().last()) {
+      // The log has changed since its values were saved.
+      return Effect().none();
+    }
+    boolean keepsFiles =
+        command.keepsFiles() && node.store().onDisk() && state.entries().entries() > 0;
     Disposal disposal = state.log().disposal(storedUpTo);
     if (disposal == Disposal.MERGE_FIRST && state.entries().entries() > 0) {
       // The node's next report then tells the owner.
@@ -251,7 +257,7 @@ abstract class ReplicaActor<S extends StoredReplicaState>
                 state.log().info(),
                 state.log().self(),
                 state.log().promised(),
-                command.keepsFiles() || disposal == Disposal.QUARANTINE));
+                keepsFiles || disposal == Disposal.QUARANTINE));
     return Effect().stop();
   }
 

@@ -123,24 +123,34 @@ record ReplicaClaims(
   }
 
   /**
-   * Quarantines a replica with a divergent log of a table. Keeps an in-memory replica, whose values
-   * would be destroyed, unless an operator has given them up. Also keeps a replica of a domain or
-   * of a table with other parameters.
+   * Removes a replica with a divergent log of a table. If it was created separately, its values are
+   * saved first; otherwise an operator has given them up. The catalog decides between tables with
+   * different parameters.
    */
   void quarantineConflicting(ReplicaHost.QuarantineReplica.Conflict conflict) {
     ChunkId chunk = conflict.served().id();
     PublishedReplica localReplica = node.published().get(chunk);
-    if (node.store().onDisk()
-        && localReplica != null
-        && localReplica.info().equals(conflict.served())
-        && promiseStore.promises().createdFor(chunk).equals(Optional.of(conflict.replica()))) {
+    if (localReplica == null
+        || !localReplica.info().equals(conflict.served())
+        || !localReplica.replica().equals(conflict.replica())) {
+      return;
+    }
+    LosingReplica losing = new LosingReplica(conflict.replica(), conflict.epoch());
+    if (conflict.superseded()) {
+      retire(new ReplicaHost.RetireReplica(chunk, losing, localReplica.log()));
+    } else {
+      node.published().losing.put(chunk, losing);
+    }
+  }
+
+  void retire(ReplicaHost.RetireReplica command) {
+    PublishedReplica localReplica = node.published().get(command.chunk());
+    if (localReplica != null && localReplica.replica().equals(command.losing().replica())) {
       String message =
-          "The table {} was created or recovered without this node: quarantining the local replica"
-              + " of {}, whose writes cannot be merged";
-      context.getLog().error(message, localReplica.info().domain(), chunk);
-      replicas.quarantineConflicting(chunk, conflict.epoch());
-    } else if (!node.store().onDisk() && conflict.superseded()) {
-      replicas.drop(new ReplicaHost.DropReplica(conflict.replica(), chunk, conflict.epoch()));
+          "The table {} was created or recovered without this node: retiring the local replica of"
+              + " {}, whose writes cannot be merged";
+      context.getLog().warn(message, localReplica.info().domain(), command.chunk());
+      replicas.quarantineConflicting(command.chunk(), command.losing().epoch(), command.saved());
     }
   }
 

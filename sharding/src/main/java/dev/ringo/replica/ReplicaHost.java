@@ -44,6 +44,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
           Reload,
           ForReplica,
           QuarantineReplica,
+          RetireReplica,
           PromisesDamaged,
           Step {}
 
@@ -175,6 +176,14 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
     }
   }
 
+  /**
+   * Quarantines a losing replica, or drops it in memory. For local senders only.
+   *
+   * @param saved the log whose values are no longer needed; a replica with more entries stays
+   */
+  public record RetireReplica(ChunkId chunk, LosingReplica losing, EpochRuns saved)
+      implements Command {}
+
   /** Asks whether all replicas that existed at startup are loaded. For local senders only. */
   public record AreAllLoaded(ActorRef<Boolean> replyTo) implements Command {}
 
@@ -277,6 +286,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
         .onMessage(
             ForReplica.class, handler(message -> replicas.tell(message.chunk(), message.command())))
         .onMessage(QuarantineReplica.class, handler(this::quarantine))
+        .onMessage(RetireReplica.class, handler(claims::retire))
         .onMessage(PromisesDamaged.class, handler(damaged -> promiseStore.rewrite()))
         .onMessage(Step.class, handler(message -> message.step().run()))
         .build();

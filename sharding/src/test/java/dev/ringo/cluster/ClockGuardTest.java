@@ -58,4 +58,32 @@ final class ClockGuardTest {
   void aClockThatJumpsBackDoesNotAgeNewEntries() {
     assertThat(startAt(0).notBackdated(hour(-9000), Duration.ofHours(1))).isEqualTo(hour(1));
   }
+
+  private TrustedTime timeAfterRestartAt(long hours) {
+    return startAt(hours).trusted(hour(hours), Duration.ZERO).orElseThrow();
+  }
+
+  @Test
+  void downtimeDoesNotCountTowardsRemovalUntilItIsConfirmed() {
+    startAt(0);
+    Instant tolerated = START.plus(Duration.ofMinutes(5));
+    assertThat(timeAfterRestartAt(8).reached()).isEqualTo(tolerated);
+    assertThat(timeAfterRestartAt(16).reached()).isEqualTo(tolerated);
+
+    TrustedTime later = timeAfterRestartAt(16).plus(Duration.ofHours(2));
+    assertThat(later.reachedSince(hour(-1))).isEqualTo(tolerated.plus(Duration.ofHours(2)));
+    assertThat(later.reachedSince(hour(8))).isEqualTo(hour(10));
+    assertThat(later.reachedSince(hour(17))).isEqualTo(hour(18));
+
+    startAt(16).confirm(hour(16), Duration.ZERO);
+    assertThat(timeAfterRestartAt(16).reached()).isEqualTo(hour(16));
+  }
+
+  @Test
+  void aBriefStopDelaysNothing() {
+    ClockGuard guard = startAt(0);
+    guard.update(START, List.of(), true, Duration.ofMinutes(50));
+    guard.flush(Duration.ofMinutes(57));
+    assertThat(timeAfterRestartAt(1).delay()).isZero();
+  }
 }

@@ -1,5 +1,6 @@
 package dev.ringo.replica;
 
+import dev.ringo.replication.EpochRuns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -134,11 +135,11 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
     host.tell(
         new QuarantineReplica(
             PARTITION.id(),
-            Optional.of(new QuarantineReplica.Conflict(replicaId, served, epoch, false))));
+            Optional.of(new QuarantineReplica.Conflict(replicaId, served, epoch, true))));
   }
 
   @Test
-  void aReplicaOfAnotherCreationIsQuarantinedAndCanBeReplaced() throws IOException {
+  void aSupersededReplicaIsQuarantinedAndCanBeReplaced() throws IOException {
     append(EPOCH, 0, entry("a", "of the other part"));
     ReplicaId next = new ReplicaId(NODE, 1, 2);
     Epoch later = EPOCH.next(1);
@@ -160,6 +161,16 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
     assertThat(quarantined.resolve("data"))
         .content(StandardCharsets.ISO_8859_1)
         .contains("of the other part");
+  }
+
+  @Test
+  void aLosingReplicaStaysIfItHasGrownSinceItsValuesWereSaved() {
+    append(EPOCH, 0, entry("a", "saved"));
+    EpochRuns saved = published.get(PARTITION.id()).log();
+    append(EPOCH, 1, entry("b", "not saved"));
+    host.tell(
+        new ReplicaHost.RetireReplica(PARTITION.id(), new LosingReplica(REPLICA, EPOCH), saved));
+    assertThat(claim(REPLICA, EPOCH).reply()).isInstanceOf(Granted.class);
   }
 
   @Test

@@ -61,7 +61,7 @@ public enum Route {
   UNKNOWN("other");
 
   /** The table of tokens. */
-  public static final DomainName TOKEN_TABLE = DomainName.of("ringo.tokens");
+  public static final DomainName TOKEN_TABLE = BuiltInTables.TOKENS;
 
   /** The system tables, and the paths that give access to them. */
   private static final Map<DomainName, String> SYSTEM_TABLES =

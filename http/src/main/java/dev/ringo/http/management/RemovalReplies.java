@@ -1,5 +1,6 @@
 package dev.ringo.http.management;
 
+import dev.ringo.cluster.ClockStatus;
 import akka.http.javadsl.model.HttpResponse;
 import dev.ringo.client.RemovalStatus;
 import dev.ringo.client.RingoClient;
@@ -22,6 +23,11 @@ record RemovalReplies(RingoClient client) {
     RemovalStatus status = client.removalStatus();
     Map<String, Object> fields = new LinkedHashMap<>();
     status.pause().ifPresent(reason -> fields.put("removal_paused", reason));
+    status
+        .clock()
+        .flatMap(ClockStatus::delayReason)
+        .ifPresent(reason -> fields.put("removal_delayed", reason));
+    status.rollbackBlock().ifPresent(reason -> fields.put("rollback_blocked", reason));
     List<String> conflicts =
         status.conflicts().stream()
             .filter(conflict -> caller.mayRead(conflict.domain()))
@@ -43,7 +49,8 @@ record RemovalReplies(RingoClient client) {
                     Replies.object(
                         "time", clock.time().toString(),
                         "expected", clock.expected().toString(),
-                        "trusted", clock.trusted())))
+                        "trusted", clock.trusted(),
+                        "delay_seconds", clock.delay().toSeconds())))
         .orElse(NO_TIME);
   }
 

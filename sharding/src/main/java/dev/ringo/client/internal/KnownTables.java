@@ -36,7 +36,8 @@ final class KnownTables {
   }
 
   Optional<Partitions> known(DomainName visibleName) {
-    return Optional.ofNullable(known.get(catalog.current(visibleName)));
+    return Optional.ofNullable(known.get(catalog.current(visibleName)))
+        .filter(cached -> !catalog.isSuperseded(cached.first()));
   }
 
   /** Like {@link #partitionsOf}, but first checks whether the table was deleted. */
@@ -51,7 +52,7 @@ final class KnownTables {
   CompletionStage<Partitions> partitionsOf(DomainName visibleName, Duration timeout) {
     DomainName table = catalog.current(visibleName);
     Partitions cached = known.get(table);
-    if (cached != null) {
+    if (cached != null && !catalog.isSuperseded(cached.first())) {
       return CompletableFuture.completedFuture(cached);
     }
     Optional<CatalogEntry> listed = catalog.find(table);

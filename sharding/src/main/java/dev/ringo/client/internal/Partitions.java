@@ -10,20 +10,23 @@ import java.util.stream.IntStream;
 
 /**
  * The chunks of a table's partitions, in order.
- *
- * @param table the table's internal name
  */
-record Partitions(DomainName table, TableVersions versions, List<ChunkId> chunks) {
+record Partitions(ChunkInfo first, TableVersions versions, List<ChunkId> chunks) {
+
+  /** Returns the table's internal name. */
+  DomainName table() {
+    return first.domain();
+  }
 
   static Partitions of(ChunkInfo first) {
     return new Partitions(
-        first.domain(),
+        first,
         TableVersions.of(first.domain()),
         IntStream.range(0, first.partitions()).mapToObj(i -> first.at(i).id()).toList());
   }
 
   int numberOf(byte[] key) {
-    return Integer.remainderUnsigned(Frame.crcOf(key), chunks.size());
+    return first.partitionOf(Frame.crcOf(key));
   }
 
   ChunkId chunkOf(byte[] key) {

@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.replica.RollbackGuard;
 import static java.util.function.Function.identity;
 import static java.util.stream.Collectors.toMap;
 
@@ -145,14 +146,17 @@ abstract class StatusClient extends AbstractRingoClient {
     return new RemovalStatus(
         catalog.removalPause(),
         ClusterClock.get(system).status(),
-        Stream.concat(
+        Stream.of(
+                catalog.conflictDomains().stream().map(RemovalStatus.Conflict::salvagedTable),
                 catalog.displaced().stream().map(name -> RemovalStatus.Conflict.displaced(name, catalog.aliasOf(name))),
                 ErasureConflicts.get(system)
                     .suspended()
                     .map(erasure -> erasure.domain())
                     .distinct()
                     .map(RemovalStatus.Conflict::suspendedErasure))
-            .toList());
+            .flatMap(conflicts -> conflicts)
+            .toList(),
+        view.self().flatMap(node -> RollbackGuard.get(system).reason()));
   }
 
   @Override

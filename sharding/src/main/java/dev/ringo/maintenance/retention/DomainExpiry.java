@@ -1,5 +1,7 @@
 package dev.ringo.maintenance.retention;
 
+import dev.ringo.cluster.TrustedTime;
+import java.util.function.Function;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
@@ -197,7 +199,8 @@ final class DomainExpiry {
     ChunkId chunk = replica.info().id();
     firstEntrySeconds.remove(chunk);
     ahead.remove(chunk);
-    Optional<Instant> reached = clock.reached();
+    Optional<TrustedTime> time = clock.trusted();
+    Optional<Instant> reached = time.map(TrustedTime::reached);
     boolean isDeleted = catalog.isDeleted(replica.info().domain());
     if (!isDeleted && reached.isEmpty()) {
       effects.examineAt(Instant.EPOCH);
@@ -211,7 +214,7 @@ final class DomainExpiry {
     }
     // Uses the time at the end of the grace period, because the node that expired the chunk may
     // have read a later time.
-    Instant dropped = reached.get().plus(isGraceOver ? Duration.ZERO : GRACE);
+    TrustedTime dropped = time.get().plus(isGraceOver ? Duration.ZERO : GRACE);
     RetentionPolicy policy = catalog.policy(replica.info().domain());
     if (isProtected(replica, policy, dropped) || (isGraceOver && hasHeldKey(replica, policy))) {
       decide(replica, replica.info().number(), true, policy);
@@ -221,10 +224,14 @@ final class DomainExpiry {
   }
 
   private static boolean isProtected(
-      PublishedReplica replica, RetentionPolicy policy, Instant now) {
+      PublishedReplica replica, RetentionPolicy policy, TrustedTime now) {
     long chunk = replica.info().number();
     boolean isCovered = policy.coversLog(chunk, replica.log().lastPosition());
-    return policy.protects(chunk, isCovered ? Instant.EPOCH : newest(replica), now);
+    Instant newest = isCovered ? Instant.EPOCH : newest(replica);
+    Instant reached = now.delay().isZero() ? now.clock() : now.reachedSince(newest(replica));
+    return policy.protects(chunk, newest, reached)
+        || (now.reached().isBefore(policy.lockEnd())
+            && policy.protects(chunk, newest, now.reached()));
   }
 
   /**
@@ -265,10 +272,8 @@ final class DomainExpiry {
     firstEntrySeconds.remove(replica.info().id());
     if (!view.reachesMajorityOfKnownNodes()) {
       effects.examineAfter(RECHECK_INTERVAL);
-    } else if (clock.reached().filter(now -> !now.isBefore(policy.lockEnd())).isPresent()) {
+    } else if (hasPassed(policy.lockEnd(), TrustedTime::reached)) {
       expire(replica, policy);
-    } else {
-      effects.examineAt(policy.lockEnd());
     }
     return false;
   }
@@ -287,7 +292,7 @@ final class DomainExpiry {
       return false;
     }
     emptySince.remove(chunk);
-    long now = clock.reached().orElse(Instant.EPOCH).getEpochSecond();
+    long now = clockTime().orElse(Instant.EPOCH).getEpochSecond();
     if (now == 0) {
       effects.examineAt(Instant.EPOCH);
       return false;
@@ -315,14 +320,30 @@ final class DomainExpiry {
   }
 
   private boolean isOlder(long second, Duration age) {
-    Instant due = Instant.ofEpochSecond(second).plus(age);
-    Optional<Instant> reached = clock.reached();
-    boolean isOlder = reached.filter(due::isBefore).isPresent();
-    if (!isOlder) {
+    Instant timestamp = Instant.ofEpochSecond(second);
+    return hasPassed(timestamp.plus(age), now -> now.reachedSince(timestamp));
+  }
+
+  /** Whether a time has certainly passed. If not, has the domain examined again. */
+  private boolean hasPassed(Instant due, Function<TrustedTime, Instant> reached) {
+    Optional<TrustedTime> now = clock.trusted();
+    if (now.isEmpty()) {
       // Without the time, a timestamp in the future cannot have been recognized.
-      effects.examineAt(reached.isPresent() ? due : Instant.EPOCH);
+      effects.examineAt(Instant.EPOCH);
+    } else if (due.isBefore(reached.apply(now.get()))) {
+      return true;
+    } else if (due.isBefore(now.get().clock())) {
+      // An operator may end the delay at any time.
+      effects.examineAfter(RECHECK_INTERVAL);
+    } else {
+      effects.examineAt(due);
     }
-    return isOlder;
+    return false;
+  }
+
+  /** Returns the time that a new entry would get. Later timestamps are wrong. */
+  private Optional<Instant> clockTime() {
+    return clock.trusted().map(TrustedTime::clock);
   }
 
   private static Instant newest(PublishedReplica replica) {
@@ -339,7 +360,7 @@ final class DomainExpiry {
             .times()
             .map(span -> Math.max(1, span.until()) - 1)
             .orElseGet(() -> newest(replica).getEpochSecond());
-    long now = clock.reached().map(Instant::getEpochSecond).orElse(newest);
+    long now = clockTime().map(Instant::getEpochSecond).orElse(newest);
     return newest <= now ? newest : ahead.computeIfAbsent(replica.info().id(), chunk -> now);
   }
 
@@ -361,7 +382,7 @@ final class DomainExpiry {
     if ((search != null && search.isValidUnder(policy)) || !isDue(replica, policy)) {
       return;
     }
-    if (clock.reached().filter(now -> !isProtected(replica, policy, now)).isEmpty()) {
+    if (clock.trusted().filter(now -> !isProtected(replica, policy, now)).isEmpty()) {
       effects.examineAfter(RECHECK_INTERVAL);
     } else if (hasHeldKey(replica, policy)) {
       searched.put(replica.info().id(), new Search(policy, replica.stored().isDamaged()));
@@ -382,7 +403,7 @@ final class DomainExpiry {
   /** Expires or retains a chunk, based on the entries in a replica of it or of a later chunk. */
   private void decide(
       PublishedReplica replica, long chunk, boolean isRetained, RetentionPolicy policy) {
-    Instant latest = clock.reached().orElseGet(Instant::now).plus(MAX_CLOCK_SKEW);
+    Instant latest = clockTime().orElseGet(Instant::now).plus(MAX_CLOCK_SKEW);
     Instant newest = Collections.min(List.of(newest(replica), latest));
     List<PolicyChange> changes = new ArrayList<>(policy.expire(chunk, isRetained, newest));
     if (chunk >= policy.first() && chunk == replica.info().number()) {

@@ -1,5 +1,6 @@
 package dev.ringo.maintenance.retention;
 
+import dev.ringo.cluster.TrustedTime;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -107,7 +107,8 @@ public final class Expiry {
     BackgroundTask.drain(changedChunks, chunk -> domainOf(chunk).ifPresent(this::schedule));
     BackgroundTask.drain(changedDomains, this::schedule);
     clock
-        .reached()
+        .trusted()
+        .map(TrustedTime::clock)
         .ifPresent(
             time -> byClock.poll(time.getEpochSecond(), MAX_DOMAINS).forEach(this::schedule));
     byDelay.poll(now(), MAX_DOMAINS).forEach(this::examine);
@@ -128,7 +129,7 @@ public final class Expiry {
 
   private void examine(DomainName domain) {
     byClock.remove(domain);
-    NavigableMap<Long, PublishedReplica> replicas = replicasOf(domain);
+    NavigableMap<Long, PublishedReplica> replicas = local.ofDomain(domain);
     if (replicas.isEmpty()) {
       domains.remove(domain);
       return;
@@ -144,19 +145,6 @@ public final class Expiry {
       }
       byDelay.schedule(domain, now() + FAILURE_BACKOFF.toNanos());
     }
-  }
-
-  private NavigableMap<Long, PublishedReplica> replicasOf(DomainName domain) {
-    NavigableMap<Long, PublishedReplica> byNumber = local.ofDomain(domain);
-    if (!byNumber.isEmpty() || !catalog.isDeleted(domain) || !domains.containsKey(domain)) {
-      return byNumber;
-    }
-    // If both sides of a network partition created a table, two replicas may have had one number.
-    NavigableMap<Long, PublishedReplica> hidden = new TreeMap<>();
-    local.after(Optional.empty()).stream()
-        .filter(replica -> replica.info().domain().equals(domain))
-        .forEach(replica -> hidden.put(replica.info().number(), replica));
-    return hidden;
   }
 
   private final class Effects implements DomainExpiry.Effects {

@@ -1,5 +1,8 @@
 package dev.ringo.client.internal;
 
+import akka.actor.BootstrapSetup;
+import akka.actor.setup.ActorSystemSetup;
+import dev.ringo.replica.memory.NodeMemory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.Address;
@@ -103,6 +106,16 @@ public final class LocalCluster implements AutoCloseable {
             .withFallback(ConfigFactory.parseResources("ringo-disk.conf"));
     return joinAndStart(
         system(Membership.roles(directory.node(), directory.store(), "localhost"), onDisk));
+  }
+
+  /** Starts a member whose replicas in memory outlive it, like those of a node that rejoins. */
+  int join(Set<String> roles, NodeMemory memory) {
+    Config own =
+        ConfigFactory.parseMap(Map.of("akka.cluster.roles", List.copyOf(roles)))
+            .withFallback(ConfigFactory.parseMap(settings));
+    ActorSystemSetup setup =
+        ActorSystemSetup.create(BootstrapSetup.create(config(own)), memory);
+    return joinAndStart(ActorSystem.create(Behaviors.empty(), "ringo", setup));
   }
 
   private int joinAndStart(ActorSystem<Void> late) {

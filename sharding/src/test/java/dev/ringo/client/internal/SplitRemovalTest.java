@@ -222,6 +222,9 @@ final class SplitRemovalTest {
     erase(MERGED);
     awaitValues(LOCKED, "common");
     eventually().until(() -> node().removalStatus().conflicts().isEmpty());
+    eventually()
+        .untilAsserted(
+            () -> assertThat(node().removalStatus().rollbackBlock()).contains("a deletion was revoked"));
   }
 
   /** Once all nodes know of the hold, the first get that succeeds has all values in order. */

@@ -1,6 +1,11 @@
 package dev.ringo.testkit.process;
 
+import dev.ringo.replica.NodeDirectory;
+import dev.ringo.ring.NodeId;
+import java.nio.file.Files;
+import java.util.concurrent.Callable;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.ringo.testkit.harness.GatewayClient;
 import dev.ringo.testkit.harness.NodeSpec;
@@ -60,6 +65,10 @@ final class UpgradeIT {
       cluster.start(3, last);
       GatewayClient reader = client(cluster);
       reader.create();
+      assertThat(reader.put("key0", "first")).isEqualTo(Outcome.STORED);
+      HttpResponse<String> latest =
+          send(cluster.nodes().get(0), "GET", "/mon/data/archive/key0?latest", "");
+      assertThat(latest.headers().firstValue("ETag")).as("how clients detect it").isEmpty();
       send(cluster.nodes().get(0), "POST", "/mon/table/settings?create&timeout=60000", "");
       List<Thread> writers = IntStream.range(0, WRITERS).mapToObj(i -> writer(cluster, i)).toList();
       writers.forEach(Thread::start);
@@ -82,6 +91,40 @@ final class UpgradeIT {
           puts.get(), Duration.ofNanos(longestNanos.get()).toMillis());
       assertThat(failures).hasValue(0);
       assertThat(DomainChecker.check(history).violations()).isEmpty();
+    }
+  }
+
+  @Test
+  void theLastReleaseIsLockedOutUntilTheClocksAreTrusted() throws Exception {
+    NodeSpec current = NodeSpec.SMALL.withData(directory);
+    NodeSpec last = current.withLauncher(LastRelease.launcher());
+    NodeId id = NodeId.random();
+    Path data = NodeDirectory.create(directory, id).path();
+    Files.writeString(data.resolve("clock"), "0 0 true");
+    try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "rollback"))) {
+      ProcessNode node = cluster.start(current.withId(id));
+      Callable<Boolean> isBlocked = () -> node.get("/mon/ring/health").has("rollback_blocked");
+      Awaitility.await().atMost(GENEROUS).until(isBlocked);
+      assertThat(run(last, "start", "--data", data.toString())).contains("is in format 2");
+      assertThatIllegalStateException().isThrownBy(() -> cluster.start(last));
+      assertThat(node.log()).contains("an earlier release cannot join: the clocks are not trusted");
+
+      assertThat(run(current, "clock", "--confirm", "--url", node.gateway().toString()))
+          .contains("trusted");
+      Awaitility.await().atMost(GENEROUS).until(isBlocked, blocked -> !blocked);
+      assertThat(data.resolve("node")).content().contains("\"format\":1");
+    }
+  }
+
+  private String run(NodeSpec release, String... command) throws Exception {
+    Path output = directory.resolve("output");
+    ProcessBuilder program = release.program(List.of(command)).redirectErrorStream(true);
+    Process process = program.redirectOutput(output.toFile()).start();
+    try {
+      assertThat(process.waitFor(GENEROUS.toSeconds(), TimeUnit.SECONDS)).isTrue();
+      return Files.readString(output);
+    } finally {
+      process.destroyForcibly();
     }
   }
 

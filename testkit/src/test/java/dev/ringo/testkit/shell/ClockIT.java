@@ -1,5 +1,7 @@
 package dev.ringo.testkit.shell;
 
+import dev.ringo.replica.NodeDirectory;
+import dev.ringo.ring.NodeId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.format.EntryId;
@@ -80,7 +82,7 @@ final class ClockIT {
     command.addAll(List.of("--http-port", "0"));
     command.addAll(List.of(options));
     // The output of each node goes to files in its working directory.
-    Path own = Files.createDirectory(directory.resolve("node-" + port));
+    Path own = Files.createDirectories(directory.resolve("node-" + port));
     Launcher node = Launcher.start(environment, own, command.toArray(String[]::new));
     node.awaitOut("ready");
     return node;
@@ -188,6 +190,36 @@ final class ClockIT {
       assertThat(run("clock", "--confirm", "--url", domain.resolve("/").toString()))
           .startsWith("trusted");
       eventually.until(node::err, log -> log.contains("Chunk 0 of invoices expired"));
+    }
+  }
+
+  @Test
+  void clocksThatWereSetAheadDuringAStopRemoveNothingEarly() throws Exception {
+    Programs.assumeInstalled("cc");
+    shiftClock(0);
+    int port = PortRange.firstOf(3);
+    String data = NodeDirectory.create(directory, NodeId.random()).path().toString();
+    try (Launcher node = start(Map.of(), port, "--data", data)) {
+      post(URI.create(domain(node, "kept") + "?create&keep=1h"));
+      post(URI.create(domain(node, "locked") + "?create&lock=" + Instant.now().plusSeconds(HOUR)));
+      put(domain(node, "kept"), "K", "order");
+      node.terminate();
+      assertThat(node.awaitExit()).isZero();
+    }
+    shiftClock(8 * HOUR);
+    try (Launcher node = start(withShiftedClock(), port, "--data", data)) {
+      URI brief = domain(node, "brief");
+      post(URI.create(brief + "?create&keep=2s"));
+      put(brief, "K", "order");
+      node.awaitErr("Chunk 0 of brief expired");
+      assertThat(get(domain(node, "kept"), "order")).isEqualTo("3 ok one");
+      HttpRequest delete = HttpRequest.newBuilder(domain(node, "locked")).DELETE().build();
+      assertThat(http.send(delete, BodyHandlers.ofString()).statusCode()).isBetween(400, 499);
+      assertThat(get(brief.resolve("/mon/ring"), "health")).contains("removal_delayed");
+
+      confirmTime(brief);
+      assertThat(http.send(delete, BodyHandlers.ofString()).statusCode()).isEqualTo(200);
+      node.awaitErr("Chunk 0 of kept expired");
     }
   }
 

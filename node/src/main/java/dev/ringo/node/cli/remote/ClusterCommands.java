@@ -86,8 +86,10 @@ public final class ClusterCommands {
   }
 
   private static void printRemoval(Map<?, ?> health) {
-    if (health.get("removal_paused") != null) {
-      System.out.println("removal paused: " + health.get("removal_paused"));
+    for (String field : List.of("removal_paused", "removal_delayed", "rollback_blocked")) {
+      if (health.get(field) != null) {
+        System.out.println(field.replace('_', ' ') + ": " + health.get(field));
+      }
     }
     if (health.get("removal_conflicts") instanceof List<?> conflicts) {
       conflicts.forEach(conflict -> System.out.println("conflict: " + conflict));

@@ -118,9 +118,14 @@ public final class RetentionCommands {
     Map<?, ?> clock =
         (confirm ? gateway.post(path).with("Ringo-Command", "confirm") : gateway.get(path)).map();
     boolean isTrusted = Reply.is(clock, "trusted");
+    String delay =
+        clock.get("delay_seconds") instanceof Number seconds && seconds.longValue() > 0
+            ? ". Removal is up to %s s late after downtime; add --confirm if the time is right."
+                .formatted(seconds)
+            : "";
     json.report(
         isTrusted
-            ? "trusted: " + clock.get("time")
+            ? "trusted: " + clock.get("time") + delay
             : "not trusted: %s, expected %s. Correct the clocks, or add --confirm if they are right."
                 .formatted(clock.get("time"), clock.get("expected")),
         clock);
