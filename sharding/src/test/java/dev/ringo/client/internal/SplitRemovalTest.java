@@ -1,5 +1,12 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.format.TimeSpan;
+import dev.ringo.replica.ErasedKeys;
+import dev.ringo.replica.ErasureConflicts;
+import dev.ringo.replica.ReplicaReader;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.storage.log.Selection;
 import dev.ringo.catalog.CatalogEntry;
 import java.util.Optional;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
@@ -197,6 +204,7 @@ final class SplitRemovalTest {
     List<DomainName> held = List.of(SEALED, HELD_ALONE, CROSSED);
     held.forEach(domain -> awaitValues(domain, "common"));
     awaitValues(HELD, "common", "later");
+    anUnverifiedReplicaRefusesOnlyTheAffectedReads();
     for (int member = 1; member < cluster.size(); member++) {
       LocalReplicaInventory local = LocalReplicaInventory.get(cluster.system(member));
       for (byte[] key : List.of(KEY, OTHER_KEY)) {
@@ -242,6 +250,29 @@ final class SplitRemovalTest {
     assertThat(((ValuesResult.Found<Value>) first).values())
         .extracting(value -> text(node(), value))
         .containsExactly(expected);
+  }
+
+  private void anUnverifiedReplicaRefusesOnlyTheAffectedReads() {
+    Selection ofHeldKey = Selection.ofKey(KEY, TimeSpan.ALWAYS);
+    // Repeated, because the replica may be verified again at any time.
+    eventually()
+        .untilAsserted(
+            () -> {
+              ErasureConflicts.get(cluster.system(1)).verifyAgain(SEALED);
+              assertThat(readSealed(Selection.ofKey(OTHER_KEY, TimeSpan.ALWAYS))).isEqualTo(ReadStatus.OK);
+              assertThat(readSealed(ofHeldKey)).isEqualTo(ReadStatus.UNAVAILABLE);
+              assertThat(readSealed(Selection.ALL)).isEqualTo(ReadStatus.UNAVAILABLE);
+            });
+    eventually().until(() -> readSealed(ofHeldKey) == ReadStatus.OK);
+  }
+
+  private ReadStatus readSealed(Selection selection) {
+    ChunkId chunk = ChunkId.of(0, SEALED);
+    ReplicaReader.Read read = ReplicaReader.Read.first(chunk, selection, 1, 1024, 0, null);
+    return LocalReplicaInventory.get(cluster.system(1))
+        .replicaOf(chunk)
+        .map(it -> ReplicaReader.execute(it, read, ErasedKeys.get(cluster.system(1))).status())
+        .orElse(ReadStatus.NO_REPLICA);
   }
 
   private void aMemberWithoutReplicasUsesBothDomains() throws Exception {
