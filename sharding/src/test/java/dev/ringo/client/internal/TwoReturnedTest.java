@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.cluster.ClusterView;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -122,7 +123,18 @@ final class TwoReturnedTest {
 
   /** Waits until the only replica continues alone, and returns the position from which it does. */
   private LogPosition continueAlone(String key) throws Exception {
-    cluster.forgetMissing(1, 2);
+    // Gossip may already have told the node of one that was forgotten earlier.
+    ClusterView view = ClusterView.get(cluster.system(1));
+    Awaitility.await("the other nodes to be forgotten")
+        .atMost(AWAIT_TIMEOUT)
+        .untilAsserted(
+            () -> {
+              for (String node : view.missing()) {
+                await(cluster.client(1).forget(node, AWAIT_TIMEOUT));
+              }
+              assertThat(view.knownNodes()).containsExactly(view.self().orElseThrow().id());
+              assertThat(ClusterView.get(cluster.system(0)).known()).isEqualTo(view.known());
+            });
     merge(key);
     LogPosition forced =
         LocalReplicaInventory.get(cluster.system(1))
