@@ -155,9 +155,11 @@ public record KnownNodes(Map<Voter, KnownNode> byStore) {
    * Returns the absent stores among some that have not run since one of them was rolled back. They
    * alone may have writes that it acknowledged.
    */
-  public List<KnownNode> awaitedAfterRollback(Collection<Voter> stores, Predicate<Voter> isPresent) {
+  public List<KnownNode> awaitedAfterRollback(
+      Collection<Voter> stores, Predicate<Voter> isPresent) {
     List<KnownNode> members = in(State.MEMBER).filter(it -> stores.contains(it.store())).toList();
-    if (members.stream().noneMatch(it -> it.history().rolledBack() > 0 && isPresent.test(it.store()))) {
+    if (members.stream()
+        .noneMatch(it -> it.history().rolledBack() > 0 && isPresent.test(it.store()))) {
       return List.of();
     }
     return members.stream()

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+
 /**
  * The nodes' reasons why the previous release must not run, as one node knows them. A reason is a
  * lease, which runs out only while its node is reachable and does not renew it: an absent node may

@@ -66,7 +66,9 @@ public record ChunkInfo(
     return isTable() ? partitions : number + 1;
   }
 
-  /** Returns the number of the partition that has a key, given the key's CRC-32. For tables only. */
+  /**
+   * Returns the number of the partition that has a key, given the key's CRC-32. For tables only.
+   */
   public int partitionOf(int keyCrc) {
     return Integer.remainderUnsigned(keyCrc, partitions);
   }

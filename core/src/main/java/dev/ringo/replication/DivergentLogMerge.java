@@ -144,7 +144,7 @@ public final class DivergentLogMerge {
    */
   public boolean mayDrop(ReplicaId returned, Epoch promised, EpochRuns log, LogPosition forced) {
     return ownership.mayDrop(
-            returned, promised, log, forced, () -> !info.isTable() && resume(returned, log));
+        returned, promised, log, forced, () -> !info.isTable() && resume(returned, log));
   }
 
   /** Continues merging a replica. Returns whether all its entries are stored. */
@@ -233,8 +233,7 @@ public final class DivergentLogMerge {
     if (next > last) {
       outcomes.put(replica, new Outcome(last, storedUpTo, hasSkipped));
       replica = null;
-    } else if (!effects.fetch(
-        beginRequest(requestTimeout), replica, next, last)) {
+    } else if (!effects.fetch(beginRequest(requestTimeout), replica, next, last)) {
       pauseFor(0);
     }
   }

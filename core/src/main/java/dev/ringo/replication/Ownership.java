@@ -282,7 +282,9 @@ public class Ownership extends OwnershipState {
    */
   public Optional<Epoch> conflictWithReadersOf(EpochRuns other, LogPosition committed) {
     // A deposed owner must not take its successor's entries for a divergence.
-    if (phase != Phase.SERVING || committed.epoch().compareTo(epoch) > 0 || log().holds(committed)) {
+    if (phase != Phase.SERVING
+        || committed.epoch().compareTo(epoch) > 0
+        || log().holds(committed)) {
       return Optional.empty();
     }
     long common = log().commonWith(other);

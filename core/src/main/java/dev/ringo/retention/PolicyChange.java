@@ -1,7 +1,7 @@
 package dev.ringo.retention;
 
-import dev.ringo.replication.Epoch;
 import dev.ringo.membership.Voter;
+import dev.ringo.replication.Epoch;
 import dev.ringo.replication.LogPosition;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

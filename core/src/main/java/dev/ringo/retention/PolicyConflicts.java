@@ -1,12 +1,12 @@
 package dev.ringo.retention;
 
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 import dev.ringo.retention.RetentionPolicy.Register;
 import dev.ringo.ring.NodeId;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**

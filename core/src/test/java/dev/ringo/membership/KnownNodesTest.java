@@ -1,11 +1,11 @@
 package dev.ringo.membership;
 
-import java.util.function.Predicate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.membership.KnownNode.State;
 import dev.ringo.ring.NodeId;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 

@@ -1,10 +1,10 @@
 package dev.ringo.membership;
 
-import dev.ringo.ring.NodeId;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.membership.RollbackBlocks.Block;
+import dev.ringo.ring.NodeId;
+import org.junit.jupiter.api.Test;
 
 final class RollbackBlocksTest {
 

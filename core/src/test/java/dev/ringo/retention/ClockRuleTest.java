@@ -81,6 +81,7 @@ final class ClockRuleTest {
     assertThat(RULE.delayMillis(alone, DAY)).isEqualTo(DAY - 5 * MINUTE);
     assertThat(RULE.delayMillis(update(DAY, RESTARTED, alone), DAY)).isEqualTo(DAY - 5 * MINUTE);
     assertThat(RULE.delayMillis(update(DAY, alone, RUNNING.plus(DAY)), DAY)).isZero();
-    assertThat(RULE.delayMillis(update(DAY, RESTARTED, RESTARTED.plus(DAY - MINUTE)), DAY)).isZero();
+    assertThat(RULE.delayMillis(update(DAY, RESTARTED, RESTARTED.plus(DAY - MINUTE)), DAY))
+        .isZero();
   }
 }

@@ -1,7 +1,7 @@
 package dev.ringo.journal;
 
-import dev.ringo.format.ErasedEntry;
 import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.ErasedEntry;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.Disk;
 import java.io.IOException;

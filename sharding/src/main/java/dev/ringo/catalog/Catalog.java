@@ -1,11 +1,8 @@
 package dev.ringo.catalog;
 
-import dev.ringo.replication.Epoch;
-import java.util.concurrent.CompletableFuture;
-import akka.NotUsed;
-import akka.stream.javadsl.Source;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import akka.NotUsed;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
@@ -17,6 +14,7 @@ import akka.cluster.ddata.ReplicatedData;
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import akka.cluster.ddata.typed.javadsl.Replicator.WriteConsistency;
 import akka.cluster.ddata.typed.javadsl.Replicator.WriteMajority;
+import akka.stream.javadsl.Source;
 import com.typesafe.config.Config;
 import dev.ringo.cluster.ClockStatus;
 import dev.ringo.cluster.ClusterClock;
@@ -26,6 +24,7 @@ import dev.ringo.extension.OnePerSystem;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.membership.KnownNode;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.Epoch;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.PolicyConflicts;
@@ -40,6 +39,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -109,7 +109,8 @@ public final class Catalog extends CatalogView implements Extension {
    */
   private void followRevokedDeletions(ActorSystem<?> system) {
     Source.tick(POLICY_REFRESH_INTERVAL, POLICY_REFRESH_INTERVAL, NotUsed.getInstance())
-        .filter(tick -> nodes.known().in(KnownNode.State.MEMBER).anyMatch(it -> it.forgottenAt() > 0))
+        .filter(
+            tick -> nodes.known().in(KnownNode.State.MEMBER).anyMatch(it -> it.forgottenAt() > 0))
         .mapConcat(tick -> deletedNames())
         .mapAsync(1, this::resolveName)
         .run(system);

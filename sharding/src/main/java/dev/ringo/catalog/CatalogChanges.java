@@ -1,6 +1,5 @@
 package dev.ringo.catalog;
 
-import java.util.concurrent.atomic.AtomicReference;
 import static dev.ringo.catalog.Catalog.DECISION_TIMEOUT;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -120,7 +120,8 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
         .thenCompose(
             isSettled ->
                 CatalogHost.broadcastDeletion(nodes, internalName, catalog.policy(internalName))
-                    .thenApply(any -> isSettled ? outcomeOfDeletion(internalName) : Decision.UNKNOWN));
+                    .thenApply(
+                        any -> isSettled ? outcomeOfDeletion(internalName) : Decision.UNKNOWN));
   }
 
   private Decision outcomeOfDeletion(DomainName internalName) {
@@ -245,7 +246,8 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
         .refreshName(name, DECISION_TIMEOUT)
         .thenCompose(
             any ->
-                updateAndPin(name, before -> catalog.isDeleted(name) ? before : created(before, first)))
+                updateAndPin(
+                    name, before -> catalog.isDeleted(name) ? before : created(before, first)))
         .thenApply(isDone -> isDone ? Decision.DONE : Decision.UNKNOWN);
   }
 

@@ -1,10 +1,10 @@
 package dev.ringo.catalog;
 
-import java.util.Objects;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.util.Comparator;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.LongStream;
 

@@ -1,8 +1,8 @@
 package dev.ringo.catalog;
 
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.ring.BuiltInTables;
 import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.util.ArrayList;

@@ -201,7 +201,10 @@ public interface RingoClient {
    */
   CompletionStage<ScanResult> entries(DomainName domain, Scan scan, int max, GetOptions options);
 
-  /** Makes this node hand over its replicas, leave the cluster, and terminate its actor system. The node keeps running for as long as the hand-over takes. */
+  /**
+   * Makes this node hand over its replicas, leave the cluster, and terminate its actor system. The
+   * node keeps running for as long as the hand-over takes.
+   */
   void leave();
 
   /**

@@ -1,7 +1,7 @@
 package dev.ringo.cluster;
 
-import akka.actor.CoordinatedShutdown;
 import akka.Done;
+import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;

@@ -1,7 +1,7 @@
 package dev.ringo.cluster;
 
-import akka.actor.CoordinatedShutdown;
 import akka.actor.Address;
+import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
@@ -132,7 +132,8 @@ public final class ClusterView implements Extension {
     this.exits = ProcessExits.get(system);
     this.isInMemory =
         self().isPresent() && !system.settings().config().getBoolean("ringo.store.on-disk");
-    this.registry = new NodeRegistry(
+    this.registry =
+        new NodeRegistry(
             system,
             StoreMembers.voterOf(cluster.selfMember()).filter(store -> !isInMemory),
             () -> localActor(NAME).tell(Refresh.INSTANCE));

@@ -1,16 +1,16 @@
 package dev.ringo.cluster;
 
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import akka.cluster.ConfigValidation;
 import akka.cluster.Invalid;
 import akka.cluster.JoinConfigCompatChecker;
 import akka.cluster.Valid;
 import com.typesafe.config.Config;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
 

@@ -1,8 +1,5 @@
 package dev.ringo.cluster;
 
-import dev.ringo.membership.StoreHistory;
-import dev.ringo.membership.Voter;
-import java.util.Optional;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -12,6 +9,8 @@ import akka.cluster.UniqueAddress;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.KnownNodes;
+import dev.ringo.membership.StoreHistory;
+import dev.ringo.membership.Voter;
 import dev.ringo.rpc.ControlMessage;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -19,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,7 +74,12 @@ final class NodeRegistry {
     this.saved = known;
     this.storeOnDisk = storeOnDisk;
     this.run =
-        storeOnDisk.flatMap(known::find).map(KnownNode::history).orElse(StoreHistory.NONE).run().restart();
+        storeOnDisk
+            .flatMap(known::find)
+            .map(KnownNode::history)
+            .orElse(StoreHistory.NONE)
+            .run()
+            .restart();
     this.actor = PermanentActor.start(system, behavior(), NAME, DispatcherSelector.blocking());
   }
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+
 /**
  * A plausible time of the cluster's clocks, and how much of it removal may rely on.
  *

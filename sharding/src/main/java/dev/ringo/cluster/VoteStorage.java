@@ -1,6 +1,5 @@
 package dev.ringo.cluster;
 
-import dev.ringo.membership.StoreHistory;
 import akka.actor.ActorSystem;
 import akka.actor.Address;
 import akka.actor.setup.Setup;
@@ -11,6 +10,7 @@ import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.KnownNodes;
 import dev.ringo.membership.MembershipVote.State;
 import dev.ringo.membership.Roster;
+import dev.ringo.membership.StoreHistory;
 import dev.ringo.membership.Voter;
 import dev.ringo.ring.NodeId;
 import java.io.IOException;

@@ -1,7 +1,5 @@
 package dev.ringo.embedded;
 
-import dev.ringo.maintenance.salvage.TableSalvage;
-import dev.ringo.replica.RollbackGuard;
 import static dev.ringo.format.BlobRef.BLOCK_BYTES;
 
 import akka.actor.typed.ActorRef;
@@ -22,10 +20,12 @@ import dev.ringo.journal.ConfigSection;
 import dev.ringo.maintenance.erasure.Eraser;
 import dev.ringo.maintenance.proof.RootRecorder;
 import dev.ringo.maintenance.repair.RepairService;
+import dev.ringo.maintenance.salvage.TableSalvage;
 import dev.ringo.monitoring.HealthHost;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.ReplicaBounds;
 import dev.ringo.replica.ReplicaHost;
+import dev.ringo.replica.RollbackGuard;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

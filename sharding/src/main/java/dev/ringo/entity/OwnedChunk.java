@@ -1,8 +1,8 @@
 package dev.ringo.entity;
 
-import dev.ringo.cluster.ClusterView;
 import akka.actor.typed.javadsl.ActorContext;
 import dev.ringo.catalog.Catalog;
+import dev.ringo.cluster.ClusterView;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
 import dev.ringo.monitoring.LoadMeter;

@@ -1,9 +1,8 @@
 package dev.ringo.entity;
 
+import dev.ringo.entity.Acknowledgements.Condition;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
-import java.util.stream.IntStream;
-import dev.ringo.entity.Acknowledgements.Condition;
 import dev.ringo.replica.OwnerMessage.Request;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.ReplicaHost;
@@ -18,6 +17,7 @@ import dev.ringo.replication.Ownership;
 import dev.ringo.replication.ReplicaId;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.stream.IntStream;
 
 /**
  * The service of a table's partition. A read waits until the replicas have confirmed the ownership,

@@ -1,6 +1,5 @@
 package dev.ringo.entity;
 
-import dev.ringo.replica.LosingReplica;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
@@ -11,6 +10,7 @@ import dev.ringo.maintenance.retention.Expiry;
 import dev.ringo.membership.Voter;
 import dev.ringo.replica.BackgroundTask;
 import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.LosingReplica;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;

@@ -1,6 +1,5 @@
 package dev.ringo.entity;
 
-import dev.ringo.replica.RollbackGuard;
 import akka.actor.typed.ActorRef;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
@@ -9,6 +8,7 @@ import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
 import dev.ringo.entity.PrepareChunk.CreatePrepared;
 import dev.ringo.entity.PrepareChunk.PrepareReply;
+import dev.ringo.replica.RollbackGuard;
 import dev.ringo.replication.Appender;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;

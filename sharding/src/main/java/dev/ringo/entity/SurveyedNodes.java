@@ -1,7 +1,5 @@
 package dev.ringo.entity;
 
-import dev.ringo.replication.ReplicaSet;
-import java.util.stream.Stream;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import dev.ringo.cluster.ClusterView;
@@ -13,12 +11,14 @@ import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.PreparedCreation;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ReplicaSet;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 
 /** The members of the cluster, which the takeover of a chunk asks for their replicas. */
 final class SurveyedNodes implements PreparedCreation.Nodes {

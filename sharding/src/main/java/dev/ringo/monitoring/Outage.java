@@ -38,7 +38,8 @@ public record Outage(
     List<String> ahead,
     List<String> rolledBack) {
 
-  public static final Outage NONE = new Outage(List.of(), List.of(), List.of(), false, 0, List.of(), List.of());
+  public static final Outage NONE =
+      new Outage(List.of(), List.of(), List.of(), false, 0, List.of(), List.of());
 
   private static final int MAX_TABLES = 100;
 

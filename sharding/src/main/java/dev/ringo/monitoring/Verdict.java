@@ -16,7 +16,7 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
   }
 
   static Verdict on(ClusterHealth health) {
-    Verdict verdict = 
+    Verdict verdict =
         worst(health).withCertificate(health.certificate()).withRollbacks(health.outage());
     if (health.missingNodes().isEmpty()) {
       return verdict;

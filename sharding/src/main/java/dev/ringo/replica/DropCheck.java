@@ -1,18 +1,18 @@
 package dev.ringo.replica;
 
-import dev.ringo.format.Frame;
-import dev.ringo.ring.DomainName;
-import java.util.Collection;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryScan;
+import dev.ringo.format.Frame;
 import dev.ringo.replica.ReplicaHost.DropReplica.Remaining;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Verifies, before a replica is dropped, that each of its entries and blobs is intact in a
  * remaining replica. Reading a damaged one makes its node repair it, if necessary from this
- * replica, so a later check passes. Likewise, locked or held values that were erased in the
- * others must be restored there first. Checks run one at a time, in the background. Thread-safe.
+ * replica, so a later check passes. Likewise, locked or held values that were erased in the others
+ * must be restored there first. Checks run one at a time, in the background. Thread-safe.
  */
 final class DropCheck {
 

@@ -1,10 +1,5 @@
 package dev.ringo.replica;
 
-import dev.ringo.membership.Voter;
-import dev.ringo.ring.BuiltInTables;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.List;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -21,15 +16,20 @@ import dev.ringo.extension.OnePerSystem;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.Erasure;
+import dev.ringo.membership.Voter;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.ControlMessage;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -248,7 +248,8 @@ public final class ErasureConflicts implements Extension {
     if (!isContested(domain)) {
       return false;
     }
-    Collection<PublishedReplica> replicas = LocalReplicaInventory.get(system).ofDomain(domain).values();
+    Collection<PublishedReplica> replicas =
+        LocalReplicaInventory.get(system).ofDomain(domain).values();
     return replicas.stream().limit(1).anyMatch(first -> maySuspend(first.info(), key))
         && !replicas.stream().filter(PublishedReplica::isClosed).allMatch(verified(domain)::covers);
   }

@@ -2,6 +2,7 @@ package dev.ringo.replica;
 
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.ReplicaId;
+
 /**
  * A replica of a table that was created twice, whose log is not the one that is served.
  *

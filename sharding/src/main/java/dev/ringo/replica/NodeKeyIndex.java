@@ -1,8 +1,8 @@
 package dev.ringo.replica;
 
-import dev.ringo.ring.ChunkId;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.journal.FileJournal;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.lsm.DiskStorage;
 import dev.ringo.storage.lsm.IndexStorage;

@@ -1,6 +1,7 @@
 package dev.ringo.replica;
 
 import dev.ringo.format.file.CheckedFile;
+import dev.ringo.membership.RollbackBlocks.Block;
 import dev.ringo.ring.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,7 +11,6 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import dev.ringo.membership.RollbackBlocks.Block;
 
 /** Keeps the state of a {@link RollbackGuard} in a node's directory. Blocks; not thread-safe. */
 final class RollbackFiles {

@@ -1,17 +1,23 @@
 package dev.ringo.replica;
 
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.actor.typed.javadsl.Behaviors;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Feature;
+import dev.ringo.cluster.JoinCompatibilityCheck;
 import dev.ringo.cluster.Membership;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.journal.FileJournal;
+import dev.ringo.membership.RollbackBlocks;
+import dev.ringo.membership.RollbackBlocks.Block;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
@@ -25,14 +31,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
-import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Extension;
-import dev.ringo.cluster.JoinCompatibilityCheck;
-import dev.ringo.membership.RollbackBlocks;
-import dev.ringo.membership.RollbackBlocks.Block;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Keeps the previous release from opening this node's directory or joining through this node, while
@@ -196,7 +196,8 @@ public final class RollbackGuard implements Extension {
     if (hasMajority) {
       majorityNanos = now;
     }
-    boolean isLasting = state.isDirectoryBlocked() || now - majorityNanos > MINORITY_GRACE.toNanos();
+    boolean isLasting =
+        state.isDirectoryBlocked() || now - majorityNanos > MINORITY_GRACE.toNanos();
     enforce(!blocks.all().isEmpty() || (!hasMajority && isLasting));
     if (own.isPresent() || !ofAbsent.isEmpty()) {
       announce(Stream.concat(own.stream(), ofAbsent.stream()).toList(), members)

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+
 /**
  * How far this node's replicas of one domain are known to have no placeholder that another node
  * could replace with its entry. Thread-safe.

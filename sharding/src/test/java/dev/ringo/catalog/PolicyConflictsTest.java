@@ -124,7 +124,8 @@ final class PolicyConflictsTest {
 
   @Test
   void aProposalLeavesEarlierPinsInEffect() {
-    RetentionPolicy proposed = on(LEFT, NONE, HOLD).conflicts().propose(it -> on(RIGHT, it, lock(9)));
+    RetentionPolicy proposed =
+        on(LEFT, NONE, HOLD).conflicts().propose(it -> on(RIGHT, it, lock(9)));
 
     assertThat(proposed.conflicts().isPinned()).isTrue();
   }

@@ -1,6 +1,5 @@
 package dev.ringo.testkit;
 
-import java.net.HttpURLConnection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.node.Main;
@@ -9,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.net.HttpURLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

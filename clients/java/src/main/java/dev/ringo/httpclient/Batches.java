@@ -135,7 +135,9 @@ final class Batches {
     return request
         .withHeader("Content-Type", type)
         .withHeader("Idempotency-Key", batchKey)
-        .withHeader(GatewayRequest.UNUSED_KEY, String.valueOf(areKeysUnused || batch.get(0).ownKey().isEmpty()))
+        .withHeader(
+            GatewayRequest.UNUSED_KEY,
+            String.valueOf(areKeysUnused || batch.get(0).ownKey().isEmpty()))
         .withBody(RequestBody.of(body.toByteArray()));
   }
 

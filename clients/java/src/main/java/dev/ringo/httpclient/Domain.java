@@ -52,7 +52,14 @@ public final class Domain<K, V> {
   public record Item<K, V>(K key, V value) {}
 
   Domain(Gateways gateways, Settings settings, byte[] name, Codec<K> keys, Codec<V> values) {
-    this(gateways, settings, "/mon/data/" + GatewayRequest.segment(name), keys, values, Map.of(), false);
+    this(
+        gateways,
+        settings,
+        "/mon/data/" + GatewayRequest.segment(name),
+        keys,
+        values,
+        Map.of(),
+        false);
   }
 
   private Domain(
@@ -217,7 +224,8 @@ public final class Domain<K, V> {
     GatewayRequest request =
         GatewayRequest.of("POST", pathOf(key))
             .withHeader("Idempotency-Key", idempotencyKey)
-            .withHeader(GatewayRequest.UNUSED_KEY, String.valueOf(areKeysUnused || givenKey.isEmpty()))
+            .withHeader(
+                GatewayRequest.UNUSED_KEY, String.valueOf(areKeysUnused || givenKey.isEmpty()))
             .withBody(body);
     Duration more = uploadTime(body.length());
     try {
@@ -250,7 +258,8 @@ public final class Domain<K, V> {
           "%d items need as many idempotency keys, not %d"
               .formatted(items.size(), idempotencyKeys.size()));
     }
-    Batches batches = new Batches(gateways, path, settings.writeTimeout()).withUnusedKeys(areKeysUnused);
+    Batches batches =
+        new Batches(gateways, path, settings.writeTimeout()).withUnusedKeys(areKeysUnused);
     for (int i = 0; i < items.size(); i++) {
       Item<K, V> item = items.get(i);
       batches.add(keys.encode(item.key()), values.encode(item.value()), idempotencyKeys.get(i));

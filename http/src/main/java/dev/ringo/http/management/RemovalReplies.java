@@ -1,9 +1,9 @@
 package dev.ringo.http.management;
 
-import dev.ringo.cluster.ClockStatus;
 import akka.http.javadsl.model.HttpResponse;
 import dev.ringo.client.RemovalStatus;
 import dev.ringo.client.RingoClient;
+import dev.ringo.cluster.ClockStatus;
 import dev.ringo.http.exchange.Caller;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.Replies;

@@ -1,6 +1,5 @@
 package dev.ringo.http.gateway;
 
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.ChunkStatus;
@@ -22,6 +21,7 @@ import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
 import java.math.BigInteger;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -208,7 +208,9 @@ final class MonitoringTest {
 
     assertThat(gateway.get("/mon/data").text()).contains(alias, "\"domains\":3");
     assertThat(gateway.get("/mon/data?name=x~1").text()).contains(alias, "\"domains\":1");
-    assertThat(gateway.get("/mon/data?name=x").text()).contains("\"domains\":1").doesNotContain(alias);
+    assertThat(gateway.get("/mon/data?name=x").text())
+        .contains("\"domains\":1")
+        .doesNotContain(alias);
   }
 
   @Test

@@ -91,7 +91,8 @@ final class RemovalSafetyTest {
     missing = 0;
     unavailable = 3;
     assertThat(down()).contains("a majority of their replicas are lost: 3");
-    outage = new Outage(List.of(Route.TOKEN_TABLE), List.of(), List.of(), true, 0, List.of(), List.of());
+    outage =
+        new Outage(List.of(Route.TOKEN_TABLE), List.of(), List.of(), true, 0, List.of(), List.of());
     assertThat(down())
         .contains("last writes: ringo.tokens", "revoked token", "only on the missing nodes");
   }

@@ -1,6 +1,5 @@
 package dev.ringo.storage.log;
 
-import java.util.Optional;
 import dev.ringo.format.CodecTag;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
@@ -10,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Selects the entries that a read returns.

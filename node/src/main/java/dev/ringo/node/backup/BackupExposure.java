@@ -1,8 +1,8 @@
 package dev.ringo.node.backup;
 
-import java.io.IOException;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,8 +1,5 @@
 package dev.ringo.node.backup;
 
-import java.util.HashMap;
-import java.util.UUID;
-import java.util.stream.Stream;
 import dev.ringo.format.Digests;
 import dev.ringo.format.backup.Encryption;
 import dev.ringo.node.cli.CommandFailure;
@@ -18,6 +15,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +23,8 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * A snapshot of the table {@code ringo.backups}, and its updates. The cluster has no access to its

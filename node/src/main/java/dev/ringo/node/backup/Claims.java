@@ -2,6 +2,8 @@ package dev.ringo.node.backup;
 
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
+import dev.ringo.node.cli.remote.GatewayClient;
+import dev.ringo.node.cli.remote.Reply;
 import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,14 +21,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import dev.ringo.node.cli.remote.GatewayClient;
-import dev.ringo.node.cli.remote.Reply;
 
 /**
- * The claims that a cluster, or a clone of it, has left in a target. A clone from disk snapshots has
- * all ids of its original. So each backup records a new random token, first in the cluster and then
- * in the target, together with the addresses of the nodes. A cluster that does not know the token,
- * or has none of the addresses, is not the one that wrote the backups.
+ * The claims that a cluster, or a clone of it, has left in a target. A clone from disk snapshots
+ * has all ids of its original. So each backup records a new random token, first in the cluster and
+ * then in the target, together with the addresses of the nodes. A cluster that does not know the
+ * token, or has none of the addresses, is not the one that wrote the backups.
  */
 final class Claims {
 
@@ -116,7 +116,8 @@ final class Claims {
       }
       try (InputStream file = files.store().open(name)) {
         Claim claim = Claim.of(Reply.map(new String(file.readAllBytes(), StandardCharsets.UTF_8)));
-        if (claim.cluster().equals(cluster) || !Collections.disjoint(claim.creations(), creations)) {
+        if (claim.cluster().equals(cluster)
+            || !Collections.disjoint(claim.creations(), creations)) {
           byFile.put(name, claim);
         }
       }

@@ -1,9 +1,9 @@
 package dev.ringo.node.backup;
 
-import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.format.backup.ErasureLedger;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.bulk.Entry;
+import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;

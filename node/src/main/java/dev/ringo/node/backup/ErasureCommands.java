@@ -1,7 +1,5 @@
 package dev.ringo.node.backup;
 
-import java.util.Set;
-import java.util.stream.Stream;
 import dev.ringo.format.backup.ErasureLedger;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.JsonOption;
@@ -15,6 +13,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -84,10 +84,7 @@ public final class ErasureCommands {
 
   /** Returns whether the ledger was written, and prints the reason if not. */
   private static boolean write(
-      ErasureLedger ledger,
-      KnownTarget target,
-      ClusterErasures erasures,
-      GatewayClient gateway) {
+      ErasureLedger ledger, KnownTarget target, ClusterErasures erasures, GatewayClient gateway) {
     try (Archive archive = new Archive(target.location().open(), Optional.empty())) {
       if (!archive.hasId(target.id())) {
         throw CommandFailure.failed("the backups are not there");

@@ -1,7 +1,5 @@
 package dev.ringo.node.backup;
 
-import java.util.HashSet;
-import java.util.stream.Stream;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.cli.CommandFailure;
@@ -15,11 +13,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The domains and tables of a cluster, and what it has deliberately removed. */
 final class Listing {

@@ -1,10 +1,10 @@
 package dev.ringo.node.backup;
 
-import dev.ringo.node.cli.remote.Retries;
-import dev.ringo.ring.BuiltInTables;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.node.cli.remote.Reply;
+import dev.ringo.node.cli.remote.Retries;
+import dev.ringo.ring.BuiltInTables;
 
 /**
  * The targets that the {@link BackupRegistry} could not record. Each is marked by an empty domain,

@@ -1,11 +1,11 @@
 package dev.ringo.node.bulk;
 
-import dev.ringo.httpclient.GatewayRequest;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.jr.ob.JSON;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.httpclient.GatewayRequest;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;

@@ -1,7 +1,5 @@
 package dev.ringo.node.bulk;
 
-import java.nio.file.Path;
-import java.util.Optional;
 import dev.ringo.format.Digests;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.httpclient.ValueListDecoder;
@@ -15,11 +13,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * Looks up items that an earlier run of an import may have stored, when idempotency keys cannot

@@ -1,7 +1,5 @@
 package dev.ringo.node.backup;
 
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import com.sun.net.httpserver.HttpExchange;
 import dev.ringo.node.FakeGateway;
 import dev.ringo.node.cli.Json;
@@ -12,6 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** The replies that every backup needs from a {@link FakeGateway}. */
 final class FakeCluster {

@@ -61,7 +61,8 @@ sealed interface ChunkRead {
       if (following instanceof Values more) {
         List<Value> all = new ArrayList<>(values);
         all.addAll(more.values);
-        return new Values(all, more.next, more.upTo, more.chunks, mayBeIncomplete || more.mayBeIncomplete);
+        return new Values(
+            all, more.next, more.upTo, more.chunks, mayBeIncomplete || more.mayBeIncomplete);
       }
       return following;
     }

@@ -1,9 +1,8 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.catalog.CatalogEntry;
-import dev.ringo.ring.BuiltInTables;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
+import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.client.EraseResult;
 import dev.ringo.client.EraseResult.Erased;
 import dev.ringo.client.EraseResult.NotErased;
@@ -28,6 +27,7 @@ import dev.ringo.maintenance.erasure.ErasedKey;
 import dev.ringo.maintenance.erasure.Eraser;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
+import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;

@@ -43,7 +43,8 @@ record LostEntries(StatusClient client, KnownChunks chunks) {
             (damaged, health) ->
                 damaged.isEmpty() || damaged.contains(false) || !health.missingNodes().isEmpty()
                     ? Optional.empty()
-                    : Optional.of(generations.toCursor(new ScanCursor(position.chunk(), index + 1))));
+                    : Optional.of(
+                        generations.toCursor(new ScanCursor(position.chunk(), index + 1))));
   }
 
   private static List<ReplicaId> newestReplicaSet(ChunkReplicas found) {

@@ -8,9 +8,7 @@ import dev.ringo.storage.log.LocalLog;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/**
- * The chunks of a table's partitions, in order.
- */
+/** The chunks of a table's partitions, in order. */
 record Partitions(ChunkInfo first, TableVersions versions, List<ChunkId> chunks) {
 
   /** Returns the table's internal name. */

@@ -1,14 +1,14 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.format.Frame;
-import java.util.ArrayList;
-import java.util.List;
 import dev.ringo.client.PutResult;
 import dev.ringo.client.PutSequence;
 import dev.ringo.client.ReadException;
 import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -57,7 +57,8 @@ final class RestoreBatcher extends PutBatcher {
         && (first.isUncertain() || (isChecked && used.covers(newest, first.second())))) {
       return true;
     }
-    check = guard.check(domain, newest, first.second(), List.copyOf(rejected)).toCompletableFuture();
+    check =
+        guard.check(domain, newest, first.second(), List.copyOf(rejected)).toCompletableFuture();
     rejected.clear();
     check.minimalCompletionStage().whenComplete((ids, failure) -> messenger().wake());
     return false;

@@ -1,20 +1,16 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.client.FetchResult;
-import dev.ringo.format.Frame;
-import dev.ringo.maintenance.erasure.Eraser;
-import akka.Done;
-import akka.stream.javadsl.Source;
-import dev.ringo.format.file.Erasure;
-import dev.ringo.maintenance.erasure.ErasedKey;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import akka.Done;
 import akka.actor.typed.ActorSystem;
+import akka.stream.javadsl.Source;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure;
+import dev.ringo.client.FetchResult;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.Scan;
@@ -26,7 +22,11 @@ import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Feature;
 import dev.ringo.format.Arrival;
 import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
 import dev.ringo.format.TimeSpan;
+import dev.ringo.format.file.Erasure;
+import dev.ringo.maintenance.erasure.ErasedKey;
+import dev.ringo.maintenance.erasure.Eraser;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.time.Instant;

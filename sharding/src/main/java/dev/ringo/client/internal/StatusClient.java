@@ -1,6 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.replica.RollbackGuard;
 import static java.util.function.Function.identity;
 import static java.util.stream.Collectors.toMap;
 
@@ -36,6 +35,7 @@ import dev.ringo.monitoring.NodeHealth;
 import dev.ringo.replica.ErasureConflicts;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.ReplicaHost.ReplicaList;
+import dev.ringo.replica.RollbackGuard;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.ChunkSpan;
@@ -148,7 +148,8 @@ abstract class StatusClient extends AbstractRingoClient {
         ClusterClock.get(system).status(),
         Stream.of(
                 catalog.conflictDomains().stream().map(RemovalStatus.Conflict::salvagedTable),
-                catalog.displaced().stream().map(name -> RemovalStatus.Conflict.displaced(name, catalog.aliasOf(name))),
+                catalog.displaced().stream()
+                    .map(name -> RemovalStatus.Conflict.displaced(name, catalog.aliasOf(name))),
                 ErasureConflicts.get(system)
                     .suspended()
                     .map(erasure -> erasure.domain())

@@ -1,7 +1,5 @@
 package dev.ringo.client.internal;
 
-import java.util.stream.Stream;
-import java.util.concurrent.CompletableFuture;
 import dev.ringo.client.Failure;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Feature;
@@ -16,7 +14,9 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * Finds the nodes that may hold more values of a domain: unresponsive nodes, nodes that have

@@ -1,5 +1,7 @@
 package dev.ringo.maintenance.erasure;
 
+import static dev.ringo.maintenance.erasure.ReplicaActors.await;
+
 import akka.actor.typed.ActorSystem;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.format.BlobRef;
@@ -27,7 +29,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import static dev.ringo.maintenance.erasure.ReplicaActors.await;
 
 /**
  * Overwrites placeholders in one replica with their entries. The indexes that lack these entries
@@ -68,7 +69,8 @@ final class EntryRestoration implements AutoCloseable {
     if (local.areInMemory()) {
       begin();
       NodeMemory.get(system)
-          .replaceBatches(persistenceId, all -> all.stream().map(it -> restored(it, entries)).toList());
+          .replaceBatches(
+              persistenceId, all -> all.stream().map(it -> restored(it, entries)).toList());
       return;
     }
     List<Patch> patches = new ArrayList<>();
@@ -87,7 +89,8 @@ final class EntryRestoration implements AutoCloseable {
     EntryScan scan = new EntryScan(batch.bytes(), 0);
     for (long index = batch.first(); batch.kind() == Batch.Kind.DATA && scan.next(); index++) {
       byte[] entry = entries.get(index);
-      if (entry != null && ErasedEntry.standsFor(Arrays.copyOfRange(bytes, scan.start(), scan.end()), entry)) {
+      if (entry != null
+          && ErasedEntry.standsFor(Arrays.copyOfRange(bytes, scan.start(), scan.end()), entry)) {
         bytes = bytes == batch.bytes() ? bytes.clone() : bytes;
         System.arraycopy(entry, 0, bytes, scan.start(), entry.length);
       }
@@ -108,7 +111,8 @@ final class EntryRestoration implements AutoCloseable {
             .await(
                 replica.replica().node(),
                 BlobHost.NAME,
-                replyTo -> new BlobHost.Pull(chunk, List.of(), blob.get(), List.of(), false, replyTo),
+                replyTo ->
+                    new BlobHost.Pull(chunk, List.of(), blob.get(), List.of(), false, replyTo),
                 BLOB_TIMEOUT);
     if (pulled.filter(it -> it.outcome() == BlobHost.Outcome.COMPLETE).isEmpty()) {
       throw new IOException("cannot copy " + blob.get().name() + " from another node");
@@ -121,7 +125,10 @@ final class EntryRestoration implements AutoCloseable {
       return;
     }
     hasBegun = true;
-    LOG.warn("Restoring locked or held values in chunk {} of {}", replica.info().number(), replica.info().domain());
+    LOG.warn(
+        "Restoring locked or held values in chunk {} of {}",
+        replica.info().number(),
+        replica.info().domain());
     await(local.keyIndex().exclude(chunk));
     if (!local.areInMemory()) {
       // Its replay would write the placeholders again.

@@ -6,12 +6,14 @@ import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.ErasedEntry;
+import dev.ringo.format.file.Erasure;
 import dev.ringo.replica.ErasedKeys;
 import dev.ringo.replica.ErasureConflicts;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.ReplicaReader;
+import dev.ringo.replica.VerifiedPrefixes;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ReplicaId;
@@ -34,8 +36,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import dev.ringo.format.file.Erasure;
-import dev.ringo.replica.VerifiedPrefixes;
 
 /**
  * Undoes {@link ErasureConflicts suspended erasures} in this node's replicas. Each placeholder is
@@ -77,7 +77,10 @@ final class PlaceholderRepair {
   boolean step() {
     if (round.isEmpty() && System.nanoTime() - nextRoundNanos >= 0) {
       conflicts.suspended().map(Erasure::domain).distinct().forEach(this::enqueue);
-      backoff = hasRoundFailed ? Collections.min(List.of(backoff.multipliedBy(2), MAX_BACKOFF)) : MIN_BACKOFF;
+      backoff =
+          hasRoundFailed
+              ? Collections.min(List.of(backoff.multipliedBy(2), MAX_BACKOFF))
+              : MIN_BACKOFF;
       hasRoundFailed = false;
     }
     if (!round.isEmpty()) {
@@ -102,7 +105,8 @@ final class PlaceholderRepair {
         return true;
       }
     } catch (IOException | RuntimeException e) {
-      LOG.warn("Cannot restore the protected values of {} yet: {}", replica.info().id(), e.toString());
+      LOG.warn(
+          "Cannot restore the protected values of {} yet: {}", replica.info().id(), e.toString());
     }
     return false;
   }
@@ -134,7 +138,8 @@ final class PlaceholderRepair {
     Sources(PublishedReplica own) {
       chunk = own.info();
       Membership members = view.membership();
-      haveAllAnswered = view.missing().isEmpty() && members.reachable().containsAll(members.addresses().keySet());
+      haveAllAnswered =
+          view.missing().isEmpty() && members.reachable().containsAll(members.addresses().keySet());
       for (NodeId node : members.reachable()) {
         if (!node.equals(own.replica().node())) {
           Optional<Survey.Answer> answer = find(node).map(ReplicaHost.FindReplicaReply::answer);
@@ -176,17 +181,20 @@ final class PlaceholderRepair {
       if (page.isEmpty()) {
         replicas.remove(source);
         // Its log ends here, unless the entry is damaged.
-        haveAllAnswered &= reply.flatMap(any -> find(source.node())).filter(it -> it.damaged() == 0).isPresent();
+        haveAllAnswered &=
+            reply.flatMap(any -> find(source.node())).filter(it -> it.damaged() == 0).isPresent();
       }
       return page;
     }
   }
 
-  private static void match(Batch batch, Map<Long, byte[]> placeholders, Map<Long, byte[]> entries) {
+  private static void match(
+      Batch batch, Map<Long, byte[]> placeholders, Map<Long, byte[]> entries) {
     EntryScan scan = new EntryScan(batch.bytes(), 0);
     for (long index = batch.first(); batch.kind() == Batch.Kind.DATA && scan.next(); index++) {
       byte[] entry = Arrays.copyOfRange(batch.bytes(), scan.start(), scan.end());
-      if (placeholders.containsKey(index) && ErasedEntry.standsFor(placeholders.get(index), entry)) {
+      if (placeholders.containsKey(index)
+          && ErasedEntry.standsFor(placeholders.get(index), entry)) {
         placeholders.remove(index);
         entries.put(index, entry);
       }

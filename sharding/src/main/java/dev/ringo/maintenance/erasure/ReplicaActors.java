@@ -13,7 +13,10 @@ import dev.ringo.ring.ChunkId;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-/** Coordinates a node's replicas with a thread that overwrites their entries. Blocks that thread. */
+
+/**
+ * Coordinates a node's replicas with a thread that overwrites their entries. Blocks that thread.
+ */
 record ReplicaActors(ActorSystem<?> system, ActorRef<ReplicaHost.Command> host) {
 
   /** Time after which a replica is asked again, as it may have stopped without replying. */

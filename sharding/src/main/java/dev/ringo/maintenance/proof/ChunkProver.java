@@ -152,7 +152,8 @@ final class ChunkProver {
     PublishedReplica replica = found.get();
     long entries = provableEntries(replica);
     try {
-      if (request.key().length > 0 && erased.awaitsRestoration(replica, Optional.of(request.key()))) {
+      if (request.key().length > 0
+          && erased.awaitsRestoration(replica, Optional.of(request.key()))) {
         request.replyTo().tell(Proven.NONE);
         return Behaviors.same();
       }

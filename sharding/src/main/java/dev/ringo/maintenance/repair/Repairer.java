@@ -1,6 +1,5 @@
 package dev.ringo.maintenance.repair;
 
-import dev.ringo.replica.ErasureConflicts;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.cluster.ClusterView;
@@ -11,6 +10,7 @@ import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.FileSnapshots;
 import dev.ringo.journal.Patch;
 import dev.ringo.replica.ErasedKeys;
+import dev.ringo.replica.ErasureConflicts;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.Replica;

@@ -1,12 +1,11 @@
 package dev.ringo.maintenance.retention;
 
-import dev.ringo.cluster.TrustedTime;
-import java.util.function.Function;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.TrustedTime;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.monitoring.DomainSize;
@@ -37,6 +36,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

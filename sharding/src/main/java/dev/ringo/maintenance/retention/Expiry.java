@@ -1,12 +1,12 @@
 package dev.ringo.maintenance.retention;
 
-import dev.ringo.cluster.TrustedTime;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.TrustedTime;
 import dev.ringo.replica.BackgroundTask;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;

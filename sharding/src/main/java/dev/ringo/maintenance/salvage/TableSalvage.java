@@ -1,12 +1,17 @@
 package dev.ringo.maintenance.salvage;
 
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.client.CreateOptions;
+import dev.ringo.client.CreateResult;
 import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult;
 import dev.ringo.client.RingoClient;
 import dev.ringo.format.Frame;
 import dev.ringo.replica.BackgroundTask;
 import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.LosingReplica;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replication.LogPosition;
@@ -24,11 +29,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import dev.ringo.replica.LosingReplica;
-import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
-import dev.ringo.client.CreateResult;
-import dev.ringo.client.PutResult;
 
 /**
  * Retires this node's losing replicas of a table that both sides of a split cluster created. Their

@@ -1,12 +1,11 @@
 package dev.ringo.client.internal;
 
-import akka.actor.BootstrapSetup;
-import akka.actor.setup.ActorSystemSetup;
-import dev.ringo.replica.memory.NodeMemory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.Address;
+import akka.actor.BootstrapSetup;
 import akka.actor.InternalActorRef;
+import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.MemberStatus;
@@ -27,6 +26,7 @@ import dev.ringo.cluster.Membership;
 import dev.ringo.embedded.RingoStore;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
+import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -113,8 +113,7 @@ public final class LocalCluster implements AutoCloseable {
     Config own =
         ConfigFactory.parseMap(Map.of("akka.cluster.roles", List.copyOf(roles)))
             .withFallback(ConfigFactory.parseMap(settings));
-    ActorSystemSetup setup =
-        ActorSystemSetup.create(BootstrapSetup.create(config(own)), memory);
+    ActorSystemSetup setup = ActorSystemSetup.create(BootstrapSetup.create(config(own)), memory);
     return joinAndStart(ActorSystem.create(Behaviors.empty(), "ringo", setup));
   }
 

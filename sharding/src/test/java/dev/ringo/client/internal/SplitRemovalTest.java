@@ -1,20 +1,12 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.format.TimeSpan;
-import dev.ringo.replica.ErasedKeys;
-import dev.ringo.replica.ErasureConflicts;
-import dev.ringo.replica.ReplicaReader;
-import dev.ringo.replica.ReplicaReader.ReadStatus;
-import dev.ringo.ring.ChunkId;
-import dev.ringo.storage.log.Selection;
-import dev.ringo.catalog.CatalogEntry;
-import java.util.Optional;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.catalog.Catalog;
+import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult;
 import dev.ringo.client.DeleteResult;
@@ -28,12 +20,19 @@ import dev.ringo.client.RingoClient;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValueResult;
 import dev.ringo.client.ValuesResult;
+import dev.ringo.format.TimeSpan;
 import dev.ringo.monitoring.ClusterHealth;
+import dev.ringo.replica.ErasedKeys;
+import dev.ringo.replica.ErasureConflicts;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
+import dev.ringo.replica.ReplicaReader;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.retention.PolicyChange;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
+import dev.ringo.storage.log.Selection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,6 +40,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -96,9 +96,7 @@ final class SplitRemovalTest {
   }
 
   private void put(DomainName domain, byte[] key, String value) throws Exception {
-    assertThat(
-            await(
-                node().put(domain, key, bytes(value), PutOptions.within(AWAIT_TIMEOUT))))
+    assertThat(await(node().put(domain, key, bytes(value), PutOptions.within(AWAIT_TIMEOUT))))
         .isInstanceOf(PutResult.Stored.class);
   }
 
@@ -129,17 +127,16 @@ final class SplitRemovalTest {
   }
 
   private static void awaitValues(RingoClient client, DomainName domain, String... expected) {
-      eventually()
-          .alias(domain.toString())
-          .untilAsserted(
-              () -> {
-                var result =
-                    await(client.get(domain, KEY, GetOptions.within(Duration.ofSeconds(3))));
-                assertThat(result).isInstanceOf(ValuesResult.Found.class);
-                assertThat(((ValuesResult.Found<Value>) result).values())
-                    .extracting(value -> text(client, value))
-                    .containsExactly(expected);
-              });
+    eventually()
+        .alias(domain.toString())
+        .untilAsserted(
+            () -> {
+              var result = await(client.get(domain, KEY, GetOptions.within(Duration.ofSeconds(3))));
+              assertThat(result).isInstanceOf(ValuesResult.Found.class);
+              assertThat(((ValuesResult.Found<Value>) result).values())
+                  .extracting(value -> text(client, value))
+                  .containsExactly(expected);
+            });
   }
 
   private static String text(RingoClient client, Value value) throws Exception {
@@ -181,7 +178,8 @@ final class SplitRemovalTest {
     change(SEALED, HOLD);
     erase(HELD_ALONE);
     change(CROSSED, HOLD);
-    assertThat(await(node().erase(CROSSED, OTHER_KEY, AWAIT_TIMEOUT))).isInstanceOf(EraseResult.Erased.class);
+    assertThat(await(node().erase(CROSSED, OTHER_KEY, AWAIT_TIMEOUT)))
+        .isInstanceOf(EraseResult.Erased.class);
     create(TWICE, "majority");
     create(MERGED, "majority");
     cluster.crash(1, 1);
@@ -232,14 +230,17 @@ final class SplitRemovalTest {
     eventually().until(() -> node().removalStatus().conflicts().isEmpty());
     eventually()
         .untilAsserted(
-            () -> assertThat(node().removalStatus().rollbackBlock()).contains("a deletion was revoked"));
+            () ->
+                assertThat(node().removalStatus().rollbackBlock())
+                    .contains("a deletion was revoked"));
   }
 
   /** Once all nodes know of the hold, the first get that succeeds has all values in order. */
   private void assertNoReadMisses(DomainName domain, byte[] key, String... expected) {
     for (int member = 1; member < cluster.size(); member++) {
       Catalog catalog = Catalog.get(cluster.system(member));
-      eventually().until(() -> await(catalog.refreshPolicy(domain)) && catalog.policy(domain).holds(key));
+      eventually()
+          .until(() -> await(catalog.refreshPolicy(domain)) && catalog.policy(domain).holds(key));
     }
     ValuesResult<Value> first =
         eventually()
@@ -259,7 +260,8 @@ final class SplitRemovalTest {
         .untilAsserted(
             () -> {
               ErasureConflicts.get(cluster.system(1)).verifyAgain(SEALED);
-              assertThat(readSealed(Selection.ofKey(OTHER_KEY, TimeSpan.ALWAYS))).isEqualTo(ReadStatus.OK);
+              assertThat(readSealed(Selection.ofKey(OTHER_KEY, TimeSpan.ALWAYS)))
+                  .isEqualTo(ReadStatus.OK);
               assertThat(readSealed(ofHeldKey)).isEqualTo(ReadStatus.UNAVAILABLE);
               assertThat(readSealed(Selection.ALL)).isEqualTo(ReadStatus.UNAVAILABLE);
             });
@@ -282,7 +284,8 @@ final class SplitRemovalTest {
         .containsExactly(ALIAS);
     awaitValues(client, LOCKED, "common");
     awaitValues(client, ALIAS, "successor");
-    assertThat(await(client.erase(ALIAS, KEY, AWAIT_TIMEOUT))).isInstanceOf(EraseResult.Erased.class);
+    assertThat(await(client.erase(ALIAS, KEY, AWAIT_TIMEOUT)))
+        .isInstanceOf(EraseResult.Erased.class);
     awaitValues(client, ALIAS);
     awaitValues(client, LOCKED, "common");
   }

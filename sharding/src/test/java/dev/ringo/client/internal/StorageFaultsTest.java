@@ -1,9 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.client.Scan;
-import dev.ringo.client.ScanCursor;
-import dev.ringo.client.ScanResult;
-import dev.ringo.client.ValuesResult;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -16,8 +12,12 @@ import dev.ringo.client.FetchResult;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult;
+import dev.ringo.client.Scan;
+import dev.ringo.client.ScanCursor;
+import dev.ringo.client.ScanResult;
 import dev.ringo.client.Table;
 import dev.ringo.client.TableOptions;
+import dev.ringo.client.ValuesResult;
 import dev.ringo.client.WriteResult;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.replica.LocalReplicaInventory;

@@ -1,5 +1,9 @@
 package dev.ringo.client.internal;
 
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import akka.stream.javadsl.Sink;
 import dev.ringo.client.Codec;
 import dev.ringo.client.CreateTableResult;
@@ -29,9 +33,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
-import static dev.ringo.client.internal.LocalCluster.await;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Two nodes in memory create the same tables while the first is forgotten, and then meet. */
 @Tag("system")
@@ -41,7 +42,8 @@ final class TableCreatedTwiceTest {
 
   @AutoClose
   private final LocalCluster cluster =
-      LocalCluster.start(0, 1, Map.of("ringo.ring.rebalance-delay", "1 s", "ringo.domain.replicas", 2));
+      LocalCluster.start(
+          0, 1, Map.of("ringo.ring.rebalance-delay", "1 s", "ringo.domain.replicas", 2));
 
   private final Map<String, List<String>> written = new TreeMap<>();
 
@@ -60,7 +62,9 @@ final class TableCreatedTwiceTest {
         .isInstanceOf(CreateTableResult.TableCreated.class);
     List<String> values = written.computeIfAbsent(name, any -> new ArrayList<>());
     List<Map.Entry<String, String>> entries =
-        IntStream.range(0, keys).mapToObj(i -> Map.entry("k" + i, "v" + (values.size() + i))).toList();
+        IntStream.range(0, keys)
+            .mapToObj(i -> Map.entry("k" + i, "v" + (values.size() + i)))
+            .toList();
     assertThat(await(table.putAll(entries))).allMatch(WriteResult.Written.class::isInstance);
     entries.forEach(entry -> values.add(entry.getValue()));
   }

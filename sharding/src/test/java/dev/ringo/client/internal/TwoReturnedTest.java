@@ -1,6 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.cluster.ClusterView;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -15,6 +14,7 @@ import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.cluster.ClusterView;
 import dev.ringo.entity.Owners;
 import dev.ringo.entity.PutBatch;
 import dev.ringo.entity.PutReply;

@@ -1,10 +1,10 @@
 package dev.ringo.testkit.shell;
 
-import dev.ringo.replica.NodeDirectory;
-import dev.ringo.ring.NodeId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.format.EntryId;
+import dev.ringo.replica.NodeDirectory;
+import dev.ringo.ring.NodeId;
 import dev.ringo.testkit.harness.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -45,9 +45,7 @@ record DomainList(
     return StreamedReply.chunked(
         MediaTypes.TEXT_PLAIN.toContentTypeWithMissingCharset(),
         Page.from(
-            () ->
-                confirm()
-                    .thenCompose(end -> start().thenCompose(after -> page(after, 0, end)))));
+            () -> confirm().thenCompose(end -> start().thenCompose(after -> page(after, 0, end)))));
   }
 
   /** Returns the name after which the list begins. */

@@ -1,13 +1,13 @@
 package dev.ringo.node.cli.proof;
 
-import dev.ringo.http.exchange.PercentEncoding;
-import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.format.Arrival;
 import dev.ringo.format.EntryScan;
+import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.JsonOption;
+import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.proof.ChunkRoot;
 import dev.ringo.proof.DomainState;
 import dev.ringo.proof.GrowthProof;

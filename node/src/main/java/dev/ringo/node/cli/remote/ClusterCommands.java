@@ -247,7 +247,10 @@ public final class ClusterCommands {
       }
     }
     throw CommandFailure.failed(
-        "the node is still leaving, but has handed over nothing for " + LEAVE_TIMEOUT.toMinutes() + " minutes (see 'ringo status')" + lastError);
+        "the node is still leaving, but has handed over nothing for "
+            + LEAVE_TIMEOUT.toMinutes()
+            + " minutes (see 'ringo status')"
+            + lastError);
   }
 
   /** A node that has handed over all replicas says so before it closes its gateway. */
