@@ -1,5 +1,7 @@
 package dev.ringo.testkit.process;
 
+import java.util.Collection;
+import java.util.TreeMap;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.ringo.testkit.harness.ProcessHarness;
 import dev.ringo.testkit.harness.ProcessNode;
@@ -14,35 +16,51 @@ final class HeldReplicas {
 
   private HeldReplicas() {}
 
-  /** Returns the report of each node on its replica. */
+  /** Returns the report of each node on its replica of the newest chunk. */
   static Map<ProcessNode, JsonNode> in(ProcessHarness cluster) throws IOException {
-    Map<ProcessNode, JsonNode> rows = new LinkedHashMap<>();
+    return byChunk(cluster).stream().reduce(Map.of(), (older, newer) -> newer);
+  }
+
+  /** A forced recovery seals a chunk, which also creates a built-in table. */
+  private static Collection<Map<ProcessNode, JsonNode>> byChunk(ProcessHarness cluster)
+      throws IOException {
+    Map<Long, Map<ProcessNode, JsonNode>> chunks = new TreeMap<>();
     for (ProcessNode node : cluster.nodes()) {
       String path =
           "/mon/domains/node?detail&name=ringo-" + node.id() + "%40" + node.gateway().getHost();
       for (JsonNode replica : node.get(path)) {
-        rows.put(node, replica);
+        if (!replica.path("domain").asText().startsWith("ringo.")) {
+          chunks
+              .computeIfAbsent(replica.path("chunk").asLong(), chunk -> new LinkedHashMap<>())
+              .put(node, replica);
+        }
       }
     }
-    return rows;
+    return chunks.values();
   }
 
   /**
-   * Returns the nodes with complete replicas that vote, beginning with the owner's.
+   * Returns the nodes with complete replicas of the newest chunk that vote, beginning with the
+   * owner's; none while any chunk has too few such replicas.
    *
    * @param replicaSetSize the replica set size that each of them must report
    */
   static List<ProcessNode> completeVoters(ProcessHarness cluster, int replicaSetSize)
       throws IOException {
     List<ProcessNode> holders = new ArrayList<>();
-    in(cluster)
-        .forEach(
-            (node, replica) -> {
-              if (replica.path("voter").asBoolean()
-                  && replica.path("replicas").asInt() == replicaSetSize) {
-                holders.add(replica.path("owner").asBoolean() ? 0 : holders.size(), node);
-              }
-            });
+    for (Map<ProcessNode, JsonNode> chunk : byChunk(cluster)) {
+      holders.clear();
+      chunk.forEach(
+          (node, replica) -> {
+            if (replica.path("voter").asBoolean()
+                && replica.path("replicas").asInt() == replicaSetSize) {
+              holders.add(replica.path("owner").asBoolean() ? 0 : holders.size(), node);
+            }
+          });
+      if (holders.size() < replicaSetSize) {
+        return List.of();
+      }
+    }
     return holders;
   }
 }
