@@ -1,6 +1,7 @@
 package dev.ringo.journal;
 
 import dev.ringo.format.file.Disk;
+import dev.ringo.format.file.EventReader;
 import dev.ringo.format.file.HighWaterMark;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -8,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * stored as checksummed lines, of which a name's last one counts. A mark is raised only after its
  * file was synced, so a lost line weakens the check but never causes a false alarm. Thread-safe.
  */
-final class HighWaterMarks {
+public final class HighWaterMarks {
 
   static final String NAME = "high-water-marks";
 
@@ -53,6 +55,25 @@ final class HighWaterMarks {
     } catch (IOException e) {
       LOG.warn("{} cannot be read and will be rebuilt: {}", file, e.toString());
     }
+  }
+
+  /**
+   * Returns those of a journal's directories whose data file is shorter or older than its mark.
+   * Only reads, so the journal may be running.
+   */
+  public static List<Path> findRolledBack(Path root, List<Path> directories) throws IOException {
+    HighWaterMarks saved = new HighWaterMarks(root);
+    List<Path> rolledBack = new ArrayList<>();
+    for (Path directory : directories) {
+      try (FileChannel data = FileChannel.open(directory.resolve(EventReader.DATA_FILE))) {
+        HighWaterMark found = new HighWaterMark(EventReader.idOf(data), data.size());
+        Optional<HighWaterMark> mark = saved.of(directory.getFileName().toString());
+        if (mark.isPresent() && mark.get().isAfter(found)) {
+          rolledBack.add(directory);
+        }
+      }
+    }
+    return rolledBack;
   }
 
   private void parse(String line) {

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,7 +44,10 @@ final class HighWaterMarksTest {
     }
     Files.write(marks, marksAtCrash);
     int length = (int) WrittenEvents.read(data).get(2).end();
+    List<Path> checked = List.of(data.getParent());
+    assertThat(HighWaterMarks.findRolledBack(directory, checked)).isEmpty();
     Files.write(data, Arrays.copyOf(Files.readAllBytes(data), length));
+    assertThat(HighWaterMarks.findRolledBack(directory, checked)).isEqualTo(checked);
 
     for (int start = 0; start < 2; start++) {
       try (JournalFiles files = open(Fsync.ALWAYS)) {

@@ -51,8 +51,16 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
   record Erased(ErasureLedger.Source source, ErasureLedger ledger) implements Serializable {
 
     boolean has(Frame entry) {
-      return !ledger.seconds().isEmpty()
-          && ledger.isErased(source, entry.key(), entry.id().seconds());
+      long second = entry.id().seconds();
+      boolean isErased =
+          !ledger.seconds().isEmpty() && ledger.isErased(source, entry.key(), second);
+      if (isErased && !ledger.isCertainlyErased(source, entry.key(), second)) {
+        throw new IllegalStateException(
+            "A key was erased in another domain named "
+                + source.path()
+                + ". Read a newer backup, or restore this one with --other-erasures");
+      }
+      return isErased;
     }
   }
 

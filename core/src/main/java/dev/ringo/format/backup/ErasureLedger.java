@@ -19,6 +19,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * The erasures of a target. Each applies to all backups of the domain in which it was made, and
@@ -40,6 +42,8 @@ public record ErasureLedger(
 
   /** Stands for every cluster id in a scope. */
   public static final String ALL_CLUSTERS = "*";
+
+  private static final Pattern ALIAS = Pattern.compile(".+~\\d+");
 
   /**
    * A domain in a backup.
@@ -124,13 +128,36 @@ public record ErasureLedger(
 
   /** Whether an entry of a domain was erased, given its key and the epoch second in its id. */
   public boolean isErased(Source source, byte[] key, long second) {
+    return isErased(source, key, second, any -> true);
+  }
+
+  private boolean isErased(Source source, byte[] key, long second, Predicate<String> isRelated) {
     return isErasedIn(source.creation(), key, second)
         || creations.getOrDefault(source.path(), Set.of()).stream()
             .filter(other -> !other.equals(source.creation()) && isErasedIn(other, key, second))
+            .filter(isRelated)
             .map(other -> hash(other, key))
             .anyMatch(
                 hash ->
                     covers(hash, source.cluster(), source) || covers(hash, ALL_CLUSTERS, source));
+  }
+
+  /**
+   * Like {@link #isErased}, but ignores another domain that lost its name when a deletion was
+   * revoked. That one has not replaced the older domain, whose values may be locked.
+   */
+  public boolean isCertainlyErased(Source source, byte[] key, long second) {
+    return isErased(source, key, second, other -> !wasDisplaced(other));
+  }
+
+  private boolean wasDisplaced(String creation) {
+    return creations.entrySet().stream()
+        .anyMatch(path -> path.getValue().contains(creation) && isAlias(path.getKey()));
+  }
+
+  /** Whether a path has the form {@code NAME~1} of a domain that lost its name. */
+  public static boolean isAlias(String path) {
+    return ALIAS.matcher(path).matches();
   }
 
   /** Like {@link #isErased}, but only for erasures in the domain with this creation id. */

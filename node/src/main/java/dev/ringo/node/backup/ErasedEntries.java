@@ -77,7 +77,7 @@ record ErasedEntries(
     return entry -> {
       long second = entry.id().seconds();
       boolean isErased =
-          ledger.isErased(sources.get(0), entry.key(), second)
+          ledger.isCertainlyErased(sources.get(0), entry.key(), second)
               || (sources.stream().anyMatch(it -> byName.isErased(it, entry.key(), second))
                   && policy.orElseThrow(() -> undecided(entry)) == Policy.APPLY);
       if (isErased) {

@@ -6,6 +6,7 @@ import dev.ringo.format.file.EventReader;
 import dev.ringo.format.file.StoredBlob;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.FileSnapshots;
+import dev.ringo.journal.HighWaterMarks;
 import dev.ringo.journal.JournalLock;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
@@ -47,6 +48,9 @@ public final class VerifyCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     NodeDirectory.read(directory);
     List<Path> files = filesOfEvents();
+    for (Path events : HighWaterMarks.findRolledBack(directory, files)) {
+      damage.add(events.getFileName() + ": the data file is shorter or older than it was");
+    }
     verify(files);
     damage.forEach(message -> json.report(message, Json.object("damage", message)));
     json.report(
