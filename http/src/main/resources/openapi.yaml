@@ -266,7 +266,9 @@ paths:
           $ref: '#/components/responses/Error'
   /mon/erasures:
     get:
-      summary: Lists erasures as NDJSON. The end marker has the timestamp that a new erasure would get
+      summary: >-
+        Lists erasures as NDJSON. One that conflicts with the other side of a split cluster is `suspended`.
+        The end marker has the timestamp that a new erasure would get
       parameters:
         - $ref: '#/components/parameters/timeout'
       responses:

@@ -28,6 +28,9 @@ public record PolicyChange(String rule, long value) {
 
   static final String REUNITED = "reunited";
 
+  /** Counts an erasure in the {@link ErasureOrder}, before it is committed. */
+  public static final PolicyChange ERASURE = new PolicyChange("erasure", 1);
+
   /** Prefix of a chunk number and the epoch of a log that was replaced in that chunk. */
   static final String DIVERGED = "diverged ";
 
@@ -103,6 +106,7 @@ public record PolicyChange(String rule, long value) {
         || rule.startsWith(CHUNK)
         || rule.startsWith(DIVERGED)
         || rule.startsWith(WITHOUT)
+        || equals(ERASURE)
         || rule.startsWith(NEWEST);
   }
 

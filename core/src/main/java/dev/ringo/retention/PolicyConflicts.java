@@ -60,9 +60,13 @@ public record PolicyConflicts(RetentionPolicy policy) {
         after = after.merge(writes(rule.getKey()).write(node, now.version(), now.value()));
       }
     }
-    return endsDefault || changes.stream().anyMatch(PolicyChange::protects)
-        ? after.merge(writes(PIN).raiseFlag(node))
-        : after;
+    boolean protects = changes.stream().anyMatch(PolicyChange::protects);
+    if (protects) {
+      after = after.merge(new ErasureOrder(policy).protectionBy(node));
+    } else if (changes.contains(PolicyChange.ERASURE)) {
+      after = after.merge(new ErasureOrder(policy).erasureBy(node));
+    }
+    return endsDefault || protects ? after.merge(writes(PIN).raiseFlag(node)) : after;
   }
 
   private List<PolicyChange> currentLimits() {

@@ -14,6 +14,8 @@ import java.util.List;
  * @param done nodes that have erased the values from all their replicas
  * @param working nodes that are still scanning their replicas
  * @param unreachable unreachable nodes; they erase the values when they return
+ * @param isSuspended whether a node keeps the values, because the other side of a split cluster
+ *     protected them
  */
 public record ErasureReport(
     String id,
@@ -22,4 +24,5 @@ public record ErasureReport(
     Instant upTo,
     List<String> done,
     List<String> working,
-    List<String> unreachable) {}
+    List<String> unreachable,
+    boolean isSuspended) {}

@@ -1,5 +1,7 @@
 package dev.ringo.replica;
 
+import dev.ringo.ring.ChunkId;
+import dev.ringo.retention.ErasureOrder;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -94,6 +96,9 @@ public final class ErasureConflicts implements Extension {
   /** The forgotten stores whose return each domain's verification has taken into account. */
   private final Map<DomainName, Set<Voter>> returned = new HashMap<>();
 
+  /** The replicas whose indexes may lack entries that their files have again. */
+  private final Set<ChunkId> restoring = ConcurrentHashMap.newKeySet();
+
   private volatile boolean knowsAllErasures;
   private volatile Instant lastTrustedTime = Instant.EPOCH;
 
@@ -128,7 +133,7 @@ public final class ErasureConflicts implements Extension {
   }
 
   /** Whether an erasure, by the hash of its key, is suspended on this node. */
-  private boolean isSuspended(String erasureId) {
+  public boolean isSuspended(String erasureId) {
     return suspended.containsKey(erasureId);
   }
 
@@ -160,7 +165,7 @@ public final class ErasureConflicts implements Extension {
   private synchronized void place(Erasure erasure) {
     DomainName domain = erasure.domain();
     review(domain);
-    if (!erased.covers(erasure) && isContested(domain) && protection(domain).test(erasure)) {
+    if (!erased.covers(erasure) && isContested(domain) && conflict(domain).test(erasure)) {
       suspend(erasure);
     } else {
       erased.add(erasure);
@@ -211,10 +216,10 @@ public final class ErasureConflicts implements Extension {
       // The conflict has to outlast the membership of the store that returned.
       catalog.markReunited(domain);
     }
-    Predicate<Erasure> isProtected = protection(domain);
+    Predicate<Erasure> conflicts = conflict(domain);
     Predicate<Erasure> isInDomain = erasure -> erasure.domain().equals(domain);
-    erased.all().filter(isInDomain.and(isProtected)).toList().forEach(this::suspend);
-    for (Erasure resumed : suspended().filter(isInDomain.and(isProtected.negate())).toList()) {
+    erased.all().filter(isInDomain.and(conflicts)).toList().forEach(this::suspend);
+    for (Erasure resumed : suspended().filter(isInDomain.and(conflicts.negate())).toList()) {
       erased.add(resumed);
       suspended.remove(resumed.key());
     }
@@ -234,13 +239,23 @@ public final class ErasureConflicts implements Extension {
     verified.remove(domain);
   }
 
+  /** Refuses the affected reads of a replica until {@link #endRestoration}. */
+  public void beginRestoration(ChunkId chunk) {
+    restoring.add(chunk);
+  }
+
+  public void endRestoration(ChunkId chunk) {
+    restoring.remove(chunk);
+  }
+
   /** See {@link ErasedKeys#awaitsRestoration}. An open replica's new entries are checked here. */
   boolean awaitsRestoration(PublishedReplica replica, Optional<byte[]> key) {
     if (!maySuspend(replica.info(), key)) {
       return false;
     }
     VerifiedPrefixes prefixes = verified(replica.info().domain());
-    return !(replica.isClosed() ? prefixes.covers(replica) : prefixes.extendToPlaceholder(replica));
+    return !(replica.isClosed() ? prefixes.covers(replica) : prefixes.extendToPlaceholder(replica))
+        || restoring.contains(replica.info().id());
   }
 
   /** Whether any closed replica of a domain awaits the restoration of a key. No I/O. */
@@ -295,6 +310,14 @@ public final class ErasureConflicts implements Extension {
   private boolean isLocked(RetentionPolicy policy) {
     ClusterClock.get(system).reached().ifPresent(now -> lastTrustedTime = now);
     return lastTrustedTime.isBefore(policy.lockEnd());
+  }
+
+  /** Like {@link #protection}, but without locks and holds that are known to follow an erasure. */
+  private Predicate<Erasure> conflict(DomainName domain) {
+    RetentionPolicy policy = catalog.policy(domain);
+    boolean isOrdered = new ErasureOrder(policy).isKnown();
+    return protection(domain)
+        .and(erasure -> !isOrdered || policy.conflicts().wasTwoDomainsAt(erasure.upTo()));
   }
 
   /** Returns a test of whether an erasure may hit values that it must not remove. */

@@ -31,7 +31,7 @@ import java.util.regex.Pattern;
  * @param creations by a domain's path, its creation ids in hex. They salt the key hashes, and each
  *     restore of a domain adds one
  * @param scopes by key hash, a space and a cluster id or {@link #ALL_CLUSTERS}, the time in the
- *     name of the last backup in the scope
+ *     name of the last backup in the scope. Also holds the counters of {@link #setSuspended}
  */
 public record ErasureLedger(
     Map<String, Long> seconds, Map<String, Set<String>> creations, Map<String, String> scopes)
@@ -44,6 +44,9 @@ public record ErasureLedger(
   public static final String ALL_CLUSTERS = "*";
 
   private static final Pattern ALIAS = Pattern.compile(".+~\\d+");
+
+  /** Follows a key hash in the name of a counter. As in the scope of all clusters, it only grows. */
+  private static final String SUSPENSIONS = " suspensions" + ALL_CLUSTERS;
 
   /**
    * A domain in a backup.
@@ -91,6 +94,31 @@ public record ErasureLedger(
     Comparator<String> order =
         scope.endsWith(ALL_CLUSTERS) ? Comparator.reverseOrder() : Comparator.naturalOrder();
     scopes.merge(scope, lastBackup, BinaryOperator.minBy(order));
+  }
+
+  /**
+   * Suspends or resumes an erasure by advancing its counter, which is odd while it is suspended.
+   * The ledger must include that of the target.
+   */
+  public void setSuspended(String hash, boolean isSuspended) {
+    if (isSuspended != isSuspended(hash)) {
+      scopes.put(hash + SUSPENSIONS, HexFormat.of().toHexDigits(suspensions(hash) + 1));
+    }
+  }
+
+  private int suspensions(String hash) {
+    return HexFormat.fromHexDigits(scopes.getOrDefault(hash + SUSPENSIONS, "0"));
+  }
+
+  private boolean isSuspended(String hash) {
+    return suspensions(hash) % 2 == 1;
+  }
+
+  /** Returns the {@link #seconds} of the erasures that are not suspended. */
+  public Map<String, Long> inEffect() {
+    Map<String, Long> inEffect = new TreeMap<>(seconds);
+    inEffect.keySet().removeIf(this::isSuspended);
+    return inEffect;
   }
 
   public void addAll(ErasureLedger other) {
@@ -164,7 +192,8 @@ public record ErasureLedger(
   public boolean isErasedIn(String creation, byte[] key, long second) {
     return !seconds.isEmpty()
         && !creation.isEmpty()
-        && second <= seconds.getOrDefault(hash(creation, key), -1L);
+        && second <= seconds.getOrDefault(hash(creation, key), -1L)
+        && !isSuspended(hash(creation, key));
   }
 
   private boolean covers(String hash, String cluster, Source source) {

@@ -76,7 +76,8 @@ final class BackupExposure {
   }
 
   private boolean includes(ErasureMark mark, Map<?, ?> erasure) {
-    return marks.computeIfAbsent(mark, it -> it.among(erasures)).test(erasure);
+    return !ClusterErasures.isSuspended(erasure)
+        && marks.computeIfAbsent(mark, it -> it.among(erasures)).test(erasure);
   }
 
   private static String phraseOf(Map<String, Object> backups) {

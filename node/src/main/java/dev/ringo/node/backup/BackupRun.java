@@ -112,36 +112,45 @@ final class BackupRun {
     Generation generation = reusable.generation();
     String time = archive.timeAfterLast(start.time());
     KnownBackups planned = new KnownBackups(generation, time, time, 1);
-    if (registry.isEmpty() || !announce(registry.get(), planned)) {
+    boolean isAnnounced = registry.isPresent() && announce(registry.get(), planned);
+    if (!isAnnounced) {
       markPending(claims);
-    } else if (isOwner) {
+    } else if (isOwner && ownership != Claims.Ownership.FOREIGN) {
       renew(claims, registry.get());
     }
 
     long read = readAll(listing, base, reusable);
     NodeLosses losses = lossesBefore.until(NodeLosses.of(gateway));
     Set<String> lost = accountForUnlisted(base, listing, reusable, losses);
-    Optional<ClusterErasures> erasures = isOwner ? readErasures() : Optional.empty();
+    Optional<ClusterErasures> current = readErasures();
+    Optional<ClusterErasures> erasures = current.filter(any -> isOwner);
+    // A suspension destroys nothing, so it needs no ownership.
+    ClusterErasures states = erasures.orElse(current.orElse(ClusterErasures.NONE).onlySuspended());
     ErasureLedger ledger =
         erasures
             .map(all -> all.toLedger(gateway, registry))
             .orElseGet(ErasureLedger::new)
             .scopedTo(cluster, archive.lastTime());
     ledger.addErasures(base.erased());
-    boolean isSynced = sync(ledger) && erasures.isPresent();
+    boolean isSynced = sync(ledger, states) && erasures.isPresent();
+    states.updateSuspensions(ledger);
     ObjectCheck objects = dropVanishedObjects();
     Backup backup =
         new Backup(
             generation,
             new Backup.History(
                 archive.nextRun(generation, time), losses.recoveries(), losses.forgotten(), lost),
-            ledger.seconds(),
+            ledger.inEffect(),
             List.copyOf(incomplete.keySet()),
             List.copyOf(parts.values()));
     if (isSynced) {
       claims.markSynced(erasures.get());
     }
     archive.add(time, backup);
+    if (isAnnounced && ownership == Claims.Ownership.FOREIGN) {
+      // Any earlier, and the run after an interruption would extend the other cluster's backup.
+      renew(claims, registry.get());
+    }
 
     if (isOwner) {
       prune(new Pruner(archive, listing, objects, backup), isOwn, losses);
@@ -352,10 +361,10 @@ final class BackupRun {
   }
 
   /** Merges a ledger and that of the target into each other. Returns whether that succeeded. */
-  private boolean sync(ErasureLedger ledger) throws IOException {
+  private boolean sync(ErasureLedger ledger, ClusterErasures states) throws IOException {
     archive.last().ifPresent(last -> ledger.addErasures(last.erased()));
     try {
-      ledger.addAll(new LedgerFiles(archive).add(ledger));
+      ledger.addAll(new LedgerFiles(archive).add(ledger, states));
       return true;
     } catch (IOException e) {
       problems.add("cannot record the erasures in the target: " + CommandFailure.reason(e));

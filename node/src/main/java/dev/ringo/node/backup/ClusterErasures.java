@@ -22,6 +22,8 @@ import java.util.Set;
  */
 record ClusterErasures(List<Map<?, ?>> lines, Map<?, ?> trailer) {
 
+  static final ClusterErasures NONE = new ClusterErasures(List.of(), Map.of());
+
   /** Reads the erasures, without retries. */
   static ClusterErasures read(GatewayClient gateway) throws IOException {
     List<Map<?, ?>> lines = new ArrayList<>();
@@ -33,6 +35,24 @@ record ClusterErasures(List<Map<?, ?>> lines, Map<?, ?> trailer) {
     return ErasureMark.of(
         Instant.parse(Reply.text(trailer, "time")),
         lines.stream().filter(erasure -> List.of().equals(erasure.get("working"))).toList());
+  }
+
+  static boolean isSuspended(Map<?, ?> erasure) {
+    return Boolean.TRUE.equals(erasure.get("suspended"));
+  }
+
+  ClusterErasures onlySuspended() {
+    return new ClusterErasures(
+        lines.stream().filter(ClusterErasures::isSuspended).toList(), trailer);
+  }
+
+  /** Suspends and resumes erasures in a ledger. Only a node that is done proves a resumption. */
+  void updateSuspensions(ErasureLedger ledger) {
+    for (Map<?, ?> erasure : lines) {
+      if (isSuspended(erasure) || !Reply.texts(erasure, "done").isEmpty()) {
+        ledger.setSuspended(Reply.text(erasure, "id"), isSuspended(erasure));
+      }
+    }
   }
 
   /** Returns the erasures with the creation ids that their domains have or had in the cluster. */

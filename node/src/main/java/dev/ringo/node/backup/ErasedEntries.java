@@ -52,9 +52,10 @@ record ErasedEntries(
     ErasureLedger ledger = new LedgerFiles(archive).read(archive.isPlain(restored.name()));
     ledger.addErasures(restored.backup().erased());
     archive.last().ifPresent(last -> ledger.addErasures(last.erased()));
-    ErasureLedger received =
-        new Retries().retry(() -> ClusterErasures.read(gateway)).toLedger(gateway, registry);
+    ClusterErasures current = new Retries().retry(() -> ClusterErasures.read(gateway));
+    ErasureLedger received = current.toLedger(gateway, registry);
     ledger.addAll(received);
+    current.updateSuspensions(ledger);
     if (!ledger.seconds().isEmpty()) {
       for (String name : archive.backups()) {
         archive.readIfIntact(name).stream()

@@ -62,7 +62,7 @@ public final class ErasureCommands {
     try {
       BackupRegistry registry = BackupRegistry.read(gateway);
       if (registry.targets().isEmpty()) {
-        return BackupExposure.of(registry, List.of(), new ClusterErasures(List.of(), Map.of()));
+        return BackupExposure.of(registry, List.of(), ClusterErasures.NONE);
       }
       ClusterErasures erasures = ClusterErasures.read(gateway);
       ErasureLedger ledger = erasures.toLedger(gateway, Optional.of(registry));
@@ -93,7 +93,7 @@ public final class ErasureCommands {
         archive.last();
       }
       Claims claims = ownClaims(archive, target, ledger, gateway);
-      new LedgerFiles(archive.store(), target.ledgerKey()).add(target.scope(ledger, archive));
+      new LedgerFiles(archive.store(), target.ledgerKey()).add(target.scope(ledger, archive), erasures);
       claims.markSynced(erasures);
       return true;
     } catch (IOException | CommandFailure e) {
@@ -231,7 +231,7 @@ public final class ErasureCommands {
         known = known.with(new KnownTarget.Shared(mark, last));
       }
       Claims claims = ownClaims(archive, known, ledger, gateway);
-      new LedgerFiles(archive).add(known.scope(ledger, archive));
+      new LedgerFiles(archive).add(known.scope(ledger, archive), erasures);
       claims.markSynced(erasures);
       registry.put(known.with(mark));
     }

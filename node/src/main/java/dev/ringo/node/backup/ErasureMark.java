@@ -29,7 +29,7 @@ record ErasureMark(Instant time, String digest) {
     MessageDigest digest = Digests.sha256();
     erasures.stream()
         .filter(erasure -> !timeOf(erasure).isAfter(time))
-        .map(erasure -> erasure.get("id") + " " + erasure.get("up_to"))
+        .map(ErasureMark::stateOf)
         .sorted()
         .forEach(line -> digest.update(line.getBytes(StandardCharsets.UTF_8)));
     return new ErasureMark(time, HexFormat.of().formatHex(digest.digest(), 0, Long.BYTES));
@@ -49,6 +49,11 @@ record ErasureMark(Instant time, String digest) {
     }
     boolean matches = equals(of(time, erasures));
     return erasure -> matches && !timeOf(erasure).isAfter(time);
+  }
+
+  private static String stateOf(Map<?, ?> erasure) {
+    String suffix = ClusterErasures.isSuspended(erasure) ? " suspended" : "";
+    return erasure.get("id") + " " + erasure.get("up_to") + suffix;
   }
 
   private static Instant timeOf(Map<?, ?> erasure) {

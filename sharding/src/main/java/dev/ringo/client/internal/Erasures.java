@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.retention.PolicyChange;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ringo.catalog.CatalogEntry;
@@ -238,14 +239,15 @@ record Erasures(StatusClient client) {
    */
   private CompletionStage<TableItem<String, ErasedKey>> commitAll(
       ChunkInfo newest, byte[] key, Existing values, long deadline) {
+    List<PolicyChange> marks = new ArrayList<>(client.catalog.forgottenStores());
+    if (client.view.allSupport(Feature.POLICY_CONFLICTS)) {
+      marks.add(PolicyChange.ERASURE);
+    }
     return Eraser.table(client)
         .create(Eraser.options(remaining(deadline)))
         .thenApply(FailedResult::orThrow)
         // Counting may take long, and a lock or a hold may have been set meanwhile.
-        .thenCompose(
-            created ->
-                client.changePolicy(
-                    newest.domain(), client.catalog.forgottenStores(), remaining(deadline)))
+        .thenCompose(created -> client.changePolicy(newest.domain(), marks, remaining(deadline)))
         .thenAccept(policy -> checkLocks((PolicyResult.Found) FailedResult.orThrow(policy), key))
         .thenCompose(allowed -> prepare(newest, key))
         .thenCompose(
@@ -349,7 +351,8 @@ record Erasures(StatusClient client) {
                 client.view.missing().stream())
             .distinct()
             .sorted()
-            .toList());
+            .toList(),
+        !nodesWhere(reports, progress -> progress.suspends(erasure.key())).isEmpty());
   }
 
   private static List<String> nodesWhere(

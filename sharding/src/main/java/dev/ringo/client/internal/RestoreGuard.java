@@ -138,7 +138,7 @@ final class RestoreGuard {
               if (!current.equals(internalName)) {
                 throw new ReadException(Failure.NO_SUCH_DOMAIN);
               }
-              return checkLock(internalName);
+              return checkLock(internalName, chunk);
             },
             system.executionContext())
         .thenCompose(allowed -> requireNotErased(internalName, rejected))
@@ -175,7 +175,7 @@ final class RestoreGuard {
             });
   }
 
-  private CompletionStage<Void> checkLock(DomainName domain) {
+  private CompletionStage<Void> checkLock(DomainName domain, long chunk) {
     Instant now = ClusterClock.get(system).reached().orElse(Instant.EPOCH);
     if (!now.isBefore(Catalog.get(system).policy(domain).lockEnd())) {
       return completedFuture(null);
@@ -184,13 +184,24 @@ final class RestoreGuard {
       throw new ReadException(NOT_UPGRADED);
     }
     return requireOnlyRestored(
-        domain, prefixes.get(domain, any -> new RestoredPrefix(Scan.of(ScanCursor.START), 0)));
+        domain,
+        prefixes.get(domain, any -> new RestoredPrefix(Scan.of(ScanCursor.START), 0)),
+        new ScanCursor(Math.max(0, chunk - 1), 1));
   }
 
-  private CompletionStage<Void> requireOnlyRestored(DomainName domain, RestoredPrefix prefix) {
+  /**
+   * Scans by time before {@code tail}, and reads every entry from there on. That finds a put
+   * whatever the clocks said, unless a whole chunk was restored after it.
+   */
+  private CompletionStage<Void> requireOnlyRestored(
+      DomainName domain, RestoredPrefix prefix, ScanCursor tail) {
+    Scan rest = prefix.rest();
+    boolean isInTail = rest.from().compareTo(tail) >= 0;
+    Scan scan =
+        isInTail ? rest : new Scan(rest.from(), Optional.of(tail), rest.domain(), rest.atStart());
     // An arrival by a clock that was ahead says nothing about the ids of later puts.
     boolean isAhead = prefix.since() > ClusterClock.get(system).now().getEpochSecond();
-    return read(domain, prefix.rest(), from(isAhead ? 0 : prefix.since()))
+    return read(domain, scan, from(isInTail || isAhead ? 0 : prefix.since()))
         .thenCompose(
             page -> {
               long since = prefix.since();
@@ -203,10 +214,13 @@ final class RestoreGuard {
                         .orElseThrow(() -> new ReadException(IN_USE));
                 since = arrival.second() - MAX_PUT_SECONDS;
               }
+              if (!isInTail && (page.more().isEmpty() || page.next().compareTo(tail) >= 0)) {
+                return requireOnlyRestored(domain, new RestoredPrefix(Scan.of(tail), since), tail);
+              }
               prefixes.put(domain, new RestoredPrefix(page.later(), since));
               return page.more().isEmpty()
                   ? completedFuture(null)
-                  : requireOnlyRestored(domain, new RestoredPrefix(page.more().get(), since));
+                  : requireOnlyRestored(domain, new RestoredPrefix(page.more().get(), since), tail);
             });
   }
 

@@ -1,5 +1,6 @@
 package dev.ringo.maintenance.erasure;
 
+import dev.ringo.replica.ErasureConflicts;
 import static dev.ringo.maintenance.erasure.ReplicaActors.await;
 
 import akka.actor.typed.ActorSystem;
@@ -40,6 +41,9 @@ final class EntryRestoration implements AutoCloseable {
 
   /** A longer pull continues, and a later attempt finds its blob. */
   private static final Duration BLOB_TIMEOUT = Duration.ofMinutes(1);
+
+  /** An empty file in the replica's directory, from the first change until it is reloaded. */
+  private static final String MARKER = "restoring";
 
   private final ActorSystem<?> system;
   private final ReplicaActors actors;
@@ -120,11 +124,23 @@ final class EntryRestoration implements AutoCloseable {
     local.blobs().orElseThrow().files().unmarkErased(chunk, blob.get().name());
   }
 
+  /** Completes a restoration that crashed: the replica may have saved a stale index during it. */
+  void recover() throws IOException {
+    if (!local.areInMemory() && Files.exists(directory().resolve(MARKER))) {
+      begin();
+    }
+  }
+
+  private Path directory() {
+    return FileJournal.directory(system).resolve(chunk.directoryName());
+  }
+
   private void begin() throws IOException {
     if (hasBegun) {
       return;
     }
     hasBegun = true;
+    ErasureConflicts.get(system).beginRestoration(chunk);
     LOG.warn(
         "Restoring locked or held values in chunk {} of {}",
         replica.info().number(),
@@ -133,7 +149,8 @@ final class EntryRestoration implements AutoCloseable {
     if (!local.areInMemory()) {
       // Its replay would write the placeholders again.
       await(FileJournal.clearCommitLog(system));
-      Path directory = FileJournal.directory(system).resolve(chunk.directoryName());
+      Path directory = directory();
+      Files.write(directory.resolve(MARKER), new byte[0]);
       for (String name : SealedIndexStore.FILES) {
         Files.deleteIfExists(directory.resolve(name));
       }
@@ -144,7 +161,7 @@ final class EntryRestoration implements AutoCloseable {
 
   /** Reloads the replica if it may have changed, and has it indexed again. */
   @Override
-  public void close() {
+  public void close() throws IOException {
     if (!hasBegun) {
       return;
     }
@@ -155,7 +172,11 @@ final class EntryRestoration implements AutoCloseable {
     } finally {
       actors.tell(chunk, local.areInMemory() ? Replica.Reload.INSTANCE : Replica.Erased.UNKNOWN);
       actors.awaitAppends(chunk);
+      ErasureConflicts.get(system).endRestoration(chunk);
       await(local.keyIndex().include(chunk));
+    }
+    if (!local.areInMemory() && !system.whenTerminated().isCompleted()) {
+      Files.deleteIfExists(directory().resolve(MARKER));
     }
   }
 }

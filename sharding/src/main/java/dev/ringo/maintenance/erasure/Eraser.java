@@ -114,8 +114,14 @@ public final class Eraser {
    * @param done the version up to which they are, in the table that the node has read. Only earlier
    *     releases rely on it, because another table may have replaced that one
    * @param finished those of the requested key hashes; null from an earlier release
+   * @param suspended the requested key hashes whose erasure is suspended; likewise
    */
-  public record Progress(long done, Set<String> finished) implements ControlMessage {
+  public record Progress(long done, Set<String> finished, Set<String> suspended)
+      implements ControlMessage {
+
+    public boolean suspends(String keyHash) {
+      return suspended != null && suspended.contains(keyHash);
+    }
     public boolean includes(String keyHash, long version) {
       return finished == null ? done >= version : finished.contains(keyHash);
     }
@@ -173,7 +179,9 @@ public final class Eraser {
     Map<String, Long> asked = Objects.requireNonNullElse(request.erasures(), Map.of());
     Set<String> finished = new HashSet<>(asked.keySet());
     finished.removeIf(hash -> !erased.isFinished(hash, asked.get(hash)));
-    request.replyTo().tell(new Progress(erased.completedVersion(), finished));
+    Set<String> suspended = new HashSet<>(asked.keySet());
+    suspended.removeIf(hash -> !conflicts.isSuspended(hash));
+    request.replyTo().tell(new Progress(erased.completedVersion(), finished, suspended));
     return Behaviors.same();
   }
 

@@ -100,6 +100,9 @@ final class PlaceholderRepair {
   private boolean tryVerify(PublishedReplica replica) {
     VerifiedPrefixes verified = conflicts.verified(replica.info().domain());
     try {
+      try (EntryRestoration interrupted = new EntryRestoration(system, actors, replica)) {
+        interrupted.recover();
+      }
       if (verified.extendToPlaceholder(replica) || restore(replica, verified.next(replica))) {
         verified.extend(replica, replica.log().last());
         return true;

@@ -124,6 +124,29 @@ final class ChunksTest {
   }
 
   @Test
+  void anArrivalByAFastClockDoesNotHideALaterPut() throws Exception {
+    DomainName domain = cluster.create("fast-restore", CREATE);
+    List<PolicyChange> lock = List.of(PolicyChange.lock(Instant.now().plusSeconds(3_600)));
+    await(cluster.client(0).changePolicy(domain, lock, AWAIT_TIMEOUT));
+    for (int i = 0; i < 10; i++) {
+      PutOptions old = PUT.withId(EntryId.at(1_577_836_800));
+      await(cluster.client(0).put(domain, bytes("k"), value(i, 7_000), old));
+    }
+    assertThat(restore(1, domain)).isInstanceOf(Stored.class);
+    ChunkId newest = ((Stored) restore(0, domain)).chunk();
+    assertThat(newest).isNotIn(ChunkId.of(0, domain), ChunkId.of(1, domain));
+    EntryId earlier = EntryId.at(Instant.now().getEpochSecond() - 200);
+    byte[] entry = Frame.encode(earlier, 0, bytes("k"), value(0, 10));
+    TestProbe<PutReply> probe = TestProbe.create(cluster.system(0));
+    Owners.get(cluster.system(0))
+        .tell(new PutBatch(1, newest, false, Origin.WRITER, entry, probe.ref()));
+    assertThat(probe.receiveMessage(AWAIT_TIMEOUT).statuses()).containsExactly(PutStatus.STORED);
+    for (int member = 0; member < MEMBERS; member++) {
+      assertThat(restore(member, domain)).asString().contains("locked and in use");
+    }
+  }
+
+  @Test
   void aRestoreDoesNotUndoAnErasureThatOvertakesIt() throws Exception {
     DomainName domain = cluster.create("erased-restore", CREATE);
     assertThat(restore(0, domain)).isInstanceOf(PutResult.Stored.class);

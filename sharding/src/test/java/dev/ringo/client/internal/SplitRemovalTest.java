@@ -1,5 +1,7 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.journal.FileJournal;
+import java.nio.file.Files;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -66,6 +68,9 @@ final class SplitRemovalTest {
 
   /** Each side erases the key that the other holds, in one closed chunk. */
   private static final DomainName CROSSED = DomainName.of("crossed");
+
+  /** One side erases a key and then locks the domain. */
+  private static final DomainName ORDERED = DomainName.of("ordered");
 
   private static final DomainName ALIAS = DomainName.of("locked~1");
   private static final DomainName FREE = DomainName.of("free");
@@ -159,7 +164,7 @@ final class SplitRemovalTest {
       directories.add(NodeDirectory.create(root, NodeId.random()));
       cluster.join(directories.get(i));
     }
-    for (DomainName domain : List.of(LOCKED, HELD, SEALED, HELD_ALONE, CROSSED, FREE)) {
+    for (DomainName domain : List.of(LOCKED, HELD, SEALED, HELD_ALONE, CROSSED, ORDERED, FREE)) {
       create(domain, "common");
     }
     put(CROSSED, OTHER_KEY, "inline");
@@ -202,7 +207,9 @@ final class SplitRemovalTest {
     List<DomainName> held = List.of(SEALED, HELD_ALONE, CROSSED);
     held.forEach(domain -> awaitValues(domain, "common"));
     awaitValues(HELD, "common", "later");
+    awaitValues(ORDERED);
     anUnverifiedReplicaRefusesOnlyTheAffectedReads();
+    anInterruptedRestorationIsCompleted();
     for (int member = 1; member < cluster.size(); member++) {
       LocalReplicaInventory local = LocalReplicaInventory.get(cluster.system(member));
       for (byte[] key : List.of(KEY, OTHER_KEY)) {
@@ -212,8 +219,9 @@ final class SplitRemovalTest {
     awaitHealthy();
     assertThat(await(node().erasures(AWAIT_TIMEOUT)))
         .filteredOn(erasure -> erasure.domain().deletions() == 0)
+        .filteredOn(erasure -> !erasure.domain().equals(ORDERED))
         .isNotEmpty()
-        .allMatch(erasure -> erasure.done().isEmpty());
+        .allMatch(erasure -> erasure.done().isEmpty() && erasure.isSuspended());
     eventually().until(() -> node().removalStatus().conflicts().size() == held.size() + 3);
     eventually().until(() -> Catalog.get(cluster.system(2)).isDeleted(FREE));
 
@@ -266,6 +274,19 @@ final class SplitRemovalTest {
               assertThat(readSealed(Selection.ALL)).isEqualTo(ReadStatus.UNAVAILABLE);
             });
     eventually().until(() -> readSealed(ofHeldKey) == ReadStatus.OK);
+    ErasureConflicts conflicts = ErasureConflicts.get(cluster.system(1));
+    conflicts.beginRestoration(ChunkId.of(0, SEALED));
+    assertThat(readSealed(ofHeldKey)).isEqualTo(ReadStatus.UNAVAILABLE);
+    conflicts.endRestoration(ChunkId.of(0, SEALED));
+  }
+
+  private void anInterruptedRestorationIsCompleted() throws Exception {
+    Path replica =
+        FileJournal.directory(cluster.system(1)).resolve(ChunkId.of(0, SEALED).directoryName());
+    Path marker = Files.createFile(replica.resolve("restoring"));
+    ErasureConflicts.get(cluster.system(1)).verifyAgain(SEALED);
+    eventually().until(() -> Files.notExists(marker));
+    eventually().until(() -> readSealed(Selection.ALL) == ReadStatus.OK);
   }
 
   private ReadStatus readSealed(Selection selection) {
@@ -308,6 +329,8 @@ final class SplitRemovalTest {
     change(HELD_ALONE, HOLD);
     erase(HELD);
     erase(SEALED);
+    erase(ORDERED);
+    change(ORDERED, PolicyChange.lock(Instant.now().plus(Duration.ofDays(1))));
     put(HELD, KEY, "later");
     change(CROSSED, PolicyChange.hold(OTHER_KEY, true));
     erase(CROSSED);

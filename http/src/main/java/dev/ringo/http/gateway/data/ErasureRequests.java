@@ -53,7 +53,8 @@ public record ErasureRequests(RingoClient client) {
         "up_to", report.upTo().toString(),
         "done", report.done(),
         "working", report.working(),
-        "unreachable", report.unreachable());
+        "unreachable", report.unreachable(),
+        "suspended", report.isSuspended());
   }
 
   /** Lists the erasures. The last line has the cluster's time before the read. */
