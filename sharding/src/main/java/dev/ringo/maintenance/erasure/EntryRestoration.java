@@ -124,11 +124,15 @@ final class EntryRestoration implements AutoCloseable {
     local.blobs().orElseThrow().files().unmarkErased(chunk, blob.get().name());
   }
 
-  /** Completes a restoration that crashed: the replica may have saved a stale index during it. */
-  void recover() throws IOException {
+  /**
+   * Completes a restoration that crashed, as the replica may have saved a stale index during it.
+   * Returns whether there was one.
+   */
+  boolean recover() throws IOException {
     if (!local.areInMemory() && Files.exists(directory().resolve(MARKER))) {
       begin();
     }
+    return hasBegun;
   }
 
   private Path directory() {

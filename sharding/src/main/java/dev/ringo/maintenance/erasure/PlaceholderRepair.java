@@ -101,7 +101,10 @@ final class PlaceholderRepair {
     VerifiedPrefixes verified = conflicts.verified(replica.info().domain());
     try {
       try (EntryRestoration interrupted = new EntryRestoration(system, actors, replica)) {
-        interrupted.recover();
+        if (interrupted.recover()) {
+          // The next round verifies the reloaded replica.
+          return false;
+        }
       }
       if (verified.extendToPlaceholder(replica) || restore(replica, verified.next(replica))) {
         verified.extend(replica, replica.log().last());
