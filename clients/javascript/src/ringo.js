@@ -147,7 +147,8 @@ export class Ringo {
   }
 
   async erase(domain, key, { timeout = this.#timeout ?? READ_SECONDS } = {}) {
-    return this.json('DELETE', pathOfKey(domain, key), {}, { timeout });
+    // A retry would also erase the values that were put in between.
+    return this.json('DELETE', pathOfKey(domain, key), {}, { timeout, canRetry: hadNoEffect });
   }
 
   async *keys(domain, options = {}) {

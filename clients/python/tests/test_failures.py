@@ -157,8 +157,9 @@ class RetryTest(unittest.TestCase):
                 self.assertEqual(1, ringo.table("packages").put("bash", b"value"))
 
     def test_a_deletion_is_retried_only_if_it_had_no_effect(self) -> None:
-        deletions: List[Callable[[Ringo], None]] = [
+        deletions: List[Callable[[Ringo], object]] = [
             lambda ringo: ringo.delete("packages"),
+            lambda ringo: ringo.erase("packages", "bash"),
             lambda ringo: ringo.table("packages").drop(),
         ]
         for delete in deletions:

@@ -45,7 +45,7 @@ class Ringo:
     applies to each read.
 
     Until the timeout, calls are retried on the next gateway after a lost connection or status 408 or 503. A put keeps
-    its idempotency key. Deletions and table writes are retried only if they definitely had no effect.
+    its idempotency key. Deletions, ``erase`` and table writes are retried only if they definitely had no effect.
 
     Every call may raise a :class:`RingoError`, and ValueError or TypeError for invalid arguments.
     """
@@ -537,15 +537,10 @@ class Ringo:
             or will erase when they are reachable again (``unreachable``). If ``backups_need_sync`` is true, a restore
             into another cluster can bring the values back until the next ``ringo backup`` or ``ringo erasures --sync``
         :raises NotFound: the domain does not exist
+        :raises RingoError: if ``stored`` is None, the outcome is unknown. A retry also erases the values put since.
         """
-        deadline = self._transport.deadline(timeout, READ_TIMEOUT)
-
-        def attempt() -> Dict[str, Any]:
-            target = with_query(key_path(domain, key), timeout=deadline.server_timeout_ms())
-            with self._transport.open("DELETE", target, deadline.socket_timeout) as reply:
-                return dict(parse_json(reply.read()))
-
-        return self._transport.retry(deadline, attempt)
+        seconds = self._transport.timeout(timeout, READ_TIMEOUT)
+        return dict(parse_json(self._transport.write("DELETE", key_path(domain, key), seconds, fresh=True)))
 
     # Scans
 
