@@ -145,10 +145,12 @@ public record KnownNodes(Map<Voter, KnownNode> byStore) {
 
   /**
    * Returns the members that nobody saw depart. An absent one may have been the last to run, and
-   * have accepted puts alone (Skeen, "Determining the Last Process to Fail", 1985).
+   * have accepted puts alone (Skeen, "Determining the Last Process to Fail", 1985). The departure
+   * of a store that is {@linkplain StoreHistory.Run#ahead ahead} does not count.
    */
   public Stream<KnownNode> notOutlived() {
-    return in(State.MEMBER).filter(node -> !node.history().isOutlived());
+    return in(State.MEMBER)
+        .filter(node -> !node.history().isOutlived() || node.history().run().ahead());
   }
 
   /**

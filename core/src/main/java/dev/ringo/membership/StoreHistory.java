@@ -18,26 +18,32 @@ public record StoreHistory(
     @JsonProperty("rolledBack") long rolledBack) {
 
   /** The history of a store in memory, or of an earlier release. */
-  public static final StoreHistory NONE = new StoreHistory(new Run(0, 0, 0, 0), 0, 0);
+  public static final StoreHistory NONE = new StoreHistory(new Run(0, 0, 0, 0, false), 0, 0);
 
   /**
    * The stamps of a store between a start and a stop.
    *
    * @param found the stamp that was in the directory at the start
    * @param rollbacksSeen {@link KnownNodes#rollbackVersion} at the last stamp
+   * @param ahead whether the store has fenced a chunk in a minority, and may alone have that fence
    */
   public record Run(
       @JsonProperty("found") long found,
       @JsonProperty("first") long first,
       @JsonProperty("last") long last,
-      @JsonProperty("rollbacksSeen") long rollbacksSeen) {
+      @JsonProperty("rollbacksSeen") long rollbacksSeen,
+      @JsonProperty("ahead") boolean ahead) {
 
     private static final Comparator<Run> BY_AGE =
         Comparator.comparingLong(Run::last).thenComparingLong(Run::first);
 
     /** Returns the run that follows this one, before its first stamp. */
     public Run restart() {
-      return new Run(last, 0, 0, 0);
+      return new Run(last, 0, 0, 0, ahead);
+    }
+
+    public Run withAhead(boolean isAhead) {
+      return new Run(found, first, last, rollbacksSeen, isAhead);
     }
 
     /** Whether neither of two runs started from all that the other one saved. */
@@ -50,7 +56,8 @@ public record StoreHistory(
   StoreHistory stamp(Run current, long nowMillis, long rollbacksSeen) {
     long stamp = Math.max(nowMillis, run.last + 1);
     long first = current.first == 0 ? stamp : current.first;
-    return merge(new StoreHistory(new Run(current.found, first, stamp, rollbacksSeen), 0, 0));
+    Run next = new Run(current.found, first, stamp, rollbacksSeen, current.ahead);
+    return merge(new StoreHistory(next, 0, 0));
   }
 
   StoreHistory markOutlived() {

@@ -223,9 +223,29 @@ public final class ClusterView implements Extension {
   private void updateLastNodes(Membership now) {
     // A member that is shutting down sees all others as removed.
     if (isUp(now) && CoordinatedShutdown.get(system).getShutdownReason().isEmpty()) {
-      registry.update(known -> lastNodes.witness(known, now));
+      lastNodes.observe(known(), now, node -> hasReported(node, now.addresses().get(node)));
+      if (self().isPresent()) {
+        registry.update(known -> lastNodes.witness(known, now));
+      }
     }
     lastNodes.update(known(), now);
+  }
+
+  private boolean hasReported(NodeId node, UniqueAddress process) {
+    int level = Feature.KNOWN_NODES.level();
+    return isSelf(node)
+        || registry.hasHeardFrom(process)
+        || featureLevels.getOrDefault(process, level) < level;
+  }
+
+  /** Whether this store has saved that the others must wait for it even if they see it depart. */
+  public boolean isAhead() {
+    return registry.isAhead();
+  }
+
+  /** Changes {@link #isAhead} in the background. For stores on disk only. */
+  public void setAhead(boolean isAhead) {
+    registry.setAhead(isAhead);
   }
 
   /** Whether this member is up, and is not a second process on a copy of a node's directory. */

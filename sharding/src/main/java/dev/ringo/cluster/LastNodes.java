@@ -1,5 +1,9 @@
 package dev.ringo.cluster;
 
+import akka.cluster.UniqueAddress;
+import dev.ringo.ring.NodeId;
+import java.util.Collections;
+import java.util.function.Predicate;
 import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.KnownNodes;
 import dev.ringo.membership.Voter;
@@ -18,12 +22,31 @@ final class LastNodes {
 
   private volatile List<String> names = List.of();
 
-  /** Records the departures that this member has seen. Call it only while this member is up. */
-  KnownNodes witness(KnownNodes known, Membership now) {
+  /** The stores' processes that were up at the last observation. */
+  private List<UniqueAddress> processes = List.of();
+
+  /**
+   * Notes which stores are up. Call it only while this member is up.
+   *
+   * @param hasReported whether a node has said if it is ahead, or need not
+   */
+  void observe(KnownNodes known, Membership now, Predicate<NodeId> hasReported) {
+    List<NodeId> up =
+        now.stores().keySet().stream().filter(node -> !now.joining().contains(node)).toList();
+    List<UniqueAddress> before = processes;
+    processes = up.stream().map(now.addresses()::get).toList();
+    if (Collections.disjoint(before, processes)) {
+      // A client member has outlived all stores, and holds none of their fences.
+      seen.clear();
+    }
     seen.retainAll(known.byStore().keySet());
-    known.byStore().keySet().stream()
-        .filter(store -> now.contains(store) && !now.joining().contains(store.node()))
-        .forEach(seen::add);
+    up.stream()
+        .filter(hasReported)
+        .forEach(node -> seen.add(new Voter(node, now.stores().get(node))));
+  }
+
+  /** Records the departures that this member has seen. For stores only. */
+  KnownNodes witness(KnownNodes known, Membership now) {
     return known.markOutlived(store -> seen.contains(store) && !now.contains(store));
   }
 
@@ -37,11 +60,16 @@ final class LastNodes {
     names =
         known
             .notOutlived()
-            .filter(node -> !seen.contains(node.store()))
+            .filter(node -> !seen.contains(node.store()) || isAheadAndNotUp(node, now))
             .filter(node -> !now.contains(node.store()) || before.contains(node.name()))
             .map(KnownNode::name)
             .sorted()
             .toList();
+  }
+
+  private static boolean isAheadAndNotUp(KnownNode node, Membership now) {
+    return node.history().run().ahead()
+        && (!now.contains(node.store()) || now.joining().contains(node.store().node()));
   }
 
   List<String> names() {

@@ -1,5 +1,8 @@
 package dev.ringo.cluster;
 
+import akka.cluster.typed.Cluster;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -36,19 +39,23 @@ final class NodeRegistry {
   /** The interval of exchanges with a random peer, which make up for lost messages. */
   private static final Duration GOSSIP_INTERVAL = Duration.ofSeconds(10);
 
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+
   /** The interval of stamps while the members do not change. Older snapshots are detected. */
   private static final Duration STAMP_INTERVAL = Duration.ofMinutes(10);
 
   /** A member's set. The receiver merges and saves it, and replies with its own. */
   record Exchange(List<KnownNode> nodes, ActorRef<Exchanged> replyTo) implements ControlMessage {}
 
-  record Exchanged(List<KnownNode> nodes, boolean saved) implements ControlMessage {}
+  /** The reply of the process with the Akka {@code uid}. */
+  record Exchanged(List<KnownNode> nodes, boolean saved, long uid) implements ControlMessage {}
 
   private record Peers(Map<UniqueAddress, ActorRef<Object>> reachable) {}
 
   private enum Signal {
     CHANGED,
     GOSSIP,
+    ASK_UNHEARD,
     STAMP
   }
 
@@ -57,7 +64,12 @@ final class NodeRegistry {
   private final Optional<Voter> storeOnDisk;
   private final Runnable onLearned;
   private final ActorRef<Object> actor;
+  private final long uid;
   private volatile KnownNodes known;
+  private volatile boolean isAhead;
+
+  /** The uids of the peers whose sets have been merged. */
+  private final Set<Long> heard = ConcurrentHashMap.newKeySet();
 
   // Only the actor uses these.
   private Map<UniqueAddress, ActorRef<Object>> peers = Map.of();
@@ -80,6 +92,8 @@ final class NodeRegistry {
             .orElse(StoreHistory.NONE)
             .run()
             .restart();
+    this.isAhead = run.ahead();
+    this.uid = Cluster.get(system).selfMember().uniqueAddress().longUid();
     this.actor = PermanentActor.start(system, behavior(), NAME, DispatcherSelector.blocking());
   }
 
@@ -100,6 +114,24 @@ final class NodeRegistry {
     return !known.equals(before);
   }
 
+  /** Whether a reachable process has reported its own record. */
+  boolean hasHeardFrom(UniqueAddress process) {
+    return heard.contains(process.longUid());
+  }
+
+  /** Returns the saved {@link StoreHistory.Run#ahead} of this store. */
+  boolean isAhead() {
+    return storeOnDisk.flatMap(known::find).filter(it -> it.history().run().ahead()).isPresent();
+  }
+
+  /** Changes {@link #isAhead} in the background. */
+  void setAhead(boolean ahead) {
+    if (isAhead != ahead) {
+      isAhead = ahead;
+      actor.tell(Signal.STAMP);
+    }
+  }
+
   /** Sets the registries of the other reachable stores. */
   void setPeers(Map<UniqueAddress, ActorRef<Object>> reachable) {
     actor.tell(new Peers(reachable));
@@ -109,6 +141,7 @@ final class NodeRegistry {
     return Behaviors.withTimers(
         timers -> {
           timers.startTimerWithFixedDelay(Signal.GOSSIP, GOSSIP_INTERVAL);
+          timers.startTimerWithFixedDelay(Signal.ASK_UNHEARD, RETRY_INTERVAL);
           timers.startTimerWithFixedDelay(Signal.STAMP, STAMP_INTERVAL);
           return Behaviors.receive(
               (context, message) -> {
@@ -123,15 +156,22 @@ final class NodeRegistry {
     if (message instanceof Exchange request) {
       boolean isSaved = learn(request.nodes());
       stampIfDue(self);
-      request.replyTo().tell(new Exchanged(known.all(), isSaved));
+      request.replyTo().tell(new Exchanged(known.all(), isSaved, uid));
     } else if (message instanceof Exchanged reply) {
       learn(reply.nodes());
+      if (heard.add(reply.uid())) {
+        onLearned.run();
+      }
     } else if (message instanceof Peers now) {
-      now.reachable().keySet().stream()
-          .filter(process -> !peers.containsKey(process))
-          .forEach(process -> targets.add(now.reachable().get(process)));
       peers = now.reachable();
+      targets.addAll(peers.values());
+      heard.retainAll(peers.keySet().stream().map(UniqueAddress::longUid).toList());
       isStampDue = true;
+    } else if (message == Signal.ASK_UNHEARD) {
+      peers.keySet().stream()
+          .filter(process -> !hasHeardFrom(process))
+          .forEach(process -> peers.get(process).tell(new Exchange(known.all(), self)));
+      return;
     } else if (message == Signal.STAMP) {
       isStampDue = true;
     } else {
@@ -139,7 +179,7 @@ final class NodeRegistry {
       targets.addAll(peers.values());
       Collections.shuffle(targets);
     }
-    if (!peers.isEmpty() && stampIfDue(self)) {
+    if ((!peers.isEmpty() || isAhead != run.ahead()) && stampIfDue(self)) {
       return;
     }
     targets.stream()
@@ -156,7 +196,7 @@ final class NodeRegistry {
         storeOnDisk
             .filter(store -> known.find(store).isPresent())
             .filter(store -> isStampDue || known.needsStamp(store, run))
-            .map(store -> known.stamp(store, run, System.currentTimeMillis()));
+            .map(store -> known.stamp(store, run.withAhead(isAhead), System.currentTimeMillis()));
     if (stamped.isEmpty() || !save(known.merge(List.of(stamped.get())))) {
       return false;
     }

@@ -223,20 +223,24 @@ public final class VoteStorage extends Setup {
 
   private static StoreHistory parseHistory(String text) {
     long[] fields = Stream.of(text.split(" ", -1)).mapToLong(Long::parseLong).toArray();
+    boolean ahead = fields.length > 6 && fields[6] != 0;
     return new StoreHistory(
-        new StoreHistory.Run(fields[0], fields[1], fields[2], fields[3]), fields[4], fields[5]);
+        new StoreHistory.Run(fields[0], fields[1], fields[2], fields[3], ahead),
+        fields[4],
+        fields[5]);
   }
 
   private static String format(StoreHistory history) {
     StoreHistory.Run run = history.run();
-    return "%s %s %s %s %s %s"
+    return "%s %s %s %s %s %s %s"
         .formatted(
             run.found(),
             run.first(),
             run.last(),
             run.rollbacksSeen(),
             history.outlived(),
-            history.rolledBack());
+            history.rolledBack(),
+            run.ahead() ? 1 : 0);
   }
 
   private static String format(KnownNode node) {

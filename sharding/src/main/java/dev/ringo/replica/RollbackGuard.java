@@ -38,6 +38,8 @@ import java.util.stream.Stream;
  * Keeps the previous release from opening this node's directory or joining through this node, while
  * any node is in a state that that release would mishandle. Sends and writes nothing otherwise. For
  * storage nodes only. Thread-safe.
+ *
+ * <p>Also maintains {@link ClusterView#isAhead}, which must be saved before a minority continues.
  */
 public final class RollbackGuard implements Extension {
 
@@ -75,6 +77,9 @@ public final class RollbackGuard implements Extension {
 
   /** The keys are the chunks whose replica here has an unresolved tail. */
   private final Map<ChunkId, ChunkInfo> unresolved = new ConcurrentHashMap<>();
+
+  /** The keys are the fenced chunks whose other replicas may not know of the next chunk. */
+  private final Map<ChunkId, ChunkInfo> fenced = new ConcurrentHashMap<>();
 
   /** The known nodes that were last seen with the previous release. */
   private final Set<NodeId> notUpgraded = ConcurrentHashMap.newKeySet();
@@ -156,6 +161,35 @@ public final class RollbackGuard implements Extension {
                 .filter(it -> it.hasUnresolvedTail() && it.replicas().contains(it.replica()))
                 .map(PublishedReplica::info)
                 .orElse(null));
+    fenced.compute(
+        chunk,
+        (same, before) ->
+            local
+                .replicaOf(chunk)
+                .filter(it -> unresolved.containsKey(chunk) || wasResolvedAlone(it))
+                .map(PublishedReplica::info)
+                .orElse(null));
+  }
+
+  private static boolean wasResolvedAlone(PublishedReplica replica) {
+    return replica.promised().isFinal()
+        && !replica.info().isTable()
+        && replica.info().replicationFactor() > 1
+        && replica.replicas().members().size() == 1;
+  }
+
+  /** Returns false while this store is ahead and has not saved that. */
+  private boolean updateAhead(boolean hasMajority) {
+    if (view.isInMemory()) {
+      return true;
+    }
+    boolean wasAhead = view.isAhead();
+    boolean isAhead =
+        (wasAhead && !health.hasReadAll(chunk -> local.replicaOf(chunk).isPresent()))
+            || ((wasAhead || !hasMajority)
+                && !fenced.values().stream().allMatch(catalog::isRemoved));
+    view.setAhead(isAhead);
+    return wasAhead || !isAhead;
   }
 
   private Behavior<Object> behavior() {
@@ -199,11 +233,12 @@ public final class RollbackGuard implements Extension {
     boolean isLasting =
         state.isDirectoryBlocked() || now - majorityNanos > MINORITY_GRACE.toNanos();
     enforce(!blocks.all().isEmpty() || (!hasMajority && isLasting));
+    boolean mayContinue = updateAhead(hasMajority);
     if (own.isPresent() || !ofAbsent.isEmpty()) {
       announce(Stream.concat(own.stream(), ofAbsent.stream()).toList(), members)
           .thenAccept(
               byAll -> {
-                if (byAll && own.isPresent()) {
+                if (byAll && own.isPresent() && mayContinue) {
                   confirmed = Optional.of(new Round(members.addresses(), now));
                 }
               });

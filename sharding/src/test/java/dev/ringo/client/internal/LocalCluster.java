@@ -1,5 +1,8 @@
 package dev.ringo.client.internal;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.Address;
@@ -191,6 +194,17 @@ public final class LocalCluster implements AutoCloseable {
                 crashed.stream()
                     .allMatch(system -> system.getWhenTerminated().toCompletableFuture().isDone()));
     addresses.forEach(address -> Cluster.get(systems.get(0)).manager().tell(new Down(address)));
+  }
+
+  /** Sets OUTLIVED to LAST, as if a lagging witness had seen a stopped node depart. */
+  static void recordDeparture(NodeDirectory stopped, NodeDirectory witness)
+      throws IOException {
+    List<String> own =
+        Files.readAllLines(stopped.path().resolve("known-nodes")).stream()
+            .filter(line -> line.startsWith(stopped.node().toString()))
+            .map(line -> line.replaceFirst("(\t\\d+ \\d+ (\\d+) \\d+) \\d+", "$1 $2"))
+            .toList();
+    Files.write(witness.path().resolve("known-nodes"), own, StandardOpenOption.APPEND);
   }
 
   /** Waits until a number of nodes are missing, and forgets them. */

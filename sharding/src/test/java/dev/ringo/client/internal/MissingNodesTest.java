@@ -96,6 +96,8 @@ final class MissingNodesTest {
     assertThat(await(client.put(DOMAIN, bytes("two"), bytes("v"), KEYED)))
         .isInstanceOf(Stored.class);
     cluster.crash(1, 1);
+    LocalCluster.recordDeparture(directories.get(1), directories.get(0));
+    LocalCluster.recordDeparture(directories.get(2), directories.get(0));
     cluster.join(directories.get(0));
     // A put that was resent to the old chunk has an unknown outcome.
     Awaitility.await("the domain to continue")
@@ -230,6 +232,7 @@ final class MissingNodesTest {
           .atMost(AWAIT_TIMEOUT)
           .until(() -> get(cluster.client(0), "none").toString().contains("may have some"));
       awaitPut(cluster.client(0), "alone");
+      assertThat(ClusterView.get(cluster.system(0)).isAhead()).isTrue();
     }
     try (LocalCluster cluster = LocalCluster.start(0, 0, SOON)) {
       nodes.subList(1, 3).forEach(cluster::join);
@@ -252,6 +255,9 @@ final class MissingNodesTest {
       assertThat(await(waiting)).isInstanceOf(Stored.class);
       assertThat(((Found<String>) await(domain.get("k"))).values())
           .containsExactly("all", "alone", "reunited");
+      Awaitility.await("the last node to have shared its fence")
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> !ClusterView.get(cluster.system(2)).isAhead());
     }
   }
 

@@ -188,6 +188,8 @@ final class SplitRemovalTest {
     create(TWICE, "majority");
     create(MERGED, "majority");
     cluster.crash(1, 1);
+    LocalCluster.recordDeparture(directories.get(0), directories.get(2));
+    LocalCluster.recordDeparture(directories.get(1), directories.get(2));
     cluster.join(directories.get(2));
     aMinorityRemovesNothing();
     cluster.forgetMissing(1, 2);

@@ -1,0 +1,81 @@
+package dev.ringo.cluster;
+
+import akka.actor.Address;
+import akka.cluster.UniqueAddress;
+import dev.ringo.membership.KnownNode;
+import dev.ringo.membership.KnownNodes;
+import dev.ringo.membership.StoreHistory;
+import dev.ringo.membership.Voter;
+import dev.ringo.ring.NodeId;
+import dev.ringo.ring.Ring;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+final class LastNodesTest {
+
+  private static final Voter A = new Voter(NodeId.random(), 1);
+  private static final Voter B = new Voter(NodeId.random(), 2);
+
+  private final LastNodes last = new LastNodes();
+  private KnownNodes known =
+      KnownNodes.NONE.merge(
+          List.of(KnownNode.joined(A, "a", "a:1"), KnownNode.joined(B, "b", "b:1")));
+
+  private void stampB(boolean isAhead) {
+    StoreHistory.Run run = known.find(B).orElseThrow().history().run();
+    known = known.merge(List.of(known.stamp(B, run.withAhead(isAhead), 10)));
+  }
+
+  private static Membership members(long uid, Voter... up) {
+    Map<NodeId, UniqueAddress> addresses = new HashMap<>();
+    Map<NodeId, Long> stores = new HashMap<>();
+    for (Voter store : up) {
+      Address address = new Address("akka", "ringo", "host", (int) store.store());
+      addresses.put(store.node(), new UniqueAddress(address, uid));
+      stores.put(store.node(), store.store());
+    }
+    return new Membership(
+        Ring.of(Map.of(), 1), addresses, Map.of(), stores, Set.of(), stores.keySet(), true);
+  }
+
+  private List<String> onClient(Membership now) {
+    last.observe(known, now, any -> true);
+    last.update(known, now);
+    return last.names();
+  }
+
+  private List<String> onStore(Membership now) {
+    known = last.witness(known, now);
+    return onClient(now);
+  }
+
+  @Test
+  void aStoreThatDepartsIsAwaitedOnlyIfItIsAhead() {
+    stampB(true);
+    assertThat(onStore(members(1, A, B))).isEmpty();
+    assertThat(onStore(members(1, A))).containsExactly("b");
+    assertThat(onStore(members(1, A, B))).isEmpty();
+    stampB(false);
+    assertThat(onStore(members(1, A))).isEmpty();
+  }
+
+  @Test
+  void aStoreThatDepartsBeforeItHasReportedIsAwaited() {
+    stampB(false);
+    last.observe(known, members(1, A, B), A.node()::equals);
+    assertThat(onStore(members(1, A))).containsExactly("b");
+  }
+
+  @Test
+  void aClientMemberTrustsADepartureOnlyWhileAStoreKeepsRunning() {
+    stampB(false);
+    assertThat(onClient(members(1, A, B))).isEmpty();
+    assertThat(onClient(members(1, A))).isEmpty();
+    assertThat(onClient(members(1, A, B))).isEmpty();
+    assertThat(onClient(members(2, A))).containsExactly("b");
+  }
+}
