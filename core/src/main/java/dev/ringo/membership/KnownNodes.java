@@ -182,6 +182,11 @@ public record KnownNodes(Map<Voter, KnownNode> byStore) {
     return sum;
   }
 
+  /** Returns the Lamport time at which a store was last forgotten; 0 if none is known. */
+  public long lastForgottenAt() {
+    return byStore.values().stream().mapToLong(KnownNode::forgottenAt).max().orElse(0);
+  }
+
   /** Returns a number that changes whenever a store is forgotten. */
   public long forgetVersion() {
     long sum = 0;

@@ -37,7 +37,7 @@ public record ChunkId(RingPosition position) implements Comparable<ChunkId> {
    * name belongs to a domain or a table. No other partition shares its id with a chunk of a domain
    * of this name, or with a partition of a table of this name with other parameters.
    *
-   * @param creation the table's parameters encoded as a number, below 2^40
+   * @param creation the table's parameters and rank, encoded as a signed 44-bit number
    */
   public static ChunkId ofPartition(int partition, DomainName table, long creation) {
     return partition == 0

@@ -31,7 +31,7 @@ final class OwnedTable implements ChunkService {
   private final Acknowledgements reads;
   private final Acknowledgements watchers;
 
-  /** Whether a superseded table with more partitions may have had this partition's id. */
+  /** Whether a superseded table with other partitions may have had this partition's id. */
   private final boolean mayHaveTwin;
 
   OwnedTable(ChunkContext chunk) {

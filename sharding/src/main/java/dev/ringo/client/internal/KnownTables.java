@@ -40,8 +40,12 @@ final class KnownTables {
         .filter(cached -> !catalog.isSuperseded(cached.first()));
   }
 
-  /** Like {@link #partitionsOf}, but first checks whether the table was deleted. */
+  /** Like {@link #partitionsOf}, but first checks whether the table was deleted or superseded. */
   CompletionStage<Partitions> newest(DomainName visibleName, Duration timeout) {
+    if (!catalog.isStoredLocally() && view.known().forgetVersion() != 0) {
+      // A scan with the partitions of a superseded table could miss some of the winner's.
+      known.remove(catalog.current(visibleName));
+    }
     return (catalog.isStoredLocally()
             ? CompletableFuture.completedFuture(visibleName)
             : catalog.resolveName(visibleName))
@@ -109,6 +113,13 @@ final class KnownTables {
               }
               return found.info().orElseThrow(() -> new ReadException(Failure.NO_SUCH_DOMAIN));
             });
+  }
+
+  /** Throws a {@link ReadException} if this member knows that a table was superseded. */
+  void requireNotSuperseded(Partitions table) {
+    if (catalog.isSuperseded(table.first())) {
+      throw failed(Reason.INVALID, "another table has taken this name: watch from the start");
+    }
   }
 
   /** Whether a partition's reply means that its table was deleted. */

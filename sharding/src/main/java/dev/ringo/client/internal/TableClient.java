@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.ring.BuiltInTables;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
@@ -113,7 +114,7 @@ final class TableClient implements Extension {
     Function<DomainName, TableCreation> creation =
         internalName ->
             new TableCreation(
-                requests, catalog, internalName, partitionCount, replicationFactor, deadline);
+                requests, catalog, internalName, partitionCount, replicationFactor, rankOf(name), deadline);
     return requests.admit(
         requests.checkNew(name),
         TableNotCreated::new,
@@ -121,6 +122,15 @@ final class TableClient implements Extension {
             catalog
                 .resolveName(name, options.timeout())
                 .thenCompose(internalName -> creation.apply(catalog.current(name)).begin()));
+  }
+
+  /**
+   * Ranks a new table above any that forgotten nodes may have under its name. Built-in tables have
+   * fixed parameters, so the survey decides between them.
+   */
+  private long rankOf(DomainName name) {
+    boolean isBuiltIn = BuiltInTables.ALL.contains(name) || name.equals(BuiltInTables.TOKENS);
+    return isBuiltIn ? 0 : view.known().lastForgottenAt();
   }
 
   /** Returns the default number of partitions, which lets each node own one. */

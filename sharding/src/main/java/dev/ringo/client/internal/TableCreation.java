@@ -28,6 +28,8 @@ import java.util.stream.IntStream;
  * <pre>
  *   partitions 1 and up ──> partition 0: the table exists
  * </pre>
+ *
+ * @param rank see {@link ChunkInfo#ofTable(DomainName, int, int, int, long)}
  */
 record TableCreation(
     RequestSender requests,
@@ -35,6 +37,7 @@ record TableCreation(
     DomainName name,
     int partitions,
     int replicas,
+    long rank,
     long deadlineNanos) {
 
   private static final int PARALLELISM = 16;
@@ -117,7 +120,7 @@ record TableCreation(
   }
 
   private ChunkInfo info(int partition) {
-    return ChunkInfo.ofTable(name, partition, ChunkInfo.nreplOf(replicas), partitions);
+    return ChunkInfo.ofTable(name, partition, ChunkInfo.nreplOf(replicas), partitions, rank);
   }
 
   private boolean isOurs(Found found) {

@@ -225,6 +225,7 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
   }
 
   private Step after(int partition, Step step, Optional<TableWatchReply> response) {
+    client.tables().requireNotSuperseded(partitions);
     if (response.isEmpty() && !step.longPoll()) {
       throw client
           .tables()

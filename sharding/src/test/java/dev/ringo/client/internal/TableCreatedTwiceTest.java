@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.ring.BuiltInTables;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -40,12 +41,18 @@ final class TableCreatedTwiceTest {
 
   private static final int KEYS = 80;
 
+  /** Both creations of a built-in table have the same id, so the survey decides. */
+  private static final String UNRANKED = BuiltInTables.BACKUPS.toString();
+
   @AutoClose
   private final LocalCluster cluster =
       LocalCluster.start(
           0, 1, Map.of("ringo.ring.rebalance-delay", "1 s", "ringo.domain.replicas", 2));
 
   private final Map<String, List<String>> written = new TreeMap<>();
+
+  /** The values of the last creation of each table. */
+  private final Map<String, List<String>> latest = new TreeMap<>();
 
   private Table<String, String> table(int member, String name) {
     return cluster
@@ -67,6 +74,12 @@ final class TableCreatedTwiceTest {
             .toList();
     assertThat(await(table.putAll(entries))).allMatch(WriteResult.Written.class::isInstance);
     entries.forEach(entry -> values.add(entry.getValue()));
+    latest.put(name, entries.stream().map(Map.Entry::getValue).toList());
+  }
+
+  private List<String> served(int member, String name) throws Exception {
+    return await(
+        table(member, name).entries().map(TableItem::value).runWith(Sink.seq(), cluster.system(member)));
   }
 
   private List<String> servedOrSaved(int member, String name) throws Exception {
@@ -83,21 +96,28 @@ final class TableCreatedTwiceTest {
   }
 
   @Test
-  void theLosingValuesAreSavedAndReportedAndTheTablesAreReplicatedAgain() throws Exception {
+  void theForgottenNodesTablesLoseAndTheirValuesAreSavedAndReported() throws Exception {
     Set<String> roles = Membership.roles(NodeId.random(), "localhost");
     NodeMemory memory = new NodeMemory();
     cluster.join(roles, memory);
     create("same", 2, KEYS);
+    create(UNRANKED, 2, KEYS);
     create("fewer", 2, KEYS);
     create("more", 3, KEYS);
     create("empty", 1, 0);
+    create("single", 1, KEYS);
+    // The client member caches the only partition.
+    assertThat(served(0, "single")).hasSize(KEYS);
     cluster.crash(1);
     cluster.join();
     cluster.forgetMissing(1, 1);
     create("same", 2, KEYS);
+    create(UNRANKED, 2, KEYS);
     create("fewer", 3, KEYS);
     create("more", 2, KEYS);
     create("empty", 2, KEYS);
+    create("single", 2, KEYS);
+    Set<String> conflicts = Set.of("same", "fewer", "more", "single", UNRANKED);
 
     cluster.join(roles, memory);
     RingoClient client = cluster.client(1);
@@ -107,10 +127,17 @@ final class TableCreatedTwiceTest {
         .ignoreExceptionsInstanceOf(ExecutionException.class)
         .untilAsserted(
             () -> {
-              assertThat(client.removalStatus().conflicts()).hasSize(written.size());
+              assertThat(client.removalStatus().conflicts()).hasSize(conflicts.size());
               assertThat(await(client.health(AWAIT_TIMEOUT)).state())
                   .isEqualTo(ClusterHealth.State.OK);
-              for (String name : written.keySet()) {
+              for (String name : latest.keySet()) {
+                for (int member = 0; member <= 2; member++) {
+                  assertThat(served(member, name))
+                      .as(name)
+                      .containsExactlyInAnyOrderElementsOf(latest.get(name));
+                }
+              }
+              for (String name : conflicts) {
                 for (int member = 1; member <= 2; member++) {
                   assertThat(servedOrSaved(member, name))
                       .as(name)
@@ -119,6 +146,6 @@ final class TableCreatedTwiceTest {
               }
             });
     await(client.delete(DomainName.of("ringo.conflict.same"), AWAIT_TIMEOUT));
-    assertThat(client.removalStatus().conflicts()).hasSize(written.size() - 1);
+    assertThat(client.removalStatus().conflicts()).hasSize(conflicts.size() - 1);
   }
 }
