@@ -324,6 +324,7 @@ paths:
         - $ref: '#/components/parameters/after'
         - $ref: '#/components/parameters/limit'
         - $ref: '#/components/parameters/size'
+        - $ref: '#/components/parameters/partition'
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
@@ -970,6 +971,14 @@ components:
       allowEmptyValue: true
       schema:
         type: string
+    partition:
+      in: query
+      name: partition
+      description: Lists only the entries of this partition. Ignored with `keys`, `size` and `watch`
+      schema:
+        type: integer
+        minimum: 0
+        maximum: 1023
     partitions:
       in: query
       name: partitions

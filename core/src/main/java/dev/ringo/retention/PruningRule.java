@@ -44,8 +44,10 @@ public final class PruningRule {
 
     /**
      * Whether each entry in these objects of a domain is in the newest backup, erased or expired.
+     * For a stale table, whether the newest backup has read their partitions again, with no
+     * recovery in between.
      */
-    boolean isCovered(Dataset domain, Set<String> objects);
+    boolean isCovered(Dataset dataset, Set<String> objects);
   }
 
   /**
@@ -57,7 +59,7 @@ public final class PruningRule {
 
   private record Snapshot(String table, String recoveries) {}
 
-  private record Content(String dataset, Kind kind, String object) {}
+  private record Content(String dataset, Kind kind, String recoveries, String object) {}
 
   private final Set<Content> contents = new HashSet<>();
   private final Set<Snapshot> snapshots = new HashSet<>();
@@ -87,23 +89,27 @@ public final class PruningRule {
   }
 
   private void retain(Dataset dataset, Candidate backup) {
-    dataset.objects().forEach(object -> contents.add(contentOf(dataset, object)));
+    dataset.objects().forEach(object -> contents.add(contentOf(dataset, backup, object)));
     if (dataset.kind() == Kind.TABLE) {
       snapshots.add(new Snapshot(dataset.id(), backup.recoveries()));
     }
   }
 
-  /** A stale table does not replace its original, which alone says when the table was read. */
-  private static Content contentOf(Dataset dataset, String object) {
-    return new Content(dataset.id(), dataset.kind(), object);
+  /**
+   * A stale table does not replace its original, which alone says when the table was read. Nor does
+   * it replace a stale table from before a recovery, which may be the original of some partitions.
+   */
+  private static Content contentOf(Dataset dataset, Candidate backup, String object) {
+    String recoveries = dataset.kind() == Kind.STALE_TABLE ? backup.recoveries() : "";
+    return new Content(dataset.id(), dataset.kind(), recoveries, object);
   }
 
   private boolean isDispensable(Dataset dataset, Candidate backup, Evidence evidence) {
     Set<String> onlyHere = new HashSet<>(dataset.objects());
-    onlyHere.removeIf(object -> contents.contains(contentOf(dataset, object)));
+    onlyHere.removeIf(object -> contents.contains(contentOf(dataset, backup, object)));
     return onlyHere.isEmpty()
         || snapshots.contains(new Snapshot(dataset.id(), backup.recoveries()))
         || evidence.wasDeleted(dataset)
-        || (dataset.kind() == Kind.DOMAIN && evidence.isCovered(dataset, onlyHere));
+        || (dataset.kind() != Kind.TABLE && evidence.isCovered(dataset, onlyHere));
   }
 }

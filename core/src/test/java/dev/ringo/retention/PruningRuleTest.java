@@ -64,6 +64,15 @@ final class PruningRuleTest {
   }
 
   @Test
+  void aPartialSnapshotReplacesOnlyPartialOnesSinceTheLastRecovery() {
+    Candidate newest = table(Kind.STALE_TABLE, "", "c");
+    Candidate partial = table(Kind.STALE_TABLE, "", "b");
+    Facts readAgain = new Facts(false, Set.of("a", "b"));
+    assertThat(prune(readAgain, newest, partial, table(Kind.TABLE, "", "a"))).isEqualTo("+-+");
+    assertThat(prune(NONE, table(Kind.STALE_TABLE, "n", "b"), partial)).isEqualTo("++");
+  }
+
+  @Test
   void theLastSnapshotBeforeARecoveryStays() {
     Candidate before = table(Kind.TABLE, "", "b");
     Candidate carried = table(Kind.STALE_TABLE, "n", "b");

@@ -127,7 +127,16 @@ public interface Table<K, V> {
    */
   Source<TableItem<K, V>, NotUsed> entries();
 
-  /** Returns the keys of {@link #entries}, and fails in the same cases. */
+  /**
+   * Returns the {@link #entries()} of one partition, even if others are unavailable. A key's
+   * partition is the CRC-32 of its bytes modulo the number of partitions.
+   *
+   * @param partition counted from 0; the stream fails with a {@link ReadException} if the table has
+   *     no such partition
+   */
+  Source<TableItem<K, V>, NotUsed> entries(int partition);
+
+  /** Returns the keys of {@link #entries()}, and fails in the same cases. */
   Source<K, NotUsed> keys();
 
   /**

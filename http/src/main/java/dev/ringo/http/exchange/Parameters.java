@@ -163,6 +163,10 @@ public final class Parameters {
     return number("partitions", 1, TableOptions.MAX_PARTITIONS);
   }
 
+  public OptionalInt partition() {
+    return number("partition", 0, TableOptions.MAX_PARTITIONS - 1);
+  }
+
   public ScanCursor from() {
     return read("from", latin1("from"), ScanCursor::parse, "a cursor from a next field, like 0:1")
         .orElse(ScanCursor.START);

@@ -77,6 +77,19 @@ final class TableRoutesTest {
   }
 
   @Test
+  void aSinglePartitionCanBeListed() {
+    post("/mon/table/halves?create&partitions=2");
+    List<String> keys = List.of("d", "a");
+    keys.forEach(key -> version(put("/mon/table/halves/" + key, "1")));
+    for (int i = 0; i < keys.size(); i++) {
+      assertThat(get("/mon/table/halves?partition=" + i).text())
+          .contains("\"key\":\"" + keys.get(i) + "\"", "\"end\":true,\"entries\":1}");
+    }
+    isError(get("/mon/table/halves?partition=2"), 400, "invalid", "0 to 1");
+    isError(get("/mon/table/halves?partition=x"), 400, "bad-parameter", "partition");
+  }
+
+  @Test
   void namesAreFreeAfterADeletion() {
     for (String path : List.of("/mon/table/deleted", "/mon/data/deleted")) {
       for (int i = 0; i < 3; i++) {

@@ -11,6 +11,7 @@ import dev.ringo.node.bulk.EntrySource;
 import dev.ringo.node.bulk.EntryStream;
 import dev.ringo.node.bulk.TableEntries;
 import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.Progress;
 import dev.ringo.node.cli.remote.Connections;
@@ -35,7 +36,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Transfers domains and tables to an archive, reusing the objects that it already has. */
 final class Archiver {
@@ -107,6 +111,7 @@ final class Archiver {
   private long bytes;
   private final AtomicLong entries = new AtomicLong();
   private final AtomicInteger unavailable = new AtomicInteger();
+  private final Map<String, Set<Integer>> partlyRead = new HashMap<>();
   private IdleDomains idle = IdleDomains.NONE;
 
   /**
@@ -139,6 +144,11 @@ final class Archiver {
     return entries.get();
   }
 
+  /** Returns the partitions that were read of each incomplete table, by its identity. */
+  Map<String, Set<Integer>> partlyRead() {
+    return partlyRead;
+  }
+
   /** Returns a domain or table as in the last backup, given its fields in the gateway's list. */
   Part known(Map<?, ?> listed) {
     return new Part(listed, new ArrayList<>(before.piecesOf(listed)));
@@ -146,12 +156,13 @@ final class Archiver {
 
   /**
    * Fetches the missing entries of a domain or table, and drops the expired ones. On failure, a
-   * domain has all entries that could be read, and a table those of the last backup.
+   * domain has all entries that could be read, and a table has its unreadable partitions as in the
+   * last backup.
    */
   void complete(Part part, Expiry expiry) throws IOException {
     try {
       if (part.isTable()) {
-        replacePieces(part, archiveTable(part, part.path().equals(TOKENS) ? "?backup" : ""));
+        completeTable(part);
       } else {
         part.pieces().removeIf(piece -> piece.chunks().allMatch(expiry::has));
         completeDomain(part, expiry);
@@ -308,19 +319,100 @@ final class Archiver {
     return byStart;
   }
 
-  private List<Piece> archiveTable(Part part, String query) throws IOException {
-    String path = Paths.TABLES + part.path() + query;
+  private void completeTable(Part part) throws IOException {
+    String path = Paths.TABLES + part.path() + (part.path().equals(TOKENS) ? "?backup" : "");
     try {
-      return retries()
-          .retry(
-              () -> {
-                List<Piece> pieces = new ArrayList<>();
-                collect(part, new TableEntries(gateway, path), pieces);
-                return pieces;
-              });
+      replacePieces(part, snapshot(part, retries(), () -> new TableEntries(gateway, path)));
     } catch (CommandFailure e) {
-      throw counted(e);
+      if (counted(e).exitCode() == ExitCode.NOT_FOUND || part.partitions() == 1) {
+        throw e;
+      }
+      completePartitions(part, e);
     }
+  }
+
+  private List<Piece> snapshot(Part part, Retries retries, Supplier<EntrySource> source)
+      throws IOException {
+    return retries.retry(
+        () -> {
+          List<Piece> pieces = new ArrayList<>();
+          collect(part, source.get(), pieces);
+          return pieces;
+        });
+  }
+
+  /** Reads each partition on its own, after the whole table has failed. */
+  private void completePartitions(Part part, CommandFailure cause) throws IOException {
+    Map<Integer, List<Piece>> read = new TreeMap<>();
+    try (Connections<Map<Integer, List<Piece>>> connections =
+        new Connections<>(READERS, read::putAll)) {
+      for (int i = 0; i < part.partitions(); i++) {
+        int partition = i;
+        connections.send(() -> readPartition(part, partition));
+      }
+      connections.awaitAll();
+    }
+    if (read.isEmpty()) {
+      throw cause.withHint(" (all partitions)");
+    }
+    List<Piece> pieces = new ArrayList<>();
+    read.values().forEach(pieces::addAll);
+    if (read.size() == part.partitions()) {
+      replacePieces(part, pieces);
+      return;
+    }
+    for (Piece old : part.pieces()) {
+      carryOver(part, old, entry -> !read.containsKey(part.partitionOf(entry)))
+          .ifPresent(pieces::add);
+    }
+    replacePieces(part, pieces);
+    partlyRead.put(part.identity(), Set.copyOf(read.keySet()));
+    throw cause.withHint(
+        IntStream.range(0, part.partitions())
+            .filter(partition -> !read.containsKey(partition))
+            .mapToObj(Integer::toString)
+            .collect(Collectors.joining(", ", " (unread partitions: ", ")")));
+  }
+
+  /** Returns the pieces of a partition under its number, or nothing if it is unreadable. */
+  private Map<Integer, List<Piece>> readPartition(Part part, int partition) throws IOException {
+    Retries once = new Retries(Duration.ZERO, Duration.ZERO);
+    try {
+      return Map.of(
+          partition, snapshot(part, once, () -> new PartitionEntries(gateway, part, partition)));
+    } catch (CommandFailure e) {
+      if (e.exitCode() == ExitCode.NOT_FOUND) {
+        throw e;
+      }
+      return Map.of();
+    }
+  }
+
+  /** Returns a piece with the selected entries of a table's earlier piece, if there are any. */
+  private Optional<Piece> carryOver(Part part, Piece old, Predicate<Entry> selected)
+      throws IOException {
+    long count = BackupEntries.count(archive, old, selected);
+    if (count == 0) {
+      return Optional.empty();
+    } else if (count == old.entries()) {
+      return Optional.of(old);
+    }
+    Archive.Added object = archive.addObject(compresses, out -> copy(old, selected, out));
+    Piece piece =
+        new Piece(object.name(), object.size(), count, old.from(), old.next(), Optional.empty());
+    checkpoint(part, piece.from(), piece);
+    return Optional.of(piece);
+  }
+
+  private void copy(Piece piece, Predicate<Entry> selected, OutputStream out) throws IOException {
+    try (BackupEntries saved = new BackupEntries(archive, List.of(piece), 0)) {
+      for (Optional<Entry> next = saved.next(); next.isPresent(); next = saved.next()) {
+        if (selected.test(next.get())) {
+          ReadRateLimit.UNLIMITED.copy(next.get(), out);
+        }
+      }
+    }
+    out.write(EntryStream.end());
   }
 
   private Read read(Part part, ReadPlan.Range range, AtomicInteger unavailableInARow)

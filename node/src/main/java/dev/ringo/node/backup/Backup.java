@@ -1,10 +1,12 @@
 package dev.ringo.node.backup;
 
+import dev.ringo.format.Frame;
 import dev.ringo.format.backup.BackupManifest;
 import dev.ringo.format.backup.BackupManifest.Dataset;
 import dev.ringo.format.backup.BackupManifest.InvalidManifestException;
 import dev.ringo.format.backup.BackupManifest.StoredObject;
 import dev.ringo.node.bulk.DomainPosition;
+import dev.ringo.node.bulk.Entry;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.remote.Reply;
@@ -149,6 +151,15 @@ record Backup(
 
     boolean isTable() {
       return Boolean.TRUE.equals(options.get("table"));
+    }
+
+    /** Returns the number of partitions of a table. The table of tokens has one. */
+    int partitions() {
+      return options.get("chunks") instanceof Number count ? count.intValue() : 1;
+    }
+
+    int partitionOf(Entry entry) {
+      return Integer.remainderUnsigned(Frame.crcOf(entry.key()), partitions());
     }
 
     /** Returns what distinguishes a domain or table, also from an earlier one of the same name. */

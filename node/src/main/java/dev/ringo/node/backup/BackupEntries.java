@@ -11,6 +11,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The entries of a domain or table in a backup, in the order in which they were read. Omits those
@@ -84,6 +85,13 @@ final class BackupEntries implements AutoCloseable {
         consumer.accept(next.get());
       }
     }
+  }
+
+  /** Returns the number of a piece's entries that are readable and selected. */
+  static long count(Archive archive, Piece piece, Predicate<Entry> selected) throws IOException {
+    long[] count = new long[1];
+    forEach(archive, List.of(piece), entry -> count[0] += selected.test(entry) ? 1 : 0);
+    return count[0];
   }
 
   /** Whether the object can be read to its end, which damage would prevent. */

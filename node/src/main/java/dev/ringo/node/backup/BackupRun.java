@@ -68,6 +68,9 @@ final class BackupRun {
   /** Why entries are missing, by path. */
   private final Map<String, String> incomplete = new TreeMap<>();
 
+  /** See {@link Archiver#partlyRead}. */
+  private final Map<String, Set<Integer>> partlyRead = new HashMap<>();
+
   private final Set<String> problems = new LinkedHashSet<>();
   private Duration builtInLimit = BUILT_IN_LIMIT;
 
@@ -153,7 +156,7 @@ final class BackupRun {
     }
 
     if (isOwner) {
-      prune(new Pruner(archive, listing, objects, backup), isOwn, losses);
+      prune(new Pruner(archive, listing, objects, backup, partlyRead), isOwn, losses);
     }
     removeUnusedObjects(reusable, backup);
     if (!incomplete.isEmpty()) {
@@ -298,6 +301,7 @@ final class BackupRun {
       }
       read(archiver, archiver.known(options), listing);
     }
+    partlyRead.putAll(archiver.partlyRead());
     return ofTokens.entries() + archiver.entries();
   }
 
@@ -378,6 +382,7 @@ final class BackupRun {
     for (Part part : parts.values()) {
       if (part.pieces().removeIf(piece -> !objects.hasItsSize(piece))) {
         incomplete.put(part.path(), part.path() + ": objects vanished from the target meanwhile");
+        partlyRead.remove(part.identity());
       }
     }
     return objects;

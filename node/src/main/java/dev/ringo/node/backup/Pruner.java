@@ -32,14 +32,21 @@ final class Pruner {
   private final ObjectCheck objects;
   private final Backup newest;
   private final Map<String, Part> newestParts;
+  private final Map<String, Set<Integer>> partlyRead;
 
   /** Prepares to prune after a backup whose objects have been checked. */
-  Pruner(Archive archive, Listing listing, ObjectCheck objects, Backup newest) {
+  Pruner(
+      Archive archive,
+      Listing listing,
+      ObjectCheck objects,
+      Backup newest,
+      Map<String, Set<Integer>> partlyRead) {
     this.archive = archive;
     this.listing = listing;
     this.objects = objects;
     this.newest = newest;
     this.newestParts = byIdentity(newest);
+    this.partlyRead = partlyRead;
   }
 
   private static Map<String, Part> byIdentity(Backup backup) {
@@ -60,7 +67,7 @@ final class Pruner {
         continue;
       }
       Candidate candidate = candidate(backup.get(), isOwn.test(backup.get()));
-      Facts facts = new Facts(name, byIdentity(backup.get()));
+      Facts facts = new Facts(name, backup.get());
       PruningRule.Outcome outcome = rule.decide(candidate, facts);
       foreign += candidate.isOwn() ? 0 : 1;
       if (!outcome.isRetained()) {
@@ -99,10 +106,12 @@ final class Pruner {
 
     private final String manifest;
     private final Map<String, Part> parts;
+    private final String recoveries;
 
-    Facts(String manifest, Map<String, Part> parts) {
+    Facts(String manifest, Backup backup) {
       this.manifest = manifest;
-      this.parts = parts;
+      this.parts = byIdentity(backup);
+      this.recoveries = backup.history().recoveries();
     }
 
     String pathsOf(List<Dataset> datasets) {
@@ -125,11 +134,17 @@ final class Pruner {
     }
 
     @Override
-    public boolean isCovered(Dataset domain, Set<String> names) {
-      Part old = parts.get(domain.id());
-      Part now = newestParts.get(domain.id());
+    public boolean isCovered(Dataset dataset, Set<String> names) {
+      Part old = parts.get(dataset.id());
+      Part now = newestParts.get(dataset.id());
       if (now == null) {
         return false;
+      } else if (old.isTable()) {
+        return partlyRead.containsKey(dataset.id())
+            && recoveries.equals(newest.history().recoveries())
+            && old.pieces().stream()
+                .filter(piece -> names.contains(piece.object()))
+                .allMatch(piece -> wasReadAgain(old, piece));
       }
       NavigableMap<Long, List<Piece>> before = byChunk(old);
       NavigableMap<Long, List<Piece>> after = byChunk(now);
@@ -145,15 +160,30 @@ final class Pruner {
           .allMatch(pieces -> haveAll(around(pieces.get(0), after), pieces, now, erased));
     }
 
+    /** Whether the newest backup has read the partitions of all entries of a piece. */
+    private boolean wasReadAgain(Part table, Piece piece) {
+      Set<Integer> read = partlyRead.get(table.identity());
+      try {
+        return BackupEntries.count(source(), piece, it -> read.contains(table.partitionOf(it)))
+            == piece.entries();
+      } catch (IOException | CommandFailure e) {
+        return false;
+      }
+    }
+
+    private Archive source() throws IOException {
+      Optional<Encryption> key =
+          archive.isPlain(manifest) ? Optional.empty() : archive.encryption();
+      return new Archive(archive.store(), key);
+    }
+
     /** Compares the entry ids in the pieces of about one chunk. */
     private boolean haveAll(
         List<Piece> newer, List<Piece> older, Part domain, ErasureLedger erased) {
       LongHashSet missing = new LongHashSet();
       try {
-        Optional<Encryption> key =
-            archive.isPlain(manifest) ? Optional.empty() : archive.encryption();
         BackupEntries.forEach(
-            new Archive(archive.store(), key),
+            source(),
             older,
             entry -> {
               if (!erased.isErasedIn(domain.creation(), entry.key(), entry.id().seconds())) {

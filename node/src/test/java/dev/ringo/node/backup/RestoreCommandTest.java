@@ -14,9 +14,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,6 +32,8 @@ final class RestoreCommandTest {
 
   private static final String DOMAIN =
       "{\"domain\":\"%1$s\",\"path\":\"%1$s\",\"id\":\"%2$s\",\"creation\":\"c1\",\"chunks\":1}\n";
+
+  private static final String PARTITION = "GET /mon/table/t?timeout=5000&partition=";
 
   @AutoClose private final FakeGateway gateway = new FakeGateway();
 
@@ -162,6 +166,81 @@ final class RestoreCommandTest {
     assertThat(restore.code()).isEqualTo(ExitCode.FAILED);
     assertThat(restore.out()).contains("d, 1 entries", "e, 2 entries", "t, 2 entries");
     assertThat(restore.err()).contains("the entries of d that the backup could not read");
+  }
+
+  /** Makes a complete backup of a table with the key d in partition 0, and a and b in 1. */
+  private void backUpTwoPartitions() {
+    cluster.list(
+        """
+        {"table":true,"path":"t","creation":"20001","id":"2","chunks":2}
+        {"end":true}
+        """);
+    Stream.of("d", "e", "t").forEach(cluster::delete);
+    gateway.on("POST /mon/table/t?create&partitions=2", 200, "{}");
+    gateway.on("PUT /mon/table/t/d", exchange -> set("d", exchange));
+    gateway.on("GET /mon/table/t", 200, lines("1", "d", "a", "b"));
+    assertThat(keptAfterBackup()).isEqualTo(1);
+    assertThat(gateway.requests()).noneMatch(request -> request.contains("partition="));
+    gateway.on("GET /mon/table/t", 500, "{\"message\":\"broken\"}");
+  }
+
+  private static String lines(String value, String... keys) {
+    String encoded = Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8));
+    return Stream.of(keys)
+        .map(key -> "{\"path\":\"%s\",\"value\":\"%s\",\"version\":1}\n".formatted(key, encoded))
+        .collect(Collectors.joining("", "", "{\"end\":true}\n"));
+  }
+
+  private void onlyReadable(int partition, String lines) {
+    gateway.on(PARTITION + partition, 200, lines);
+    gateway.on(PARTITION + (1 - partition), 503, "{\"code\":\"timeout\",\"message\":\"away\"}");
+  }
+
+  private Map<String, String> restoredTable(int exitCode, String... options) {
+    table.clear();
+    CommandRun restore = run("restore", options);
+    assertThat(restore.code()).as(restore.err()).isEqualTo(exitCode);
+    return table;
+  }
+
+  @Test
+  void readablePartitionsAreSavedAndTheOthersAreNamedAndCarriedOver() {
+    backUpTwoPartitions();
+    String complete = Archive.timeOf("backups/" + directory.resolve("backups").toFile().list()[0]);
+    onlyReadable(1, lines("2", "a"));
+    CommandRun backup = run("backup", "--keep", "1");
+    assertThat(backup.code()).isEqualTo(ExitCode.FAILED);
+    assertThat(backup.err()).contains("t: broken (unread partitions: 0)");
+    assertThat(run("restore").err()).contains("the entries of t that the backup could not read");
+    assertThat(restoredTable(ExitCode.FAILED)).isEqualTo(Map.of("d", "1", "a", "2"));
+
+    onlyReadable(0, lines("3", "d"));
+    assertThat(keptAfterBackup()).isEqualTo(2);
+    assertThat(restoredTable(ExitCode.FAILED)).isEqualTo(Map.of("d", "3", "a", "2"));
+    assertThat(restoredTable(ExitCode.OK, "--at", complete))
+        .isEqualTo(Map.of("d", "1", "a", "1", "b", "1"));
+
+    gateway.on(PARTITION + 1, 200, lines("4", "b"));
+    assertThat(keptAfterBackup()).isEqualTo(1);
+    assertThat(restoredTable(ExitCode.OK)).isEqualTo(Map.of("d", "3", "b", "4"));
+  }
+
+  @Test
+  void aFullBackupKeepsTheLastCopyOfAPartitionThatItLacks() {
+    backUpTwoPartitions();
+    onlyReadable(1, lines("2", "a"));
+    assertThat(keptAfterBackup()).isEqualTo(2);
+    onlyReadable(0, lines("3", "d"));
+    assertThat(keptAfterBackup("--full")).isEqualTo(3);
+    assertThat(restoredTable(ExitCode.FAILED)).isEqualTo(Map.of("d", "3"));
+  }
+
+  @Test
+  void aGatewayThatIgnoresThePartitionLeavesThePreviousSnapshot() {
+    backUpTwoPartitions();
+    Stream.of(0, 1).forEach(i -> gateway.on(PARTITION + i, 200, lines("2", "d", "a")));
+    assertThat(run("backup").err()).contains("t: broken (all partitions)");
+    assertThat(restoredTable(ExitCode.FAILED)).isEqualTo(Map.of("d", "1", "a", "1", "b", "1"));
   }
 
   /** A lost value stays lost, so the target would grow without a limit. */

@@ -262,14 +262,21 @@ final class ClusterTable<K, V> implements Table<K, V> {
 
   @Override
   public Source<TableItem<K, V>, NotUsed> entries() {
+    return new TableScanStream(name, client, false, gets.timeout()).items().map(this::decodeItem);
+  }
+
+  @Override
+  public Source<TableItem<K, V>, NotUsed> entries(int partition) {
     return new TableScanStream(name, client, false, gets.timeout())
-        .items()
-        .map(
-            item ->
-                new TableItem<>(
-                    TableScanStream.decode(keys, item.key(), "key", item.version()),
-                    item.version(),
-                    TableScanStream.decode(values, item.value(), "value", item.version())));
+        .items(partition)
+        .map(this::decodeItem);
+  }
+
+  private TableItem<K, V> decodeItem(TableItem<byte[], byte[]> item) {
+    return new TableItem<>(
+        TableScanStream.decode(keys, item.key(), "key", item.version()),
+        item.version(),
+        TableScanStream.decode(values, item.value(), "value", item.version()));
   }
 
   @Override

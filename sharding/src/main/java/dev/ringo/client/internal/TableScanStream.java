@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** A scan of a table, page by page, one partition after the other. */
@@ -28,26 +29,39 @@ record TableScanStream(DomainName table, TableClient client, boolean keysOnly, D
 
   /** Returns the entries, or their keys with empty values. */
   Source<TableItem<byte[], byte[]>, NotUsed> items() {
-    return Paged.all(
-            () ->
-                client
-                    .tables()
-                    .newest(table, timeout)
-                    .thenCompose(known -> page(known, 0, Optional.empty())))
+    return scan(known -> page(known, 0, known.chunks().size(), Optional.empty()));
+  }
+
+  /** Returns the {@link #items()} of one partition. */
+  Source<TableItem<byte[], byte[]>, NotUsed> items(int partition) {
+    return scan(
+        known -> {
+          int last = known.chunks().size() - 1;
+          if (partition < 0 || partition > last) {
+            throw new ReadException(
+                new Failure(Reason.INVALID, "The partition must be from 0 to " + last + "."));
+          }
+          return page(known, partition, partition + 1, Optional.empty());
+        });
+  }
+
+  private Source<TableItem<byte[], byte[]>, NotUsed> scan(
+      Function<Partitions, CompletionStage<Paged<List<TableValue>>>> firstPage) {
+    return Paged.all(() -> client.tables().newest(table, timeout).thenCompose(firstPage))
         .mapConcat(values -> values.stream().map(TableScanStream::item).toList());
   }
 
   private CompletionStage<Paged<List<TableValue>>> page(
-      Partitions known, int partition, Optional<TablePage> previous) {
+      Partitions known, int partition, int end, Optional<TablePage> previous) {
     return client
         .page(known, partition, keysOnly, LocalLog.MAX_READ_BYTES, previous, timeout)
         .thenApply(
             page -> {
               Optional<PageRequest<List<TableValue>>> nextPage = Optional.empty();
               if (page.next() > 0) {
-                nextPage = Optional.of(() -> page(known, partition, Optional.of(page)));
-              } else if (partition + 1 < known.chunks().size()) {
-                nextPage = Optional.of(() -> page(known, partition + 1, Optional.empty()));
+                nextPage = Optional.of(() -> page(known, partition, end, Optional.of(page)));
+              } else if (partition + 1 < end) {
+                nextPage = Optional.of(() -> page(known, partition + 1, end, Optional.empty()));
               }
               return new Paged<>(
                   page.values().stream().map(known.versions()::of).toList(), nextPage);

@@ -35,6 +35,7 @@ import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -103,9 +104,12 @@ public final class TableRequests {
       KeyQuery keys = KeyQuery.of(parameters);
       return () -> lists.keys(table.get().keys(keys.prefix(), keys.after(), keys.limit()));
     }
+    OptionalInt only = parameters.partition();
     return () ->
         lists.reply(
-            table.get().entries().map(item -> Replies.line(TableReplies.entry(item))), "entries");
+            (only.isPresent() ? table.get().entries(only.getAsInt()) : table.get().entries())
+                .map(item -> Replies.line(TableReplies.entry(item))),
+            "entries");
   }
 
   private CompletionStage<HttpResponse> delete(DomainName name, Duration timeout) {
