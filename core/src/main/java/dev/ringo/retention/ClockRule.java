@@ -49,6 +49,8 @@ public record ClockRule(long maxStepMillis) {
       long elapsedMillis) {
     Comparator<ExpectedTime> byAuthority =
         Comparator.comparingLong(ExpectedTime::confirmations)
+            // An empty node that formed the cluster alone has measured none of the others' downtime.
+            .thenComparingLong(time -> -time.originMillis())
             .thenComparing(time -> time.downtimeMillis() == 0)
             .thenComparing(time -> isPlausible(time, clockMillis))
             .thenComparingLong(
@@ -58,7 +60,7 @@ public record ClockRule(long maxStepMillis) {
     return Stream.concat(own.stream(), others.stream())
         .max(byAuthority)
         .map(best -> follow(best, clockMillis, elapsedMillis))
-        .or(() -> Optional.of(new ExpectedTime(0, clockMillis, 0)).filter(first -> allReplied));
+        .or(() -> Optional.of(ExpectedTime.startingAt(clockMillis)).filter(first -> allReplied));
   }
 
   private ExpectedTime follow(ExpectedTime expected, long clockMillis, long elapsedMillis) {

@@ -10,16 +10,24 @@ package dev.ringo.retention;
  * @param unmeasuredMillis the part of {@code millis} that only the wall clock vouches for: the sum
  *     of the periods since the last confirmation in which no node was running
  * @param resumedMillis the epoch millisecond from which time has been measured without a gap
+ * @param originMillis the epoch millisecond at which a new cluster first trusted its clock; 0 after
+ *     a confirmation
  */
 public record ExpectedTime(
     long confirmations,
     long millis,
     long downtimeMillis,
     long unmeasuredMillis,
-    long resumedMillis) {
+    long resumedMillis,
+    long originMillis) {
 
   public ExpectedTime(long confirmations, long millis, long downtimeMillis) {
-    this(confirmations, millis, downtimeMillis, 0, 0);
+    this(confirmations, millis, downtimeMillis, 0, 0, 0);
+  }
+
+  /** Returns the expectation of a new cluster, which has only its clock. */
+  static ExpectedTime startingAt(long clockMillis) {
+    return new ExpectedTime(0, clockMillis, 0, 0, 0, clockMillis);
   }
 
   /** Returns the time that it is if all periods without a running node were instantaneous. */
@@ -30,12 +38,12 @@ public record ExpectedTime(
   /** Accepts a clock after a period in which no node was running. */
   ExpectedTime resumeAt(long clockMillis) {
     long unmeasured = Math.max(0, clockMillis - lowerBound());
-    return new ExpectedTime(confirmations, clockMillis, 0, unmeasured, clockMillis);
+    return new ExpectedTime(confirmations, clockMillis, 0, unmeasured, clockMillis, originMillis);
   }
 
   public ExpectedTime plus(long elapsedMillis) {
     return new ExpectedTime(
-        confirmations, millis + elapsedMillis, downtimeMillis, unmeasuredMillis, resumedMillis);
+        confirmations, millis + elapsedMillis, downtimeMillis, unmeasuredMillis, resumedMillis, originMillis);
   }
 
   /** Returns by how many milliseconds a clock is outside the expected range. */

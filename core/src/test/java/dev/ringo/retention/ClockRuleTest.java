@@ -60,7 +60,14 @@ final class ClockRuleTest {
     assertThat(RULE.update(Optional.empty(), List.of(RUNNING), true, YEAR, 0)).contains(RUNNING);
     assertThat(RULE.update(Optional.empty(), List.of(), false, YEAR, 0)).isEmpty();
     assertThat(RULE.update(Optional.empty(), List.of(), true, YEAR, 0))
-        .contains(RUNNING.plus(YEAR));
+        .contains(ExpectedTime.startingAt(YEAR));
+  }
+
+  @Test
+  void anEmptyNodeThatStartedFirstDoesNotVouchForTheDowntimeOfOthers() {
+    ExpectedTime empty = RULE.update(Optional.empty(), List.of(), true, YEAR, 0).orElseThrow();
+    assertThat(trusts(YEAR, RESTARTED, empty)).isFalse();
+    assertThat(trusts(YEAR, empty, RESTARTED)).isFalse();
   }
 
   @Test

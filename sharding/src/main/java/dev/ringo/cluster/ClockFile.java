@@ -24,6 +24,7 @@ final class ClockFile {
     boolean isCloseTo(Saved other) {
       return allowsDowntime == other.allowsDowntime
           && time.confirmations() == other.time.confirmations()
+          && time.originMillis() == other.time.originMillis()
           && Math.abs(time.millis() - other.time.millis()) < SAVE_INTERVAL.toMillis();
     }
   }
@@ -57,10 +58,11 @@ final class ClockFile {
               Long.parseLong(fields[1]),
               Boolean.parseBoolean(fields[2]) ? downtime : 0,
               fields.length > 3 ? Long.parseLong(fields[3]) : 0,
-              Long.parseLong(fields[1])));
+              Long.parseLong(fields[1]),
+              fields.length > 4 ? Long.parseLong(fields[4]) : 0));
     } catch (IOException | NumberFormatException | IndexOutOfBoundsException e) {
       LOG.warn("{} is unreadable, so another node or an operator must confirm the time", file, e);
-      return Optional.of(new ExpectedTime(0, 0, downtime));
+      return Optional.of(new ExpectedTime(0, 0, downtime, 0, 0, Long.MAX_VALUE));
     }
   }
 
@@ -87,12 +89,12 @@ final class ClockFile {
     try {
       CheckedFile.replace(
           file,
-          "%s %s %s %s"
+          "%s %s %s %s %s"
               .formatted(
                   time.confirmations(),
                   time.millis(),
                   next.allowsDowntime(),
-                  time.unmeasuredMillis()));
+                  time.unmeasuredMillis(), time.originMillis()));
       written = Optional.of(next);
     } catch (IOException e) {
       // Health reports disk errors. An outdated file only makes the next start more cautious.
