@@ -34,6 +34,9 @@ final class Election {
   /** The replicas that were found before the claim. */
   private Set<ReplicaId> found = Set.of();
 
+  /** See {@link Ownership#requireGrants}. */
+  private Set<ReplicaId> required = Set.of();
+
   private boolean mayForce;
   private boolean isTableRecoveryAuthorized;
 
@@ -51,6 +54,10 @@ final class Election {
   void begin(Set<ReplicaId> others, boolean allowUncleanElection) {
     found = Set.copyOf(others);
     mayForce = allowUncleanElection;
+  }
+
+  void require(Set<ReplicaId> replicas) {
+    required = Set.copyOf(replicas);
   }
 
   void authorizeTableRecovery(boolean isAuthorized) {
@@ -129,6 +136,9 @@ final class Election {
    * @param claimed replicas that were claimed
    */
   Optional<Elected> elect(Epoch epoch, Set<ReplicaId> claimed, Set<ReplicaId> gone) {
+    if (!allGrantedOrGone(required, gone)) {
+      return Optional.empty();
+    }
     Optional<Grant> reference = reference();
     return reference.isPresent() || !mayForce(gone)
         ? reference.map(newest -> electionResult(epoch, newest, false))

@@ -133,6 +133,14 @@ public class Ownership extends OwnershipState {
     open(new TreeSet<>(others), replicaSetAt());
   }
 
+  /**
+   * Makes the election wait until these replicas have granted or are gone, even if others are a
+   * majority. Call it before {@link #start}.
+   */
+  public void requireGrants(Set<ReplicaId> replicas) {
+    election.require(replicas);
+  }
+
   /** Opens replicators for replicas that have none. Their claims carry the given replica set. */
   private void open(Collection<ReplicaId> replicas, ReplicaSetAt replicaSet) {
     for (ReplicaId replica : replicas) {

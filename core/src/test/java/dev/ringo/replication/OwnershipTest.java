@@ -35,6 +35,17 @@ final class OwnershipTest extends OwnershipScript {
   }
 
   @Test
+  void aMajorityDoesNotElectBeforeARequiredReplicaHasGranted() {
+    ownership.requireGrants(Set.of(B));
+    ownership.start(Set.of(), true);
+    ownership.onGranted(A, granted(5, log(), first(A, B, C)));
+    ownership.onGranted(C, granted(5, log(), first(A, B, C)));
+    assertThat(ownership.phase()).isEqualTo(Phase.CLAIMING);
+    ownership.onGranted(B, granted(5, log(), first(A, B, C)));
+    assertThat(ownership.phase()).isEqualTo(Phase.RECOVERING);
+  }
+
+  @Test
   void aMajorityIsNeededWhoeverIsExcused() {
     ownership.start(Set.of(), true);
     ownership.onGranted(A, granted(5, log(), first(A, B, C)));

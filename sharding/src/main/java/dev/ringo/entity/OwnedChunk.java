@@ -1,5 +1,8 @@
 package dev.ringo.entity;
 
+import dev.ringo.membership.Voter;
+import java.util.List;
+import java.util.TreeSet;
 import akka.actor.typed.javadsl.ActorContext;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
@@ -122,8 +125,27 @@ final class OwnedChunk extends Replicators {
         settings.takeoverTimeout().multipliedBy(1L << Math.min(slowClaims, MAX_DOUBLINGS));
     this.takeoverTimeout =
         timeout.plusMillis(ThreadLocalRandom.current().nextLong(timeout.toMillis()));
+    ownership.requireGrants(peersOfRolledBack(found.replicaSet().replicas().members()));
     ownership.start(found.others(), found.mayForce());
     step(placement::tick);
+  }
+
+  /**
+   * Returns the replicas on member nodes if one of those was ever rolled back: a majority with it
+   * may lack committed entries. {@link SurveyedNodes#mayElect} accounts for absent nodes.
+   */
+  private Set<ReplicaId> peersOfRolledBack(List<ReplicaId> replicas) {
+    Set<ReplicaId> present = new TreeSet<>();
+    boolean hasRolledBack = false;
+    for (ReplicaId replica : replicas) {
+      Voter store = new Voter(replica.node(), replica.store());
+      if (chunk.view().membership().contains(store)) {
+        present.add(replica);
+        hasRolledBack |=
+            chunk.view().known().find(store).filter(it -> it.history().rolledBack() > 0).isPresent();
+      }
+    }
+    return hasRolledBack ? present : Set.of();
   }
 
   @Override
