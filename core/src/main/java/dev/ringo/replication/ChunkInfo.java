@@ -74,6 +74,11 @@ public record ChunkInfo(
     return partitions > 0;
   }
 
+  /** Whether this is a partition of a table with a rank above 0. */
+  boolean hasRank() {
+    return isTable() && creation < 0;
+  }
+
   /**
    * Returns a lower bound on the number of chunks. A table has all its partitions from the start.
    */

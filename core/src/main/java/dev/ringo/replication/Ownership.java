@@ -355,6 +355,11 @@ public class Ownership extends OwnershipState {
       }
     }
     offer(Batch.barrier(replicaSetAt()));
+    if (info.hasRank()) {
+      // Forgotten nodes may have a table of this name, so the creation counts as a recovery.
+      LogPosition creation = new LogPosition(log().epochAt(1), 1);
+      TableRecovery.gap(creation, nextPosition()).ifPresent(this::offer);
+    }
     if (info.isTable()) {
       TableRecovery.gap(replicaSetAt().forced(), nextPosition()).ifPresent(this::offer);
       extendBarrier();

@@ -118,8 +118,24 @@ final class KnownTables {
   /** Throws a {@link ReadException} if this member knows that a table was superseded. */
   void requireNotSuperseded(Partitions table) {
     if (catalog.isSuperseded(table.first())) {
-      throw failed(Reason.INVALID, "another table has taken this name: watch from the start");
+      throw superseded();
     }
+  }
+
+  /** Like {@link #requireNotSuperseded}, but asks the owner of the first partition. */
+  CompletionStage<Void> confirmNotSuperseded(Partitions table, Duration timeout) {
+    return infoOf(table.chunks().get(0), System.nanoTime() + timeout.toNanos())
+        .thenAccept(
+            served -> {
+              if (served.creation() != table.first().creation()) {
+                known.remove(table.table(), table);
+                throw superseded();
+              }
+            });
+  }
+
+  private ReadException superseded() {
+    return failed(Reason.INVALID, "another table has taken this name: watch from the start");
   }
 
   /** Whether a partition's reply means that its table was deleted. */

@@ -1,5 +1,11 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.client.PutResult;
+import dev.ringo.client.TableChange;
+import dev.ringo.client.TableCursor;
+import dev.ringo.storage.log.WatchPosition;
+import akka.stream.javadsl.SinkQueueWithCancel;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.ringo.ring.BuiltInTables;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
@@ -83,15 +89,55 @@ final class TableCreatedTwiceTest {
   }
 
   private List<String> servedOrSaved(int member, String name) throws Exception {
-    Domain<String, String> saved =
-        cluster
-            .client(member)
-            .domain(DomainName.of("ringo.conflict." + name), Codec.utf8(), Codec.utf8());
+    Domain<String, String> saved = domain(member, "ringo.conflict." + name);
     return await(
         table(member, name)
             .entries()
             .map(TableItem::value)
             .concat(saved.entries(ScanCursor.START).map(DomainEntry::value))
+            .runWith(Sink.seq(), cluster.system(member)));
+  }
+
+  private List<TableChange<String, String>> changes(int member, String name, TableCursor from)
+      throws Exception {
+    return await(
+        table(member, name)
+            .watch(from)
+            .takeWhile(change -> !(change instanceof TableChange.CaughtUp), true)
+            .runWith(Sink.seq(), cluster.system(member)));
+  }
+
+  /** Starts a watch on the client member that polls only while its changes are pulled. */
+  private SinkQueueWithCancel<TableChange<String, String>> pausedWatch(String name)
+      throws Exception {
+    SinkQueueWithCancel<TableChange<String, String>> watch =
+        table(0, name).watch(TableCursor.START).runWith(Sink.queue(), cluster.system(0));
+    assertThat(await(watch.pull())).isPresent();
+    return watch;
+  }
+
+  private void assertWatchesAreReset(String name, TableCursor lost) throws Exception {
+    for (int member = 0; member <= 2; member++) {
+      List<TableChange<String, String>> changes = changes(member, name, lost);
+      assertThat(changes).filteredOn(TableChange.Reset.class::isInstance).hasSize(lost.partitions());
+      assertThat(changes).filteredOn(TableChange.Put.class::isInstance).hasSize(KEYS);
+    }
+    long version = lost.positions().stream().mapToLong(WatchPosition::known).min().orElseThrow();
+    assertThat(
+            await(table(0, name).watch("k0", version).runWith(Sink.head(), cluster.system(0)))
+                .value())
+        .contains(latest.get(name).get(0));
+  }
+
+  private Domain<String, String> domain(int member, String name) {
+    return cluster.client(member).domain(DomainName.of(name), Codec.utf8(), Codec.utf8());
+  }
+
+  private List<String> values(int member, String domain) throws Exception {
+    return await(
+        domain(member, domain)
+            .entries(ScanCursor.START)
+            .map(DomainEntry::value)
             .runWith(Sink.seq(), cluster.system(member)));
   }
 
@@ -108,6 +154,10 @@ final class TableCreatedTwiceTest {
     create("single", 1, KEYS);
     // The client member caches the only partition.
     assertThat(served(0, "single")).hasSize(KEYS);
+    SinkQueueWithCancel<TableChange<String, String>> running = pausedWatch("single");
+    List<TableChange<String, String>> seen = changes(0, "same", TableCursor.START);
+    await(domain(1, "mixed").create());
+    assertThat(await(domain(1, "mixed").put("k", "old"))).isInstanceOf(PutResult.Stored.class);
     cluster.crash(1);
     cluster.join();
     cluster.forgetMissing(1, 1);
@@ -117,6 +167,8 @@ final class TableCreatedTwiceTest {
     create("more", 2, KEYS);
     create("empty", 2, KEYS);
     create("single", 2, KEYS);
+    create("mixed", 2, KEYS);
+    List<String> lostToDomain = latest.remove("mixed");
     Set<String> conflicts = Set.of("same", "fewer", "more", "single", UNRANKED);
 
     cluster.join(roles, memory);
@@ -127,7 +179,10 @@ final class TableCreatedTwiceTest {
         .ignoreExceptionsInstanceOf(ExecutionException.class)
         .untilAsserted(
             () -> {
-              assertThat(client.removalStatus().conflicts()).hasSize(conflicts.size());
+              assertThat(client.removalStatus().conflicts()).hasSize(conflicts.size() + 1);
+              assertThat(values(1, "mixed")).containsExactly("old");
+              assertThat(values(1, "ringo.conflict.mixed"))
+                  .containsExactlyInAnyOrderElementsOf(lostToDomain);
               assertThat(await(client.health(AWAIT_TIMEOUT)).state())
                   .isEqualTo(ClusterHealth.State.OK);
               for (String name : latest.keySet()) {
@@ -145,7 +200,16 @@ final class TableCreatedTwiceTest {
                 }
               }
             });
+    assertWatchesAreReset("same", seen.get(seen.size() - 1).next());
+    assertThatThrownBy(
+            () -> {
+              while (true) {
+                assertThat(await(running.pull()).orElseThrow())
+                    .isNotInstanceOf(TableChange.Reset.class);
+              }
+            })
+        .hasMessageContaining("another table has taken this name");
     await(client.delete(DomainName.of("ringo.conflict.same"), AWAIT_TIMEOUT));
-    assertThat(client.removalStatus().conflicts()).hasSize(conflicts.size() - 1);
+    assertThat(client.removalStatus().conflicts()).hasSize(conflicts.size());
   }
 }
