@@ -113,8 +113,9 @@ final class ClusterClient extends StatusClient implements Extension {
     SealedReads sealed =
         new SealedReads(new NodeLookups(system, chunks), reads, system.executionContext());
     CompletenessCheck completeness = new CompletenessCheck(view);
-    gets = new Gets(chunks, reads, sealed, completeness, this);
-    scans = new Scans(chunks, reads, view, completeness);
+    RejoinCheck rejoins = new RejoinCheck(view, catalog);
+    gets = new Gets(chunks, reads, sealed, completeness, rejoins, this);
+    scans = new Scans(chunks, reads, view, completeness, rejoins);
     valueReader = new BlobReader(system, BlobNodes.of(view));
     tables = TableClient.get(system);
     erasures = new Erasures(this);

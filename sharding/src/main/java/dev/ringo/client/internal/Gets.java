@@ -35,6 +35,7 @@ record Gets(
     ChunkReads reads,
     SealedReads sealed,
     CompletenessCheck completeness,
+    RejoinCheck rejoins,
     ClusterClient client) {
 
   /**
@@ -271,12 +272,17 @@ record Gets(
       Supplier<CompletionStage<T>> search,
       Predicate<T> mayBeIncomplete) {
     GetOptions options = request.options();
-    boolean acceptsLess = options.allowsPartial() || options.read() == GetOptions.Read.ANY;
-    return completeness.read(
-        request.domain(),
-        budget.deadlineNanos(),
-        search,
-        acceptsLess ? result -> false : mayBeIncomplete);
+    if (options.allowsPartial() || options.read() == GetOptions.Read.ANY) {
+      return search.get().thenApply(result -> new Checked<>(result, List.of()));
+    }
+    long deadline = budget.deadlineNanos();
+    return rejoins
+        .awaitMerge(request.domain(), deadline)
+        .thenCompose(
+            unmerged ->
+                unmerged.isEmpty()
+                    ? completeness.read(request.domain(), deadline, search, mayBeIncomplete)
+                    : search.get().thenApply(result -> new Checked<>(result, unmerged)));
   }
 
   /** Returns the failure that ended a search. Other exceptions are passed on to the caller. */

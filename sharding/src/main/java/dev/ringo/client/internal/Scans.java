@@ -33,7 +33,17 @@ import java.util.function.Supplier;
  * before it read them, and at the end of a chunk of which missing nodes may have more.
  */
 record Scans(
-    KnownChunks chunks, ChunkReads reads, ClusterView view, CompletenessCheck completeness) {
+    KnownChunks chunks,
+    ChunkReads reads,
+    ClusterView view,
+    CompletenessCheck completeness,
+    RejoinCheck rejoins) {
+
+  private static final Failure UNMERGED =
+      new Failure(
+          Reason.UNAVAILABLE,
+          "nodes that have just rejoined may have more entries: try again, or allow a partial"
+              + " result");
 
   private record ScanContext(
       DomainName domain, Scan scan, int max, GetOptions options, ReplyBudget budget) {
@@ -62,6 +72,20 @@ record Scans(
 
   /** Returns the next page, with at most {@code max} entries. */
   CompletionStage<ScanResult> page(
+      DomainName domain, Scan scan, int max, GetOptions options, ReplyBudget budget) {
+    if (options.allowsPartial() || options.read() == GetOptions.Read.ANY) {
+      return readPage(domain, scan, max, options, budget);
+    }
+    return rejoins
+        .awaitMerge(domain, budget.deadlineNanos())
+        .thenCompose(
+            unmerged ->
+                unmerged.isEmpty()
+                    ? readPage(domain, scan, max, options, budget)
+                    : completedFuture(new ScanFailed(UNMERGED.withMissing(unmerged))));
+  }
+
+  private CompletionStage<ScanResult> readPage(
       DomainName domain, Scan scan, int max, GetOptions options, ReplyBudget budget) {
     CursorGenerations generations = new CursorGenerations(chunks.policy(domain));
     Optional<Failure> outdated = generations.check(scan.from());

@@ -24,6 +24,7 @@ import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.monitoring.ClusterHealth.State;
 import dev.ringo.replica.NodeDirectory;
+import dev.ringo.replica.ReplicaReader;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -138,8 +139,26 @@ final class ReturnedValuesTest {
 
   @Test
   void itsBlobGoesIntoTheOpenChunk() throws Exception {
-    cluster.join(returning);
+    // The log cannot be merged while it cannot be read.
+    Runnable merge = cluster.suspend(cluster.join(returning), ReplicaReader.NAME);
+    Awaitility.await("the returned replica")
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> await(cluster.client(left).replicasOf(DOMAIN, AWAIT_TIMEOUT)).size() == 2);
+    // No replica flags this read, although the other side may have an earlier value.
+    Awaitility.await("a refusal")
+        .atMost(AWAIT_TIMEOUT)
+        .untilAsserted(
+            () ->
+                assertThat(await(cluster.client(left).getOne(DOMAIN, bytes("before"), BRIEF_GET)))
+                    .asString()
+                    .contains("just rejoined", returning.node().toString()));
+    merge.run();
     awaitValue();
+    Awaitility.await("the end of the refusals")
+        .atMost(AWAIT_TIMEOUT)
+        .until(
+            () -> await(cluster.client(left).getOne(DOMAIN, bytes("before"), BRIEF_GET)),
+            Found.class::isInstance);
   }
 
   @Test

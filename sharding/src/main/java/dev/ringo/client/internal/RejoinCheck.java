@@ -1,0 +1,183 @@
+package dev.ringo.client.internal;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.stream.Collectors.toMap;
+import static java.util.stream.Collectors.toSet;
+
+import dev.ringo.catalog.Catalog;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.Membership;
+import dev.ringo.membership.KnownNodes;
+import dev.ringo.membership.Voter;
+import dev.ringo.replica.ReplicaHost;
+import dev.ringo.replica.ReplicaHost.ReplicaList;
+import dev.ringo.replica.ReplicaHost.ReplicaList.ReplicaStatus;
+import dev.ringo.replication.ReplicaSetAt;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
+
+/**
+ * Finds the unmerged logs of a domain once a forgotten node has returned. The replicas that serve a
+ * read may know nothing of the other side, so this compares the replica sets of all nodes. Once
+ * they agree, only a further store or a further forgotten node causes a new comparison.
+ * Thread-safe.
+ */
+final class RejoinCheck {
+
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(250);
+  private static final Duration MAX_WAIT = Duration.ofSeconds(5);
+  private static final int MAX_DOMAINS = 100_000;
+
+  /** A running or successful comparison, which concurrent reads share. */
+  private record Comparison(
+      long forgetVersion, Set<Voter> stores, CompletableFuture<List<String>> unmerged) {}
+
+  private record Listing(NodeId node, List<ReplicaStatus> replicas, boolean isComplete) {}
+
+  private final ClusterView view;
+  private final Catalog catalog;
+  private final Map<DomainName, Comparison> comparisons = new ConcurrentHashMap<>();
+
+  RejoinCheck(ClusterView view, Catalog catalog) {
+    this.view = view;
+    this.catalog = catalog;
+  }
+
+  /**
+   * Waits briefly for the merge, and returns the nodes that may still have unmerged values. At
+   * least half of the time until the deadline is left for the read.
+   */
+  CompletionStage<List<String>> awaitMerge(DomainName domain, long deadlineNanos) {
+    if (view.known().forgetVersion() == 0) {
+      return completedFuture(List.of());
+    }
+    long now = System.nanoTime();
+    return poll(domain, now + Math.min((deadlineNanos - now) / 2, MAX_WAIT.toNanos()));
+  }
+
+  private CompletionStage<List<String>> poll(DomainName domain, long endNanos) {
+    return unmerged(domain, endNanos)
+        .thenCompose(
+            nodes ->
+                nodes.isEmpty() || endNanos - System.nanoTime() < 2 * RETRY_DELAY.toNanos()
+                    ? completedFuture(nodes)
+                    : view.after(RETRY_DELAY, () -> poll(domain, endNanos)));
+  }
+
+  private CompletionStage<List<String>> unmerged(DomainName domain, long endNanos) {
+    KnownNodes known = view.known();
+    Membership members = view.membership();
+    if (known.byStore().values().stream()
+        .noneMatch(node -> node.forgottenAt() > 0 && members.contains(node.store()))) {
+      return completedFuture(List.of());
+    }
+    Set<Voter> stores =
+        members.reachable().stream()
+            .filter(node -> !members.joining().contains(node))
+            .map(node -> new Voter(node, members.stores().get(node)))
+            .collect(toSet());
+    if (comparisons.size() >= MAX_DOMAINS) {
+      comparisons.clear();
+    }
+    long version = known.forgetVersion();
+    Comparison comparison =
+        comparisons.compute(
+            domain,
+            (name, last) ->
+                last != null
+                        && last.forgetVersion() == version
+                        && last.stores().containsAll(stores)
+                        && !last.unmerged().isCompletedExceptionally()
+                        && last.unmerged().getNow(List.of()).isEmpty()
+                    ? last
+                    : new Comparison(version, stores, compare(domain, stores)));
+    CompletableFuture<List<String>> result = comparison.unmerged();
+    if (result.isDone()) {
+      return result;
+    }
+    List<String> all = comparison.stores().stream().map(it -> nameOf(it.node())).sorted().toList();
+    return result.copy().completeOnTimeout(all, endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+  }
+
+  private CompletableFuture<List<String>> compare(DomainName domain, Set<Voter> stores) {
+    return RequestSender.all(stores.stream().map(store -> list(store.node(), domain)).toList())
+        .thenApply(this::unmergedIn)
+        .toCompletableFuture();
+  }
+
+  private CompletionStage<Listing> list(NodeId node, DomainName domain) {
+    return view.<ReplicaHost.Command, Boolean>ask(
+            node, ReplicaHost.NAME, ReplicaHost.AreAllLoaded::new, REPLY_TIMEOUT)
+        .thenCompose(
+            isLoaded ->
+                isLoaded.orElse(false)
+                    ? listRest(node, domain, new ArrayList<>())
+                    : completedFuture(new Listing(node, List.of(), false)));
+  }
+
+  private CompletionStage<Listing> listRest(
+      NodeId node, DomainName domain, List<ReplicaStatus> found) {
+    Optional<ChunkId> after =
+        found.isEmpty() ? Optional.empty() : Optional.of(found.get(found.size() - 1).info().id());
+    return view.<ReplicaHost.Command, ReplicaList>ask(
+            node,
+            ReplicaHost.NAME,
+            replyTo -> new ReplicaHost.ListReplicas(Optional.of(domain), after, replyTo),
+            REPLY_TIMEOUT)
+        .thenCompose(
+            page -> {
+              page.ifPresent(it -> found.addAll(it.replicas()));
+              return page.filter(ReplicaList::more).isPresent()
+                  ? listRest(node, domain, found)
+                  : completedFuture(new Listing(node, found, page.isPresent()));
+            });
+  }
+
+  private List<String> unmergedIn(List<Listing> listings) {
+    Map<Long, ReplicaSetAt> newest =
+        listings.stream()
+            .flatMap(listing -> listing.replicas().stream())
+            .collect(
+                toMap(
+                    replica -> replica.info().number(),
+                    ReplicaStatus::list,
+                    BinaryOperator.maxBy(ReplicaSetAt::compareTo)));
+    return listings.stream()
+        .filter(
+            listing ->
+                !listing.isComplete()
+                    || listing.replicas().stream()
+                        .anyMatch(it -> mayHaveDiverged(it, newest.get(it.info().number()))))
+        .map(listing -> nameOf(listing.node()))
+        .sorted()
+        .toList();
+  }
+
+  /** Whether a replica has missed a forced recovery, or its chunk may have been created twice. */
+  private boolean mayHaveDiverged(ReplicaStatus replica, ReplicaSetAt newest) {
+    ReplicaSetAt own = replica.list();
+    return replica.last() > 0
+        && !replica.info().isTable()
+        && !catalog.isRemoved(replica.info())
+        && (!own.forced().equals(newest.forced())
+            || Collections.disjoint(own.replicas().members(), newest.replicas().members()));
+  }
+
+  private String nameOf(NodeId node) {
+    return view.nameOf(node).toString();
+  }
+}
