@@ -95,6 +95,9 @@ public class Ownership extends OwnershipState {
   /** The replicas that the domain no longer waits for, although they may return. */
   private Set<ReplicaId> away = Set.of();
 
+  /** See {@link #expectTwin}. */
+  private boolean mayHaveTwin;
+
   /** Whether a replica that is gone may have been dropped after a move to an absent node. */
   private Predicate<ReplicaId> mayHaveMoved = replica -> false;
 
@@ -139,6 +142,14 @@ public class Ownership extends OwnershipState {
    */
   public void requireGrants(Set<ReplicaId> replicas) {
     election.require(replicas);
+  }
+
+  /**
+   * Declares that forgotten nodes may have a table of this name, so that a new partition must not
+   * repeat its versions even if it has no rank. Call it before {@link #start}.
+   */
+  public void expectTwin() {
+    mayHaveTwin = true;
   }
 
   /** Opens replicators for replicas that have none. Their claims carry the given replica set. */
@@ -355,7 +366,7 @@ public class Ownership extends OwnershipState {
       }
     }
     offer(Batch.barrier(replicaSetAt()));
-    if (info.hasRank()) {
+    if (info.hasRank() || (mayHaveTwin && log().last() == 1)) {
       // Forgotten nodes may have a table of this name, so the creation counts as a recovery.
       LogPosition creation = new LogPosition(log().epochAt(1), 1);
       TableRecovery.gap(creation, nextPosition()).ifPresent(this::offer);

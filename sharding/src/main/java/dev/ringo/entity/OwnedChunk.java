@@ -125,6 +125,9 @@ final class OwnedChunk extends Replicators {
         settings.takeoverTimeout().multipliedBy(1L << Math.min(slowClaims, MAX_DOUBLINGS));
     this.takeoverTimeout =
         timeout.plusMillis(ThreadLocalRandom.current().nextLong(timeout.toMillis()));
+    if (info.isTable() && forgetVersion != 0) {
+      ownership.expectTwin();
+    }
     ownership.requireGrants(peersOfRolledBack(found.replicaSet().replicas().members()));
     ownership.start(found.others(), found.mayForce());
     step(placement::tick);

@@ -35,7 +35,7 @@ import java.util.function.BinaryOperator;
  * they agree, only a further store or a further forgotten node causes a new comparison.
  * Thread-safe.
  */
-final class RejoinCheck {
+public final class RejoinCheck {
 
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration RETRY_DELAY = Duration.ofMillis(250);
@@ -52,7 +52,7 @@ final class RejoinCheck {
   private final Catalog catalog;
   private final Map<DomainName, Comparison> comparisons = new ConcurrentHashMap<>();
 
-  RejoinCheck(ClusterView view, Catalog catalog) {
+  public RejoinCheck(ClusterView view, Catalog catalog) {
     this.view = view;
     this.catalog = catalog;
   }
@@ -61,7 +61,7 @@ final class RejoinCheck {
    * Waits briefly for the merge, and returns the nodes that may still have unmerged values. At
    * least half of the time until the deadline is left for the read.
    */
-  CompletionStage<List<String>> awaitMerge(DomainName domain, long deadlineNanos) {
+  public CompletionStage<List<String>> awaitMerge(DomainName domain, long deadlineNanos) {
     if (view.known().forgetVersion() == 0) {
       return completedFuture(List.of());
     }

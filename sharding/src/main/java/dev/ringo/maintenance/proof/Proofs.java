@@ -1,5 +1,6 @@
 package dev.ringo.maintenance.proof;
 
+import dev.ringo.client.internal.RejoinCheck;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
@@ -124,6 +125,7 @@ public final class Proofs implements Extension {
   private final Catalog catalog;
   private final ClusterView view;
   private final Provers provers;
+  private final RejoinCheck rejoins;
   private final Optional<Certificates> certificates;
   private final LongAdder searchedChunks = new LongAdder();
 
@@ -133,6 +135,7 @@ public final class Proofs implements Extension {
     catalog = Catalog.get(system);
     view = ClusterView.get(system);
     provers = new Provers(view);
+    rejoins = new RejoinCheck(view, catalog);
     certificates = Certificates.of(system.settings().config());
   }
 
@@ -148,7 +151,7 @@ public final class Proofs implements Extension {
       DomainName domain, byte[] key, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
     AtomicLong bytes = new AtomicLong();
-    return newest(domain, deadline)
+    return newestAfterMerge(domain, deadline)
         .thenCompose(
             newest ->
                 chunksThatMayHave(key, newest, deadline)
@@ -190,6 +193,19 @@ public final class Proofs implements Extension {
             });
   }
 
+  /** Returns the end of the log, or fails while a node that has returned has unmerged values. */
+  private CompletionStage<LogEnd> newestAfterMerge(DomainName domain, long deadline) {
+    return rejoins
+        .awaitMerge(catalog.current(domain), deadline)
+        .thenCompose(
+            unmerged -> {
+              if (!unmerged.isEmpty()) {
+                throw new ReadException(UnmergedNodes.MAY_BE_INCOMPLETE.withMissing(unmerged));
+              }
+              return newest(domain, deadline);
+            });
+  }
+
   private static String gapOf(List<String> nodes) {
     return "nodes that are missing or have just rejoined may have more values"
         + (nodes.isEmpty() ? "" : ": " + String.join(", ", nodes));
@@ -198,7 +214,7 @@ public final class Proofs implements Extension {
   /** Returns the reasons why a proof of a whole domain may not cover all acknowledged values. */
   public CompletionStage<List<String>> gapsOf(DomainName domain, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
-    return newest(domain, deadline)
+    return newestAfterMerge(domain, deadline)
         .thenCompose(
             newest ->
                 new UnmergedNodes(view)
@@ -250,7 +266,7 @@ public final class Proofs implements Extension {
   /** Returns the current state of a domain, from which a later proof can start. */
   public CompletionStage<GrowthProof> now(DomainName domain, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
-    return newest(domain, deadline)
+    return newestAfterMerge(domain, deadline)
         .thenCompose(
             newest ->
                 prove(newest, newest.chunk(), 0, NO_KEY, deadline)
@@ -267,7 +283,7 @@ public final class Proofs implements Extension {
   public CompletionStage<GrowthProof> since(
       DomainName domain, long chunk, long entries, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
-    return newest(domain, deadline)
+    return newestAfterMerge(domain, deadline)
         .thenCompose(
             newest ->
                 chunk > newest.chunk()

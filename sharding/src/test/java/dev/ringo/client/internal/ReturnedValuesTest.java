@@ -1,5 +1,7 @@
 package dev.ringo.client.internal;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import dev.ringo.maintenance.proof.Proofs;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -152,6 +154,9 @@ final class ReturnedValuesTest {
                 assertThat(await(cluster.client(left).getOne(DOMAIN, bytes("before"), BRIEF_GET)))
                     .asString()
                     .contains("just rejoined", returning.node().toString()));
+    Proofs proofs = Proofs.get(cluster.system(left));
+    assertThatThrownBy(() -> await(proofs.now(DOMAIN, BRIEF_GET.timeout())))
+        .hasMessageContaining(returning.node().toString());
     merge.run();
     awaitValue();
     Awaitility.await("the end of the refusals")

@@ -156,6 +156,7 @@ final class TableCreatedTwiceTest {
     assertThat(served(0, "single")).hasSize(KEYS);
     SinkQueueWithCancel<TableChange<String, String>> running = pausedWatch("single");
     List<TableChange<String, String>> seen = changes(0, "same", TableCursor.START);
+    List<TableChange<String, String>> unranked = changes(0, UNRANKED, TableCursor.START);
     await(domain(1, "mixed").create());
     assertThat(await(domain(1, "mixed").put("k", "old"))).isInstanceOf(PutResult.Stored.class);
     cluster.crash(1);
@@ -200,6 +201,7 @@ final class TableCreatedTwiceTest {
                 }
               }
             });
+    assertWatchesAreReset(UNRANKED, unranked.get(unranked.size() - 1).next());
     assertWatchesAreReset("same", seen.get(seen.size() - 1).next());
     assertThatThrownBy(
             () -> {
