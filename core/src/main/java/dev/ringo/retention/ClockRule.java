@@ -49,7 +49,8 @@ public record ClockRule(long maxStepMillis) {
       long elapsedMillis) {
     Comparator<ExpectedTime> byAuthority =
         Comparator.comparingLong(ExpectedTime::confirmations)
-            // An empty node that formed the cluster alone has measured none of the others' downtime.
+            // An empty node that formed the cluster alone has measured none of the others'
+            // downtime.
             .thenComparingLong(time -> -time.originMillis())
             .thenComparing(time -> time.downtimeMillis() == 0)
             .thenComparing(time -> isPlausible(time, clockMillis))

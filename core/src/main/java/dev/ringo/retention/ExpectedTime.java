@@ -43,7 +43,12 @@ public record ExpectedTime(
 
   public ExpectedTime plus(long elapsedMillis) {
     return new ExpectedTime(
-        confirmations, millis + elapsedMillis, downtimeMillis, unmeasuredMillis, resumedMillis, originMillis);
+        confirmations,
+        millis + elapsedMillis,
+        downtimeMillis,
+        unmeasuredMillis,
+        resumedMillis,
+        originMillis);
   }
 
   /** Returns by how many milliseconds a clock is outside the expected range. */

@@ -331,8 +331,8 @@ class CatalogView {
   }
 
   /**
-   * Whether a partition belongs to a table that has lost its name to a domain, or to a table with
-   * a lower creation id. Learning more entries never reverses this.
+   * Whether a partition belongs to a table that has lost its name to a domain, or to a table with a
+   * lower creation id. Learning more entries never reverses this.
    */
   public boolean isSuperseded(ChunkInfo chunk) {
     return chunk.isTable()

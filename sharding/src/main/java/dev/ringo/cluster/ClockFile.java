@@ -94,7 +94,8 @@ final class ClockFile {
                   time.confirmations(),
                   time.millis(),
                   next.allowsDowntime(),
-                  time.unmeasuredMillis(), time.originMillis()));
+                  time.unmeasuredMillis(),
+                  time.originMillis()));
       written = Optional.of(next);
     } catch (IOException e) {
       // Health reports disk errors. An outdated file only makes the next start more cautious.

@@ -1,15 +1,15 @@
 package dev.ringo.cluster;
 
 import akka.cluster.UniqueAddress;
-import dev.ringo.ring.NodeId;
-import java.util.Collections;
-import java.util.function.Predicate;
 import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.KnownNodes;
 import dev.ringo.membership.Voter;
+import dev.ringo.ring.NodeId;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Tracks the absent nodes that may have run after all present ones had stopped. Supports one writer

@@ -1,14 +1,12 @@
 package dev.ringo.cluster;
 
-import akka.cluster.typed.Cluster;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.UniqueAddress;
+import akka.cluster.typed.Cluster;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.KnownNodes;
@@ -22,6 +20,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,13 +1,11 @@
 package dev.ringo.entity;
 
-import dev.ringo.membership.Voter;
-import java.util.List;
-import java.util.TreeSet;
 import akka.actor.typed.javadsl.ActorContext;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
+import dev.ringo.membership.Voter;
 import dev.ringo.monitoring.LoadMeter;
 import dev.ringo.replica.OwnerMessage;
 import dev.ringo.replica.OwnerMessage.Request;
@@ -27,9 +25,11 @@ import dev.ringo.replication.Takeover;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 
@@ -145,7 +145,12 @@ final class OwnedChunk extends Replicators {
       if (chunk.view().membership().contains(store)) {
         present.add(replica);
         hasRolledBack |=
-            chunk.view().known().find(store).filter(it -> it.history().rolledBack() > 0).isPresent();
+            chunk
+                .view()
+                .known()
+                .find(store)
+                .filter(it -> it.history().rolledBack() > 0)
+                .isPresent();
       }
     }
     return hasRolledBack ? present : Set.of();

@@ -1,7 +1,5 @@
 package dev.ringo.replica;
 
-import dev.ringo.ring.ChunkId;
-import dev.ringo.retention.ErasureOrder;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -20,8 +18,10 @@ import dev.ringo.format.Frame;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.membership.Voter;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.retention.ErasureOrder;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.BuiltInTables;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.ControlMessage;

@@ -1,5 +1,7 @@
 package dev.ringo.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import akka.actor.Address;
 import akka.cluster.UniqueAddress;
 import dev.ringo.membership.KnownNode;
@@ -13,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 final class LastNodesTest {
 

@@ -45,7 +45,9 @@ public record ErasureLedger(
 
   private static final Pattern ALIAS = Pattern.compile(".+~\\d+");
 
-  /** Follows a key hash in the name of a counter. As in the scope of all clusters, it only grows. */
+  /**
+   * Follows a key hash in the name of a counter. As in the scope of all clusters, it only grows.
+   */
   private static final String SUSPENSIONS = " suspensions" + ALL_CLUSTERS;
 
   /**

@@ -93,7 +93,8 @@ public final class ErasureCommands {
         archive.last();
       }
       Claims claims = ownClaims(archive, target, ledger, gateway);
-      new LedgerFiles(archive.store(), target.ledgerKey()).add(target.scope(ledger, archive), erasures);
+      new LedgerFiles(archive.store(), target.ledgerKey())
+          .add(target.scope(ledger, archive), erasures);
       claims.markSynced(erasures);
       return true;
     } catch (IOException | CommandFailure e) {

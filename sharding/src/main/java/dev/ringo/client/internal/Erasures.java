@@ -1,6 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.retention.PolicyChange;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ringo.catalog.CatalogEntry;
@@ -28,6 +27,7 @@ import dev.ringo.maintenance.erasure.ErasedKey;
 import dev.ringo.maintenance.erasure.Eraser;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
+import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;

@@ -1,6 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.ring.BuiltInTables;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
@@ -41,6 +40,7 @@ import dev.ringo.replica.TableWatchReply;
 import dev.ringo.replica.TableWatchRequest;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.log.LocalLog;
@@ -114,7 +114,13 @@ final class TableClient implements Extension {
     Function<DomainName, TableCreation> creation =
         internalName ->
             new TableCreation(
-                requests, catalog, internalName, partitionCount, replicationFactor, rankOf(name), deadline);
+                requests,
+                catalog,
+                internalName,
+                partitionCount,
+                replicationFactor,
+                rankOf(name),
+                deadline);
     return requests.admit(
         requests.checkNew(name),
         TableNotCreated::new,

@@ -1,6 +1,5 @@
 package dev.ringo.maintenance.erasure;
 
-import dev.ringo.replica.ErasureConflicts;
 import static dev.ringo.maintenance.erasure.ReplicaActors.await;
 
 import akka.actor.typed.ActorSystem;
@@ -12,6 +11,7 @@ import dev.ringo.format.file.Disk;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.Patch;
 import dev.ringo.replica.BlobHost;
+import dev.ringo.replica.ErasureConflicts;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.Replica;

@@ -122,6 +122,7 @@ public final class Eraser {
     public boolean suspends(String keyHash) {
       return suspended != null && suspended.contains(keyHash);
     }
+
     public boolean includes(String keyHash, long version) {
       return finished == null ? done >= version : finished.contains(keyHash);
     }

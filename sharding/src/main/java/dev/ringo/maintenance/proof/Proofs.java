@@ -1,6 +1,5 @@
 package dev.ringo.maintenance.proof;
 
-import dev.ringo.client.internal.RejoinCheck;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
@@ -12,6 +11,7 @@ import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.internal.KeyLookups;
+import dev.ringo.client.internal.RejoinCheck;
 import dev.ringo.client.internal.RequestSender;
 import dev.ringo.client.internal.UnmergedNodes;
 import dev.ringo.cluster.ClusterView;

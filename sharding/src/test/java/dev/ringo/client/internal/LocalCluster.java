@@ -1,8 +1,5 @@
 package dev.ringo.client.internal;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.StandardOpenOption;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.Address;
@@ -33,7 +30,10 @@ import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -197,8 +197,7 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /** Sets OUTLIVED to LAST, as if a lagging witness had seen a stopped node depart. */
-  static void recordDeparture(NodeDirectory stopped, NodeDirectory witness)
-      throws IOException {
+  static void recordDeparture(NodeDirectory stopped, NodeDirectory witness) throws IOException {
     List<String> own =
         Files.readAllLines(stopped.path().resolve("known-nodes")).stream()
             .filter(line -> line.startsWith(stopped.node().toString()))

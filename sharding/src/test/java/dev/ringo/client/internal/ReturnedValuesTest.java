@@ -1,11 +1,10 @@
 package dev.ringo.client.internal;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import dev.ringo.maintenance.proof.Proofs;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import akka.stream.javadsl.Sink;
@@ -24,6 +23,7 @@ import dev.ringo.client.Value;
 import dev.ringo.client.ValueResult;
 import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.maintenance.proof.Proofs;
 import dev.ringo.monitoring.ClusterHealth.State;
 import dev.ringo.replica.NodeDirectory;
 import dev.ringo.replica.ReplicaReader;

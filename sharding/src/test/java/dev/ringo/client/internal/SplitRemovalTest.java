@@ -1,7 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.journal.FileJournal;
-import java.nio.file.Files;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -23,6 +21,7 @@ import dev.ringo.client.Value;
 import dev.ringo.client.ValueResult;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.format.TimeSpan;
+import dev.ringo.journal.FileJournal;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.replica.ErasedKeys;
 import dev.ringo.replica.ErasureConflicts;
@@ -36,6 +35,7 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.storage.log.Selection;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,33 +1,33 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.client.PutResult;
-import dev.ringo.client.TableChange;
-import dev.ringo.client.TableCursor;
-import dev.ringo.storage.log.WatchPosition;
-import akka.stream.javadsl.SinkQueueWithCancel;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import dev.ringo.ring.BuiltInTables;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.SinkQueueWithCancel;
 import dev.ringo.client.Codec;
 import dev.ringo.client.CreateTableResult;
 import dev.ringo.client.Domain;
 import dev.ringo.client.DomainEntry;
 import dev.ringo.client.GetOptions;
+import dev.ringo.client.PutResult;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.ScanCursor;
 import dev.ringo.client.Table;
+import dev.ringo.client.TableChange;
+import dev.ringo.client.TableCursor;
 import dev.ringo.client.TableItem;
 import dev.ringo.client.TableOptions;
 import dev.ringo.client.WriteResult;
 import dev.ringo.cluster.Membership;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.replica.memory.NodeMemory;
+import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
+import dev.ringo.storage.log.WatchPosition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,7 +85,10 @@ final class TableCreatedTwiceTest {
 
   private List<String> served(int member, String name) throws Exception {
     return await(
-        table(member, name).entries().map(TableItem::value).runWith(Sink.seq(), cluster.system(member)));
+        table(member, name)
+            .entries()
+            .map(TableItem::value)
+            .runWith(Sink.seq(), cluster.system(member)));
   }
 
   private List<String> servedOrSaved(int member, String name) throws Exception {
@@ -119,7 +122,9 @@ final class TableCreatedTwiceTest {
   private void assertWatchesAreReset(String name, TableCursor lost) throws Exception {
     for (int member = 0; member <= 2; member++) {
       List<TableChange<String, String>> changes = changes(member, name, lost);
-      assertThat(changes).filteredOn(TableChange.Reset.class::isInstance).hasSize(lost.partitions());
+      assertThat(changes)
+          .filteredOn(TableChange.Reset.class::isInstance)
+          .hasSize(lost.partitions());
       assertThat(changes).filteredOn(TableChange.Put.class::isInstance).hasSize(KEYS);
     }
     long version = lost.positions().stream().mapToLong(WatchPosition::known).min().orElseThrow();

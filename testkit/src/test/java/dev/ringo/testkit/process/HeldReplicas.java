@@ -1,15 +1,15 @@
 package dev.ringo.testkit.process;
 
-import java.util.Collection;
-import java.util.TreeMap;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.ringo.testkit.harness.ProcessHarness;
 import dev.ringo.testkit.harness.ProcessNode;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** The replicas of the only domain, as the nodes report them. */
 final class HeldReplicas {
