@@ -233,6 +233,7 @@ paths:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/unusedKey'
+        - $ref: '#/components/parameters/ifAbsent'
       requestBody:
         required: true
         content:
@@ -259,6 +260,28 @@ paths:
             text/plain: {}
         '202':
           description: Like 200, but some nodes have not finished erasing
+          content:
+            text/plain: {}
+        default:
+          $ref: '#/components/responses/Error'
+  /mon/versions/{domain}/{key}:
+    post:
+      summary: Like a put to /mon/data, but gateways that would ignore its condition refuse it
+      parameters:
+        - $ref: '#/components/parameters/domain'
+        - $ref: '#/components/parameters/key'
+        - $ref: '#/components/parameters/restore'
+        - $ref: '#/components/parameters/timeout'
+        - $ref: '#/components/parameters/idempotencyKey'
+        - $ref: '#/components/parameters/unusedKey'
+        - $ref: '#/components/parameters/ifAbsent'
+      requestBody:
+        required: true
+        content:
+          application/octet-stream: {}
+      responses:
+        '200':
+          description: 'Owner, chunk and entry id'
           content:
             text/plain: {}
         default:
@@ -1208,6 +1231,13 @@ components:
       description: '1 to 128 bytes (117 for a batch). A put that repeats it within 10 minutes is stored once'
       schema:
         type: string
+    ifAbsent:
+      name: If-None-Match
+      in: header
+      description: Stores the value only if the key has none. Otherwise the reply is 412 `key-exists`
+      schema:
+        type: string
+        enum: ['*']
     unusedKey:
       in: header
       name: Ringo-Unused-Key
@@ -1286,6 +1316,7 @@ components:
             - invalid
             - is-a-domain
             - is-a-table
+            - key-exists
             - length-required
             - locked
             - method-not-allowed

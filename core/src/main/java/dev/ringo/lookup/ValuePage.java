@@ -39,6 +39,11 @@ public record ValuePage<V>(
     return unresolved.affect(mode, hit);
   }
 
+  /** Whether no value was found, but missing replicas may have one. */
+  public boolean isAbsenceUncertain() {
+    return values.isEmpty() && mayBeIncomplete(ValueSearch.Mode.ALL);
+  }
+
   /** Appends the next part's page. If this page is truncated, that part is read again later. */
   public ValuePage<V> followedBy(ValuePage<V> next) {
     boolean isContiguous = remaining.isEmpty() || next.values.isEmpty();

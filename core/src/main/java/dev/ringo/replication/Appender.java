@@ -99,7 +99,8 @@ public final class Appender {
    *
    * @param statuses of the entries in their order
    * @param ids under which the entries are stored
-   * @param maxIndex the highest index of these entries in the log; 0 if none is there
+   * @param maxIndex the highest index of these entries in the log, or of those that they conflict
+   *     with; 0 if there is none. The reply must wait until it is committed
    * @param horizonSeconds an entry whose status is {@code FORGOTTEN} needs an id above this second
    * @param earlierChunks the numbers of the earlier chunks that have entries, by their positions
    */
@@ -117,6 +118,9 @@ public final class Appender {
   private long lastPlaceholder = Long.MAX_VALUE;
 
   private final long keySeconds;
+
+  /** Null before the first conditional put, so that other domains do not pay for it. */
+  private ConditionCheck conditionCheck;
 
   /** The idempotency keys of the domain's earlier chunks; empty until they are read. */
   private Optional<List<IdempotencyKeyIndex>> earlier;
@@ -139,6 +143,7 @@ public final class Appender {
 
   private static final class Item extends WrittenEntry {
     final Optional<IdempotencyKey> key;
+    final int keyCrc;
     PutStatus status = PutStatus.STORED;
     EntryId storedAs;
 
@@ -168,7 +173,12 @@ public final class Appender {
       this.isMerged = isMerged;
       skipsEarlierKeys = isMerged;
       key = scan.idempotencyKey();
+      keyCrc = scan.frame().keyCrc();
       storedAs = id;
+    }
+
+    boolean needsAppend() {
+      return status == PutStatus.STORED && index == 0 && !isOmitted;
     }
 
     /** Whether this entry equals {@code first}, which was put with the same idempotency key. */
@@ -204,6 +214,18 @@ public final class Appender {
    * @throws DamagedEntryException if an entry is damaged; then none is appended
    */
   public Outcome put(byte[] entries, Origin origin) {
+    return put(entries, origin, List.of());
+  }
+
+  /**
+   * Appends the entries that are missing from the log, and whose conditions hold.
+   *
+   * @param conditions one item for each entry, or no items if none has a condition
+   */
+  public Outcome put(byte[] entries, Origin origin, List<Optional<PutCondition>> conditions) {
+    if (conditionCheck == null && !conditions.isEmpty()) {
+      conditionCheck = new ConditionCheck(ownership.chunkNumber(), ownership.log().last());
+    }
     List<Item> items = new ArrayList<>();
     for (EntryScan scan = new EntryScan(entries, 0); scan.next(); ) {
       items.add(item(scan, origin == Origin.REPLICA));
@@ -232,7 +254,13 @@ public final class Appender {
         item.status = PutStatus.ID_TAKEN_BY_IDENTICAL;
         item.index = 0;
       }
-      if (item.status == PutStatus.STORED && item.index == 0 && !item.isOmitted) {
+      if (item.needsAppend() && !conditions.isEmpty() && conditions.get(i).isPresent()) {
+        ConditionCheck.Verdict verdict =
+            conditionCheck.check(item.keyCrc, conditions.get(i).get(), ownership.committed());
+        item.status = verdict.status();
+        maxIndex = Math.max(maxIndex, verdict.index());
+      }
+      if (item.needsAppend()) {
         item.isNew = true;
         item.index = next++;
         remember(item, now);
@@ -412,6 +440,9 @@ public final class Appender {
   }
 
   private void remember(Item item, long now) {
+    if (conditionCheck != null) {
+      conditionCheck.onAppended(item.keyCrc, item.index);
+    }
     chunk.deduplicationWindow().add(item.id, item.contentHash, item.index);
     DeduplicationWindow.Known entry =
         new DeduplicationWindow.Known(item.id, item.contentHash, item.index);

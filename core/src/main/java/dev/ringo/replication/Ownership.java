@@ -528,4 +528,8 @@ public class Ownership extends OwnershipState {
       rounds.onReply(replica, round);
     }
   }
+
+  final long chunkNumber() {
+    return info.number();
+  }
 }

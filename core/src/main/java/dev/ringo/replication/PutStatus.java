@@ -37,5 +37,8 @@ public enum PutStatus {
   IDEMPOTENCY_KEY_REUSED,
   /** Another entry with the same contents has the id of one that is {@link Appender.Origin#NEW}. */
   @CodecTag(12)
-  ID_TAKEN_BY_IDENTICAL
+  ID_TAKEN_BY_IDENTICAL,
+  /** The entry's {@link PutCondition} is not met, or its key may have been written since. */
+  @CodecTag(13)
+  CONFLICT
 }

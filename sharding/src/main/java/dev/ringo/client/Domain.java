@@ -59,6 +59,9 @@ public interface Domain<K, V> {
 
   CompletionStage<PutResult> put(K key, V value, PutOptions options);
 
+  /** Adds a value only if the key has none. See {@link PutOptions#ifAbsent}. */
+  CompletionStage<PutResult> putIfAbsent(K key, V value);
+
   /** Returns all values of a key. */
   CompletionStage<ValuesResult<V>> get(K key);
 

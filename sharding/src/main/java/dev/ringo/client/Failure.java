@@ -43,6 +43,7 @@ public record Failure(Reason reason, String message) {
     return reason != Reason.NO_SUCH_DOMAIN
         && reason != Reason.OTHER_KIND
         && reason != Reason.EXPIRED
+        && reason != Reason.KEY_EXISTS
         && reason != Reason.INVALID;
   }
 
@@ -85,6 +86,8 @@ public record Failure(Reason reason, String message) {
     NO_NODES,
     /** The idempotency key was used for another key or value: the entry is not stored. */
     IDEMPOTENCY_KEY_REUSED,
+    /** The key of a put {@linkplain PutOptions#ifAbsent if absent} has a value. */
+    KEY_EXISTS,
     /** A lock or a legal hold of the domain forbids the request. */
     LOCKED,
     /** The request itself is invalid, for instance a key that is too long. */

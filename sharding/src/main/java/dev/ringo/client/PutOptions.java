@@ -16,6 +16,7 @@ import java.util.Optional;
  *     newer ones. A locked domain that has received ordinary puts refuses it
  * @param sequence if set, this put is not stored once an earlier put of the sequence has failed
  * @param isKeyUnused see {@link #withUnusedKey}
+ * @param isIfAbsent see {@link #ifAbsent}
  */
 public record PutOptions(
     Ack ack,
@@ -23,7 +24,8 @@ public record PutOptions(
     Duration timeout,
     Optional<EntryId> id,
     Optional<PutSequence> sequence,
-    boolean isKeyUnused) {
+    boolean isKeyUnused,
+    boolean isIfAbsent) {
 
   public static final int MAX_IDEMPOTENCY_KEY_BYTES = 128;
 
@@ -41,19 +43,19 @@ public record PutOptions(
 
   public static PutOptions within(Duration timeout) {
     return new PutOptions(
-        Ack.MAJORITY, Optional.empty(), timeout, Optional.empty(), Optional.empty(), false);
+        Ack.MAJORITY, Optional.empty(), timeout, Optional.empty(), Optional.empty(), false, false);
   }
 
   public PutOptions withAck(Ack newAck) {
-    return new PutOptions(newAck, idempotencyKey, timeout, id, sequence, isKeyUnused);
+    return new PutOptions(newAck, idempotencyKey, timeout, id, sequence, isKeyUnused, isIfAbsent);
   }
 
   public PutOptions withTimeout(Duration newTimeout) {
-    return new PutOptions(ack, idempotencyKey, newTimeout, id, sequence, isKeyUnused);
+    return new PutOptions(ack, idempotencyKey, newTimeout, id, sequence, isKeyUnused, isIfAbsent);
   }
 
   public PutOptions withIdempotencyKey(String newKey) {
-    return new PutOptions(ack, Optional.of(newKey), timeout, id, sequence, isKeyUnused);
+    return new PutOptions(ack, Optional.of(newKey), timeout, id, sequence, isKeyUnused, isIfAbsent);
   }
 
   /**
@@ -62,15 +64,28 @@ public record PutOptions(
    * whose outcome is unknown, which could then be stored twice.
    */
   public PutOptions withUnusedKey() {
-    return new PutOptions(ack, idempotencyKey, timeout, id, sequence, true);
+    return new PutOptions(ack, idempotencyKey, timeout, id, sequence, true, isIfAbsent);
+  }
+
+  /**
+   * Stores the value only if the key has none; erased and expired values do not count. Of
+   * concurrent such puts, one is stored and the others fail with {@link Failure.Reason#KEY_EXISTS}.
+   * A retry of the stored one succeeds if it has the same idempotency key.
+   *
+   * <p>The put fails with {@link Failure.Reason#UNAVAILABLE} without a majority of the nodes, while
+   * missing nodes may have a value, and during an upgrade. It is {@link Failure.Reason#INVALID} in
+   * a {@code noindex} domain, with an id, and in a sequence.
+   */
+  public PutOptions ifAbsent() {
+    return new PutOptions(ack, idempotencyKey, timeout, id, sequence, isKeyUnused, true);
   }
 
   public PutOptions withId(EntryId restored) {
     return new PutOptions(
-        ack, idempotencyKey, timeout, Optional.of(restored), sequence, isKeyUnused);
+        ack, idempotencyKey, timeout, Optional.of(restored), sequence, isKeyUnused, isIfAbsent);
   }
 
   public PutOptions withSequence(PutSequence newSequence) {
-    return new PutOptions(ack, idempotencyKey, timeout, id, Optional.of(newSequence), isKeyUnused);
+    return new PutOptions(ack, idempotencyKey, timeout, id, Optional.of(newSequence), isKeyUnused, isIfAbsent);
   }
 }

@@ -23,6 +23,9 @@ public enum Feature {
   /** The announcement of a key that is about to be erased. */
   ERASURE_HINTS(1),
 
+  /** Puts with a condition on the key's values. */
+  CONDITIONAL_PUTS(2),
+
   /** Creation with a retention policy, and the protection of locks and holds after a split. */
   POLICY_CONFLICTS(2),
 

@@ -300,7 +300,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   }
 
   private void serve(Request request) {
-    if (request instanceof PutBatch put && !owned.admits(put)) {
+    if (request instanceof PutRequest put && !owned.admits(put.batch())) {
       enqueue(request);
     } else {
       owned.serve(request);

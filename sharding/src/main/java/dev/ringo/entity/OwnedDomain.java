@@ -1,5 +1,6 @@
 package dev.ringo.entity;
 
+import dev.ringo.replication.PutCondition;
 import akka.actor.typed.ActorRef;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.Feature;
@@ -25,7 +26,6 @@ import dev.ringo.replication.PutStatus;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -184,10 +184,10 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   @Override
   public boolean serve(Request request) {
     Optional<CommittedPrefix> prefix = ownership.committedPrefix();
-    if (request instanceof PutBatch put && prefix.isPresent()) {
-      redirect(put);
-    } else if (request instanceof PutBatch put) {
-      put(put);
+    if (request instanceof PutRequest put && prefix.isPresent()) {
+      redirect(put.batch());
+    } else if (request instanceof PutRequest put) {
+      put(put.batch(), put.conditions());
     } else if (request instanceof Read get && prefix.isPresent()) {
       readPrefix(get, prefix.get());
     } else if (request instanceof Read && ownership.epoch().isFinal() && !ownership.isClosed()) {
@@ -205,7 +205,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
     return true;
   }
 
-  private void put(PutBatch put) {
+  private void put(PutBatch put, List<Optional<PutCondition>> conditions) {
     if (!chunk.view().membership().reachesQuorum()) {
       // The other nodes may continue in the next chunk. Even an uncommitted entry could end up
       // before theirs.
@@ -215,14 +215,14 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
     loadEarlierKeys();
     Appender.Outcome outcome;
     try {
-      outcome = appender.put(put.entries(), put.origin());
+      outcome = appender.put(put.entries(), put.origin(), conditions);
     } catch (DamagedEntryException e) {
       put.replyTo().tell(PutReply.of(put, chunk.self(), PutStatus.DAMAGED));
       return;
     }
     countKeys(appender.keys());
     PutReply reply = PutReply.of(put, chunk.self(), outcome, info.number(), sealing.chunks());
-    if (!Arrays.asList(outcome.statuses()).contains(PutStatus.STORED)) {
+    if (outcome.maxIndex() == 0) {
       put.replyTo().tell(reply);
     } else {
       puts.add(

@@ -1,7 +1,9 @@
 package dev.ringo.entity;
 
+import java.util.List;
+import java.util.Optional;
+import dev.ringo.replication.PutCondition;
 import akka.actor.typed.ActorRef;
-import dev.ringo.replica.OwnerMessage;
 import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.Appender.Origin;
 import dev.ringo.ring.ChunkId;
@@ -21,7 +23,17 @@ public record PutBatch(
     Origin origin,
     byte[] entries,
     ActorRef<PutReply> replyTo)
-    implements OwnerMessage.Request, DataMessage {
+    implements PutRequest, DataMessage {
+
+  @Override
+  public PutBatch batch() {
+    return this;
+  }
+
+  @Override
+  public List<Optional<PutCondition>> conditions() {
+    return List.of();
+  }
 
   @Override
   public void refuse(ReadStatus reason, NodeName owner) {

@@ -151,7 +151,7 @@ final class WaitingRequests {
    */
   void serve(boolean isReadyForPuts, Consumer<Request> server) {
     for (int remaining = queue.size(); remaining > 0; remaining--) {
-      if (isReadyForPuts || !(queue.getFirst().request() instanceof PutBatch)) {
+      if (isReadyForPuts || !(queue.getFirst().request() instanceof PutRequest)) {
         server.accept(removeFirst());
       } else {
         queue.addLast(queue.removeFirst());

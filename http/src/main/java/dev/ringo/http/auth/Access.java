@@ -217,10 +217,10 @@ public record Access(Tokens tokens) {
 
   /** Returns the URI of a request without its key, which the log would keep after an erasure. */
   private static String uriForLog(Call call) {
-    return call.route() == Route.VALUES
-        ? Call.DOMAINS
+    return call.route() == Route.VALUES || call.route() == Route.VERSIONS
+        ? call.dataPrefix()
             + "/"
-            + call.partsAfter(Call.DOMAINS + "/")[0]
+            + call.partsAfter(call.dataPrefix() + "/")[0]
             + "/..."
             + (isRestore(call) ? "?" + Call.RESTORE : "")
         : call.request().getHeader(RawRequestURI.class).map(RawRequestURI::uri).orElse("");

@@ -33,6 +33,7 @@ public record Call(
     Caller caller) {
 
   public static final String DOMAINS = "/mon/data";
+  public static final String VERSIONS = "/mon/versions";
   public static final String TABLES = "/mon/table";
   public static final String TOKENS = "/mon/tokens";
   public static final String ERASURES = "/mon/erasures";
@@ -126,6 +127,11 @@ public record Call(
     options = parameters.flag("skip-expired") ? options.skippingExpired() : options;
     GetOptions since = parameters.time("since").map(options::since).orElse(options);
     return parameters.time("until").map(since::until).orElse(since);
+  }
+
+  /** Returns the part of the path that precedes the name of a domain and a key. */
+  public String dataPrefix() {
+    return route == Route.VERSIONS ? VERSIONS : DOMAINS;
   }
 
   /** Splits the part of the path after a prefix at its first slash. */

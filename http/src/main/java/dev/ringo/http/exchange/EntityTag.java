@@ -40,6 +40,22 @@ public final class EntityTag {
         .anyMatch(known -> known.equals("*") || known.equals(tag));
   }
 
+  /** Whether a write requires that its key has no value. */
+  public static boolean requiresAbsence(Call call) {
+    return call.header(NONE_MATCH).equals(Optional.of("*"));
+  }
+
+  /** Refuses the conditions that a write to a domain would otherwise ignore. */
+  public static void checkDomainWrite(Call call, boolean isSinglePut) {
+    if (call.header(MATCH).isPresent()
+        || (call.header(NONE_MATCH).isPresent() && !(isSinglePut && requiresAbsence(call)))) {
+      call.parameters()
+          .refuse(
+              ErrorCode.BAD_CONDITION,
+              "The only condition on a domain is " + NONE_MATCH + ": * in a put of one value.");
+    }
+  }
+
   /**
    * Returns the version that a write requires: 0 for a key without a value, empty for any version.
    * Refuses unknown conditions, as the write must not happen without them.

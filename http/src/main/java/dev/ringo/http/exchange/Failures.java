@@ -76,6 +76,7 @@ public final class Failures {
       case NO_NODES -> ErrorCode.NO_NODES;
       case IDEMPOTENCY_KEY_REUSED -> ErrorCode.IDEMPOTENCY_KEY_REUSED;
       case INVALID -> ErrorCode.INVALID;
+      case KEY_EXISTS -> ErrorCode.KEY_EXISTS;
       case LOCKED -> ErrorCode.LOCKED;
       // The gateway reads bytes, which are never decoded.
       case UNDECODABLE -> ErrorCode.INTERNAL;

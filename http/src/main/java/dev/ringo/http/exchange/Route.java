@@ -28,6 +28,8 @@ public enum Route {
   DOMAINS("/mon/data", GET, HEAD, POST),
   DOMAIN("/mon/data/<domain>", GET, HEAD, POST, DELETE),
   VALUES("/mon/data/<domain>/<key>", GET, HEAD, POST, DELETE),
+  /** Writes that a gateway of an earlier release would misread on {@link #VALUES}. */
+  VERSIONS("/mon/versions/<domain>/<key>", POST),
   RETENTION("/mon/retention/<domain>", GET, HEAD, POST),
   STATE("/mon/proofs/<domain>", GET, HEAD),
   PROOF("/mon/proofs/<domain>/<key>", GET, HEAD),
@@ -97,6 +99,8 @@ public enum Route {
       return plain;
     } else if (path.startsWith(Call.DOMAINS + "/")) {
       return hasMore(path, Call.DOMAINS) ? VALUES : DOMAIN;
+    } else if (isNamed(path, Call.VERSIONS) && hasMore(path, Call.VERSIONS)) {
+      return VERSIONS;
     } else if (isNamed(path, Call.RETENTION) && !hasMore(path, Call.RETENTION)) {
       return RETENTION;
     } else if (isNamed(path, Call.PROOFS)) {
@@ -157,7 +161,8 @@ public enum Route {
       case DOMAINS, NODES, LOAD, HEALTH, METRICS, RESET_RING, RESET_DOMAINS ->
           RequiredPermission.TOKEN;
       case DOMAIN -> ofName(call, Call.DOMAINS, call.isBatch() ? APPEND : ADMIN);
-      case VALUES -> ofName(call, Call.DOMAINS, removesOrRestores(call) ? ADMIN : APPEND);
+      case VALUES, VERSIONS ->
+          ofName(call, call.dataPrefix(), removesOrRestores(call) ? ADMIN : APPEND);
       case RETENTION -> ofName(call, Call.RETENTION, ADMIN);
       case STATE, PROOF -> ofName(call, Call.PROOFS, ADMIN);
       case TABLE -> ofName(call, Call.TABLES, ADMIN);

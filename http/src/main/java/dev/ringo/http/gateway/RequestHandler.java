@@ -153,7 +153,7 @@ final class RequestHandler {
 
   private Operation dispatch(Call call) {
     return switch (call.route()) {
-      case DOMAINS, DOMAIN, VALUES -> domains.of(call);
+      case DOMAINS, DOMAIN, VALUES, VERSIONS -> domains.of(call);
       case TABLE, ENTRY -> tables.of(call);
       case RETENTION -> retention.of(call);
       case STATE, PROOF -> proofs.of(call);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The paths for the retention policy and the proofs of a domain. */
+/** The paths for the retention policy, the versions and the proofs of a domain. */
 final class RetentionRoutesTest {
 
   private static final String RETENTION = "/mon/retention/ruled";
@@ -87,6 +87,30 @@ final class RetentionRoutesTest {
     replies.release(replies.limit());
     assertThat(refused.status()).isEqualTo(503);
     assertThat(refused.text()).startsWith("{\"code\":\"busy\"");
+  }
+
+  @Test
+  void aConditionIsCheckedOrRefusedButNeverIgnored() {
+    String ifAbsent = "If-None-Match: *";
+    assertThat(node.send("POST", "/mon/versions/once/k", "a", ifAbsent).header("ringo-result"))
+        .contains("no-such-domain");
+    post("/mon/data/once?create");
+    Reply won = node.send("POST", "/mon/versions/once/k", "a", ifAbsent, "Idempotency-Key: 1");
+    Reply lost = node.send("POST", "/mon/data/once/k", "b", ifAbsent);
+
+    assertThat(lost.status()).isEqualTo(412);
+    assertThat(lost.text()).contains("key-exists");
+    assertThat(lost.header("ringo-result")).contains("not-stored");
+    assertThat(node.send("POST", "/mon/data/once/k", "a", ifAbsent, "Idempotency-Key: 1").text())
+        .isEqualTo(won.text());
+    assertThat(
+            List.of(
+                node.send("POST", "/mon/data/once/k", "c", "If-None-Match: \"1\""),
+                node.send("POST", "/mon/data/once/k", "c", "If-Match: *"),
+                node.send("POST", "/mon/data/once?batch", "", ifAbsent),
+                node.send("DELETE", "/mon/data/once/k", "", "If-Match: \"1\"")))
+        .allSatisfy(reply -> assertThat(reply.text()).contains("bad-condition"));
+    assertThat(node.send("GET", "/mon/data/once/k", "").text()).isEqualTo("1 ok a");
   }
 
   private static int restore(String domain, long second) {

@@ -1,5 +1,7 @@
 package dev.ringo.client.internal;
 
+import java.util.concurrent.CompletableFuture;
+import dev.ringo.catalog.CatalogEntry;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.NotUsed;
@@ -107,7 +109,7 @@ final class ClusterClient extends StatusClient implements Extension {
     chunks = new KnownChunks(catalog::find, catalog::policyOrRefresh);
     byName = new RequestsByName(catalog, chunks);
     requests = RequestSender.get(system);
-    puts = new Puts(system, chunks, limits);
+    puts = new Puts(system, chunks, limits, new ConditionalPuts(this));
     ChunkReads reads = new ChunkReads(system, chunks);
     SealedReads sealed =
         new SealedReads(new NodeLookups(system, chunks), reads, system.executionContext());
@@ -340,6 +342,25 @@ final class ClusterClient extends StatusClient implements Extension {
         ValuesResult.Failed::new,
         budget -> gets.get(domain, key, mode, options, budget),
         requests.getRecorder(true, ClusterClient::bytesOf));
+  }
+
+  /** See {@link Gets#probe}. */
+  CompletionStage<Gets.Probe> probe(DomainName internalName, byte[] key, Duration timeout) {
+    ReplyBudget budget = new ReplyBudget(replyBytes, maxReplyBytes, maxBytesPerGet, timeout);
+    if (!budget.growTo(Gets.FIRST_BYTES)) {
+      return CompletableFuture.failedStage(new ReadException(RequestSender.BUSY));
+    }
+    return completedFuture(GetOptions.within(timeout))
+        .thenCompose(options -> gets.probe(internalName, key, options, budget))
+        .whenComplete((outcome, error) -> budget.release());
+  }
+
+  /** Returns the parameters of a domain, or fails with a {@link ReadException}. */
+  CompletionStage<ChunkInfo> infoOf(DomainName internalName, Duration timeout) {
+    Optional<CatalogEntry> listed = catalog.find(internalName);
+    return listed.isPresent()
+        ? completedFuture(listed.get().firstChunk())
+        : tables.infoOf(ChunkId.of(chunks.of(internalName) - 1, internalName), timeout);
   }
 
   /** Gets the next values of an earlier get. */

@@ -86,6 +86,11 @@ final class ClusterDomain<K, V> implements Domain<K, V> {
   }
 
   @Override
+  public CompletionStage<PutResult> putIfAbsent(K key, V value) {
+    return put(key, value, puts.ifAbsent());
+  }
+
+  @Override
   public CompletionStage<ValuesResult<V>> get(K key) {
     return reader.get(key, reader.options().timeout());
   }

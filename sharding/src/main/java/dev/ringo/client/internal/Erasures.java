@@ -1,5 +1,8 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.catalog.Catalog;
+import dev.ringo.ring.BuiltInTables;
+import dev.ringo.client.FetchResult.Present;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ringo.client.EraseResult;
@@ -107,6 +110,36 @@ record Erasures(StatusClient client) {
     return commitAll(newest, key, found, deadline)
         .thenCompose(erasure -> await(erasure, deadline))
         .thenApply(report -> new Erased(report, found.values(), found.isExact()));
+  }
+
+  /**
+   * Returns the committed erasure with an id, which the nodes may not have applied yet. Fails with
+   * a {@link ReadException}.
+   */
+  CompletionStage<Optional<ErasedKey>> find(String id, long deadline) {
+    Catalog catalog = client.catalog;
+    DomainName table = catalog.current(BuiltInTables.ERASURES);
+    // Asking for a table that does not exist takes a reply from every node.
+    CompletionStage<Boolean> mayExist =
+        catalog.find(table).isPresent() || !catalog.isStoredLocally()
+            ? CompletableFuture.completedFuture(true)
+            : catalog
+                .refresh(table)
+                .thenApply(hasQuorum -> !hasQuorum || catalog.find(table).isPresent());
+    return mayExist.thenCompose(
+        may -> may ? fetch(id, deadline) : CompletableFuture.completedFuture(Optional.empty()));
+  }
+
+  private CompletionStage<Optional<ErasedKey>> fetch(String id, long deadline) {
+    return Eraser.table(client)
+        .withGets(GetOptions.within(remaining(deadline)))
+        .fetch(id)
+        .thenApply(
+            found ->
+                !FailedResult.isNoSuchDomain(found)
+                        && FailedResult.orThrow(found) instanceof Present<ErasedKey> erasure
+                    ? Optional.of(erasure.value())
+                    : Optional.empty());
   }
 
   static Duration remaining(long deadlineNanos) {

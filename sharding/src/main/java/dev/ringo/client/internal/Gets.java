@@ -97,6 +97,46 @@ record Gets(
         .exceptionally(thrown -> new ValuesResult.Failed<>(failureOf(thrown)));
   }
 
+  /** A key's first value, if it has one up to an index of the newest chunk. */
+  record Probe(ValuePage<Value> page, long chunk, long index) {
+
+    Probe with(ValuePage<Value> other) {
+      return new Probe(other, chunk, index);
+    }
+  }
+
+  /** Looks for any value of a key. Fails with a {@link ReadException} if that is uncertain. */
+  CompletionStage<Probe> probe(
+      DomainName domain, byte[] key, GetOptions options, ReplyBudget budget) {
+    Selection selection = Selection.ofKey(key, options.times());
+    ReadRequest template =
+        new ReadRequest(domain, 0, selection, 1, 0, 1, FIRST_BYTES, false, options);
+    Parts<Probe> parts =
+        new Parts<>(
+            range ->
+                sealed
+                    .values(template, Mode.FIRST, range, budget)
+                    .thenApply(page -> new Probe(page, 0, 0)),
+            (open, read) ->
+                new Probe(pageOf(open, read), open.number(), ((ChunkRead.Values) read).upTo()),
+            (earlier, later) -> later.with(earlier.page().followedBy(later.page())));
+    Supplier<CompletionStage<Probe>> search =
+        () ->
+            readFrom(0, chunks.of(domain), template, parts, budget)
+                .thenCompose(
+                    found ->
+                        fill(found.page(), template, Mode.FIRST, budget).thenApply(found::with));
+    return checked(template, budget, search, found -> found.page().isAbsenceUncertain())
+        .thenApply(
+            found -> {
+              Optional<Failure> uncertain = found.ifIncomplete(UnmergedNodes.MAY_BE_INCOMPLETE);
+              if (uncertain.isPresent()) {
+                throw new ReadException(uncertain.get());
+              }
+              return found.result();
+            });
+  }
+
   private static ValuePage<Value> pageOf(ReadRequest request, ChunkRead.Result result) {
     ChunkRead.Values read = (ChunkRead.Values) result;
     return ValuePage.ofOpenChunk(

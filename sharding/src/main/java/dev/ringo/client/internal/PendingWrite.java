@@ -1,5 +1,7 @@
 package dev.ringo.client.internal;
 
+import java.util.Optional;
+import dev.ringo.replication.PutCondition;
 import dev.ringo.entity.TableWrite;
 import dev.ringo.format.Arrival;
 import dev.ringo.format.EntryId;
@@ -25,6 +27,9 @@ final class PendingWrite<T> extends PendingRequest<T> {
    * came; -1 if the entry is certainly not stored.
    */
   private long uncertainIn = -1;
+
+  private boolean wasUncertain;
+  private Optional<PutCondition> putCondition = Optional.empty();
 
   /**
    * Creates a write that was not sent yet.
@@ -60,6 +65,41 @@ final class PendingWrite<T> extends PendingRequest<T> {
     if (metadata.length > 0) {
       System.arraycopy(frame, 0, entry, metadata.length, frame.length);
     }
+  }
+
+  /** Returns an unsent copy of a put to a domain, with a condition. */
+  PendingWrite<T> onCondition(PutCondition read) {
+    Frame frame = Frame.at(entry, metadata.length);
+    PendingWrite<T> copy =
+        new PendingWrite<>(
+            unknown,
+            frame.id(),
+            flags,
+            metadata,
+            frame.key(),
+            frame.value(),
+            Math.max(0, bytes() - entry.length),
+            condition,
+            deadlineNanos());
+    copy.putCondition = Optional.of(read);
+    return copy;
+  }
+
+  Optional<PutCondition> putCondition() {
+    return putCondition;
+  }
+
+  byte[] key() {
+    return Frame.at(entry, metadata.length).key();
+  }
+
+  /** Gives a put that is certainly not stored an id with a later epoch second. */
+  void postdate(long later) {
+    // A proof would otherwise state a time that has not come yet.
+    if (later > second + 1) {
+      recordArrival();
+    }
+    reassignId(EntryId.at(later));
   }
 
   T unknown(String message) {
@@ -121,6 +161,12 @@ final class PendingWrite<T> extends PendingRequest<T> {
 
   void markUncertain(long chunk) {
     uncertainIn = chunk;
+    wasUncertain = true;
+  }
+
+  /** Whether any message with the entry got no reply in time. */
+  boolean wasUncertain() {
+    return wasUncertain;
   }
 
   /** Records that no message still in flight can store the entry. */

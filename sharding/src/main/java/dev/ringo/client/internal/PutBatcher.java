@@ -1,5 +1,7 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.entity.ConditionalPutBatch;
+import dev.ringo.replication.PutCondition;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.PutResult;
@@ -105,11 +107,7 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
 
   @Override
   protected void postdate(PendingWrite<PutResult> put, long second) {
-    // A proof would otherwise state a time that has not come yet.
-    if (second > put.second() + 1) {
-      put.recordArrival();
-    }
-    super.postdate(put, second);
+    put.postdate(second);
   }
 
   /** Returns the number of the chunk to which a put has to be sent. */
@@ -130,8 +128,15 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
     }
     isResentAfterRefusal = refusals > 0;
     Origin origin = Origin.ofWriter(areNew, key.hasUnusedKeys());
-    messenger()
-        .toOwner(new PutBatch(request, chunkId, key.all(), origin, entries, messenger().replyTo()));
+    PutBatch batch =
+        new PutBatch(request, chunkId, key.all(), origin, entries, messenger().replyTo());
+    if (puts.stream().allMatch(put -> put.putCondition().isEmpty())) {
+      messenger().toOwner(batch);
+    } else {
+      List<Optional<PutCondition>> conditions =
+          puts.stream().map(PendingWrite::putCondition).toList();
+      messenger().toOwner(new ConditionalPutBatch(batch, conditions));
+    }
   }
 
   @Override
@@ -196,6 +201,10 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
                 Reason.IDEMPOTENCY_KEY_REUSED,
                 "the idempotency key was used for another key or value: this entry is not stored;"
                     + " put it with a new idempotency key"));
+      }
+      case CONFLICT -> {
+        put.markNotStored();
+        yield done(put, ConditionalPuts.KEY_EXISTS);
       }
       case FORGOTTEN -> onIdTooOld(put);
       case BUSY -> onNoCapacity(put, Failure.busy("domain"));

@@ -52,17 +52,19 @@ final class Puts {
   private final LocalReplicaInventory local;
   private final RequestSender requests;
   private final KnownChunks chunks;
+  private final ConditionalPuts conditions;
   private final RestoreGuard restores;
   private final ValueLimits limits;
   private final Executor disk;
   private final AtomicLong blobPuts = new AtomicLong();
 
-  Puts(ActorSystem<?> system, KnownChunks chunks, ValueLimits limits) {
+  Puts(ActorSystem<?> system, KnownChunks chunks, ValueLimits limits, ConditionalPuts conditions) {
     this.system = system;
     this.view = ClusterView.get(system);
     this.local = LocalReplicaInventory.get(system);
     this.requests = RequestSender.get(system);
     this.chunks = chunks;
+    this.conditions = conditions;
     this.restores = new RestoreGuard(system);
     // Without a disk, each value has to fit into a message.
     this.limits =
@@ -265,6 +267,13 @@ final class Puts {
 
   private CompletionStage<PutResult> send(
       DomainName domain, PutOptions options, PendingWrite<PutResult> put) {
+    return options.isIfAbsent()
+        ? conditions.putIfAbsent(domain, put, options, attempt -> batch(domain, options, attempt))
+        : batch(domain, options, put);
+  }
+
+  private CompletionStage<PutResult> batch(
+      DomainName domain, PutOptions options, PendingWrite<PutResult> put) {
     PutBatcher.Key key =
         new PutBatcher.Key(
             domain,
@@ -286,6 +295,7 @@ final class Puts {
   private Optional<Failure> check(DomainName domain, byte[] key, PutOptions options) {
     return requests
         .check(key)
+        .or(() -> conditions.check(options))
         .or(
             () ->
                 options

@@ -1,5 +1,6 @@
 package dev.ringo.rpc.serialization;
 
+import dev.ringo.entity.ConditionalPutBatch;
 import static java.util.stream.Collectors.toUnmodifiableMap;
 
 import akka.actor.ExtendedActorSystem;
@@ -55,6 +56,7 @@ public final class DataSerializer extends SerializerWithStringManifest
           Map.entry("i", IdentitiesRequest.class),
           Map.entry("I", IdentitiesRequest.Identified.class),
           Map.entry("p", PutBatch.class),
+          Map.entry("d", ConditionalPutBatch.class),
           Map.entry("P", PutReply.class),
           Map.entry("w", TableWrite.class),
           Map.entry("W", TableWritten.class),

@@ -134,6 +134,55 @@ final class ChunksTest {
         .containsExactly(erased.report().id());
   }
 
+  private static CompletionStage<PutResult> putIfAbsent(DomainName domain, int key, int writer) {
+    PutOptions options = PUT.ifAbsent().withIdempotencyKey(key + "/" + writer);
+    // The winner of every third key seals a chunk, and some values exceed a get's first reply.
+    byte[] value = value(writer, key % 3 == 0 ? 19_000 : 1_000);
+    return cluster.client(writer % MEMBERS).put(domain, bytes("k" + key), value, options);
+  }
+
+  /** Lets writers compete for a key, and returns their outcomes. */
+  private static List<PutResult> compete(DomainName domain, int key, int first) throws Exception {
+    List<PutResult> results =
+        await(
+            RequestSender.all(
+                IntStream.range(first, first + 12)
+                    .mapToObj(writer -> putIfAbsent(domain, key, writer))
+                    .toList()));
+    assertThat(results).filteredOn(ConditionalPuts.KEY_EXISTS::equals).hasSize(11);
+    List<Integer> stored = numbers(0, domain, "k" + key, GET);
+    assertThat(stored).hasSize(1);
+    assertThat(results.get(stored.get(0) - first)).isInstanceOf(Stored.class);
+    return results;
+  }
+
+  @Test
+  void oneConditionalPutWinsAcrossSealsAndErasuresAndItsRetrySucceeds() throws Exception {
+    DomainName domain = cluster.create("contended", CREATE);
+    for (int key = 0; key < 10; key++) {
+      compete(domain, key, 0);
+    }
+    // The same idempotency keys again, some chunks later.
+    assertThat(compete(domain, 0, 0))
+        .filteredOn(Stored.class::isInstance)
+        .extracting(winner -> ((Stored) winner).chunk())
+        .containsExactly(ChunkId.of(0, domain));
+
+    await(cluster.client(0).erase(domain, bytes("k1"), AWAIT_TIMEOUT));
+    compete(domain, 1, 100);
+  }
+
+  @Test
+  void aDomainWithoutAnIndexRefusesConditionalPuts() throws Exception {
+    DomainName domain =
+        cluster.create("blind", new CreateOptions(OptionalInt.empty(), false, true, AWAIT_TIMEOUT));
+
+    for (int member = 0; member < MEMBERS; member++) {
+      NotStored refused = (NotStored) await(putIfAbsent(domain, 1, member));
+      assertThat(refused.failure().reason()).isEqualTo(Reason.INVALID);
+    }
+  }
+
   /** The catalog may then name the creation that is not the one of the domain's chunks. */
   @Test
   void aDomainThatWasCreatedTwiceContinuesWithTheNextChunk() throws Exception {

@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.client.PutResult.NotStored;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -160,6 +161,11 @@ final class MissingNodesTest {
   private static void assertOnlyCertainAnswers(RingoClient client) throws Exception {
     GetOptions get = GetOptions.within(AWAIT_TIMEOUT);
     assertThat(((Found<String>) await(typed(client).get("all"))).incomplete()).isPresent();
+    assertThat(await(typed(client).withPuts(PUT).putIfAbsent("all", "w")))
+        .isEqualTo(ConditionalPuts.KEY_EXISTS);
+    assertThat(await(typed(client).withPuts(PUT).putIfAbsent("two", "w")))
+        .isInstanceOfSatisfying(
+            NotStored.class, not -> assertThat(not.failure().message()).contains("may have some"));
     assertThat(await(client.getOne(DOMAIN, bytes("all"), get))).isInstanceOf(Found.class);
     assertThat(await(client.getLatest(DOMAIN, bytes("all"), get))).isInstanceOf(Failed.class);
     assertThat(await(client.getOne(DOMAIN, bytes("one"), get))).isInstanceOf(Failed.class);

@@ -1,5 +1,6 @@
 package dev.ringo.rpc.serialization;
 
+import dev.ringo.replication.PutCondition;
 import dev.ringo.entity.PutReply;
 import dev.ringo.entity.TableWritten;
 import dev.ringo.format.IdempotencyKey;
@@ -177,6 +178,7 @@ final class ComponentOrder {
         PutReply::ids,
         PutReply::horizonSeconds,
         PutReply::chunks);
+    pin(PutCondition.class, PutCondition::chunk, PutCondition::index, PutCondition::isMet);
     pin(ReplicaId.class, ReplicaId::node, ReplicaId::store, ReplicaId::number);
     pin(
         ReplicaSnapshot.class,

@@ -1,5 +1,7 @@
 package dev.ringo.rpc.serialization;
 
+import dev.ringo.entity.ConditionalPutBatch;
+import dev.ringo.replication.PutCondition;
 import akka.actor.typed.ActorRef;
 import dev.ringo.entity.PutBatch;
 import dev.ringo.entity.PutReply;
@@ -213,6 +215,13 @@ final class GoldenSamples {
             Appender.Origin.WRITER_WITH_UNUSED_KEYS,
             Appender.Origin.NEW_WITH_UNUSED_KEYS),
         origin -> new PutBatch(3, CHUNK, true, origin, FRAME, ref.narrow()));
+    samples.put(
+        "conditional-put",
+        new ConditionalPutBatch(
+            new PutBatch(3, CHUNK, true, Appender.Origin.WRITER, FRAME, ref.narrow()),
+            List.of(Optional.of(new PutCondition(4, 5, true)))));
+    PutStatus[] conflict = {PutStatus.CONFLICT};
+    samples.put("put-conflict", new PutReply(1, OWNER, conflict, new long[] {2}, 4, 5));
     PutStatus[] statuses = {
       PutStatus.STORED,
       PutStatus.NO_SUCH_DOMAIN,

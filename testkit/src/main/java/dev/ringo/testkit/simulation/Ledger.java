@@ -273,6 +273,10 @@ final class Ledger {
     return replicas;
   }
 
+  List<EntryId> entries() {
+    return entries;
+  }
+
   boolean isSealed() {
     return end.isSealed();
   }

@@ -1,5 +1,7 @@
 package dev.ringo.testkit.simulation;
 
+import java.util.Optional;
+import dev.ringo.replication.PutCondition;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ConfirmedRead;
 import dev.ringo.replication.Epoch;
@@ -71,6 +73,16 @@ public interface Rules {
   /** Returns the rule for reads that a client confirms itself. */
   default ConfirmedRead confirmedRead(boolean isOfTable) {
     return new ConfirmedRead(isOfTable);
+  }
+
+  /** Returns the condition that the owner of a chunk checks, given the writer's read. */
+  default Optional<PutCondition> condition(PutCondition read, long chunk) {
+    return Optional.of(read);
+  }
+
+  /** Whether a conditional put is refused while an unresolved tail may have its key. */
+  default boolean conditionsAwaitTails() {
+    return true;
   }
 
   /** Whether a new owner learns the ids of earlier entries from the log. */

@@ -1,5 +1,7 @@
 package dev.ringo.testkit.simulation;
 
+import java.util.Optional;
+import dev.ringo.replication.PutCondition;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
@@ -118,6 +120,14 @@ final class SimulatedService implements Appender.Chunk, DivergentLogMerge.Effect
    * @param reply receives the result when the entries are stored or the chunk is closed
    */
   void put(byte[] entries, boolean areMerged, Consumer<PutStatus> reply) {
+    put(entries, areMerged, List.of(), reply);
+  }
+
+  void put(
+      byte[] entries,
+      boolean areMerged,
+      List<Optional<PutCondition>> conditions,
+      Consumer<PutStatus> reply) {
     if (!isReady() || puts.size() >= MAX_WAITING || successor.holdsPuts()) {
       return;
     }
@@ -126,10 +136,16 @@ final class SimulatedService implements Appender.Chunk, DivergentLogMerge.Effect
       return;
     }
     long before = ownership.log().last();
-    Appender.Outcome outcome = appender.put(entries, areMerged ? Origin.REPLICA : Origin.WRITER);
+    Appender.Outcome outcome =
+        appender.put(entries, areMerged ? Origin.REPLICA : Origin.WRITER, conditions);
     Set<PutStatus> statuses = Set.copyOf(Arrays.asList(outcome.statuses()));
     if (statuses.contains(PutStatus.SEALED) && ownership.isClosed()) {
       reply.accept(PutStatus.SEALED);
+    }
+    if (statuses.contains(PutStatus.CONFLICT)) {
+      puts.add(
+          new WaitingPut(Map.of(), outcome.maxIndex(), any -> reply.accept(PutStatus.CONFLICT)));
+      committed(ownership.committed());
     }
     if (!statuses.equals(Set.of(PutStatus.STORED))) {
       return;

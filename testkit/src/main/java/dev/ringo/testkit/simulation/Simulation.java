@@ -27,12 +27,14 @@ public final class Simulation {
   private static final int SETTLE_MILLIS = 30_000;
   private static final int MAX_DUE = 5_000;
   private static final int LONG_PARTITIONS_ONE_IN = 11;
+  private static final int CONDITIONS_ONE_IN = 13;
   private static final int STORAGE_FAULTS_ONE_IN = 10;
 
   private final long seed;
   private final World world;
   private final List<Writer> writers = new ArrayList<>();
   private final List<Reader> readers = new ArrayList<>();
+  private Optional<ConditionalWriters> conditional = Optional.empty();
 
   private Simulation(long seed, Rules rules, UnaryOperator<Scenario> change, Trace trace) {
     this.seed = seed;
@@ -66,6 +68,9 @@ public final class Simulation {
       StorageFaults.Kind[] kinds = StorageFaults.Kind.values();
       return runStorageFault(kinds[Math.floorMod(seed, kinds.length)], seed, rules, trace);
     }
+    if (seed % CONDITIONS_ONE_IN == 0) {
+      return runConditionalPuts(seed, rules, trace);
+    }
     return seed % LONG_PARTITIONS_ONE_IN == 0
         ? runLongPartitions(seed, rules, trace)
         : new Simulation(seed, rules, UnaryOperator.identity(), trace).run();
@@ -84,6 +89,14 @@ public final class Simulation {
     return simulation.run();
   }
 
+  /** Runs a domain of several chunks with {@link ConditionalWriters}. */
+  static SimulationReport runConditionalPuts(long seed, Rules rules, Trace trace) {
+    Simulation simulation = new Simulation(seed, rules, LongPartitions::scenarioOf, trace);
+    simulation.world.hasLongPartitions = seed % 2 == 0;
+    simulation.conditional = Optional.of(new ConditionalWriters(simulation.world));
+    return simulation.run();
+  }
+
   /** Runs the world of a seed with some changes. */
   static SimulationReport runWith(UnaryOperator<Scenario> change, long seed, Rules rules) {
     return new Simulation(seed, rules, change, Trace.off()).run();
@@ -96,6 +109,7 @@ public final class Simulation {
       stepUntil(world.scenario.millis());
       heal();
       settle();
+      conditional.ifPresent(ConditionalWriters::check);
     } catch (RuntimeException e) {
       failure = Optional.of(e instanceof Violation ? e.getMessage() : describe(e));
     }
@@ -123,6 +137,7 @@ public final class Simulation {
     }
     writers.forEach(Writer::start);
     readers.forEach(Reader::start);
+    conditional.ifPresent(ConditionalWriters::start);
     if (world.hasLongPartitions) {
       new LongPartitions(world).scheduleNext();
     } else if (world.storageFault.isPresent()) {
@@ -208,7 +223,8 @@ public final class Simulation {
     if (world.chunks.stream().anyMatch(Chunk::hasOutvotedEntries)) {
       return "outvoted entries are neither merged nor quarantined";
     }
-    if (!writers.stream().allMatch(Writer::isDone)) {
+    if (!writers.stream().allMatch(Writer::isDone)
+        || !conditional.stream().allMatch(ConditionalWriters::areDone)) {
       return "a writer waits";
     }
     if (!readers.stream().allMatch(Reader::foundAll)) {

@@ -1,5 +1,6 @@
 package dev.ringo.http.gateway.data;
 
+import dev.ringo.http.exchange.EntityTag;
 import akka.actor.typed.javadsl.Adapter;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
@@ -89,7 +90,10 @@ public final class DomainRequests {
               call.timeout(Timeouts::monitoring));
       return () -> CompletableFuture.completedFuture(list.reply());
     }
-    String[] parts = call.partsAfter(Call.DOMAINS + "/");
+    String[] parts = call.partsAfter(call.dataPrefix() + "/");
+    if (!call.isGet()) {
+      EntityTag.checkDomainWrite(call, isPost && parts.length > 1);
+    }
     Optional<DomainName> domain = call.name("domain", parts[0]);
     if (domain.isEmpty()) {
       return Operation.reply(Replies.INVALID_REQUEST);
@@ -177,6 +181,7 @@ public final class DomainRequests {
 
   private static PutOptions putOptions(Call call) {
     PutOptions options = PutOptions.within(call.timeout(Timeouts::put));
+    options = EntityTag.requiresAbsence(call) ? options.ifAbsent() : options;
     return call.header(UNUSED_KEY).equals(Optional.of("true")) ? options.withUnusedKey() : options;
   }
 

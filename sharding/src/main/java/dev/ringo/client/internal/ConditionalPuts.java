@@ -1,0 +1,159 @@
+package dev.ringo.client.internal;
+
+import dev.ringo.client.Failure;
+import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult;
+import dev.ringo.client.PutResult.NotStored;
+import dev.ringo.client.ReadException;
+import dev.ringo.cluster.Feature;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.ring.DomainName;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import dev.ringo.replication.PutCondition;
+import static dev.ringo.client.internal.Erasures.remaining;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.ringo.format.file.Erasure;
+
+/**
+ * Puts a value only if its key has none. The client reads the key, and the owner of the open chunk
+ * appends the entry unless the key was written after that read. After a conflict, the client reads
+ * again, until its deadline. Thread-safe.
+ */
+record ConditionalPuts(ClusterClient client) {
+
+  /** The outcome of a put whose key has a value, and of an attempt that met a conflict. */
+  static final PutResult KEY_EXISTS =
+      new NotStored(new Failure(Reason.KEY_EXISTS, "the key already has a value"));
+
+  private static final Failure UPGRADING =
+      new Failure(
+          Reason.UNAVAILABLE,
+          "a node of an earlier release cannot check conditions: finish the upgrade");
+
+  private static final Failure NO_MAJORITY =
+      new Failure(
+          Reason.UNAVAILABLE,
+          "a conditional put needs a majority of the nodes: start or forget the missing ones");
+
+  private static final Failure UNINDEXED =
+      new Failure(Reason.INVALID, "a noindex domain cannot tell whether a key has a value");
+
+  private static final Failure CONTENDED =
+      new Failure(Reason.TIMEOUT, "timed out checking whether the key has a value");
+
+  /** Returns the reason why a put's condition cannot be checked, if there is one. */
+  Optional<Failure> check(PutOptions options) {
+    if (!options.isIfAbsent()) {
+      return Optional.empty();
+    } else if (options.id().isPresent() || options.sequence().isPresent()) {
+      return Optional.of(
+          new Failure(Reason.INVALID, "a restored or sequenced put cannot have a condition"));
+    }
+    return Optional.of(UPGRADING).filter(any -> !client.view.allSupport(Feature.CONDITIONAL_PUTS));
+  }
+
+  /**
+   * Completes a put.
+   *
+   * @param send sends one attempt to the owner
+   */
+  CompletionStage<PutResult> putIfAbsent(
+      DomainName domain,
+      PendingWrite<PutResult> put,
+      PutOptions options,
+      Function<PendingWrite<PutResult>, CompletionStage<PutResult>> send) {
+    boolean mayBeRetry = options.idempotencyKey().isPresent() && !options.isKeyUnused();
+    Attempts attempts = new Attempts(put, mayBeRetry, send);
+    client
+        .infoOf(domain, remaining(put.deadlineNanos()))
+        .thenCompose(attempts::next)
+        .exceptionally(thrown -> attempts.failed(ReadException.failureOf(thrown)))
+        .thenAccept(put.result()::complete);
+    return put.result();
+  }
+
+  /** The attempts of one put, which do not overlap. */
+  private final class Attempts {
+    private final byte[] key;
+    private final long deadline;
+    private final boolean mayBeRetry;
+    private final Function<PendingWrite<PutResult>, CompletionStage<PutResult>> send;
+    private PendingWrite<PutResult> last;
+
+    /** Whether a replica that a forced recovery left behind may still bring back the entry. */
+    private boolean mayReturn;
+
+    Attempts(
+        PendingWrite<PutResult> put,
+        boolean mayBeRetry,
+        Function<PendingWrite<PutResult>, CompletionStage<PutResult>> send) {
+      this.key = put.key();
+      this.deadline = put.deadlineNanos();
+      this.mayBeRetry = mayBeRetry;
+      this.send = send;
+      this.last = put;
+    }
+
+    CompletionStage<PutResult> next(ChunkInfo domain) {
+      if (domain.isTable() || domain.noindex()) {
+        return completedFuture(failed(domain.isTable() ? KnownChunks.IS_TABLE : UNINDEXED));
+      } else if (last.isOverdue(System.nanoTime())) {
+        return completedFuture(failed(CONTENDED));
+      }
+      List<String> missing = client.view.missing();
+      return client
+          .probe(domain.domain(), key, remaining(deadline))
+          .thenCompose(
+              read ->
+                  read.page().values().isEmpty()
+                      ? onAbsent(domain, read, missing)
+                      : onPresent(read));
+    }
+
+    private CompletionStage<PutResult> onPresent(Gets.Probe read) {
+      if (mayReturn && read.page().values().get(0).entry().equals(last.id())) {
+        return completedFuture(last.unknown("the key's value has the id of this put"));
+      }
+      // Only the owner can tell whether the value is from an earlier put with the idempotency key.
+      return mayBeRetry
+          ? send.apply(last.onCondition(new PutCondition(read.chunk(), read.index(), false)))
+          : completedFuture(KEY_EXISTS);
+    }
+
+    private CompletionStage<PutResult> onAbsent(
+        ChunkInfo domain, Gets.Probe read, List<String> missingBefore) {
+      List<String> missing = missingBefore.isEmpty() ? client.view.missing() : missingBefore;
+      if (read.page().isAbsenceUncertain() && !missing.isEmpty()) {
+        // A get can ignore the unacknowledged entries that such a node may bring back.
+        return completedFuture(failed(UnmergedNodes.MAY_BE_INCOMPLETE.withMissing(missing)));
+      } else if (!client.view.reachesMajorityOfKnownNodes()) {
+        return completedFuture(failed(NO_MAJORITY.withMissing(missing)));
+      }
+      last = last.onCondition(new PutCondition(read.chunk(), read.index(), true));
+      return new Erasures(client)
+          .find(Erasure.hash(domain.creation(), key), deadline)
+          .thenCompose(
+              erasure -> {
+                // The erasure that freed the key may not have reached the owner yet.
+                erasure
+                    .filter(it -> last.second() <= it.upTo())
+                    .ifPresent(it -> last.postdate(it.upTo() + 1));
+                return send.apply(last);
+              })
+          .thenCompose(
+              result -> {
+                mayReturn |= last.wasUncertain();
+                return result.equals(KEY_EXISTS) ? next(domain) : completedFuture(result);
+              });
+    }
+
+    PutResult failed(Failure failure) {
+      return mayReturn ? last.unknown(failure.message()) : new NotStored(failure);
+    }
+  }
+}

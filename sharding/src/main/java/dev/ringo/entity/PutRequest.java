@@ -1,0 +1,14 @@
+package dev.ringo.entity;
+
+import dev.ringo.replica.OwnerMessage;
+import java.util.List;
+import java.util.Optional;
+import dev.ringo.replication.PutCondition;
+/** A request to append entries to a domain's chunk. */
+sealed interface PutRequest extends OwnerMessage.Request permits PutBatch, ConditionalPutBatch {
+
+  PutBatch batch();
+
+  /** Returns one item for each entry, or no items if none has a condition. */
+  List<Optional<PutCondition>> conditions();
+}

@@ -1,0 +1,59 @@
+package dev.ringo.testkit.simulation;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import dev.ringo.replication.PutCondition;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Competing conditional puts across seals, takeovers and network partitions. */
+final class ConditionalWritersTest {
+
+  private static Stream<SimulationReport> worlds(int count, Rules rules) {
+    return LongStream.rangeClosed(1, count)
+        .mapToObj(seed -> Simulation.runConditionalPuts(seed, rules, Trace.off()));
+  }
+
+  private static void assertTwoWin(Rules rules) {
+    assertThat(
+            worlds(1_000, rules)
+                .filter(report -> report.failure().orElse("").startsWith("one conditional put"))
+                .findFirst())
+        .isPresent();
+  }
+
+  @Test
+  void exactlyOneWriterWinsEachKey() {
+    List<SimulationReport> reports = worlds(100, Rules.PRODUCTION).toList();
+
+    assertThat(reports).filteredOn(report -> report.failure().isPresent()).isEmpty();
+    assertThat(reports)
+        .filteredOn(report -> report.counters().of(Counter.CONDITIONAL_PUTS_WON) > 0)
+        .filteredOn(report -> report.counters().of(Counter.CONDITIONAL_PUT_CONFLICTS) > 0)
+        .hasSizeGreaterThan(50);
+  }
+
+  @Test
+  void twoWinIfAReadStaysValidAfterTheSeal() {
+    assertTwoWin(
+        new Rules() {
+          @Override
+          public Optional<PutCondition> condition(PutCondition read, long chunk) {
+            return Optional.of(read.chunk() == chunk ? read : new PutCondition(chunk, 1, true));
+          }
+        });
+  }
+
+  @Test
+  void twoWinIfAnUnresolvedTailCountsAsEmpty() {
+    assertTwoWin(
+        new Rules() {
+          @Override
+          public boolean conditionsAwaitTails() {
+            return false;
+          }
+        });
+  }
+}
