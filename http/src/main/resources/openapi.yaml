@@ -100,6 +100,7 @@ paths:
         - $ref: '#/components/parameters/skipExpired'
         - $ref: '#/components/parameters/keys'
         - $ref: '#/components/parameters/prefix'
+        - $ref: '#/components/parameters/delimiter'
         - $ref: '#/components/parameters/after'
         - $ref: '#/components/parameters/read'
         - $ref: '#/components/parameters/since'
@@ -956,6 +957,13 @@ components:
       in: query
       name: prefix
       description: With `keys`, only keys with this percent-encoded prefix
+      schema:
+        type: string
+    delimiter:
+      in: query
+      name: delimiter
+      description: >-
+        With `keys`, groups the keys that contain this text after the prefix. Each line then has the boolean `folder`
       schema:
         type: string
     after:

@@ -119,6 +119,17 @@ public interface Domain<K, V> {
    */
   Source<K, NotUsed> keys(K prefix, Optional<K> after, long max);
 
+  /**
+   * Streams one level of a key hierarchy, in the order of {@link #keys(Object, Optional, long)}.
+   * Keys that contain the delimiter after the prefix are grouped into folders. A folder costs at
+   * most one request, however many keys it has.
+   *
+   * @param delimiter usually a slash; an empty one groups nothing
+   * @param after exclusive lower bound of the names, such as the last name of another stream
+   * @param max maximum number of keys and folders to emit
+   */
+  Source<KeyOrFolder<K>, NotUsed> list(K prefix, K delimiter, Optional<K> after, long max);
+
   /** Puts key-value pairs; see {@link #puts(int)}. */
   Flow<Pair<K, V>, PutResult, NotUsed> puts();
 

@@ -219,6 +219,13 @@ final class DomainReadsTest {
         .isEqualTo("{\"key\":\"b/1\",\"path\":\"b%2F1\"}\n{\"end\":true,\"keys\":1}\n");
     assertThat(keys("&prefix=b&after=b%2F1"))
         .isEqualTo("{\"key\":\"b/2\",\"path\":\"b%2F2\"}\n{\"end\":true,\"keys\":1}\n");
+    assertThat(keys("&delimiter=/&prefix=b"))
+        .isEqualTo(
+            """
+            {"key":"b","path":"b","folder":false}
+            {"key":"b/","path":"b%2F","folder":true}
+            {"end":true,"keys":2}
+            """);
     assertThat(keys("&after=%FF")).isEqualTo("{\"end\":true,\"keys\":0}\n");
   }
 

@@ -130,6 +130,15 @@ final class RequestsTest {
     isInvalid(gateway.get(target), "\"Invalid request\"");
   }
 
+  @Test
+  void anUnescapedSlashWorksWithLatestAndIsExplainedOtherwise() {
+    gateway.post("/mon/data/D/a%2F%2Fb", "v");
+
+    assertThat(gateway.get("/mon/data/D/a//b?latest").text()).isEqualTo("v");
+    assertThat(gateway.get("/mon/data/D/a//b").header("ringo-hint").orElseThrow()).contains("%2F");
+    assertThat(gateway.post("/mon/data/D/a/b", "v", "Accept: text/html").text()).contains("%2F");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {

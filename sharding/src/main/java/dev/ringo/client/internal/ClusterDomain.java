@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.client.KeyOrFolder;
 import akka.NotUsed;
 import akka.japi.Pair;
 import akka.stream.javadsl.Flow;
@@ -148,6 +149,11 @@ final class ClusterDomain<K, V> implements Domain<K, V> {
   @Override
   public Source<K, NotUsed> keys(K prefix, Optional<K> after, long max) {
     return reader.allKeys(Optional.of(prefix), after, max);
+  }
+
+  @Override
+  public Source<KeyOrFolder<K>, NotUsed> list(K prefix, K delimiter, Optional<K> after, long max) {
+    return reader.list(prefix, delimiter, after).take(max);
   }
 
   @Override

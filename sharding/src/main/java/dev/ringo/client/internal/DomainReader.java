@@ -1,5 +1,7 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.replica.KeyPage;
+import dev.ringo.client.KeyOrFolder;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.NotUsed;
@@ -225,13 +227,23 @@ record DomainReader<K, V>(
     return Paged.keys(
             after.map(keys::encode).orElse(EMPTY),
             (int) Math.min(PAGE_SIZE, max),
-            (last, some) ->
-                retry(
-                        remaining ->
-                            client.keys(name, begin, last, some, options.withTimeout(remaining)))
-                    .thenApply(result -> ((KeysResult.Keys) FailedResult.orThrow(result)).page()))
+            (last, some) -> keyPage(begin, last, some))
         .take(max)
         .map(this::key);
+  }
+
+  Source<KeyOrFolder<K>, NotUsed> list(K prefix, K delimiter, Optional<K> after) {
+    byte[] begin = keys.encode(prefix);
+    FolderListing listing =
+        new FolderListing(begin, keys.encode(delimiter), (last, max) -> keyPage(begin, last, max));
+    return Paged.all(() -> listing.after(after.map(keys::encode).orElse(EMPTY)))
+        .mapConcat(items -> items)
+        .map(item -> new KeyOrFolder<>(key(item.name()), item.isFolder()));
+  }
+
+  private CompletionStage<KeyPage> keyPage(byte[] prefix, byte[] after, int max) {
+    return retry(remaining -> client.keys(name, prefix, after, max, options.withTimeout(remaining)))
+        .thenApply(result -> ((KeysResult.Keys) FailedResult.orThrow(result)).page());
   }
 
   /**

@@ -1,6 +1,9 @@
 package dev.ringo.http.gateway.data;
 
 import dev.ringo.http.exchange.EntityTag;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import dev.ringo.client.Domain;
 import akka.actor.typed.javadsl.Adapter;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
@@ -130,8 +133,10 @@ public final class DomainRequests {
   }
 
   private Operation keyed(Call call, DomainName domain, String keyPart) {
-    if (keyPart.isEmpty() || keyPart.indexOf('/') >= 0) {
+    if (keyPart.isEmpty()) {
       return Operation.reply(Replies.INVALID_REQUEST);
+    } else if (keyPart.indexOf('/') >= 0 && !allowsSlashes(call)) {
+      return Operation.reply(unescapedSlash(call));
     }
     byte[] key = call.key(keyPart).orElse(new byte[0]);
     if (key.length > Frame.MAX_KEY_BYTES) {
@@ -141,6 +146,19 @@ public final class DomainRequests {
       return erasures.erase(call, domain, key);
     }
     return call.is(HttpMethods.POST) ? put(call, domain, key) : get(call, domain, key);
+  }
+
+  /** The requests that the Erlang gateway knew keep its reply to a path with further parts. */
+  private static boolean allowsSlashes(Call call) {
+    return call.isGet()
+        && Stream.of("latest", "version", "versions").anyMatch(call.parameters()::flag);
+  }
+
+  private static HttpResponse unescapedSlash(Call call) {
+    String hint = "Write a slash in a key as %2F, or read the newest value with ?latest.";
+    return call.wantsJson() || call.header("Accept").orElse("").contains("text/html")
+        ? ErrorCode.BAD_KEY.reply(hint)
+        : Replies.INVALID_REQUEST.addHeader(RawHeader.create("Ringo-Hint", hint));
   }
 
   private Operation create(Call call, DomainName domain) {
@@ -266,17 +284,18 @@ public final class DomainRequests {
         : () -> client.get(domain, key, options).thenApply(found -> gets.all(call, found));
   }
 
+  private CompletionStage<HttpResponse> list(Domain<byte[], byte[]> domain, KeyQuery keys) {
+    return keys.delimiter().length == 0
+        ? lists.keys(domain.keys(keys.prefix(), keys.after(), keys.limit()))
+        : lists.folders(domain.list(keys.prefix(), keys.delimiter(), keys.after(), keys.limit()));
+  }
+
   private Operation read(Call call, DomainName domain) {
     Parameters parameters = call.parameters();
     if (parameters.flag("keys")) {
       KeyQuery keys = KeyQuery.of(parameters);
       GetOptions options = call.getOptions();
-      return () ->
-          lists.keys(
-              client
-                  .domain(domain)
-                  .withGets(options)
-                  .keys(keys.prefix(), keys.after(), keys.limit()));
+      return () -> list(client.domain(domain).withGets(options), keys);
     }
     EntryFormat format = call.wantsJson() ? EntryFormat.LINES : EntryFormat.FRAMES;
     Scan scan = parameters.scan();

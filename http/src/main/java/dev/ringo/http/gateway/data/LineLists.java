@@ -1,5 +1,6 @@
 package dev.ringo.http.gateway.data;
 
+import dev.ringo.client.KeyOrFolder;
 import akka.NotUsed;
 import akka.http.javadsl.model.HttpResponse;
 import akka.japi.pf.PFBuilder;
@@ -45,6 +46,17 @@ record LineLists(
   /** Returns the reply with a line for each key, and their number at the end. */
   CompletionStage<HttpResponse> keys(Source<byte[], NotUsed> keys) {
     return reply(keys.map(key -> Replies.line(Replies.keyOf(key))), "keys");
+  }
+
+  /** Like {@link #keys}, but each line says whether it is a folder. */
+  CompletionStage<HttpResponse> folders(Source<KeyOrFolder<byte[]>, NotUsed> items) {
+    return reply(items.map(LineLists::line), "keys");
+  }
+
+  private static ByteString line(KeyOrFolder<byte[]> item) {
+    Map<String, Object> fields = Replies.keyOf(item.name());
+    fields.put("folder", item.isFolder());
+    return Replies.line(fields);
   }
 
   /** Returns a reply with all lines, followed by their count in a field of the given name. */

@@ -101,6 +101,9 @@ public final class TableRequests {
       return () -> table.get().size().thenApply(TableReplies::counted);
     } else if (parameters.flag("keys")) {
       KeyQuery keys = KeyQuery.of(parameters);
+      if (keys.delimiter().length > 0) {
+        parameters.refuse(ErrorCode.BAD_PARAMETER, "delimiter is supported only for domains.");
+      }
       return () -> lists.keys(table.get().keys(keys.prefix(), keys.after(), keys.limit()));
     }
     return () ->
