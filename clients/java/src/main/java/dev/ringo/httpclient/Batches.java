@@ -1,8 +1,9 @@
 package dev.ringo.httpclient;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import dev.ringo.httpclient.PutResult.NotStored;
 import dev.ringo.httpclient.PutResult.Stored;
 import dev.ringo.httpclient.PutResult.Unknown;
@@ -25,7 +26,7 @@ final class Batches {
   private static final int MAX_ITEMS = 500;
   private static final int MAX_BYTES = 1024 * 1024;
 
-  /** The type of items that have their own idempotency keys. */
+  /** The type of items that have metadata or their own idempotency keys. */
   private static final String LINES = "application/x-ndjson";
 
   /** Error codes for a request body that broke off at an item. Another attempt may get further. */
@@ -36,7 +37,7 @@ final class Batches {
    *
    * @param ownKey its own idempotency key; otherwise it has that of its batch and its number
    */
-  private record Item(byte[] bytes, Optional<String> ownKey) {}
+  private record Item(byte[] bytes, Optional<String> ownKey, boolean hasMetadata) {}
 
   private final Gateways gateways;
   private final GatewayRequest request;
@@ -62,19 +63,20 @@ final class Batches {
     ByteBuffer item =
         ByteBuffer.allocate(8 + key.length + value.length).order(ByteOrder.LITTLE_ENDIAN);
     item.putInt(key.length).putInt(value.length).put(key).put(value);
-    add(new Item(item.array(), Optional.empty()));
+    add(new Item(item.array(), Optional.empty(), false));
   }
 
-  /** Adds an item with its own idempotency key. Then all items have one. */
-  void add(byte[] key, byte[] value, String idempotencyKey) {
+  /** Adds an item as JSON, as all items must then be. All or none have an idempotency key. */
+  void addLine(byte[] key, byte[] value, Metadata metadata, Optional<String> idempotencyKey) {
     type = LINES;
-    String line =
-        "{\"path\":\"%s\",\"value\":\"%s\",\"idempotency_key\":\"%s\"}\n"
-            .formatted(
-                GatewayRequest.quote(key),
-                Base64.getEncoder().encodeToString(value),
-                String.valueOf(JsonStringEncoder.getInstance().quoteAsString(idempotencyKey)));
-    add(new Item(line.getBytes(UTF_8), Optional.of(idempotencyKey)));
+    Map<String, Object> line = new LinkedHashMap<>();
+    line.put("path", GatewayRequest.quote(key));
+    line.put("value", Base64.getEncoder().encodeToString(value));
+    idempotencyKey.ifPresent(own -> line.put("idempotency_key", own));
+    if (!metadata.isEmpty()) {
+      line.put("metadata", metadata.toMap());
+    }
+    add(new Item((Json.text(line) + "\n").getBytes(UTF_8), idempotencyKey, !metadata.isEmpty()));
   }
 
   private void add(Item item) {
@@ -154,6 +156,12 @@ final class Batches {
                 ? new NotStored(failed.failure())
                 : new Unknown(failed.failure(), keyOf(found.size())));
         retryable = failed.failure().isRetryable() ? failed : retryable;
+      } else if (batch.get(found.size()).hasMetadata()
+          && reply.header("Ringo-Metadata-Status").isEmpty()) {
+        Failure dropped =
+            ReadException.gatewayTooOld("it stored the value without its metadata", false)
+                .failure();
+        found.add(new Unknown(dropped, keyOf(found.size())));
       } else {
         found.add(new Stored((String) answer.get(3)));
       }

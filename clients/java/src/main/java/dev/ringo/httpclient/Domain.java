@@ -1,5 +1,7 @@
 package dev.ringo.httpclient;
 
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import dev.ringo.httpclient.CreateResult.AlreadyExists;
 import dev.ringo.httpclient.CreateResult.CreateFailed;
 import dev.ringo.httpclient.CreateResult.Created;
@@ -26,6 +28,7 @@ import java.util.stream.Stream;
 /** A named, append-only collection of keys and values. */
 public final class Domain<K, V> {
 
+  private static final String DOMAINS = "/mon/data/";
   private static final long MIN_BYTES_PER_SECOND = 512 * 1024;
   private static final Duration UNKNOWN_LENGTH = Duration.ofMinutes(1);
 
@@ -45,13 +48,23 @@ public final class Domain<K, V> {
   private final Map<String, String> reads;
 
   /** An entry of a domain. {@code next} is the cursor from which to resume after it. */
-  public record Entry<K, V>(K key, V value, String id, Instant time, String next) {}
+  public record Entry<K, V>(K key, V value, String id, Instant time, String next, Metadata metadata) {}
 
   /** A value to put, with its key. */
-  public record Item<K, V>(K key, V value) {}
+  public record Item<K, V>(K key, V value, Metadata metadata) {
+    public Item(K key, V value) {
+      this(key, value, Metadata.NONE);
+    }
+  }
+
+  /** A value with its id, time and metadata. */
+  public record Versioned<V>(V value, Version version) {}
+
+  /** A key, or the common prefix of a folder's keys, which ends with the delimiter. */
+  public record KeyOrFolder<K>(K name, boolean isFolder) {}
 
   Domain(Gateways gateways, Settings settings, byte[] name, Codec<K> keys, Codec<V> values) {
-    this(gateways, settings, "/mon/data/" + GatewayRequest.segment(name), keys, values, Map.of());
+    this(gateways, settings, DOMAINS + GatewayRequest.segment(name), keys, values, Map.of());
   }
 
   private Domain(
@@ -114,16 +127,12 @@ public final class Domain<K, V> {
   }
 
   private GatewayRequest read(String target) {
-    GatewayRequest request = GatewayRequest.of("GET", target);
-    for (Map.Entry<String, String> parameter : reads.entrySet()) {
-      request = request.with(parameter.getKey(), parameter.getValue());
-    }
-    return request;
+    return GatewayRequest.of("GET", target).withAll(reads);
   }
 
   /** Creates the domain with the cluster's default number of replicas. */
   public CreateResult create() {
-    return create(GatewayRequest.of("POST", path).with("create", ""));
+    return create(CreateOptions.DEFAULT);
   }
 
   /**
@@ -132,15 +141,27 @@ public final class Domain<K, V> {
    * @param replicas the total number of replicas, 1 to 100
    */
   public CreateResult create(int replicas) {
-    return create(
-        GatewayRequest.of("POST", path)
-            .with("create", "")
-            .with("replicas", Integer.toString(replicas)));
+    return create(CreateOptions.DEFAULT.withReplicas(replicas));
   }
 
-  private CreateResult create(GatewayRequest request) {
+  /**
+   * Creates the domain with its whole retention policy, or not at all. The policy of a domain that
+   * already exists is not changed. After the code {@code gateway-too-old}, the domain exists
+   * without a policy.
+   */
+  public CreateResult create(CreateOptions options) {
     try {
-      sendWrite(request, Duration.ZERO);
+      gateways.call(
+          GatewayRequest.of("POST", path).with("create", "").withAll(options.parameters()),
+          settings.writeTimeout(),
+          reply -> {
+            List<?> answer = acknowledgement(reply);
+            if (options.hasPolicy() && reply.header("Ringo-Retention").isEmpty()) {
+              throw ReadException.gatewayTooOld(
+                  "it created the domain without its policy, which 'ringo retention' sets", false);
+            }
+            return answer;
+          });
       return new Created();
     } catch (ReadException failed) {
       return failed.failure().code().equals("domain-exists")
@@ -168,14 +189,27 @@ public final class Domain<K, V> {
 
   /** Adds a value under a key, exactly once. */
   public PutResult put(K key, V value) {
-    return putBody(key, RequestBody.of(values.encode(value)), Optional.empty());
+    return put(key, value, PutOptions.DEFAULT);
   }
 
   /**
    * Adds a value, unless a put with the same idempotency key has added it in the last ten minutes.
    */
   public PutResult put(K key, V value, String idempotencyKey) {
-    return putBody(key, RequestBody.of(values.encode(value)), Optional.of(idempotencyKey));
+    return put(key, value, PutOptions.DEFAULT.withIdempotencyKey(idempotencyKey));
+  }
+
+  /** Adds a value with metadata or a condition. Repeat an unknown put with the same options. */
+  public PutResult put(K key, V value, PutOptions options) {
+    return putBody(key, RequestBody.of(values.encode(value)), options);
+  }
+
+  /**
+   * Adds a value only if the key has none. Of concurrent calls exactly one succeeds, and the others
+   * fail with the code {@code key-exists}.
+   */
+  public PutResult putIfAbsent(K key, V value) {
+    return put(key, value, PutOptions.DEFAULT.ifAbsent());
   }
 
   /**
@@ -184,18 +218,24 @@ public final class Domain<K, V> {
    * @param body is read again for each attempt
    */
   public PutResult putLarge(K key, BodyPublisher body) {
+    return putLarge(key, body, PutOptions.DEFAULT);
+  }
+
+  /** Adds a large value with metadata, a condition or an idempotency key. */
+  public PutResult putLarge(K key, BodyPublisher body, PutOptions options) {
     // A pipe has the length 0 until it is read.
     long length = body.contentLength() > 0 ? body.contentLength() : RequestBody.UNKNOWN_LENGTH;
     Duration timeout = settings.writeTimeout().plus(uploadTime(length));
     RequestBody content = new RequestBody(length, new PublisherWriter(body, timeout));
-    return putBody(key, content, Optional.empty());
+    return putBody(key, content, options);
   }
 
   private static Duration uploadTime(long length) {
     return length < 0 ? UNKNOWN_LENGTH : Duration.ofSeconds(length / MIN_BYTES_PER_SECOND);
   }
 
-  private PutResult putBody(K key, RequestBody body, Optional<String> givenKey) {
+  private PutResult putBody(K key, RequestBody body, PutOptions options) {
+    Optional<String> givenKey = options.idempotencyKey();
     String idempotencyKey = givenKey.orElseGet(() -> UUID.randomUUID().toString());
     // The clients in other languages cannot send such a key, so none of them accepts it.
     if (idempotencyKey.chars().anyMatch(character -> character > '~')) {
@@ -203,13 +243,13 @@ public final class Domain<K, V> {
           "Idempotency-Key must contain only ASCII characters, not " + idempotencyKey);
     }
     GatewayRequest request =
-        GatewayRequest.of("POST", pathOf(key))
+        putRequest(key, options)
             .withHeader("Idempotency-Key", idempotencyKey)
             .withHeader(GatewayRequest.UNUSED_KEY, String.valueOf(givenKey.isEmpty()))
             .withBody(body);
-    Duration more = uploadTime(body.length());
+    Duration timeout = settings.writeTimeout().plus(uploadTime(body.length()));
     try {
-      return new Stored((String) sendWrite(request, more).get(3));
+      return new Stored((String) gateways.call(request, timeout, Domain::acknowledgement).get(3));
     } catch (ReadException failed) {
       return failed.hadNoEffect
           ? new NotStored(failed.failure())
@@ -217,11 +257,28 @@ public final class Domain<K, V> {
     }
   }
 
+  private GatewayRequest putRequest(K key, PutOptions options) {
+    boolean isPlain = options.metadata().isEmpty() && !options.isIfAbsent();
+    GatewayRequest request = GatewayRequest.of("POST", isPlain ? pathOf(key) : versionsPathOf(key));
+    if (!options.metadata().isEmpty()) {
+      byte[] json = Json.text(options.metadata().toMap()).getBytes(StandardCharsets.UTF_8);
+      request = request.withHeader("Ringo-Metadata", Base64.getEncoder().encodeToString(json));
+    }
+    return options.isIfAbsent() ? request.withHeader("If-None-Match", "*") : request;
+  }
+
   /** Adds many values of up to 1 MiB each in batches. Results are in the order of the items. */
   public List<PutResult> putAll(List<Item<K, V>> items) {
     Batches batches = new Batches(gateways, path, settings.writeTimeout());
+    boolean hasMetadata = items.stream().anyMatch(item -> !item.metadata().isEmpty());
     for (Item<K, V> item : items) {
-      batches.add(keys.encode(item.key()), values.encode(item.value()));
+      byte[] key = keys.encode(item.key());
+      byte[] value = values.encode(item.value());
+      if (hasMetadata) {
+        batches.addLine(key, value, item.metadata(), Optional.empty());
+      } else {
+        batches.add(key, value);
+      }
     }
     return batches.results();
   }
@@ -241,7 +298,7 @@ public final class Domain<K, V> {
     Batches batches = new Batches(gateways, path, settings.writeTimeout());
     for (int i = 0; i < items.size(); i++) {
       Item<K, V> item = items.get(i);
-      batches.add(keys.encode(item.key()), values.encode(item.value()), idempotencyKeys.get(i));
+      batches.addLine(keys.encode(item.key()), values.encode(item.value()), item.metadata(), Optional.of(idempotencyKeys.get(i)));
     }
     return batches.results();
   }
@@ -266,7 +323,7 @@ public final class Domain<K, V> {
     }
   }
 
-  /** The first value of a key, which never changes. */
+  /** The first value of a key. */
   public ValueResult<V> getOne(K key) {
     GatewayRequest request = read(pathOf(key)).with("single", "");
     return valueOf(() -> gateways.call(request, settings.readTimeout(), this::single));
@@ -274,6 +331,63 @@ public final class Domain<K, V> {
 
   private ValueResult<V> single(GatewayResponse reply) throws IOException {
     return new ValueResult.Found<>(values.decode(reply.readAllBytes()), 0);
+  }
+
+  /** Returns the newest value of a key, with its metadata. */
+  public ValueResult<Versioned<V>> getLatest(K key) {
+    return versioned(read(pathOf(key)).with("latest", ""));
+  }
+
+  /** Returns the value with a {@link Version#id}, with its metadata. */
+  public ValueResult<Versioned<V>> getVersion(K key, String id) {
+    return versioned(read(pathOf(key)).with("version", id));
+  }
+
+  private ValueResult<Versioned<V>> versioned(GatewayRequest request) {
+    GatewayRequest json = request.withHeader("Accept", "application/json");
+    return valueOf(() -> gateways.call(json, settings.readTimeout(), this::versionedIn));
+  }
+
+  private ValueResult<Versioned<V>> versionedIn(GatewayResponse reply) throws IOException {
+    Map<?, ?> fields = Json.object(ValueStream.requireOneValue(reply).readAllBytes());
+    return new ValueResult.Found<>(new Versioned<>(valueOf(fields, values), Version.of(fields)), 0);
+  }
+
+  /**
+   * Lists the versions of a key without their bytes, oldest first. Close the stream if you do not
+   * read it to its end.
+   */
+  public Stream<Version> versions(K key) throws ReadException {
+    GatewayRequest request =
+        read(pathOf(key)).with("versions", "").withHeader("Accept", "application/x-ndjson");
+    return lines(request, "", line -> "after=" + line.get("id"))
+        .map(line -> Version.of(requireSupport(line, !line.containsKey("value"), "versions")));
+  }
+
+  /** Erases all values of a key from all nodes. Needs the admin permission. */
+  public EraseResult erase(K key) {
+    // A repetition would also erase the values that were put in between.
+    return sendErasure(GatewayRequest.of("DELETE", pathOf(key)).once());
+  }
+
+  /** Erases the value with a {@link Version#id} from all nodes. Needs the admin permission. */
+  public EraseResult eraseVersion(K key, String id) {
+    return sendErasure(GatewayRequest.of("DELETE", versionsPathOf(key)).with("version", id));
+  }
+
+  private EraseResult sendErasure(GatewayRequest request) {
+    try {
+      return gateways.call(
+          request,
+          settings.readTimeout(),
+          reply ->
+              new EraseResult.Erased(
+                  (Long) Json.object(reply.readAllBytes()).get("values"), reply.status == 200));
+    } catch (ReadException failed) {
+      return failed.hadNoEffect
+          ? new EraseResult.NotErased(failed.failure())
+          : new EraseResult.UnknownErasure(failed.failure());
+    }
   }
 
   interface ValueCall<V> {
@@ -295,6 +409,57 @@ public final class Domain<K, V> {
    */
   public InputStream open(K key) throws ReadException {
     return new ValueStream(gateways, read(pathOf(key)).with("single", ""), settings);
+  }
+
+  /**
+   * Streams the newest value of a key. If a newer one is put before the stream resumes, it fails
+   * with the code {@code value-changed}.
+   */
+  public InputStream openLatest(K key) throws ReadException {
+    return new ValueStream(gateways, read(pathOf(key)).with("latest", ""), settings);
+  }
+
+  /** Streams the value with a {@link Version#id}, as {@link #open} does. */
+  public InputStream openVersion(K key, String id) throws ReadException {
+    return new ValueStream(gateways, read(pathOf(key)).with("version", id), settings);
+  }
+
+  /**
+   * Lists the keys with a prefix, and groups those that contain the delimiter after it into
+   * folders. Close the stream if you do not read it to its end.
+   */
+  public Stream<KeyOrFolder<K>> list(K prefix, K delimiter) throws ReadException {
+    return listFrom(prefix, delimiter, "");
+  }
+
+  /** Continues {@link #list(Object, Object)} after a key or folder. */
+  public Stream<KeyOrFolder<K>> list(K prefix, K delimiter, K after) throws ReadException {
+    return listFrom(prefix, delimiter, "after=" + GatewayRequest.quote(keys.encode(after)));
+  }
+
+  private Stream<KeyOrFolder<K>> listFrom(K prefix, K delimiter, String cursor)
+      throws ReadException {
+    GatewayRequest request =
+        read(path)
+            .with("keys", "")
+            .withQuoted("prefix=" + GatewayRequest.quote(keys.encode(prefix)))
+            .withQuoted("delimiter=" + GatewayRequest.segment(keys.encode(delimiter)));
+    return lines(request, cursor, line -> "after=" + line.get("path"))
+        .map(line -> requireSupport(line, line.containsKey("folder"), "folders"))
+        .map(line -> new KeyOrFolder<>(keyOf(line, keys), (Boolean) line.get("folder")));
+  }
+
+  private Stream<Map<?, ?>> lines(GatewayRequest request, String from, Listing.Cursor cursor)
+      throws ReadException {
+    Duration timeout = settings.readTimeout();
+    return Listing.open(gateways, request, from, timeout, timeout, cursor, line -> line);
+  }
+
+  private static Map<?, ?> requireSupport(Map<?, ?> line, boolean isSupported, String items) {
+    if (!isSupported) {
+      throw new UncheckedIOException(ReadException.gatewayTooOld("it cannot list " + items, true));
+    }
+    return line;
   }
 
   /** All keys in the order of their bytes. Close the stream if you do not read it to its end. */
@@ -401,7 +566,8 @@ public final class Domain<K, V> {
                     valueOf(line, values),
                     (String) line.get("id"),
                     Instant.ofEpochSecond((Long) line.get("time")),
-                    (String) line.get("next")));
+                    (String) line.get("next"),
+                    Metadata.in(line)));
   }
 
   static <V> V valueOf(Map<?, ?> line, Codec<V> values) {
@@ -412,17 +578,17 @@ public final class Domain<K, V> {
     return path + "/" + GatewayRequest.segment(keys.encode(key));
   }
 
-  /** Sends a write and returns its reply, {@code ["ok", …]}. */
-  private List<?> sendWrite(GatewayRequest request, Duration more) throws ReadException {
-    return gateways.call(
-        request,
-        settings.writeTimeout().plus(more),
-        reply -> {
-          byte[] text = reply.readAllBytes();
-          if (Json.parse(text) instanceof List<?> answer && answer.get(0).equals("ok")) {
-            return answer;
-          }
-          throw ReadException.of(reply.status, reply.headers, text);
-        });
+  /** Returns a path of the key that earlier releases refuse instead of misinterpreting it. */
+  private String versionsPathOf(K key) {
+    return "/mon/versions/" + pathOf(key).substring(DOMAINS.length());
+  }
+
+  /** Reads the reply to a write, {@code ["ok", …]}. */
+  private static List<?> acknowledgement(GatewayResponse reply) throws IOException {
+    byte[] text = reply.readAllBytes();
+    if (Json.parse(text) instanceof List<?> answer && answer.get(0).equals("ok")) {
+      return answer;
+    }
+    throw ReadException.of(reply.status, reply.headers, text);
   }
 }

@@ -53,6 +53,14 @@ public record GatewayRequest(
     return withQuoted(parameter);
   }
 
+  GatewayRequest withAll(Map<String, String> parameters) {
+    GatewayRequest request = this;
+    for (Map.Entry<String, String> parameter : parameters.entrySet()) {
+      request = request.with(parameter.getKey(), parameter.getValue());
+    }
+    return request;
+  }
+
   GatewayRequest withQuoted(String parameter) {
     String sign = target.indexOf('?') < 0 ? "?" : "&";
     return new GatewayRequest(method, target + sign + parameter, headers, body, canRepeat);

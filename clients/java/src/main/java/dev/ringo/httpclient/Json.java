@@ -18,12 +18,18 @@ final class Json {
               StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
           .build();
 
+  private static final ObjectMapper MAPPER = new ObjectMapper(FACTORY);
+
   private static final ObjectReader READER =
-      new ObjectMapper(FACTORY)
+      MAPPER
           .readerFor(Object.class)
           .with(DeserializationFeature.USE_LONG_FOR_INTS);
 
   private Json() {}
+
+  static String text(Map<String, ?> fields) {
+    return MAPPER.valueToTree(fields).toString();
+  }
 
   static Object parseOr(byte[] text, Object other) {
     try {

@@ -3,7 +3,7 @@ package dev.ringo.httpclient;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Streams the first value of a key, and resumes after a lost connection. */
+/** Streams one value of a key, and resumes after a lost connection. */
 final class ValueStream extends InputStream {
 
   private final Gateways gateways;
@@ -21,7 +21,15 @@ final class ValueStream extends InputStream {
         gateways.call(
             request,
             settings.readTimeout(),
-            opened -> opened.withIdleTimeout(settings.readTimeout()));
+            opened -> requireOneValue(opened).withIdleTimeout(settings.readTimeout()));
+  }
+
+  /** Fails for the list of all values, which earlier releases send instead of a version. */
+  static GatewayResponse requireOneValue(GatewayResponse reply) throws ReadException {
+    if (reply.header("ETag").isEmpty()) {
+      throw ReadException.gatewayTooOld("it cannot read a version", true);
+    }
+    return reply;
   }
 
   @Override
@@ -59,7 +67,7 @@ final class ValueStream extends InputStream {
     if (reply.status != 206) {
       reply.close();
       throw new ReadException(
-          "value-changed", "The key's value has changed because its domain was recreated", false);
+          "value-changed", "The key's value has changed while it was read. Begin again", false);
     }
   }
 

@@ -131,10 +131,7 @@ final class RequestsTest {
   }
 
   @Test
-  void anUnescapedSlashWorksWithLatestAndIsExplainedOtherwise() {
-    gateway.post("/mon/data/D/a%2F%2Fb", "v");
-
-    assertThat(gateway.get("/mon/data/D/a//b?latest").text()).isEqualTo("v");
+  void anUnescapedSlashIsExplained() {
     assertThat(gateway.get("/mon/data/D/a//b").header("ringo-hint").orElseThrow()).contains("%2F");
     assertThat(gateway.post("/mon/data/D/a/b", "v", "Accept: text/html").text()).contains("%2F");
   }

@@ -1,0 +1,27 @@
+package dev.ringo.httpclient;
+
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Describes one value of a key.
+ *
+ * @param id the id of its entry, as in {@link PutResult.Stored}
+ * @param time when it was put, with one-second resolution
+ * @param size its length in bytes
+ * @param sha256 its digest in hex; only in listings, and absent for some large values of early
+ *     releases
+ */
+public record Version(
+    String id, Instant time, long size, Optional<String> sha256, Metadata metadata) {
+
+  static Version of(Map<?, ?> line) {
+    return new Version(
+        (String) line.get("id"),
+        Instant.ofEpochSecond((Long) line.get("time")),
+        (Long) line.get("size"),
+        Optional.ofNullable((String) line.get("sha256")),
+        Metadata.in(line));
+  }
+}
