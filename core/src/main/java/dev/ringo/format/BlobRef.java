@@ -85,8 +85,17 @@ public final class BlobRef {
 
   /** Returns the epoch second at which the upload of the blob with this valid name began. */
   public static long uploadSecond(String name) {
+    return uploadId(name).seconds();
+  }
+
+  /** Returns the id that the blob got when its upload began. Its entry may have another one. */
+  public EntryId uploadId() {
+    return uploadId(name);
+  }
+
+  private static EntryId uploadId(String name) {
     String id = name.substring(name.indexOf('-') + 1, name.lastIndexOf('-'));
-    return new EntryId(Long.parseUnsignedLong(id, 16)).seconds();
+    return new EntryId(Long.parseUnsignedLong(id, 16));
   }
 
   /** Whether this is a valid blob file name. */
@@ -142,8 +151,13 @@ public final class BlobRef {
   }
 
   public boolean matchesBlock(int block, byte[] bytes) {
-    return bytes.length == lengthOf(block)
-        && Frame.crcOf(bytes) == blocks().getInt(BLOCK_CRCS_OFFSET + Integer.BYTES * block);
+    return matchesBlock(block, bytes.length, Frame.crcOf(bytes));
+  }
+
+  /** Whether a block has this length in bytes and this CRC-32. */
+  public boolean matchesBlock(int block, int bytes, int crc) {
+    return bytes == lengthOf(block)
+        && crc == blocks().getInt(BLOCK_CRCS_OFFSET + Integer.BYTES * block);
   }
 
   /** Returns the value of the user's frame: the MD5 and the name. */

@@ -136,11 +136,13 @@ public interface RingoClient {
   ValueLimits limits();
 
   /**
-   * Starts to receive a value of more than {@link ValueLimits#inline} bytes into a file.
+   * Starts to receive a value of more than {@link ValueLimits#inline} bytes into a file. Its
+   * blocks are sent to the domain's replicas as they are added, but nothing is stored until the
+   * value is put. The caller has to put or drop it.
    *
    * @throws IOException if this node has no disk, or cannot write to it
    */
-  IncomingBlob receive() throws IOException;
+  IncomingBlob receive(DomainName domain) throws IOException;
 
   /**
    * Streams a value from byte offset {@code from} (inclusive) to {@code to} (exclusive), verifying

@@ -29,6 +29,9 @@ public enum Feature {
   /** Creation with a retention policy, and the protection of locks and holds after a split. */
   POLICY_CONFLICTS(2),
 
+  /** Blocks of a large value that are sent to its replicas during the upload. */
+  BLOB_PUSH(2),
+
   /** Gossip about the known and the forgotten nodes. */
   KNOWN_NODES(2),
 

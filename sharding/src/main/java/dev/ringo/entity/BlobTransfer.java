@@ -82,6 +82,7 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
   private static final Duration NODE_RETRY_INTERVAL = Duration.ofSeconds(2);
 
   private final Consumer<GetReplicaNodes> owners;
+  private final TimerScheduler<Command> timers;
   private final BlobNodes hosts;
   private final Task task;
   private final Consumer<Optional<PutStatus>> onComplete;
@@ -99,6 +100,7 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
 
   private final Set<NodeId> completeNodes = new HashSet<>();
   private final Set<NodeId> failedNodes = new HashSet<>();
+  private Duration backoff = TICK.dividedBy(8);
   private long retryAtNanos = System.nanoTime();
 
   /** The last time at which no majority of the replicas had the value. */
@@ -118,6 +120,7 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
       Consumer<Optional<PutStatus>> onComplete) {
     super(context);
     this.owners = owners;
+    this.timers = timers;
     this.hosts = hosts;
     this.task = task;
     this.onComplete = onComplete;
@@ -190,9 +193,10 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
     BlobHost.Pull pull =
         new BlobHost.Pull(
             chunk(), List.copyOf(alsoIn), task.value(), sources, task.forPut(), onPulled);
+    // On the connection of the pushed blocks, so that it does not overtake them.
     hosts
         .hostOn(node)
-        .ifPresent(host -> DataTransport.get(getContext().getSystem()).tell(host, pull));
+        .ifPresent(host -> DataTransport.get(getContext().getSystem()).tellBulk(host, pull));
   }
 
   private Behavior<Command> onLocated(Located message) {
@@ -217,7 +221,11 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
     }
     // The owner may be about to serve, or to create the next chunk.
     isWithoutReplicas = reason == PutStatus.NO_REPLICA;
-    scheduleRetry(TICK);
+    scheduleRetry(backoff);
+    if (backoff.compareTo(TICK) < 0) {
+      timers.startSingleTimer("retry", Tick.INSTANCE, backoff);
+      backoff = backoff.multipliedBy(2);
+    }
     return this;
   }
 

@@ -1,5 +1,8 @@
 package dev.ringo.replica;
 
+import dev.ringo.format.EntryId;
+import java.time.Duration;
+import java.util.LinkedHashMap;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
@@ -45,6 +48,9 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
 
   public sealed interface Command
       permits ReadBlock,
+          PushBlock,
+          DiscardUpload,
+          ExpireUploads,
           Pull,
           PullFinished,
           Check,
@@ -73,6 +79,20 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
    * an incomplete file, where wrong bytes do not indicate damage.
    */
   public record BlockRead(long request, byte[] bytes, boolean partial) implements DataMessage {}
+
+  /** A block of an upload in progress, which the node stages for the {@link Pull} that follows. */
+  public record PushBlock(EntryId upload, int block, ActorRef<BlockPushed> replyTo, byte[] bytes)
+      implements Command, DataMessage {}
+
+  /** Says that a block was written or dropped. Only for flow control: it promises nothing. */
+  public record BlockPushed(int block) implements DataMessage {}
+
+  /** Deletes the staged blocks of an upload, unless a pull has adopted them. */
+  public record DiscardUpload(EntryId upload) implements Command, DataMessage {}
+
+  enum ExpireUploads implements Command {
+    INSTANCE
+  }
 
   /**
    * Asks the node to get a blob for its replica of a chunk. The reply is sent when the pull
@@ -155,6 +175,10 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
   private static final int READERS = 4;
   private static final int MAX_REQUESTERS = 100;
   private static final int MAX_CHECKS = 100;
+  private static final int MAX_RECENT_PUTS = 1_000;
+
+  /** A staged upload is deleted after one to two such intervals without a block. */
+  private static final Duration UPLOAD_EXPIRY_INTERVAL = Duration.ofSeconds(15);
 
   /** A blob that is being checked, with the actors that asked for the check. */
   private record Checking(Check check, Set<ActorRef<Checked>> requesters) {}
@@ -171,6 +195,12 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
   private final Map<PullQueue.Key, Checking> checking = new HashMap<>();
 
   private final ActorRef<Pulled> onRepaired;
+  private final Executor disk;
+
+  /** The chunks for which the latest puts' blobs were pulled, by name, oldest first. */
+  private final Map<String, ChunkId> recentPuts = new LinkedHashMap<>();
+
+  private boolean isExpiryScheduled;
 
   private BlobHost(
       ActorContext<Command> context,
@@ -186,6 +216,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
     this.nodes = nodes;
     this.pulls = new PullQueue(pullParallelism);
     this.cleaner = cleaner;
+    disk = context.getSystem().dispatchers().lookup(DISK);
     readers =
         context.spawn(
             Routers.pool(
@@ -227,6 +258,9 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(ReadBlock.class, this::onReadBlock)
+        .onMessage(PushBlock.class, this::onPushBlock)
+        .onMessage(DiscardUpload.class, this::onDiscardUpload)
+        .onMessageEquals(ExpireUploads.INSTANCE, this::onExpireUploads)
         .onMessage(Pull.class, this::onPull)
         .onMessage(PullFinished.class, this::onPullFinished)
         .onMessage(Check.class, this::onCheck)
@@ -254,6 +288,35 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
     }
     transport.tellBulk(request.replyTo(), reply);
     return Behaviors.same();
+  }
+
+  private Behavior<Command> onPushBlock(PushBlock push) {
+    files
+        .staged()
+        .write(push.upload(), push.block(), push.bytes(), disk)
+        .thenRun(() -> transport.tell(push.replyTo(), new BlockPushed(push.block())));
+    scheduleExpiry();
+    return this;
+  }
+
+  private Behavior<Command> onDiscardUpload(DiscardUpload discard) {
+    files.staged().discard(discard.upload(), disk);
+    return this;
+  }
+
+  private Behavior<Command> onExpireUploads() {
+    isExpiryScheduled = false;
+    files.staged().discardIdle(disk);
+    scheduleExpiry();
+    return this;
+  }
+
+  private void scheduleExpiry() {
+    if (!isExpiryScheduled && !files.staged().isEmpty()) {
+      isExpiryScheduled = true;
+      getContext()
+          .scheduleOnce(UPLOAD_EXPIRY_INTERVAL, getContext().getSelf(), ExpireUploads.INSTANCE);
+    }
   }
 
   private Behavior<Command> onPull(Pull pull) {
@@ -287,7 +350,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
         .next()
         .ifPresent(
             next -> {
-              Pull pull = next.pull;
+              Pull pull = withRecentChunk(next.pull);
               next.running = new BlobPull(getContext().getSystem(), files, nodes, pull);
               getContext()
                   .pipeToSelf(
@@ -298,9 +361,28 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
             });
   }
 
+  /** Lets a pull link a blob whose chunk was sealed between the blob and its entry. */
+  private Pull withRecentChunk(Pull pull) {
+    ChunkId recent = recentPuts.get(pull.value().name());
+    return recent == null || recent.equals(pull.chunk()) || !pull.alsoIn().isEmpty()
+        ? pull
+        : new Pull(
+            pull.chunk(), List.of(recent), pull.value(), pull.from(), pull.forPut(), pull.replyTo());
+  }
+
+  private void remember(Pull put) {
+    recentPuts.put(put.value().name(), put.chunk());
+    if (recentPuts.size() > MAX_RECENT_PUTS) {
+      recentPuts.remove(recentPuts.keySet().iterator().next());
+    }
+  }
+
   private Behavior<Command> onPullFinished(PullFinished finished) {
     Optional<PullQueue.PendingPull> done = pulls.complete(finished.chunk(), finished.name());
     if (done.isPresent()) {
+      if (done.get().pull.forPut() && finished.outcome() == Outcome.COMPLETE) {
+        remember(done.get().pull);
+      }
       Pulled reply = pulled(done.get().pull, finished.outcome());
       done.get().requesters.forEach(requester -> transport.tell(requester, reply));
       startPulls();
@@ -383,9 +465,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
   private Behavior<Command> onTick() {
     getContext()
         .pipeToSelf(
-            CompletableFuture.runAsync(
-                () -> cleaner.clean(files, Instant.now()),
-                getContext().getSystem().dispatchers().lookup(DISK)),
+            CompletableFuture.runAsync(() -> cleaner.clean(files, Instant.now()), disk),
             (done, failure) -> CleanupFinished.INSTANCE);
     return this;
   }

@@ -1,5 +1,6 @@
 package dev.ringo.rpc;
 
+import java.util.function.Consumer;
 import akka.Done;
 import akka.actor.Address;
 import akka.actor.ExtendedActorSystem;
@@ -114,11 +115,21 @@ public final class DataTransport implements Extension {
   /** Like Akka's {@link AskPattern#ask}, but sends the request as {@link #tell} does. */
   public <Q, A> CompletionStage<A> ask(
       ActorRef<Q> to, Function<ActorRef<A>, Q> request, Duration timeout) {
+    return awaitReply(replyTo -> tell(to, request.apply(replyTo)), timeout);
+  }
+
+  /** Like {@link #ask}, but sends the request as {@link #tellBulk} does. */
+  public <Q, A> CompletionStage<A> askBulk(
+      ActorRef<Q> to, Function<ActorRef<A>, Q> request, Duration timeout) {
+    return awaitReply(replyTo -> tellBulk(to, request.apply(replyTo)), timeout);
+  }
+
+  private <A> CompletionStage<A> awaitReply(Consumer<ActorRef<A>> send, Duration timeout) {
     // Akka only provides the actor that waits for the reply.
     return AskPattern.<Done, A>ask(
         system.ignoreRef(),
         replyTo -> {
-          tell(to, request.apply(replyTo));
+          send.accept(replyTo);
           return Done.getInstance();
         },
         timeout,

@@ -1,5 +1,6 @@
 package dev.ringo.replica;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import dev.ringo.format.file.FileAccess;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -25,6 +26,13 @@ final class FaultyDisk extends FileAccess {
   private volatile boolean linksNothing;
   private final AtomicLong usable = new AtomicLong(Long.MAX_VALUE);
   private volatile int writers = 1;
+
+  final AtomicLong opens = new AtomicLong();
+  final AtomicLong closes = new AtomicLong();
+  final AtomicLong reads = new AtomicLong();
+  final AtomicLong writes = new AtomicLong();
+  final AtomicLong fileSyncs = new AtomicLong();
+  final AtomicBoolean failsNextFileSync = new AtomicBoolean();
 
   /** Makes all reads fail that include this byte of a file. */
   void refuseToRead(long offset) {
@@ -93,6 +101,7 @@ final class FaultyDisk extends FileAccess {
 
     Channel(FileChannel file) {
       this.file = file;
+      opens.incrementAndGet();
     }
 
     @Override
@@ -102,6 +111,7 @@ final class FaultyDisk extends FileAccess {
           throw new IOException("Input/output error");
         }
       }
+      reads.incrementAndGet();
       return file.read(bytes, position);
     }
 
@@ -110,6 +120,7 @@ final class FaultyDisk extends FileAccess {
       int written = file.write(bytes, position);
       unreadable.removeIf(offset -> offset >= position && offset < position + written);
       usable.addAndGet(-(long) written * writers);
+      writes.incrementAndGet();
       return written;
     }
 
@@ -126,12 +137,17 @@ final class FaultyDisk extends FileAccess {
 
     @Override
     public void force(boolean metaData) throws IOException {
+      if (failsNextFileSync.getAndSet(false)) {
+        throw new IOException("Input/output error");
+      }
       file.force(metaData);
+      fileSyncs.incrementAndGet();
     }
 
     @Override
     protected void implCloseChannel() throws IOException {
       file.close();
+      closes.incrementAndGet();
     }
 
     @Override

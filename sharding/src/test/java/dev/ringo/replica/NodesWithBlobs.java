@@ -1,5 +1,6 @@
 package dev.ringo.replica;
 
+import java.util.HashSet;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
@@ -43,11 +44,17 @@ abstract class NodesWithBlobs {
 
   final Map<NodeId, ActorRef<BlobHost.Command>> hosts = new HashMap<>();
 
+  final Set<NodeId> oldReleases = new HashSet<>();
   final BlobNodes nodes =
       new BlobNodes() {
         @Override
         public Optional<ActorRef<BlobHost.Command>> hostOn(NodeId node) {
           return Optional.ofNullable(hosts.get(node));
+        }
+
+        @Override
+        public boolean acceptsPushes(NodeId node) {
+          return !oldReleases.contains(node);
         }
 
         @Override

@@ -1,5 +1,7 @@
 package dev.ringo.http.exchange;
 
+import dev.ringo.client.RingoClient;
+import dev.ringo.ring.DomainName;
 import akka.NotUsed;
 import akka.http.javadsl.model.HttpEntity;
 import akka.http.javadsl.model.HttpProtocols;
@@ -72,8 +74,24 @@ public final class Uploads {
     return Optional.of(Replies.notStored(refusal));
   }
 
+  /** Receives a body of at most {@code maxBytes} into memory. */
+  public CompletionStage<HttpResponse> receive(HttpRequest request, int maxBytes, Store store) {
+    IncomingBody.Files none =
+        () -> {
+          throw new IllegalStateException("an inline value needs no file");
+        };
+    return receive(request, new ValueLimits(maxBytes, maxBytes), none, store);
+  }
+
+  /** Receives a value for a domain. A large one is spooled, and replicated as it arrives. */
   public CompletionStage<HttpResponse> receive(
-      HttpRequest request, ValueLimits limits, Store store) {
+      HttpRequest request, DomainName domain, Store store) {
+    RingoClient client = context.client();
+    return receive(request, client.limits(), () -> client.receive(domain), store);
+  }
+
+  private CompletionStage<HttpResponse> receive(
+      HttpRequest request, ValueLimits limits, IncomingBody.Files files, Store store) {
     RequestEntity entity = request.entity();
     OptionalLong declared = entity.getContentLengthOption();
     long expected = declared.orElse(0);
@@ -85,7 +103,7 @@ public final class Uploads {
     }
     IncomingBody body =
         new IncomingBody(
-            declared, limits, context.bodies().drain(), charge, context.client()::receive);
+            declared, limits, context.bodies().drain(), charge, files);
     if (entity instanceof HttpEntity.Strict strict && expected <= limits.inline()) {
       body.add(strict.getData());
       return body.finish(Optional.empty(), store);

@@ -16,7 +16,6 @@ import akka.stream.KillSwitches;
 import akka.stream.SharedKillSwitch;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
-import dev.ringo.client.ValueLimits;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.Charge;
 import dev.ringo.http.exchange.ErrorCode;
@@ -44,7 +43,7 @@ import java.util.concurrent.TimeoutException;
  */
 public final class ClusterManagement {
 
-  private static final ValueLimits FORM_LIMITS = new ValueLimits(4096, 4096);
+  private static final int MAX_FORM_BYTES = 4096;
 
   /** An empty line, which clients of server-sent events ignore. */
   private static final ByteString HEARTBEAT = ByteString.fromString("\n");
@@ -82,7 +81,7 @@ public final class ClusterManagement {
       return () -> audited("leave", removal.leave());
     }
     return (Operation.OnBody)
-        () -> uploads.receive(call.request(), FORM_LIMITS, form -> put(call, form, removal));
+        () -> uploads.receive(call.request(), MAX_FORM_BYTES, form -> put(call, form, removal));
   }
 
   private CompletionStage<HttpResponse> read(Call call) {

@@ -213,7 +213,7 @@ final class FakeRingo extends FakeStatus {
   }
 
   @Override
-  public IncomingBlob receive() throws IOException {
+  public IncomingBlob receive(DomainName domain) throws IOException {
     return files.receive(EntryId.at(1));
   }
 

@@ -1,5 +1,7 @@
 package dev.ringo.storage.blob;
 
+import java.util.Optional;
+import java.util.UUID;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.Digests;
 import dev.ringo.format.EntryId;
@@ -39,6 +41,7 @@ import java.util.function.BiPredicate;
  *
  * <pre>
  *   NODE/incoming/value-...                 received by this node's gateway, for replicas to pull
+ *   NODE/incoming/value-....part            an upload in progress, through any gateway
  *   NODE/rdomain-CHUNKID/value-...          belongs to the node's replica of the chunk
  *   NODE/rdomain-CHUNKID/value-....part     incomplete
  * </pre>
@@ -66,6 +69,11 @@ public final class BlobFiles {
   private final Path root;
   private final FileAccess access;
   private final UncheckedBlobs unchecked;
+  private final StagedBlobs staged;
+  private final DirectorySyncs directorySyncs;
+
+  /** The spooled blobs of the puts in flight, by name. */
+  private final Map<String, OpenSpool> openSpools = new ConcurrentHashMap<>();
 
   /** Files whose directory entries may not be synced yet. */
   private final Set<Path> unsynced = ConcurrentHashMap.newKeySet();
@@ -89,6 +97,8 @@ public final class BlobFiles {
     this.root = root;
     this.access = access;
     this.unchecked = new UncheckedBlobs(root);
+    this.staged = new StagedBlobs(() -> new StagedBlob(this, access));
+    this.directorySyncs = new DirectorySyncs(access);
   }
 
   /** Syncs the node's directory, which the previous process may have left unsynced. */
@@ -97,7 +107,7 @@ public final class BlobFiles {
   }
 
   private void sync(Path directory) throws IOException {
-    access.forceDirectory(directory);
+    directorySyncs.sync(directory);
     if (syncedDirectories.size() >= MAX_TRACKED_DIRECTORIES) {
       syncedDirectories.clear();
     }
@@ -114,6 +124,14 @@ public final class BlobFiles {
 
   public Path incoming() {
     return root.resolve(INCOMING);
+  }
+
+  Path newIncomingPart() {
+    return incoming().resolve("value-" + UUID.randomUUID() + PART);
+  }
+
+  public StagedBlobs staged() {
+    return staged;
   }
 
   public UncheckedBlobs unchecked() {
@@ -145,9 +163,13 @@ public final class BlobFiles {
     return name;
   }
 
-  /** Opens the incomplete file of a chunk's blob, or creates it. */
+  /** Opens the incomplete file of a chunk's blob, or creates it with the staged blocks. */
   public PartFile openPart(ChunkId chunk, BlobRef blob) throws IOException {
     Path file = fileOf(chunk, blob.name());
+    Optional<PartFile> adopted = staged.adopt(file, blob);
+    if (adopted.isPresent()) {
+      return adopted.get();
+    }
     touch(partOf(file));
     return PartFile.open(access, file, blob);
   }
@@ -168,7 +190,21 @@ public final class BlobFiles {
 
   /** Creates the file of a blob that this node is about to receive. */
   public IncomingBlob receive(EntryId id) throws IOException {
-    return IncomingBlob.create(this, id);
+    return receive(id, IncomingBlob.Listener.NONE);
+  }
+
+  public IncomingBlob receive(EntryId id, IncomingBlob.Listener listener) throws IOException {
+    return new IncomingBlob(this, access, id, listener);
+  }
+
+  /** Serves a spooled blob from one open file until the returned task runs, which may block. */
+  public Runnable keepOpen(SpooledBlob blob) {
+    OpenSpool spool = new OpenSpool(access, blob.file());
+    openSpools.put(blob.value().name(), spool);
+    return () -> {
+      openSpools.remove(blob.value().name(), spool);
+      spool.close();
+    };
   }
 
   /**
@@ -266,6 +302,11 @@ public final class BlobFiles {
   public Block readBlock(ChunkId chunk, List<ChunkId> alsoIn, String name, long from, int maxBytes)
       throws IOException {
     int length = Math.max(0, Math.min(maxBytes, BlobRef.BLOCK_BYTES));
+    OpenSpool spool = openSpools.get(name);
+    Optional<byte[]> spooled = spool == null ? Optional.empty() : spool.read(from, length);
+    if (spooled.isPresent()) {
+      return new Block(spooled.get(), false);
+    }
     List<Path> candidates = new ArrayList<>();
     candidates.add(fileOf(chunk, name));
     alsoIn.forEach(other -> candidates.add(fileOf(other, name)));
@@ -349,8 +390,12 @@ public final class BlobFiles {
     retainedSpools.put(blob, new UncertainPut(domain, entry));
   }
 
-  /** Deletes the {@linkplain #retain retained} blobs whose entries are erased. */
+  /**
+   * Deletes the {@linkplain #retain retained} blobs whose entries are erased, and all staged blobs,
+   * whose keys are unknown.
+   */
   public void eraseSpools(BiPredicate<DomainName, Frame> isErased) throws IOException {
+    staged.discardAll();
     for (Map.Entry<SpooledBlob, UncertainPut> spool : retainedSpools.entrySet()) {
       if (isErased.test(spool.getValue().domain(), spool.getValue().entry())) {
         Files.deleteIfExists(spool.getKey().file());

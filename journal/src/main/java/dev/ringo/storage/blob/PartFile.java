@@ -4,7 +4,6 @@ import dev.ringo.format.BlobRef;
 import dev.ringo.format.file.Disk;
 import dev.ringo.format.file.FileAccess;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -19,9 +18,6 @@ import org.slf4j.LoggerFactory;
 /** The incomplete file of a blob that is pulled block by block, perhaps in several pulls. */
 public final class PartFile implements AutoCloseable {
 
-  /** The number of bytes between syncs, which keeps the final sync short. */
-  private static final long SYNC_INTERVAL_BYTES = 8 * 1024 * 1024;
-
   private static final Logger LOG = LoggerFactory.getLogger(PartFile.class);
 
   private final BlobRef blob;
@@ -29,16 +25,17 @@ public final class PartFile implements AutoCloseable {
   private final Path part;
   private final FileChannel channel;
   private final BitSet missing = new BitSet();
-  private long unsyncedBytes;
+  private final BlockWriter writer;
 
-  /** Whether the file had no valid block when it was opened. */
+  /** Whether the file has no valid block from an earlier pull. */
   private boolean isNew;
 
-  private PartFile(BlobRef blob, Path file, Path part, FileChannel channel) {
+  private PartFile(BlobRef blob, Path file, Path part, BlockWriter writer) {
     this.blob = blob;
     this.file = file;
     this.part = part;
-    this.channel = channel;
+    this.writer = writer;
+    channel = writer.channel();
     missing.set(0, blob.blockCount());
   }
 
@@ -49,7 +46,7 @@ public final class PartFile implements AutoCloseable {
     FileChannel channel =
         access.open(
             part, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
-    PartFile opened = new PartFile(blob, file, part, channel);
+    PartFile opened = new PartFile(blob, file, part, new BlockWriter(channel));
     try {
       opened.findMissingBlocks();
       opened.isNew = opened.missing.cardinality() == blob.blockCount();
@@ -58,6 +55,14 @@ public final class PartFile implements AutoCloseable {
       channel.close();
       throw e;
     }
+  }
+
+  /** Continues with an open partial file whose valid blocks are known, without reading it. */
+  static PartFile resume(Path file, BlobRef blob, BlockWriter writer, BitSet valid) {
+    PartFile resumed = new PartFile(blob, file, BlobFiles.partOf(file), writer);
+    resumed.missing.andNot(valid);
+    resumed.isNew = true;
+    return resumed;
   }
 
   /** Finds the missing blocks. Checks all blocks, as one that was never written may be zeros. */
@@ -91,13 +96,8 @@ public final class PartFile implements AutoCloseable {
   }
 
   public void write(int block, byte[] bytes) throws IOException {
-    Disk.writeAll(channel, blob.startOf(block), ByteBuffer.wrap(bytes));
+    writer.write(blob.startOf(block), bytes);
     missing.clear(block);
-    unsyncedBytes += bytes.length;
-    if (unsyncedBytes >= SYNC_INTERVAL_BYTES) {
-      channel.force(false);
-      unsyncedBytes = 0;
-    }
   }
 
   /** Renames the complete file to its final name. To be called by {@link BlobFiles#name}. */

@@ -230,8 +230,8 @@ final class ClusterClient extends StatusClient implements Extension {
   }
 
   @Override
-  public IncomingBlob receive() throws IOException {
-    return puts.receive();
+  public IncomingBlob receive(DomainName domain) throws IOException {
+    return puts.receive(catalog.current(domain));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.replication.ChunkInfo;
 import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
@@ -43,6 +44,14 @@ final class KnownChunks {
     long listed = catalog.apply(domain).map(CatalogEntry::chunks).orElse(1L);
     long last = Math.max(listed, reported.getOrDefault(domain, 1L));
     return Math.max(last, first(domain) + 1);
+  }
+
+  /** Returns the newest known chunk; empty if the catalog lists no such domain. */
+  Optional<ChunkInfo> newest(DomainName domain) {
+    return catalog
+        .apply(domain)
+        .filter(entry -> !entry.table())
+        .map(entry -> entry.firstChunk().at(of(domain) - 1));
   }
 
   /** Returns the number of the oldest chunk that has not expired. */

@@ -1,5 +1,9 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.cluster.Membership;
+import dev.ringo.ring.NodeId;
+import java.util.List;
+import dev.ringo.replica.BlobPusher;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Props;
@@ -55,6 +59,7 @@ final class Puts {
   private final ConditionalPuts conditions;
   private final RestoreGuard restores;
   private final ValueLimits limits;
+  private final BlobPusher pusher;
   private final Executor disk;
   private final AtomicLong blobPuts = new AtomicLong();
 
@@ -65,6 +70,7 @@ final class Puts {
     this.requests = RequestSender.get(system);
     this.chunks = chunks;
     this.conditions = conditions;
+    this.pusher = new BlobPusher(system, BlobNodes.of(view));
     this.restores = new RestoreGuard(system);
     // Without a disk, each value has to fit into a message.
     this.limits =
@@ -76,12 +82,23 @@ final class Puts {
     return limits;
   }
 
-  IncomingBlob receive() throws IOException {
+  IncomingBlob receive(DomainName domain) throws IOException {
+    EntryId upload = requests.newId();
     return local
         .blobs()
         .orElseThrow(() -> new IOException("this node has no disk"))
         .files()
-        .receive(requests.newId());
+        .receive(upload, pusher.push(upload, () -> expectedReplicas(domain)));
+  }
+
+  /** Returns the other nodes on which the ring places the domain's newest known chunk. */
+  private List<NodeId> expectedReplicas(DomainName domain) {
+    Membership members = view.membership();
+    NodeId self = view.self().orElseThrow().id();
+    return chunks.newest(domain).stream()
+        .flatMap(chunk -> members.ring().placement(chunk.id(), chunk.replicationFactor()).stream())
+        .filter(node -> !node.equals(self) && members.reachable().contains(node))
+        .toList();
   }
 
   private EntryId idOf(PutOptions options) {
@@ -124,7 +141,7 @@ final class Puts {
               new Failure(Reason.TIMEOUT, "timed out writing the value to this node's disk")));
     }
     try {
-      IncomingBlob incoming = receive();
+      IncomingBlob incoming = receive(domain);
       try {
         incoming.add(ByteBuffer.wrap(value));
         SpooledBlob spooled = incoming.finish();
@@ -146,7 +163,9 @@ final class Puts {
     return put.whenComplete(
         (outcome, error) -> {
           // If the entry may still be stored, replicas may still fetch its value.
-          if (!(outcome instanceof PutResult.Unknown)) {
+          if (outcome instanceof PutResult.Unknown) {
+            spooled.listener().onEnd();
+          } else {
             disk.execute(spooled::delete);
           }
         });
@@ -178,6 +197,10 @@ final class Puts {
             value.link(),
             value.length(),
             options);
+    local
+        .blobs()
+        .map(blobs -> blobs.files().keepOpen(spooled))
+        .ifPresent(close -> closeAfter(put.result(), close));
     system.systemActorOf(
         BlobTransfer.create(
             Owners.get(system)::tell,
@@ -209,6 +232,10 @@ final class Puts {
                 local.blobs().ifPresent(blobs -> blobs.files().retain(spooled, domain, key));
               }
             });
+  }
+
+  private void closeAfter(CompletionStage<PutResult> put, Runnable close) {
+    put.whenCompleteAsync((outcome, error) -> close.run(), disk);
   }
 
   private static Failure failureOf(Optional<PutStatus> transfer) {

@@ -201,7 +201,7 @@ final class BlobsTest {
       await(young.client(0).delete(name, AWAIT_TIMEOUT));
       young.create("recreated", one);
       young.join(NodeDirectory.create(root, NodeId.random()));
-      IncomingBlob value = young.client(2).receive();
+      IncomingBlob value = young.client(2).receive(name);
       value.add(ByteBuffer.wrap(value(300_000)));
       assertThat(
               await(

@@ -316,7 +316,7 @@ final class ErasedValuesTest {
       await(client.create(other, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
       await(client.put(NAME, bytes("kept"), new byte[300_000], PutOptions.within(AWAIT_TIMEOUT)));
       Files.writeString(orphan, "secret");
-      IncomingBlob upload = client.receive();
+      IncomingBlob upload = client.receive(NAME);
       SpooledBlob timedOut = upload.finish();
       BlobFiles blobs = LocalReplicaInventory.get(cluster.system(0)).blobs().orElseThrow().files();
       blobs.retain(timedOut, NAME, bytes("k"));

@@ -351,6 +351,9 @@ final class GoldenSamples {
     samples.put(
         "blob-read", new BlobHost.ReadBlock(CHUNK, others, "value-1-2", 3, 4, 5, ref.narrow()));
     samples.put("blob-read-reply", new BlobHost.BlockRead(3, KEY, true));
+    samples.put("blob-push", new BlobHost.PushBlock(new EntryId(2), 3, ref.narrow(), KEY));
+    samples.put("blob-push-reply", new BlobHost.BlockPushed(3));
+    samples.put("blob-discard", new BlobHost.DiscardUpload(new EntryId(2)));
     samples.put("blob-check", new BlobHost.Check(CHUNK, blob, ref.narrow()));
     addEach(
         samples,

@@ -1,5 +1,8 @@
 package dev.ringo.testkit.process;
 
+import java.io.OutputStream;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.testkit.harness.NodeSpec;
@@ -94,6 +97,7 @@ final class LargeValuesIT {
       ProcessNode victim = nodes.get(2);
       send(gateway, "?create&timeout=60000", BodyPublishers.noBody());
 
+      breakAnUpload(gateway, nodes);
       long start = System.nanoTime();
       List<Future<?>> puts = new ArrayList<>();
       ExecutorService threads = Executors.newFixedThreadPool(CONNECTIONS);
@@ -135,6 +139,29 @@ final class LargeValuesIT {
     }
   }
 
+  /** Checks that all nodes write a body before its end, and delete it when the client is gone. */
+  private void breakAnUpload(ProcessNode gateway, List<ProcessNode> nodes) throws IOException {
+    URI url = gateway.gateway();
+    List<Path> incoming =
+        nodes.stream().map(node -> directory.resolve(node.id() + "/incoming")).toList();
+    try (Socket client = new Socket(url.getHost(), url.getPort())) {
+      OutputStream out = client.getOutputStream();
+      String head = "POST /mon/data/large/k0 HTTP/1.1\r\nHost: %s\r\nContent-Length: %s\r\n\r\n";
+      out.write(head.formatted(url.getAuthority(), LENGTH).getBytes(StandardCharsets.US_ASCII));
+      Awaitility.await()
+          .atMost(AWAIT_TIMEOUT)
+          .pollInterval(Duration.ofMillis(100))
+          .untilAsserted(
+              () -> {
+                out.write(new byte[100_000]);
+                incoming.forEach(files -> assertThat(files).isNotEmptyDirectory());
+              });
+    }
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .untilAsserted(() -> incoming.forEach(files -> assertThat(files).isEmptyDirectory()));
+  }
+
   private static void report(String what, long startNanos) {
     double seconds = (System.nanoTime() - startNanos) / 1e9;
     System.out.printf(
@@ -173,7 +200,7 @@ final class LargeValuesIT {
             .until(() -> send(node, "/k" + number + "?timeout=60000", body), Objects::nonNull);
     assertThat(reply.statusCode()).as(node.toString()).isEqualTo(200);
     String text =
-        new String(reply.body().readAllBytes(), java.nio.charset.StandardCharsets.US_ASCII);
+        new String(reply.body().readAllBytes(), StandardCharsets.US_ASCII);
     assertThat(text).startsWith("[\"ok\"");
     return null;
   }

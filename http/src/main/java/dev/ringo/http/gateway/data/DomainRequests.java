@@ -210,7 +210,7 @@ public final class DomainRequests {
     return () ->
         uploads.receive(
             call.request(),
-            client.limits(),
+            domain,
             upload ->
                 upload
                     .file()

@@ -15,7 +15,6 @@ import dev.ringo.client.SizeResult;
 import dev.ringo.client.Table;
 import dev.ringo.client.TableCursor;
 import dev.ringo.client.TableOptions;
-import dev.ringo.client.ValueLimits;
 import dev.ringo.format.Frame;
 import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.Call;
@@ -249,7 +248,7 @@ public final class TableRequests {
     return () ->
         uploads.receive(
             call.request(),
-            new ValueLimits(inline, inline),
+            inline,
             upload ->
                 (version.isPresent()
                         ? table.get().compareAndSet(key, version.getAsLong(), upload.bytes())
