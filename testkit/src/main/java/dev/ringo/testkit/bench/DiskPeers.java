@@ -1,5 +1,7 @@
 package dev.ringo.testkit.bench;
 
+import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
 import dev.ringo.testkit.harness.Directories;
 import dev.ringo.testkit.harness.ProcessHarness;
 import java.io.FileOutputStream;
@@ -28,23 +30,37 @@ final class DiskPeers {
         });
   }
 
-  /** Returns a store that writes and syncs three files for each put, and finds no values. */
+  /** Returns a store that writes and syncs three files for each put. */
   static Peer files(Processes processes) throws IOException {
     Path data = directory(processes);
     return new Peer(
-        (key, value) -> write(data, value),
-        key -> CompletableFuture.completedFuture(null),
+        (key, value) -> write(data, key, value),
+        key -> read(data, key),
         true,
         () -> Directories.delete(data));
   }
 
-  private static Path directory(Processes processes) throws IOException {
+  static Path directory(Processes processes) throws IOException {
     return Files.createTempDirectory(Files.createDirectories(processes.logs()), "data");
   }
 
-  private static CompletionStage<?> write(Path directory, byte[] value) {
+  private static Path fileOf(Path directory, byte[] key, int replica) {
+    return directory.resolve(new String(key, StandardCharsets.US_ASCII) + "." + replica);
+  }
+
+  private static CompletionStage<byte[]> read(Path directory, byte[] key) {
+    try {
+      return CompletableFuture.completedFuture(Files.readAllBytes(fileOf(directory, key, 0)));
+    } catch (NoSuchFileException e) {
+      return CompletableFuture.completedFuture(null);
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private static CompletionStage<?> write(Path directory, byte[] key, byte[] value) {
     for (int replica = 0; replica < Processes.NODES; replica++) {
-      try (var file = new FileOutputStream(Files.createTempFile(directory, "value", "").toFile())) {
+      try (var file = new FileOutputStream(fileOf(directory, key, replica).toFile())) {
         file.write(value);
         file.getFD().sync();
       } catch (IOException e) {

@@ -62,6 +62,10 @@ final class HttpConnection implements Closeable {
     return send("POST", path, "Content-Length: " + body.length + "\r\n", body);
   }
 
+  Response put(String path, byte[] body) throws IOException {
+    return send("PUT", path, "Content-Length: " + body.length + "\r\n", body);
+  }
+
   /** Whether the server closes the connection. */
   boolean isClosing() {
     return isClosing;
@@ -84,8 +88,8 @@ final class HttpConnection implements Closeable {
         isClosing = lower.contains("close");
       }
     }
-    byte[] responseBody = in.readNBytes(length);
-    if (responseBody.length < length) {
+    byte[] responseBody = new byte[length];
+    if (in.readNBytes(responseBody, 0, length) < length) {
       throw new EOFException("the response is truncated");
     }
     return new Response(status, responseBody);

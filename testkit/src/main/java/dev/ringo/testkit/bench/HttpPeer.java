@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A domain behind gateways, or a bare HTTP server. Each request in flight has a connection. */
+/** A domain behind gateways, a bucket or a bare HTTP server. Each request in flight has a connection. */
 final class HttpPeer {
 
   private static final Duration CREATE_TIMEOUT = Duration.ofMinutes(1);
@@ -34,10 +34,10 @@ final class HttpPeer {
 
   private final Optional<Access> access;
 
-  private HttpPeer(List<URI> urls, Optional<Access> access, String domain) {
+  private HttpPeer(List<URI> urls, Optional<Access> access, String path) {
     this.access = access;
     this.gateways = List.copyOf(urls);
-    this.path = "/mon/data/" + domain + "/";
+    this.path = path;
   }
 
   static Peer of(List<URI> urls, String domain) {
@@ -45,8 +45,18 @@ final class HttpPeer {
   }
 
   private static Peer of(List<URI> urls, Optional<Access> access, String domain) {
-    HttpPeer peer = new HttpPeer(urls, access, domain);
-    return new Peer(peer::put, peer::get, true, () -> {});
+    HttpPeer peer = new HttpPeer(urls, access, "/mon/data/" + domain + "/");
+    return new Peer(peer::put, key -> peer.get(key, "?single"), true, () -> {});
+  }
+
+  /** Returns a client of a store that serves PUT and GET at {@code /BUCKET/KEY}. */
+  static Peer ofObjects(URI url, String bucket, String putQuery) {
+    HttpPeer peer = new HttpPeer(List.of(url), Optional.empty(), "/" + bucket + "/");
+    return new Peer(
+        (key, value) -> peer.putObject(key, putQuery, value),
+        key -> peer.get(key, ""),
+        true,
+        () -> {});
   }
 
   /** Creates the domain unless it exists. */
@@ -76,8 +86,18 @@ final class HttpPeer {
             });
   }
 
-  private CompletionStage<byte[]> get(byte[] key) {
-    return send(connection -> connection.get(path + text(key) + "?single"))
+  private CompletionStage<?> putObject(byte[] key, String query, byte[] value) {
+    return send(connection -> connection.put(path + text(key) + query, value))
+        .thenAccept(
+            response -> {
+              if (response.status() != 200 && response.status() != 201) {
+                throw new IllegalStateException(errorKind(response));
+              }
+            });
+  }
+
+  private CompletionStage<byte[]> get(byte[] key, String query) {
+    return send(connection -> connection.get(path + text(key) + query))
         .thenApply(
             response -> {
               if (response.status() != 200 && response.status() != 404) {

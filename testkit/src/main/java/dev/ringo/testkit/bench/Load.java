@@ -1,5 +1,10 @@
 package dev.ringo.testkit.bench;
 
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import dev.ringo.node.cli.CommandFailure;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -21,6 +26,7 @@ import java.util.function.Supplier;
 final class Load {
 
   private static final long SEED = 42;
+  private static final int PAGE_BYTES = 4096;
   private static final int MAX_ATTEMPTS = 100;
   private static final Executor BACKOFF =
       CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
@@ -112,15 +118,30 @@ final class Load {
                         .thenCompose(paused -> put(key, attempts - 1)));
   }
 
-  /** Puts a number of values under new keys, however long that takes. */
-  Measurement puts(long count, int outstanding) {
+  /** Puts a number of distinct values under new keys, however long that takes. */
+  Measurement distinctPuts(long count, int outstanding) {
     AtomicLong remaining = new AtomicLong(count);
-    LongSupplier keys = newKeys();
     return run(
-        outstanding,
-        Measurement.untimed(),
-        () -> remaining.getAndDecrement() <= 0,
-        () -> peer.put().apply(key(keys.getAsLong()), value));
+        outstanding, Measurement.untimed(), () -> remaining.getAndDecrement() <= 0, distinctPut());
+  }
+
+  Measurement distinctPuts(Duration duration, int outstanding) {
+    Measurement measurement = new Measurement(Duration.ZERO, duration);
+    return run(outstanding, measurement, measurement::isOver, distinctPut());
+  }
+
+  /** Returns a put whose value differs from all others in each page, to defeat deduplication. */
+  private Supplier<CompletionStage<?>> distinctPut() {
+    LongSupplier keys = newKeys();
+    Queue<byte[]> idle = new ConcurrentLinkedQueue<>();
+    return () -> {
+      long number = keys.getAsLong();
+      byte[] body = Objects.requireNonNullElseGet(idle.poll(), value::clone);
+      for (int offset = 0; offset + Long.BYTES <= body.length; offset += PAGE_BYTES) {
+        ByteBuffer.wrap(body).putLong(offset, number);
+      }
+      return peer.put().apply(key(number), body).thenRun(() -> idle.add(body));
+    };
   }
 
   /** Sends requests until the stop condition holds, then waits for those in flight. */

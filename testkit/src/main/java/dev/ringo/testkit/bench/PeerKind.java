@@ -1,5 +1,6 @@
 package dev.ringo.testkit.bench;
 
+import java.util.Optional;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.stream.IntStream;
@@ -26,6 +27,12 @@ enum PeerKind {
   RINGO_DISK(DiskPeers::ringo),
   /** Three plain files on disk for each value. */
   FILES(DiskPeers::files),
+
+  /** A master, a filer and three volume servers on disk. Puts ask for three replicas and fsync. */
+  SEAWEEDFS(ObjectStores::seaweedFs),
+
+  /** One process with erasure coding over three directories on disk. */
+  MINIO(ObjectStores::minio),
   /** A bare Akka HTTP server that stores nothing. */
   AKKA_HTTP(HelloServer::start),
   /** A Hazelcast IMap with two synchronous backups. */
@@ -62,7 +69,16 @@ enum PeerKind {
   }
 
   boolean isOnDisk() {
-    return this == RINGO_DISK || this == FILES;
+    return this == RINGO_DISK || this == FILES || program().isPresent();
+  }
+
+  /** Returns the program that has to be on the {@code PATH}. */
+  Optional<String> program() {
+    return switch (this) {
+      case SEAWEEDFS -> Optional.of("weed");
+      case MINIO -> Optional.of("minio");
+      default -> Optional.empty();
+    };
   }
 
   private boolean isHttp() {

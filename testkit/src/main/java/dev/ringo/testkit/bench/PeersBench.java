@@ -1,5 +1,6 @@
 package dev.ringo.testkit.bench;
 
+import java.util.function.Supplier;
 import dev.ringo.node.cli.CommandFailure;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,8 +28,9 @@ import picocli.CommandLine.Spec;
 final class PeersBench implements Callable<Integer> {
 
   static final int VALUE_SIZE = 100;
-  private static final int LARGE_SIZE = 1_000_000;
-  private static final int BLOB_PARALLELISM = 8;
+  private static final int KB = 1_000;
+  private static final int MB = 1_000_000;
+  private static final int MAX_LARGE_KEYS = 100;
 
   @Option(
       names = "--systems",
@@ -37,8 +39,9 @@ final class PeersBench implements Callable<Integer> {
       paramLabel = "NAME",
       description =
           "Systems to measure: ringo-http, ringo-https, ringo-domains, ringo-tables,"
-              + " akka-http, hazelcast, ratis and ratis-linearizable in memory; ringo-disk and"
-              + " files with values of 1 MB. By default all but ringo-https and Ratis.")
+              + " akka-http, hazelcast, ratis and ratis-linearizable in memory; ringo-disk, files,"
+              + " seaweedfs and minio on disk. The last two need weed and minio on the PATH. By"
+              + " default all but these two, ringo-https and Ratis.")
   private List<PeerKind> systems;
 
   @Option(
@@ -77,7 +80,7 @@ final class PeersBench implements Callable<Integer> {
       names = "--large-values",
       paramLabel = "N",
       description =
-          "Values in each run on disk, and five times as many before the first run. Each takes 3 MB"
+          "Megabytes in each run of large puts on disk. With three runs, each takes 27 MB"
               + " until the last run (${DEFAULT-VALUE}).")
   private int largeValues = 500;
 
@@ -103,13 +106,14 @@ final class PeersBench implements Callable<Integer> {
     if (here != null) {
       try (Peer peer = here.start(processes)) {
         if (here.isOnDisk()) {
-          measureLarge(peer);
+          measureOnDisk(peer);
         } else {
           measure(peer);
         }
       }
       return 0;
     }
+    systems.forEach(system -> system.program().ifPresent(name -> requireProgram(system, name)));
     PeersTable table = new PeersTable();
     for (PeerKind system : systems) {
       List<String> childArguments =
@@ -123,13 +127,43 @@ final class PeersBench implements Callable<Integer> {
     return 0;
   }
 
-  private void measureLarge(Peer peer) {
-    Load load = new Load(peer, LARGE_SIZE);
-    load.puts(5L * largeValues, BLOB_PARALLELISM);
-    List<Measurement> all =
-        Stream.generate(() -> load.puts(largeValues, BLOB_PARALLELISM)).limit(runs).toList();
-    all.forEach(run -> check(run, LARGE_SIZE));
-    System.out.println(PeersTable.line("put 1 MB, " + BLOB_PARALLELISM, median(all)));
+  private static void requireProgram(PeerKind system, String program) {
+    if (!ObjectStores.isOnPath(program)) {
+      throw CommandFailure.usage(
+          program + " is not on the PATH; install it, or omit " + system + " from --systems");
+    }
+  }
+
+  /** Measures large puts by volume instead of time, so that a fast store cannot fill the disk. */
+  private void measureOnDisk(Peer peer) {
+    Duration time = Duration.ofSeconds(seconds);
+    Duration warmUpTime = Duration.ofSeconds(warmUp);
+
+    Load small = new Load(peer, KB);
+    small.distinctPuts(warmUpTime, 32);
+    report("put 1 kB, 32", KB, () -> small.distinctPuts(time, 32));
+
+    Load medium = new Load(peer, MB);
+    medium.distinctPuts(3L * largeValues, 8);
+    report("put 1 MB, 8", MB, () -> medium.distinctPuts(largeValues, 8));
+
+    Load large = new Load(peer, 20 * MB);
+    report("put 20 MB, 2", 20 * MB, () -> large.distinctPuts(Math.max(1, largeValues / 20), 2));
+
+    int count = Math.min(largeValues, MAX_LARGE_KEYS);
+    LongSupplier stored = Load.randomKeys(count);
+    medium.preload(count, 8);
+    medium.gets(stored, 8, new Measurement(Duration.ZERO, warmUpTime));
+    report("get 1 MB, 8", MB, () -> medium.gets(stored, 8, new Measurement(Duration.ZERO, time)));
+  }
+
+  private void report(String label, int valueSize, Supplier<Measurement> run) {
+    List<Measurement> all = Stream.generate(run).limit(runs).toList();
+    for (Measurement measured : all) {
+      check(measured, valueSize);
+      System.err.printf(Locale.ROOT, "%s: %s: %,.1f/s%n", here, label, measured.rate());
+    }
+    System.out.println(PeersTable.line(label, valueSize, median(all)));
   }
 
   private void measure(Peer peer) {
@@ -151,7 +185,7 @@ final class PeersBench implements Callable<Integer> {
                 });
       }
     }
-    measured.forEach((label, all) -> System.out.println(PeersTable.line(label, median(all))));
+    measured.forEach((label, all) -> System.out.println(PeersTable.line(label, VALUE_SIZE, median(all))));
   }
 
   private Map<String, Measurement> measure(Load load, int inFlight, int time) {

@@ -1,5 +1,6 @@
 package dev.ringo.testkit.bench;
 
+import java.util.function.ToDoubleFunction;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -13,27 +14,34 @@ import java.util.regex.Pattern;
 /** A table that compares the rates and latencies of stores. */
 final class PeersTable {
 
-  private record Result(double rate, double micros, double switches) {
+  private record Result(double rate, int bytes, double micros, double p99, double switches) {
 
     @Override
     public String toString() {
+      if (bytes >= 1_000_000) {
+        return String.format(Locale.ROOT, "%,.0f MB/s", rate * bytes / 1e6);
+      }
       return String.format(
           Locale.ROOT, micros < 1_000 ? "%,.0f (%.2f ms)" : "%,.0f (%.1f ms)", rate, micros / 1e3);
     }
   }
 
   private static final Pattern LINE =
-      Pattern.compile("(.+): rate (\\S+), p50 (\\S+), switches (\\S+)");
+      Pattern.compile("(.+): rate (\\S+), bytes (\\S+), p50 (\\S+), p99 (\\S+), switches (\\S+)");
 
   private final Map<PeerKind, Map<String, Result>> rows = new EnumMap<>(PeerKind.class);
 
   /** Returns the line in which a child process reports a result. */
-  static String line(String label, Measurement measured) {
+  static String line(String label, int valueSize, Measurement measured) {
     return label
         + ": rate "
         + measured.rate()
+        + ", bytes "
+        + valueSize
         + ", p50 "
         + measured.micros(50)
+        + ", p99 "
+        + measured.micros(99)
         + ", switches "
         + measured.switches();
   }
@@ -43,9 +51,12 @@ final class PeersTable {
     Matcher matcher = LINE.matcher(line);
     if (matcher.matches()) {
       double rate = Double.parseDouble(matcher.group(2));
-      double micros = Double.parseDouble(matcher.group(3));
+      int bytes = Integer.parseInt(matcher.group(3));
+      double micros = Double.parseDouble(matcher.group(4));
+      double p99 = Double.parseDouble(matcher.group(5));
+      double switches = Double.parseDouble(matcher.group(6));
       rows.computeIfAbsent(system, first -> new LinkedHashMap<>())
-          .put(matcher.group(1), new Result(rate, micros, Double.parseDouble(matcher.group(4))));
+          .put(matcher.group(1), new Result(rate, bytes, micros, p99, switches));
     }
   }
 
@@ -80,14 +91,24 @@ final class PeersTable {
                         column -> ratio(results.get(column), others.get(column)));
                   }
                 }));
+    appendRows(text, "p99 in ms", rows, result -> result.p99() / 1e3);
+    appendRows(text, "context switches", rows, Result::switches);
+    return text.toString();
+  }
+
+  private static void appendRows(
+      StringBuilder text,
+      String name,
+      Map<PeerKind, Map<String, Result>> rows,
+      ToDoubleFunction<Result> figure) {
     rows.forEach(
         (system, results) ->
             append(
                 text,
-                "context switches, " + system,
-                columns,
-                column -> String.format(Locale.ROOT, "%.1f", results.get(column).switches())));
-    return text.toString();
+                name + ", " + system,
+                results.keySet(),
+                column ->
+                    String.format(Locale.ROOT, "%.1f", figure.applyAsDouble(results.get(column)))));
   }
 
   private static String ratio(Result ringo, Result other) {

@@ -1,0 +1,147 @@
+package dev.ringo.testkit.bench;
+
+import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.testkit.harness.Directories;
+import dev.ringo.testkit.harness.FreePorts;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import java.io.File;
+import java.util.concurrent.locks.LockSupport;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+
+/** Other object stores, run on the loopback interface from programs on the {@code PATH}. */
+final class ObjectStores {
+  private static final String HOST = "127.0.0.1";
+  private static final String BUCKET = "peers";
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+  /** Allows unsigned requests, as Ringo is measured without tokens. */
+  private static final String PUBLIC_POLICY =
+      """
+      {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Principal": "*",
+        "Action": ["s3:GetObject", "s3:PutObject"], "Resource": "arn:aws:s3:::peers/*"}]}
+      """;
+
+  private final Path logs;
+  private final Path data;
+  private final List<Process> servers = new ArrayList<>();
+
+  private ObjectStores(Processes processes) throws IOException {
+    logs = processes.logs();
+    data = DiskPeers.directory(processes);
+    Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "object-store-end"));
+  }
+
+  static boolean isOnPath(String program) {
+    return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+        .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
+  }
+
+  static Peer seaweedFs(Processes processes) throws IOException {
+    ObjectStores store = new ObjectStores(processes);
+    int[] ports = store.weed("master", "-mdir=.", "-peers=none", "-telemetry=false");
+    String master = "-master=" + HOST + ":" + ports[0] + "." + ports[1];
+    for (int node = 0; node < Processes.NODES; node++) {
+      store.weed("volume", master, "-dir=.", "-max=100");
+    }
+    int[] filer =
+        store.weed("filer", master, "-defaultReplicaPlacement=002", "-localSocket=filer.sock");
+    return store.awaitPut(HttpPeer.ofObjects(urlOf(filer[0]), BUCKET, "?fsync=true"));
+  }
+
+  /** Starts a SeaweedFS server, and returns its HTTP and gRPC ports. */
+  private int[] weed(String role, String... options) throws IOException {
+    int[] ports = FreePorts.choose(2);
+    ProcessBuilder server = new ProcessBuilder("weed", "-logtostderr", role, "-ip=" + HOST);
+    Collections.addAll(
+        server.command(), "-ip.bind=" + HOST, "-port=" + ports[0], "-port.grpc=" + ports[1]);
+    Collections.addAll(server.command(), options);
+    start("weed-" + role + "-" + ports[0], server);
+    return ports;
+  }
+
+  static Peer minio(Processes processes) throws IOException {
+    ObjectStores store = new ObjectStores(processes);
+    URI url = urlOf(FreePorts.choose(1)[0]);
+    AwsBasicCredentials root = AwsBasicCredentials.create("bench", UUID.randomUUID().toString());
+    ProcessBuilder server =
+        new ProcessBuilder("minio", "server", "--address", url.getAuthority(), "drive{1...3}");
+    Collections.addAll(server.command(), "--certs-dir", "certs");
+    Map<String, String> environment = server.environment();
+    environment.put("MINIO_ROOT_USER", root.accessKeyId());
+    environment.put("MINIO_ROOT_PASSWORD", root.secretAccessKey());
+    environment.put("MINIO_BROWSER", "off");
+    environment.put("MINIO_UPDATE", "off");
+    // Allows drives on the root file system.
+    environment.put("MINIO_CI_CD", "on");
+    store.start("minio", server);
+    try (S3Client s3 =
+        S3Client.builder()
+            .httpClientBuilder(UrlConnectionHttpClient.builder())
+            .endpointOverride(url)
+            .region(Region.US_EAST_1)
+            .credentialsProvider(StaticCredentialsProvider.create(root))
+            .build()) {
+      store.await(() -> s3.createBucket(request -> request.bucket(BUCKET)));
+      s3.putBucketPolicy(request -> request.bucket(BUCKET).policy(PUBLIC_POLICY));
+    }
+    return store.awaitPut(HttpPeer.ofObjects(url, BUCKET, ""));
+  }
+
+  private static URI urlOf(int port) {
+    return URI.create("http://" + HOST + ":" + port);
+  }
+
+  private synchronized void start(String name, ProcessBuilder server) throws IOException {
+    servers.add(
+        server
+            .directory(Files.createDirectory(data.resolve(name)).toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(logs.resolve(name + ".log").toFile())
+            .start());
+  }
+
+  private Peer awaitPut(Peer peer) {
+    byte[] probe = "ready".getBytes(StandardCharsets.US_ASCII);
+    await(() -> peer.put().apply(probe, probe).toCompletableFuture().join());
+    return peer;
+  }
+
+  /** Repeats a request until the servers have started. */
+  private void await(Runnable request) {
+    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
+    while (true) {
+      try {
+        request.run();
+        return;
+      } catch (CompletionException | SdkException e) {
+        if (System.nanoTime() - deadline > 0 || !servers.stream().allMatch(Process::isAlive)) {
+          throw CommandFailure.failed("a server failed to start, see " + logs + ": " + e);
+        }
+        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      }
+    }
+  }
+
+  private synchronized void stop() {
+    servers.forEach(server -> server.destroyForcibly().onExit().join());
+    Directories.delete(data);
+  }
+}
