@@ -1308,6 +1308,7 @@ components:
             - bad-invitation
             - bad-item
             - bad-key
+            - bad-metadata
             - bad-parameter
             - body-cut-off
             - body-too-slow
@@ -1348,6 +1349,7 @@ components:
             - unsafe-operation
             - unsupported-encoding
             - unsupported-type
+            - upgrading
             - uri-too-long
             - value-too-large
             - version-conflict

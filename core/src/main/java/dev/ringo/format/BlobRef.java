@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -126,6 +127,13 @@ public final class BlobRef {
 
   private int sha256Offset() {
     return BLOCK_CRCS_OFFSET + Integer.BYTES * blockCount();
+  }
+
+  /** Returns the SHA-256 of the value; empty if an early release wrote the entry. */
+  public Optional<byte[]> sha256() {
+    return blocks.length == sha256Offset()
+        ? Optional.empty()
+        : Optional.of(Arrays.copyOfRange(blocks, sha256Offset(), blocks.length));
   }
 
   /** Whether this refers to the same content as another reference, which must have a SHA-256. */

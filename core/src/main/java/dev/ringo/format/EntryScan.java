@@ -19,6 +19,7 @@ public final class EntryScan {
   private Frame idempotencyFrame;
   private Frame blocks;
   private Frame arrival;
+  private Frame metadata;
 
   public EntryScan(byte[] bytes, int offset) {
     this.bytes = bytes;
@@ -34,10 +35,13 @@ public final class EntryScan {
     idempotencyFrame = null;
     blocks = null;
     arrival = null;
+    metadata = null;
     do {
       frame = Frame.at(bytes, end);
       if (frame.has(Frame.ARRIVAL)) {
         arrival = frame;
+      } else if (frame.has(Frame.VALUE_METADATA)) {
+        metadata = frame;
       } else if (frame.has(Frame.BLOCKS)) {
         blocks = frame;
       } else if (!frame.endsEntry()) {
@@ -69,11 +73,13 @@ public final class EntryScan {
     }
   }
 
-  /** Returns a hash of the user's key and value, whether the value is inline or a blob. */
+  /** Returns a hash of key, value and metadata, whether the value is inline or a blob. */
   public int contentHash() {
-    return blobRef()
-        .map(blob -> Frame.contentHash(frame.keyCrc(), blob.crc()))
-        .orElseGet(frame::contentHash);
+    int hash =
+        blobRef()
+            .map(blob -> Frame.contentHash(frame.keyCrc(), blob.crc()))
+            .orElseGet(frame::contentHash);
+    return metadata == null ? hash : 31 * hash + metadata.valueCrc();
   }
 
   /** Returns the frame that ends the entry, with the user's key and value if it is user data. */
@@ -94,6 +100,11 @@ public final class EntryScan {
     return Optional.ofNullable(arrival).map(Arrival::of);
   }
 
+  /** Returns the value's metadata. Fails if it is unreadable. */
+  public Metadata metadata() {
+    return metadata == null ? Metadata.NONE : Metadata.of(metadata);
+  }
+
   /** Whether the value is a blob, stored in a separate file. */
   public boolean isBlob() {
     return frame.has(Frame.EXTERNAL);
@@ -110,13 +121,13 @@ public final class EntryScan {
     return Optional.of(BlobRef.of(frame.value(), blocks.value()));
   }
 
-  /** Returns the size in bytes of the entry's last frame plus its blob. */
+  /** Returns the size in bytes of the entry's last frame, its value's metadata and its blob. */
   public long storedBytes() {
-    return frame.length() + (isBlob() ? blobLength() : 0);
+    return frame.length() + blobLength() + (metadata == null ? 0 : metadata.length());
   }
 
-  /** Returns the blob's length; 0 if the metadata frame is unreadable. */
-  private long blobLength() {
+  /** Returns the blob's length; 0 if there is none or its reference is unreadable. */
+  public long blobLength() {
     try {
       return blobRef().map(BlobRef::length).orElse(0L);
     } catch (DamagedEntryException e) {
@@ -129,6 +140,9 @@ public final class EntryScan {
     byte[] frames = frame.toByteArray();
     if (blobRef().isPresent()) {
       frames = concat(blocks.toByteArray(), frames);
+    }
+    if (metadata != null) {
+      frames = concat(metadata.toByteArray(), frames);
     }
     return arrival == null ? frames : concat(arrival.toByteArray(), frames);
   }

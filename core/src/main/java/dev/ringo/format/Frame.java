@@ -71,6 +71,9 @@ public final class Frame {
   /** With {@link #METADATA} and {@link #BLOCKS}: the entry's {@link Arrival} instead. */
   public static final int ARRIVAL = 65536;
 
+  /** With {@link #METADATA} and {@link #BLOCKS}: the value's {@link Metadata} instead. */
+  public static final int VALUE_METADATA = 131072;
+
   /** The size of a frame in bytes, excluding its key and value. */
   public static final int OVERHEAD = 40;
 

@@ -459,7 +459,7 @@ public final class Appender {
   private static long blobBytes(byte[] entries) {
     long bytes = 0;
     for (EntryScan scan = new EntryScan(entries, 0); scan.next(); ) {
-      bytes += scan.storedBytes() - scan.frame().length();
+      bytes += scan.blobLength();
     }
     return bytes;
   }

@@ -43,8 +43,13 @@ final class Erasure {
       FrameReader frames = new FrameReader(file, 0, end);
       long metadataStart = NONE;
       long intactEnd = 0;
+      boolean followsValueMetadata = false;
       while (frames.next()) {
         checkDamage(file, intactEnd, frames.start(), filter);
+        if (followsValueMetadata && frames.skippedDamage() && isOfErasedEntry(frames, filter)) {
+          filter.onUnerasableDamage();
+        }
+        followsValueMetadata = frames.frame().has(Frame.VALUE_METADATA);
         intactEnd = frames.end();
         long start =
             metadataStart == NONE || frames.skippedDamage() ? frames.start() : metadataStart;
@@ -57,6 +62,11 @@ final class Erasure {
       checkDamage(file, intactEnd, end, filter);
     }
     return found;
+  }
+
+  private static boolean isOfErasedEntry(FrameReader frames, ErasureFilter filter) {
+    Frame frame = frames.frame();
+    return frame.has(Frame.SKIP) ? frame.has(Frame.ERASED) : filter.isErased(frame);
   }
 
   /** Reports the bytes between two intact frames, unless they belong to frames that may stay. */
@@ -77,7 +87,9 @@ final class Erasure {
 
   private static boolean mayStay(Frame damaged, ErasureFilter filter) {
     try {
-      return damaged.has(Frame.SKIP) || (damaged.key().length > 0 && !filter.isErased(damaged));
+      return damaged.has(Frame.SKIP)
+          ? !damaged.has(Frame.VALUE_METADATA)
+          : damaged.key().length > 0 && !filter.isErased(damaged);
     } catch (DamagedEntryException e) {
       return false;
     }

@@ -5,6 +5,8 @@ import akka.japi.Pair;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.FlowWithContext;
 import akka.stream.javadsl.Source;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Metadata;
 import dev.ringo.ring.DomainName;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -59,6 +61,9 @@ public interface Domain<K, V> {
 
   CompletionStage<PutResult> put(K key, V value, PutOptions options);
 
+  /** Adds a value with metadata; see {@link PutOptions#withMetadata}. */
+  CompletionStage<PutResult> put(K key, V value, Metadata metadata);
+
   /** Adds a value only if the key has none. See {@link PutOptions#ifAbsent}. */
   CompletionStage<PutResult> putIfAbsent(K key, V value);
 
@@ -73,6 +78,12 @@ public interface Domain<K, V> {
 
   /** Returns the newest value of a key: the last one that {@link #get} would return. */
   CompletionStage<ValueResult<V>> getLatest(K key);
+
+  /** Returns the value of a key that has an entry id. */
+  CompletionStage<ValueResult<V>> getVersion(K key, EntryId id);
+
+  /** Streams the ids, sizes and metadata of a key's values; see {@link RingoClient#versions}. */
+  Source<Version, NotUsed> versions(K key);
 
   /**
    * Streams all values of a key, with backpressure. Fails with a {@link ReadException} if they

@@ -1,6 +1,7 @@
 package dev.ringo.client;
 
 import dev.ringo.format.EntryId;
+import dev.ringo.format.Metadata;
 
 /**
  * An entry of a domain.
@@ -8,4 +9,4 @@ import dev.ringo.format.EntryId;
  * @param id contains the second in which the entry was put
  * @param next the position after the entry, from which another stream can continue
  */
-public record DomainEntry<K, V>(K key, V value, EntryId id, ScanCursor next) {}
+public record DomainEntry<K, V>(K key, V value, EntryId id, ScanCursor next, Metadata metadata) {}

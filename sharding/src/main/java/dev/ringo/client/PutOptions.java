@@ -1,6 +1,7 @@
 package dev.ringo.client;
 
 import dev.ringo.format.EntryId;
+import dev.ringo.format.Metadata;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
@@ -25,7 +26,8 @@ public record PutOptions(
     Optional<EntryId> id,
     Optional<PutSequence> sequence,
     boolean isKeyUnused,
-    boolean isIfAbsent) {
+    boolean isIfAbsent,
+    Metadata metadata) {
 
   public static final int MAX_IDEMPOTENCY_KEY_BYTES = 128;
 
@@ -43,19 +45,19 @@ public record PutOptions(
 
   public static PutOptions within(Duration timeout) {
     return new PutOptions(
-        Ack.MAJORITY, Optional.empty(), timeout, Optional.empty(), Optional.empty(), false, false);
+        Ack.MAJORITY, Optional.empty(), timeout, Optional.empty(), Optional.empty(), false, false, Metadata.NONE);
   }
 
   public PutOptions withAck(Ack newAck) {
-    return new PutOptions(newAck, idempotencyKey, timeout, id, sequence, isKeyUnused, isIfAbsent);
+    return new PutOptions(newAck, idempotencyKey, timeout, id, sequence, isKeyUnused, isIfAbsent, metadata);
   }
 
   public PutOptions withTimeout(Duration newTimeout) {
-    return new PutOptions(ack, idempotencyKey, newTimeout, id, sequence, isKeyUnused, isIfAbsent);
+    return new PutOptions(ack, idempotencyKey, newTimeout, id, sequence, isKeyUnused, isIfAbsent, metadata);
   }
 
   public PutOptions withIdempotencyKey(String newKey) {
-    return new PutOptions(ack, Optional.of(newKey), timeout, id, sequence, isKeyUnused, isIfAbsent);
+    return new PutOptions(ack, Optional.of(newKey), timeout, id, sequence, isKeyUnused, isIfAbsent, metadata);
   }
 
   /**
@@ -64,7 +66,7 @@ public record PutOptions(
    * whose outcome is unknown, which could then be stored twice.
    */
   public PutOptions withUnusedKey() {
-    return new PutOptions(ack, idempotencyKey, timeout, id, sequence, true, isIfAbsent);
+    return new PutOptions(ack, idempotencyKey, timeout, id, sequence, true, isIfAbsent, metadata);
   }
 
   /**
@@ -77,15 +79,24 @@ public record PutOptions(
    * a {@code noindex} domain, with an id, and in a sequence.
    */
   public PutOptions ifAbsent() {
-    return new PutOptions(ack, idempotencyKey, timeout, id, sequence, isKeyUnused, true);
+    return new PutOptions(ack, idempotencyKey, timeout, id, sequence, isKeyUnused, true, metadata);
+  }
+
+  /**
+   * Stores metadata with the value. The put is refused with {@link Failure.Reason#UPGRADING} unless
+   * {@link RingoClient#supportsMetadata}.
+   */
+  public PutOptions withMetadata(Metadata newMetadata) {
+    return new PutOptions(
+        ack, idempotencyKey, timeout, id, sequence, isKeyUnused, isIfAbsent, newMetadata);
   }
 
   public PutOptions withId(EntryId restored) {
     return new PutOptions(
-        ack, idempotencyKey, timeout, Optional.of(restored), sequence, isKeyUnused, isIfAbsent);
+        ack, idempotencyKey, timeout, Optional.of(restored), sequence, isKeyUnused, isIfAbsent, metadata);
   }
 
   public PutOptions withSequence(PutSequence newSequence) {
-    return new PutOptions(ack, idempotencyKey, timeout, id, Optional.of(newSequence), isKeyUnused, isIfAbsent);
+    return new PutOptions(ack, idempotencyKey, timeout, id, Optional.of(newSequence), isKeyUnused, isIfAbsent, metadata);
   }
 }

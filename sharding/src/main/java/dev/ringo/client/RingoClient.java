@@ -5,6 +5,7 @@ import akka.actor.typed.ActorSystem;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import dev.ringo.catalog.CatalogEntry;
+import dev.ringo.format.EntryId;
 import dev.ringo.maintenance.repair.Scrubber;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.DomainSize;
@@ -166,6 +167,28 @@ public interface RingoClient {
 
   /** Like {@link #getOne}, for the newest value: the last one that a get of all would return. */
   CompletionStage<ValuesResult<Value>> getLatest(DomainName domain, byte[] key, GetOptions options);
+
+  /** Like {@link #getOne}, for the key's value with an entry id. */
+  CompletionStage<ValuesResult<Value>> getVersion(
+      DomainName domain, byte[] key, EntryId id, GetOptions options);
+
+  /**
+   * Streams the versions of a key, the oldest first, without reading blobs. Fails with a {@link
+   * ReadException} if they cannot be read or may be incomplete.
+   *
+   * @param after the version after which to begin. If the key no longer has it, the stream fails
+   *     with {@link Failure.Reason#INVALID}
+   */
+  Source<Version, NotUsed> versions(
+      DomainName domain, byte[] key, Optional<EntryId> after, GetOptions options);
+
+  /**
+   * Whether all nodes support metadata. While one runs an earlier release, puts with metadata are
+   * refused, and reads may omit the metadata of existing values.
+   */
+  default boolean supportsMetadata() {
+    return true;
+  }
 
   /** Fetches the next page of a get. */
   default CompletionStage<ValuesResult<Value>> next(ValuesResult.Cursor cursor) {

@@ -2,8 +2,13 @@ package dev.ringo.client;
 
 import dev.ringo.format.Arrival;
 import dev.ringo.format.BlobRef;
+import dev.ringo.format.Digests;
 import dev.ringo.format.EntryId;
+import dev.ringo.format.EntryScan;
+import dev.ringo.format.Metadata;
 import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import java.util.HexFormat;
 import java.util.Optional;
 
 /**
@@ -19,25 +24,65 @@ public final class Value {
   private final byte[] bytes;
   private final BlobLocation blobLocation;
   private final Optional<Arrival> arrival;
+  private final Metadata metadata;
+  private final long chunkNumber;
 
   public Value(EntryId entry, byte[] bytes) {
-    this(entry, bytes, null, Optional.empty());
+    this(entry, bytes, null, Optional.empty(), Metadata.NONE, 0);
   }
 
   /** Creates a reference to a blob, which the chunk's replicas store in a separate file. */
   public Value(EntryId entry, ChunkId chunk, BlobRef value) {
-    this(entry, null, new BlobLocation(chunk, value), Optional.empty());
+    this(entry, null, new BlobLocation(chunk, value), Optional.empty(), Metadata.NONE, 0);
   }
 
-  private Value(EntryId entry, byte[] bytes, BlobLocation blobLocation, Optional<Arrival> arrival) {
+  private Value(
+      EntryId entry,
+      byte[] bytes,
+      BlobLocation blobLocation,
+      Optional<Arrival> arrival,
+      Metadata metadata,
+      long chunkNumber) {
     this.entry = entry;
     this.bytes = bytes;
     this.blobLocation = blobLocation;
     this.arrival = arrival;
+    this.metadata = metadata;
+    this.chunkNumber = chunkNumber;
   }
 
-  public Value withArrival(Arrival actual) {
-    return new Value(entry, bytes, blobLocation, Optional.of(actual));
+  /**
+   * Decodes the current entry of a scan.
+   *
+   * @throws dev.ringo.format.DamagedEntryException if a checksum does not match
+   */
+  public static Value of(EntryScan scan, DomainName domain, long chunkNumber) {
+    Optional<BlobLocation> blob =
+        scan.blobRef().map(ref -> new BlobLocation(ChunkId.of(chunkNumber, domain), ref));
+    return new Value(
+        scan.frame().id(),
+        blob.isPresent() ? null : scan.frame().value(),
+        blob.orElse(null),
+        scan.arrival(),
+        scan.metadata(),
+        chunkNumber);
+  }
+
+  /** Returns the metadata, which is empty if the value has none. */
+  public Metadata metadata() {
+    return metadata;
+  }
+
+  /** Returns the number of the chunk that has the entry, from 0. */
+  public long chunkNumber() {
+    return chunkNumber;
+  }
+
+  /** Describes the value without its bytes. Hashes an inline value, but does not read a blob. */
+  public Version version() {
+    Optional<byte[]> sha256 =
+        isInline() ? Optional.of(Digests.sha256().digest(bytes)) : blobLocation.value().sha256();
+    return new Version(entry, length(), sha256.map(HexFormat.of()::formatHex), metadata);
   }
 
   /** Returns when the entry reached the cluster, if its id has another time. */

@@ -40,6 +40,9 @@ public enum Feature {
 
   /** Reads that return the arrival times of restored entries. */
   ARRIVAL_TIMES(2),
+
+  /** Reads that return the metadata of values. */
+  VALUE_METADATA(2),
   ;
 
   /** The feature level of this release. */

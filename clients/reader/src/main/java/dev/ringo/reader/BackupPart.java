@@ -2,6 +2,7 @@ package dev.ringo.reader;
 
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
+import dev.ringo.format.Metadata;
 import dev.ringo.format.backup.BackupManifest;
 import dev.ringo.format.backup.BackupManifest.Dataset;
 import dev.ringo.format.backup.BackupManifest.StoredObject;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -170,13 +172,19 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
         if (in.isEmpty()) {
           in = Optional.of(open(Path.of(file), keyFile));
         }
+        Metadata metadata = Metadata.NONE;
         for (Frame frame = FrameDecoder.read(in.get());
-            !frame.has(Frame.SKIP);
+            !frame.has(Frame.SKIP) || frame.has(Frame.VALUE_METADATA);
             frame = FrameDecoder.read(in.get())) {
+          if (frame.has(Frame.VALUE_METADATA)) {
+            metadata = Metadata.of(frame);
+            continue;
+          }
           read++;
           if (!erased.has(frame)) {
-            return Optional.of(new BackedUpEntry(frame));
+            return Optional.of(new BackedUpEntry(frame, metadata.toMap()));
           }
+          metadata = Metadata.NONE;
         }
       } catch (IOException | RuntimeException e) {
         missing.accept(
@@ -194,7 +202,7 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
     }
   }
 
-  private record BackedUpEntry(Frame frame) implements Entry {
+  private record BackedUpEntry(Frame frame, Map<String, Object> metadata) implements Entry {
 
     private EntryId entryId() {
       return frame.id();

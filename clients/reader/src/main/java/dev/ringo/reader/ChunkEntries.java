@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -228,6 +229,11 @@ final class ChunkEntries implements EntryStreams.Source {
     @Override
     public byte[] value() {
       return entry.external().isPresent() ? readBlob(entry.external().get()) : entry.value();
+    }
+
+    @Override
+    public Map<String, Object> metadata() {
+      return entry.metadata().toMap();
     }
 
     private byte[] readBlob(StoredBlob value) {

@@ -2,6 +2,7 @@ package dev.ringo.reader;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Map;
 
 /** An entry as it was put. */
 public interface Entry {
@@ -19,6 +20,14 @@ public interface Entry {
    * java.io.UncheckedIOException} if it is damaged or missing in all replicas.
    */
   byte[] value();
+
+  /**
+   * Returns the value's metadata: any of the strings {@code type}, {@code encoding} and {@code
+   * disposition}, and {@code user}, a map of strings.
+   */
+  default Map<String, Object> metadata() {
+    return Map.of();
+  }
 
   /** Returns the key read as UTF-8. */
   default String keyText() {

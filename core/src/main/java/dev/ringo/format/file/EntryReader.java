@@ -4,6 +4,7 @@ import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
+import dev.ringo.format.Metadata;
 import dev.ringo.format.file.ChunkFile.Range;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
@@ -43,7 +44,8 @@ public final class EntryReader implements AutoCloseable {
    * @param index in the chunk's log, from 1
    * @param external the value's file, if the value is large
    */
-  public record Entry(long chunk, long index, Frame frame, Optional<StoredBlob> external) {
+  public record Entry(
+      long chunk, long index, Frame frame, Optional<StoredBlob> external, Metadata metadata) {
 
     public EntryId id() {
       return frame.id();
@@ -156,7 +158,9 @@ public final class EntryReader implements AutoCloseable {
         skipTo(range.last(), "unexpected end of file");
       }
     } catch (DamagedEntryException e) {
-      IntactSuffix suffix = IntactSuffix.after(bytes, scan.end(), (int) (range.end() - index));
+      IntactSuffix suffix =
+          IntactSuffix.after(bytes, scan.end(), (int) (range.end() - index))
+              .withCompleteMetadata(bytes, scan.end());
       scan = new EntryScan(bytes, suffix.from());
       skipTo(Math.min(range.end() - suffix.count(), range.last()), e.getMessage());
     }
@@ -183,7 +187,7 @@ public final class EntryReader implements AutoCloseable {
     try {
       Optional<StoredBlob> external =
           scan.blobRef().map(value -> new StoredBlob(chunk.directory(), value));
-      entry = new Entry(number, index, frame, external);
+      entry = new Entry(number, index, frame, external, scan.metadata());
     } catch (DamagedEntryException e) {
       skip(e.getMessage());
     }

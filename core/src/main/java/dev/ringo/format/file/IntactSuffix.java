@@ -49,6 +49,23 @@ public record IntactSuffix(int from, int count) {
     return metadataBytes == IDEMPOTENCY_FRAME_BYTES || mayBeBlocks;
   }
 
+  /**
+   * Drops the first entry if its value's metadata may be among the damaged bytes: they end like a
+   * frame of JSON, or are unrecognizable at both ends.
+   */
+  IntactSuffix withCompleteMetadata(byte[] bytes, int damagedAt) {
+    EntryScan first = new EntryScan(bytes, from);
+    if (from - damagedAt <= Frame.OVERHEAD || !first.next()) {
+      return this;
+    }
+    boolean mayBeLost =
+        bytes[from - Frame.MAGIC_BYTES - 1] == '}'
+            || (!Frame.hasTailBefore(bytes, from) && Frame.lengthAt(bytes, damagedAt) < 0);
+    return mayBeLost && !Frame.at(bytes, from).has(Frame.VALUE_METADATA)
+        ? new IntactSuffix(first.end(), count - 1)
+        : this;
+  }
+
   /** Returns the number of entries up to the end; -1 if there is anything else. */
   private static int countFrom(byte[] bytes, int from) {
     int count = 0;

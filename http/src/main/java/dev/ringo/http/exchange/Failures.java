@@ -75,6 +75,7 @@ public final class Failures {
       case INCOMPLETE -> ErrorCode.INCOMPLETE;
       case NO_NODES -> ErrorCode.NO_NODES;
       case IDEMPOTENCY_KEY_REUSED -> ErrorCode.IDEMPOTENCY_KEY_REUSED;
+      case UPGRADING -> ErrorCode.UPGRADING;
       case INVALID -> ErrorCode.INVALID;
       case KEY_EXISTS -> ErrorCode.KEY_EXISTS;
       case LOCKED -> ErrorCode.LOCKED;

@@ -182,8 +182,12 @@ public final class Parameters {
 
   /** Returns the id of the entry that the request restores. */
   public Optional<EntryId> restoredId() {
+    return entryId(Call.RESTORE);
+  }
+
+  public Optional<EntryId> entryId(String name) {
     return read(
-        Call.RESTORE,
+        name,
         text ->
             text.matches("[0-9A-Fa-f]{9,16}")
                 ? Optional.of(new EntryId(Long.parseUnsignedLong(text, 16)))

@@ -53,6 +53,7 @@ public final class Uploads {
     Optional<String> encoding =
         write
             .header("Content-Encoding")
+            .filter(value -> write.route() != Route.VALUES && write.route() != Route.VERSIONS)
             .filter(value -> !value.isEmpty() && !value.equalsIgnoreCase("identity"));
     // Over HTTP/1.0 Akka HTTP cannot tell an empty body from one of unknown length.
     boolean isWithoutLength =

@@ -18,6 +18,7 @@ import dev.ringo.http.exchange.RequestId;
 import dev.ringo.http.exchange.Route;
 import dev.ringo.http.exchange.SingleChunkReplies;
 import dev.ringo.http.exchange.Uploads;
+import dev.ringo.http.exchange.VerbatimHeader;
 import dev.ringo.http.gateway.data.DomainRequests;
 import dev.ringo.http.gateway.data.ErasureRequests;
 import dev.ringo.http.gateway.data.ProofRequests;
@@ -96,7 +97,7 @@ final class RequestHandler {
                 Tracing.end(span, reply);
                 HttpResponse named = reply.addHeader(id.header());
                 return request.method() == HttpMethods.HEAD
-                    ? ValueLength.addTo(named)
+                    ? VerbatimHeader.withLength(named)
                     : SingleChunkReplies.frame(request, named);
               });
     } catch (RuntimeException bug) {

@@ -209,7 +209,7 @@ final class BatchesTest {
       wire.lastChunk();
       assertThat(lines(wire.read()))
           .containsExactly(
-              "[\"error\",\"value-too-large\",\"A line of a batch is limited to 1430868 bytes, and its"
+              "[\"error\",\"value-too-large\",\"A line of a batch is limited to 1463636 bytes, and its"
                   + " value to 1048576. Send heavily escaped text as a base64 value, and"
                   + " put larger values individually.\"]",
               "{\"end\":false,\"items\":1,\"stored\":0}");

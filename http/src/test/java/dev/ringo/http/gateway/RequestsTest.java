@@ -3,6 +3,7 @@ package dev.ringo.http.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.PutOptions;
+import dev.ringo.format.Metadata;
 import dev.ringo.ring.DomainName;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -278,15 +279,33 @@ final class RequestsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"POST /mon/data/D/K", "POST /mon/data/D?batch", "PUT /mon/table/T/K"})
-  void aBodyThatWouldNotBeStoredAsItIsMeantIsRefused(String write) {
+  @ValueSource(strings = {"POST /mon/data/D?restore", "POST /mon/data/D?batch", "PUT /mon/table/T/K"})
+  void anEncodingThatWouldNotBeStoredIsRefused(String write) {
     String[] parts = write.split(" ", 2);
     Reply encoded =
         gateway.on(
             wire -> wire.request(parts[0], parts[1], new byte[] {31}, "Content-Encoding: gzip"));
     assertThat(encoded.status()).isEqualTo(415);
     assertThat(encoded.text()).startsWith("{\"code\":\"unsupported-encoding\"").contains("gzip");
-    Reply withoutLength =
+  }
+
+  @Test
+  void duringAnUpgradeOnlyALoneContentTypeIsIgnored() {
+    gateway.ringo.supportsMetadata = false;
+    Reply put = gateway.post("/mon/data/D/K", "v", "Content-Type: text/csv");
+    assertThat(put.header("ringo-metadata-status")).isEmpty();
+    assertThat(gateway.ringo.putOptions.metadata()).isEqualTo(Metadata.NONE);
+    assertThat(gateway.get("/mon/data/D/K?versions").header("ringo-metadata-status"))
+        .contains("unknown");
+
+    gateway.post("/mon/data/D/K", "v", "Content-Type: text/csv", "Content-Encoding: gzip");
+    assertThat(gateway.ringo.putOptions.metadata())
+        .isEqualTo(Metadata.NONE.withType("text/csv").withEncoding("gzip"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"POST /mon/data/D/K", "POST /mon/data/D?batch", "PUT /mon/table/T/K"})
+  void aBodyOfUnknownLengthIsRefused(String write) {    Reply withoutLength =
         gateway.on(
             wire -> {
               wire.send((write + " HTTP/1.0\r\n\r\nvalue").getBytes(StandardCharsets.US_ASCII));

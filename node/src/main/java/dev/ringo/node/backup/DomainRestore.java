@@ -1,6 +1,7 @@
 package dev.ringo.node.backup;
 
 import dev.ringo.format.EntryId;
+import dev.ringo.format.Metadata;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.backup.Backup.Piece;
@@ -13,6 +14,7 @@ import dev.ringo.node.cli.Progress;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.node.cli.remote.Reply;
+import dev.ringo.node.cli.remote.Request;
 import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -47,6 +49,9 @@ final class DomainRestore {
   private long done;
 
   private long restored;
+
+  /** Whether an entry of the current request has metadata. */
+  private boolean hasSentMetadata;
 
   /** The position in the backup of the last entry that counts as restored. */
   private long counted;
@@ -128,12 +133,16 @@ final class DomainRestore {
     if (!erased.test(entry)) {
       count(entries);
       String key = PercentEncoding.encode(entry.key());
-      Reply.ok(
+      Request request =
           gateway
               .post(path + "/" + key + "?restore=" + entry.id())
-              .with("Content-Type", "application/octet-stream")
-              .send(entry.value(), entry.length())
-              .text());
+              .with("Content-Type", "application/octet-stream");
+      hasSentMetadata = !entry.metadata().isEmpty();
+      if (hasSentMetadata) {
+        request.with("Ringo-Metadata", entry.metadata().toBase64());
+      }
+      Reply.ok(request.send(entry.value(), entry.length()).text());
+      requireMetadataKept(request);
     }
     next = entries.next();
   }
@@ -148,11 +157,21 @@ final class DomainRestore {
 
   /** Puts the entries up to the next blob in one request. */
   private void sendBatch(BackupEntries entries) {
-    gateway
+    hasSentMetadata = false;
+    Request request = gateway
         .post(path + "?restore")
         .with("Content-Type", "application/octet-stream")
-        .send(-1, out -> write(entries, out))
-        .text();
+        .send(-1, out -> write(entries, out));
+    request.text();
+    requireMetadataKept(request);
+  }
+
+  private void requireMetadataKept(Request request) {
+    if (hasSentMetadata && !"kept".equals(request.header("Ringo-Metadata-Status"))) {
+      throw CommandFailure.failed(
+          "the gateway runs an earlier release and stored values without their metadata; upgrade"
+              + " it, delete the domain and restore again");
+    }
   }
 
   private void write(BackupEntries entries, OutputStream out) throws IOException {
@@ -162,6 +181,7 @@ final class DomainRestore {
         && bytes < REQUEST_BYTES) {
       if (!erased.test(next.get())) {
         count(entries);
+        hasSentMetadata |= !next.get().metadata().isEmpty();
         next.get().copyTo(out);
         bytes += next.get().length();
       }

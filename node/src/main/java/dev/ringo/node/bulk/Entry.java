@@ -2,12 +2,20 @@ package dev.ringo.node.bulk;
 
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
+import dev.ringo.format.Metadata;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/** An entry of a domain. The head is its frame up to the value. The value can be read once. */
+/** An entry of a domain. The head is its frames up to the value. The value can be read once. */
 public record Entry(byte[] head, EntryId id, byte[] key, int length, InputStream value) {
+
+  /** Returns the value's metadata, whose frame begins the head if there is any. */
+  public Metadata metadata() {
+    return head.length > Frame.OVERHEAD && new Frame(head, 0).has(Frame.VALUE_METADATA)
+        ? Metadata.of(Frame.at(head, 0))
+        : Metadata.NONE;
+  }
 
   public void copyTo(OutputStream out) throws IOException {
     out.write(head);

@@ -7,6 +7,7 @@ import dev.ringo.format.codec.FrameDecoder.Streamed;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.Reply;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -48,15 +49,23 @@ public final class EntryStream implements Closeable {
   /** Returns the next entry, or empty at the end of the domain. */
   public Optional<Entry> next() throws IOException {
     lastValue.transferTo(OutputStream.nullOutputStream());
+    ByteArrayOutputStream head = new ByteArrayOutputStream(0);
     while (true) {
       Streamed frame = FrameDecoder.stream(stream, EntryStream::invalid);
       int length = frame.valueLength();
       if (frame.isUserData()) {
         lastValue =
             length <= MAX_IN_MEMORY ? new ByteArrayInputStream(readValue(frame)) : frame.value();
-        return Optional.of(new Entry(frame.prefix(), frame.id(), frame.key(), length, lastValue));
+        head.writeBytes(frame.prefix());
+        return Optional.of(new Entry(head.toByteArray(), frame.id(), frame.key(), length, lastValue));
       } else if (length > MAX_POSITION_BYTES) {
         throw invalid("position");
+      } else if (new Frame(frame.prefix(), 0).has(Frame.VALUE_METADATA)) {
+        head.reset();
+        head.writeBytes(frame.prefix());
+        head.writeBytes(readValue(frame));
+        head.writeBytes(Frame.afterValue());
+        continue;
       }
       String position = new String(readValue(frame), StandardCharsets.UTF_8);
       if (Arrays.equals(frame.key(), POSITION) && isEnd(Reply.map(position))) {

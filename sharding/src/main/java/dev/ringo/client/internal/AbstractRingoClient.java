@@ -1,5 +1,7 @@
 package dev.ringo.client.internal;
 
+import akka.NotUsed;
+import akka.stream.javadsl.Source;
 import dev.ringo.client.Codec;
 import dev.ringo.client.DeleteResult;
 import dev.ringo.client.Domain;
@@ -7,6 +9,10 @@ import dev.ringo.client.GetOptions;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.ScanCursor;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult;
+import dev.ringo.client.Version;
+import dev.ringo.format.EntryId;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
@@ -35,6 +41,25 @@ public abstract class AbstractRingoClient implements RingoClient {
   @Override
   public final CompletionStage<DeleteResult> deleteTable(DomainName table, Duration timeout) {
     return delete(table, true, timeout);
+  }
+
+  @Override
+  public final CompletionStage<ValuesResult<Value>> getVersion(
+      DomainName domain, byte[] key, EntryId id, GetOptions options) {
+    return new KeyVersions(this, domain, key, options).find(id);
+  }
+
+  @Override
+  public final Source<Version, NotUsed> versions(
+      DomainName domain, byte[] key, Optional<EntryId> after, GetOptions options) {
+    KeyVersions versions = new KeyVersions(this, domain, key, options);
+    return after.map(versions::after).orElseGet(versions::all).map(Value::version);
+  }
+
+  /** Like {@link #get}, but may omit the values in the chunks before a number. */
+  protected CompletionStage<ValuesResult<Value>> getFrom(
+      DomainName domain, byte[] key, long chunk, GetOptions options) {
+    return get(domain, key, options);
   }
 
   protected abstract CompletionStage<DeleteResult> delete(

@@ -6,7 +6,6 @@ import dev.ringo.client.ScanCursor;
 import dev.ringo.client.ScanResult;
 import dev.ringo.client.Value;
 import dev.ringo.format.DamagedEntryException;
-import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
 import dev.ringo.lookup.ChunkHits;
 import dev.ringo.replica.KeyPage;
@@ -163,11 +162,6 @@ sealed interface ChunkRead {
   }
 
   private static Value valueOf(ReadRequest read, EntryScan scan) {
-    EntryId id = scan.frame().id();
-    Value value =
-        scan.blobRef()
-            .map(blob -> new Value(id, read.chunk(), blob))
-            .orElseGet(() -> new Value(id, scan.frame().value()));
-    return scan.arrival().map(value::withArrival).orElse(value);
+    return Value.of(scan, read.domain(), read.number());
   }
 }

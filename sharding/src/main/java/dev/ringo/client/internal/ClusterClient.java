@@ -37,11 +37,13 @@ import dev.ringo.client.ValueLimits;
 import dev.ringo.client.ValueResult;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.cluster.Connectivity;
+import dev.ringo.cluster.Feature;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
 import dev.ringo.entity.OwnerSettings;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.format.Frame;
+import dev.ringo.format.Metadata;
 import dev.ringo.lookup.ChunkRange;
 import dev.ringo.lookup.ValueSearch.Mode;
 import dev.ringo.replica.BlobNodes;
@@ -84,7 +86,7 @@ final class ClusterClient extends StatusClient implements Extension {
   private final int replicas;
   private final long maxReplyBytes;
 
-  /** Maximum bytes that one get needs: the largest inline value, its key and its frame. */
+  /** Maximum bytes that one get needs: the largest inline value, its key and its frames. */
   private final int maxBytesPerGet;
 
   private final KnownChunks chunks;
@@ -105,7 +107,7 @@ final class ClusterClient extends StatusClient implements Extension {
     replicas = OwnerSettings.defaultReplicas(ringo);
     maxReplyBytes = ringo.getBytes("client.max-reply-bytes");
     ValueLimits limits = ValueLimits.from(ringo);
-    maxBytesPerGet = limits.inline() + 2 * Frame.MAX_KEY_BYTES;
+    maxBytesPerGet = limits.inline() + 2 * Frame.MAX_KEY_BYTES + Metadata.MAX_FRAME_BYTES;
     chunks = new KnownChunks(catalog::find, catalog::policyOrRefresh);
     byName = new RequestsByName(catalog, chunks);
     requests = RequestSender.get(system);
@@ -305,28 +307,39 @@ final class ClusterClient extends StatusClient implements Extension {
   @Override
   public CompletionStage<ValuesResult<Value>> get(
       DomainName domain, byte[] key, GetOptions options) {
-    return getByName(domain, key, Mode.ALL, options);
+    return getByName(domain, key, Mode.ALL, 0, options);
   }
 
   @Override
   public CompletionStage<ValuesResult<Value>> getOne(
       DomainName domain, byte[] key, GetOptions options) {
-    return getByName(domain, key, Mode.FIRST, options);
+    return getByName(domain, key, Mode.FIRST, 0, options);
   }
 
   @Override
   public CompletionStage<ValuesResult<Value>> getLatest(
       DomainName domain, byte[] key, GetOptions options) {
-    return getByName(domain, key, Mode.NEWEST, options);
+    return getByName(domain, key, Mode.NEWEST, 0, options);
+  }
+
+  @Override
+  protected CompletionStage<ValuesResult<Value>> getFrom(
+      DomainName domain, byte[] key, long chunk, GetOptions options) {
+    return getByName(domain, key, Mode.ALL, chunk, options);
+  }
+
+  @Override
+  public boolean supportsMetadata() {
+    return view.allSupport(Feature.VALUE_METADATA);
   }
 
   private CompletionStage<ValuesResult<Value>> getByName(
-      DomainName domain, byte[] key, Mode mode, GetOptions options) {
+      DomainName domain, byte[] key, Mode mode, long firstChunk, GetOptions options) {
     return byName.send(
         domain,
         options.timeout(),
         ValuesResult.Failed::new,
-        internalName -> get(internalName, key, mode, options));
+        internalName -> get(internalName, key, mode, firstChunk, options));
   }
 
   SealedReads sealedReads() {
@@ -334,13 +347,13 @@ final class ClusterClient extends StatusClient implements Extension {
   }
 
   private CompletionStage<ValuesResult<Value>> get(
-      DomainName domain, byte[] key, Mode mode, GetOptions options) {
+      DomainName domain, byte[] key, Mode mode, long firstChunk, GetOptions options) {
     return read(
         requests.check(key).or(() -> chunks.checkIsDomain(domain)),
         Gets.FIRST_BYTES,
         options,
         ValuesResult.Failed::new,
-        budget -> gets.get(domain, key, mode, options, budget),
+        budget -> gets.get(domain, key, mode, firstChunk, options, budget),
         requests.getRecorder(true, ClusterClient::bytesOf));
   }
 

@@ -21,6 +21,9 @@ import dev.ringo.client.Subscription;
 import dev.ringo.client.Table;
 import dev.ringo.client.ValueResult;
 import dev.ringo.client.ValuesResult;
+import dev.ringo.client.Version;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Metadata;
 import dev.ringo.ring.DomainName;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -87,6 +90,11 @@ final class ClusterDomain<K, V> implements Domain<K, V> {
   }
 
   @Override
+  public CompletionStage<PutResult> put(K key, V value, Metadata metadata) {
+    return put(key, value, puts.withMetadata(metadata));
+  }
+
+  @Override
   public CompletionStage<PutResult> putIfAbsent(K key, V value) {
     return put(key, value, puts.ifAbsent());
   }
@@ -109,6 +117,17 @@ final class ClusterDomain<K, V> implements Domain<K, V> {
   @Override
   public CompletionStage<ValueResult<V>> getLatest(K key) {
     return reader.getLatest(key);
+  }
+
+  @Override
+  public CompletionStage<ValueResult<V>> getVersion(K key, EntryId id) {
+    return reader.getVersion(key, id);
+  }
+
+  @Override
+  public Source<Version, NotUsed> versions(K key) {
+    byte[] bytes = reader.keys().encode(key);
+    return reader.client().versions(name(), bytes, Optional.empty(), reader.options());
   }
 
   @Override
@@ -200,7 +219,7 @@ final class ClusterDomain<K, V> implements Domain<K, V> {
         failure -> RequestFlow.Request.done(new PutResult.NotStored(failure), context),
         bytes ->
             new RequestFlow.Request<>(
-                (long) bytes.first().length + bytes.second().length,
+                (long) bytes.first().length + bytes.second().length + options.metadata().size(),
                 options.timeout(),
                 Optional.of(ByteBuffer.wrap(bytes.first())),
                 remaining ->

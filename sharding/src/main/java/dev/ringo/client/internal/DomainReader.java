@@ -27,6 +27,7 @@ import dev.ringo.client.ValuesResult.Cursor;
 import dev.ringo.client.ValuesResult.Failed;
 import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.client.internal.Paged.PageRequest;
+import dev.ringo.format.EntryId;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,6 +93,13 @@ record DomainReader<K, V>(
         () -> keys.encode(key),
         ValueResult.Failed::new,
         bytes -> client.getLatest(name, bytes, options).thenCompose(this::first));
+  }
+
+  CompletionStage<ValueResult<V>> getVersion(K key, EntryId id) {
+    return RequestSender.ask(
+        () -> keys.encode(key),
+        ValueResult.Failed::new,
+        bytes -> client.getVersion(name, bytes, id, options).thenCompose(this::first));
   }
 
   CompletionStage<ValuesResult<V>> next(Cursor cursor) {
@@ -199,7 +207,7 @@ record DomainReader<K, V>(
     return Paged.all(() -> valuePage(remaining -> get(key, remaining))).mapConcat(page -> page);
   }
 
-  private static <T> PageRequest<T> failing(Failure failure) {
+  static <T> PageRequest<T> failing(Failure failure) {
     return () -> CompletableFuture.failedFuture(new ReadException(failure));
   }
 
@@ -374,7 +382,7 @@ record DomainReader<K, V>(
       throw unreadable("value", entry, failed.failure());
     }
     return new DomainEntry<>(
-        key(entry), ((ValueResult.Found<V>) value).value(), entry.value().entry(), entry.next());
+        key(entry), ((ValueResult.Found<V>) value).value(), entry.value().entry(), entry.next(), entry.value().metadata());
   }
 
   private static ReadException unreadable(String part, ScanResult.Entry entry, Failure cause) {

@@ -24,6 +24,7 @@ import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.IdempotencyKey;
+import dev.ringo.format.Metadata;
 import dev.ringo.replica.BlobNodes;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replication.PutStatus;
@@ -120,7 +121,7 @@ final class Puts {
                   .thenCompose(put -> put),
           requests.putRecorder(Stored.class, (long) key.length + value.length));
     }
-    int bytes = key.length + value.length;
+    int bytes = key.length + value.length + options.metadata().size();
     return requests.admit(
         bytes,
         rejection,
@@ -278,7 +279,7 @@ final class Puts {
   }
 
   private byte[] metadata(PutOptions options) {
-    if (options.id().isEmpty() && options.idempotencyKey().isEmpty()) {
+    if (options.id().isEmpty() && options.idempotencyKey().isEmpty() && options.metadata().isEmpty()) {
       return EMPTY;
     }
     ByteArrayOutputStream frames = new ByteArrayOutputStream();
@@ -289,6 +290,7 @@ final class Puts {
         .idempotencyKey()
         .map(text -> IdempotencyKey.of(text.getBytes(StandardCharsets.UTF_8)).metadataFrame())
         .ifPresent(frames::writeBytes);
+    frames.writeBytes(options.metadata().frame());
     return frames.toByteArray();
   }
 
@@ -336,7 +338,18 @@ final class Puts {
                                     .formatted(
                                         PutOptions.MAX_IDEMPOTENCY_KEY_BYTES,
                                         text.getBytes(StandardCharsets.UTF_8).length))))
+        .or(() -> check(options.metadata()))
         .or(() -> chunks.checkIsDomain(domain));
+  }
+
+  private Optional<Failure> check(Metadata metadata) {
+    return metadata.isEmpty() || view.allSupport(Feature.VALUE_METADATA)
+        ? Optional.empty()
+        : Optional.of(
+            new Failure(
+                Reason.UPGRADING,
+                "a node runs a release without metadata: finish the upgrade, or put the value"
+                    + " without metadata"));
   }
 
   private Optional<Failure> check(byte[] value) {

@@ -4,6 +4,7 @@ import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.ValueLimits;
 import dev.ringo.format.Frame;
+import dev.ringo.format.Metadata;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -14,7 +15,8 @@ final class ReplyBudget {
    * Size in bytes of the largest inline entry that any member can put. Diskless members have a
    * higher inline limit than nodes with a disk.
    */
-  static final int MAX_ENTRY_BYTES = ValueLimits.MAX_INLINE + 2 * Frame.MAX_KEY_BYTES;
+  static final int MAX_ENTRY_BYTES =
+      ValueLimits.MAX_INLINE + 2 * Frame.MAX_KEY_BYTES + Metadata.MAX_FRAME_BYTES;
 
   static final Failure EXHAUSTED =
       new Failure(

@@ -66,7 +66,7 @@ record SealedReads(NodeLookups nodes, ChunkReads reads, Executor executor) {
   }
 
   private static long sizeOf(Value value) {
-    return Frame.OVERHEAD + (value.isInline() ? value.length() : 0);
+    return Frame.OVERHEAD + (value.isInline() ? value.length() : 0) + value.metadata().size();
   }
 
   private CompletionStage<ValuePage<Value>> complete(

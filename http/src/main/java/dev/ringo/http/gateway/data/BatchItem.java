@@ -1,6 +1,7 @@
 package dev.ringo.http.gateway.data;
 
 import dev.ringo.format.EntryId;
+import dev.ringo.format.Metadata;
 import dev.ringo.http.exchange.Refusal;
 import java.util.Optional;
 
@@ -8,15 +9,15 @@ sealed interface BatchItem {
 
   /** An item to put. A restored item carries its original entry id. */
   record Valid(
-      byte[] key, byte[] value, Optional<String> idempotencyKey, Optional<EntryId> restoredId)
+      byte[] key, byte[] value, Metadata metadata, Optional<String> idempotencyKey, Optional<EntryId> restoredId)
       implements BatchItem {
 
-    Valid(byte[] key, byte[] value, Optional<String> idempotencyKey) {
-      this(key, value, idempotencyKey, Optional.empty());
+    Valid(byte[] key, byte[] value, Metadata metadata, Optional<String> idempotencyKey) {
+      this(key, value, metadata, idempotencyKey, Optional.empty());
     }
 
     int bytes() {
-      return key.length + value.length;
+      return key.length + value.length + metadata.size();
     }
   }
 

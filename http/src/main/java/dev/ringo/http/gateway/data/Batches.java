@@ -7,6 +7,7 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult;
 import dev.ringo.client.PutSequence;
 import dev.ringo.http.exchange.Charge;
 import dev.ringo.http.exchange.ErrorCode;
@@ -70,7 +71,7 @@ record Batches(GatewayContext context, Uploads uploads) {
                   .or(() -> idempotencyKey.map(key -> key + "/" + number))
                   .map(options::withIdempotencyKey)
                   .orElse(options);
-          return context.client().put(domain, item.key(), item.value(), itemOptions);
+          return put(domain, item, itemOptions);
         });
   }
 
@@ -88,7 +89,7 @@ record Batches(GatewayContext context, Uploads uploads) {
         true,
         (item, number) -> {
           PutOptions itemOptions = item.restoredId().map(inOrder::withId).orElse(inOrder);
-          return context.client().put(domain, item.key(), item.value(), itemOptions);
+          return put(domain, item, itemOptions);
         });
   }
 
@@ -113,7 +114,14 @@ record Batches(GatewayContext context, Uploads uploads) {
                     : summaryOnly
                         ? summary(stream, parts, charge)
                         : CompletableFuture.completedFuture(reply(stream, parts, charge)))
-        .thenCompose(reply -> reply);
+        .thenCompose(reply -> reply)
+        .thenApply(reply -> reply.addHeader(MetadataHeaders.KEPT));
+  }
+
+  private CompletionStage<PutResult> put(
+      DomainName domain, BatchItem.Valid item, PutOptions options) {
+    PutOptions described = options.withMetadata(item.metadata());
+    return context.client().put(domain, item.key(), item.value(), described);
   }
 
   /** Puts all items, and returns one reply for the whole batch. */

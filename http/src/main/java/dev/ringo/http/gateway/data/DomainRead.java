@@ -31,7 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A read of a domain's entries at the pace of the client, with a metadata record at the end. Holds
+ * A read of a domain's entries at the pace of the client, with a position record at the end. Holds
  * one page of entries at a time, or a part of a blob. A bounded read is always charged for one
  * page, and a read that follows the domain only while there are entries to send.
  *
@@ -135,6 +135,7 @@ final class DomainRead {
                 .mapToLong(
                     entry ->
                         entry.key().length
+                            + entry.value().metadata().size()
                             + (entry.value().isInline() ? entry.value().length() : 0))
                 .sum()
             * COPIES;
@@ -219,11 +220,11 @@ final class DomainRead {
     return Page.last(encode(List.of(), end));
   }
 
-  /** Encodes entries, followed by the metadata unless it is empty. */
-  private Source<ByteString, NotUsed> encode(List<Entry> entries, Map<String, Object> metadata) {
+  /** Encodes entries, followed by the position unless it is empty. */
+  private Source<ByteString, NotUsed> encode(List<Entry> entries, Map<String, Object> position) {
     List<Item> items = entries.stream().map(query.format()::itemOf).toList();
     ByteString end =
-        metadata.isEmpty() ? ByteString.emptyByteString() : query.format().encodeMetadata(metadata);
+        position.isEmpty() ? ByteString.emptyByteString() : query.format().encodePosition(position);
     return ValueWriter.charged(context, query.format() == EntryFormat.LINES, PIECE)
         .write(items, end);
   }

@@ -1,14 +1,12 @@
 package dev.ringo.http.gateway.data;
 
-import dev.ringo.http.exchange.EntityTag;
-import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
-import dev.ringo.client.Domain;
+import akka.NotUsed;
 import akka.actor.typed.javadsl.Adapter;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCodes;
 import akka.http.javadsl.model.headers.RawHeader;
+import akka.stream.javadsl.Source;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult;
@@ -16,6 +14,8 @@ import dev.ringo.client.CreateResult.CreateFailed;
 import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.DeleteResult;
 import dev.ringo.client.DeleteResult.NotDeleted;
+import dev.ringo.client.Domain;
+import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.GetOptions;
@@ -25,8 +25,14 @@ import dev.ringo.client.PutResult.NotStored;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Scan;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult;
+import dev.ringo.client.Version;
+import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
+import dev.ringo.format.Metadata;
 import dev.ringo.http.exchange.Call;
+import dev.ringo.http.exchange.EntityTag;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.GatewayContext;
@@ -42,7 +48,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 public final class DomainRequests {
 
@@ -145,7 +154,7 @@ public final class DomainRequests {
     if (call.is(HttpMethods.DELETE)) {
       return erasures.erase(call, domain, key);
     }
-    return call.is(HttpMethods.POST) ? put(call, domain, key) : get(call, domain, key);
+    return call.is(HttpMethods.POST) ? put(call, domain, key) : withCaveat(get(call, domain, key));
   }
 
   /** The requests that the Erlang gateway knew keep its reply to a path with further parts. */
@@ -204,7 +213,8 @@ public final class DomainRequests {
   }
 
   private Operation.OnBody put(Call call, DomainName domain, byte[] key) {
-    PutOptions fresh = putOptions(call);
+    Metadata metadata = MetadataHeaders.of(call, client::supportsMetadata);
+    PutOptions fresh = putOptions(call).withMetadata(metadata);
     PutOptions options = call.parameters().restoredId().map(fresh::withId).orElse(fresh);
     PutOptions once = idempotencyKey(call, 0).map(options::withIdempotencyKey).orElse(options);
     return () ->
@@ -219,7 +229,7 @@ public final class DomainRequests {
                             client.put(
                                 domain, key, file, optionsFor(call, once, file.value().length())))
                     .orElseGet(() -> client.put(domain, key, upload.bytes(), once))
-                    .thenApply(DomainRequests::stored));
+                    .thenApply(result -> stored(result, metadata)));
   }
 
   /** Adds time for a blob, unless the client sets a timeout. */
@@ -231,9 +241,10 @@ public final class DomainRequests {
         : options.withTimeout(requested.compareTo(maxTimeout) < 0 ? requested : maxTimeout);
   }
 
-  private static HttpResponse stored(PutResult result) {
+  private static HttpResponse stored(PutResult result, Metadata metadata) {
     if (result instanceof Stored stored) {
-      return Replies.ok(Replies.stored(stored));
+      HttpResponse reply = Replies.ok(Replies.stored(stored));
+      return metadata.isEmpty() ? reply : reply.addHeader(MetadataHeaders.KEPT);
     } else if (result instanceof NotStored not) {
       Failure failure = not.failure();
       HttpResponse reply = Failures.reply(failure);
@@ -273,15 +284,44 @@ public final class DomainRequests {
     return () -> batches.put(call.request(), domain, options, key, summaryOnly);
   }
 
+  private Operation withCaveat(Operation read) {
+    return client.supportsMetadata()
+        ? read
+        : () -> read.execute().thenApply(reply -> reply.addHeader(MetadataHeaders.UNKNOWN));
+  }
+
   private Operation get(Call call, DomainName domain, byte[] key) {
+    Parameters parameters = call.parameters();
     GetOptions options = call.getOptions();
-    if (call.parameters().flag("latest")) {
-      return () ->
-          client.getLatest(domain, key, options).thenApply(found -> gets.first(call, found));
+    Optional<EntryId> version = parameters.entryId("version");
+    if (version.isPresent()) {
+      return getVersion(call, () -> client.getVersion(domain, key, version.get(), options));
+    } else if (parameters.flag("latest")) {
+      return getVersion(call, () -> client.getLatest(domain, key, options));
+    } else if (parameters.flag("versions")) {
+      Optional<EntryId> after = parameters.entryId("after");
+      long limit = parameters.limit();
+      return () -> list(client.versions(domain, key, after, options).take(limit));
     }
-    return call.parameters().flag("single")
-        ? () -> client.getOne(domain, key, options).thenApply(found -> gets.first(call, found))
+    return parameters.flag("single")
+        ? () -> client.getOne(domain, key, options).thenApply(found -> gets.one(call, found, false))
         : () -> client.get(domain, key, options).thenApply(found -> gets.all(call, found));
+  }
+
+  private Operation getVersion(Call call, Supplier<CompletionStage<ValuesResult<Value>>> get) {
+    ContentSandbox.refuseCode(call);
+    if (!call.parameters().flag("versions")) {
+      return () -> get.get().thenApply(found -> gets.one(call, found, true));
+    }
+    return () ->
+        list(
+            Source.completionStage(get.get())
+                .mapConcat(it -> ((ValuesResult.Found<Value>) FailedResult.orThrow(it)).values())
+                .map(Value::version));
+  }
+
+  private CompletionStage<HttpResponse> list(Source<Version, NotUsed> versions) {
+    return lists.reply(versions.map(it -> Replies.line(EntryFormat.fieldsOf(it))), "versions");
   }
 
   private CompletionStage<HttpResponse> list(Domain<byte[], byte[]> domain, KeyQuery keys) {
@@ -297,7 +337,10 @@ public final class DomainRequests {
       GetOptions options = call.getOptions();
       return () -> list(client.domain(domain).withGets(options), keys);
     }
-    EntryFormat format = call.wantsJson() ? EntryFormat.LINES : EntryFormat.FRAMES;
+    EntryFormat format =
+        parameters.flag("versions")
+            ? EntryFormat.VERSIONS
+            : call.wantsJson() ? EntryFormat.LINES : EntryFormat.FRAMES;
     Scan scan = parameters.scan();
     long limit = parameters.limit();
     boolean follow = parameters.flag("follow");
@@ -306,6 +349,6 @@ public final class DomainRequests {
     }
     DomainRead.Query requested =
         new DomainRead.Query(domain, format, scan, limit, follow, call.getOptions());
-    return () -> new DomainRead(requested, context).respond();
+    return withCaveat(() -> new DomainRead(requested, context).respond());
   }
 }

@@ -2,34 +2,63 @@ package dev.ringo.http.gateway.data;
 
 import akka.util.ByteString;
 import dev.ringo.client.ScanResult.Entry;
+import dev.ringo.client.Value;
+import dev.ringo.client.Version;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.gateway.data.ValueWriter.Item;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Optional;
 
-/** The formats of entries and of the metadata records between them. */
+/** The formats of entries and of the position records between them. */
 enum EntryFormat {
   LINES,
-  /** Ringo's on-disk format. Metadata is an entry that readers skip. */
+  /** Lines with digests in place of the values. */
+  VERSIONS,
+  /** Ringo's on-disk format. A position is a frame that readers skip. */
   FRAMES;
 
   private static final ByteString FRAME_END = ByteString.fromArrayUnsafe(Frame.afterValue());
 
   Item itemOf(Entry entry) {
+    Value value = entry.value();
     if (this == FRAMES) {
-      return new Item(ByteString.fromArrayUnsafe(entry.beforeValue()), entry.value(), FRAME_END);
+      ByteString head =
+          ByteString.fromArrayUnsafe(value.metadata().frame())
+              .concat(ByteString.fromArrayUnsafe(entry.beforeValue()));
+      return new Item(head, value, FRAME_END);
     }
     Map<String, Object> line = Replies.keyOf(entry.key());
-    line.put("id", entry.value().entry().toString());
-    line.put("time", entry.value().entry().seconds());
-    line.put("size", entry.value().length());
+    if (this == VERSIONS) {
+      line.putAll(fieldsOf(value.version()));
+      line.put("next", entry.next().toString());
+      Value omitted = new Value(value.entry(), new byte[0]);
+      return new Item(Replies.line(line), omitted, ByteString.emptyByteString());
+    }
+    line.putAll(fieldsOf(value));
     String after = "\",\"next\":\"" + entry.next() + "\"}\n";
-    return new Item(Replies.withValue(line), entry.value(), ByteString.fromString(after));
+    return new Item(Replies.withValue(line), value, ByteString.fromString(after));
   }
 
-  ByteString encodeMetadata(Map<String, Object> fields) {
+  /** Returns the JSON fields that precede a value's bytes. */
+  static Map<String, Object> fieldsOf(Value value) {
+    return fieldsOf(new Version(value.entry(), value.length(), Optional.empty(), value.metadata()));
+  }
+
+  static Map<String, Object> fieldsOf(Version version) {
+    EntryId id = version.id();
+    Map<String, Object> fields =
+        Replies.object("id", id.toString(), "time", id.seconds(), "size", version.size());
+    version.sha256().ifPresent(digest -> fields.put("sha256", digest));
+    if (!version.metadata().isEmpty()) {
+      fields.put("metadata", version.metadata().toMap());
+    }
+    return fields;
+  }
+
+  ByteString encodePosition(Map<String, Object> fields) {
     if (this != FRAMES) {
       return Replies.line(fields);
     }

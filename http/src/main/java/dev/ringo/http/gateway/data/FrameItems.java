@@ -1,6 +1,8 @@
 package dev.ringo.http.gateway.data;
 
+import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.Frame;
+import dev.ringo.format.Metadata;
 import dev.ringo.format.codec.FrameDecoder;
 import dev.ringo.format.codec.FrameDecoder.Corrupt;
 import dev.ringo.format.codec.FrameDecoder.Incomplete;
@@ -17,6 +19,9 @@ final class FrameItems extends BatchBody {
   /** The number of bytes that the decoder needs to make progress on the next frame. */
   private int required;
 
+  /** The metadata of the next entry. */
+  private Metadata metadata = Metadata.NONE;
+
   FrameItems(int maxValue, long drainLimit) {
     super(drainLimit);
     this.maxValue = maxValue;
@@ -28,7 +33,8 @@ final class FrameItems extends BatchBody {
       FrameDecoder.Result result =
           FrameDecoder.decode(remaining().take(required).toArray(), 0, required);
       if (result instanceof Incomplete more) {
-        if (more.required() > Frame.OVERHEAD + Frame.MAX_KEY_BYTES + (long) maxValue) {
+        long maxEntry = Frame.OVERHEAD + Frame.MAX_KEY_BYTES + (long) maxValue;
+        if (more.required() > Math.max(maxEntry, Metadata.MAX_FRAME_BYTES)) {
           return Optional.of(tooLarge(maxValue));
         }
         required = (int) more.required();
@@ -49,11 +55,15 @@ final class FrameItems extends BatchBody {
 
   /** Returns the item in a frame; empty if the frame has no user data. */
   private Optional<BatchItem> parse(Frame frame) {
-    if (frame.has(Frame.SKIP)) {
+    if (frame.has(Frame.VALUE_METADATA)) {
+      return parseMetadata(frame);
+    } else if (frame.has(Frame.SKIP)) {
       return Optional.empty();
     } else if (frame.has(Frame.EXTERNAL)) {
       return Optional.of(invalid("has its value in another file"));
     }
+    Metadata own = metadata;
+    metadata = Metadata.NONE;
     byte[] key = frame.key();
     byte[] value = frame.value();
     if (key.length < 1 || key.length > Frame.MAX_KEY_BYTES) {
@@ -62,7 +72,16 @@ final class FrameItems extends BatchBody {
     return Optional.of(
         value.length > maxValue
             ? tooLarge(maxValue)
-            : new Valid(key, value, Optional.empty(), Optional.of(frame.id())));
+            : new Valid(key, value, own, Optional.empty(), Optional.of(frame.id())));
+  }
+
+  private Optional<BatchItem> parseMetadata(Frame frame) {
+    try {
+      metadata = Metadata.of(frame);
+      return Optional.empty();
+    } catch (DamagedEntryException e) {
+      return Optional.of(invalid("has invalid metadata"));
+    }
   }
 
   private static BatchItem invalid(String problem) {

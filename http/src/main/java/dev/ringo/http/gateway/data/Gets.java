@@ -1,6 +1,7 @@
 package dev.ringo.http.gateway.data;
 
 import akka.NotUsed;
+import akka.http.javadsl.model.ContentType;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.DateTime;
 import akka.http.javadsl.model.HttpHeader;
@@ -18,6 +19,7 @@ import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.client.ValuesResult.Failed;
 import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.format.Metadata;
 import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.EntityTag;
@@ -72,12 +74,17 @@ final class Gets {
         : reply(result, Optional.of(NO_VALUES), this::framed);
   }
 
-  HttpResponse first(Call call, ValuesResult<Value> result) {
+  /**
+   * Returns the reply with one value.
+   *
+   * @param withHeaders whether metadata becomes headers, which the Erlang gateway did not send
+   */
+  HttpResponse one(Call call, ValuesResult<Value> result, boolean withHeaders) {
     boolean isJson = call.wantsJson();
     return reply(
         result,
         isJson ? Optional.empty() : Optional.of(Replies.KEY_NOT_FOUND),
-        found -> first(call, found.values().get(0), isJson));
+        found -> one(call, found.values().get(0), isJson, withHeaders && !isJson));
   }
 
   /** Returns the reply. For a key without values, prefers the Erlang gateway's reply. */
@@ -114,6 +121,7 @@ final class Gets {
     long inline = 0;
     long window = 0;
     for (Value value : values) {
+      inline += value.metadata().size();
       if (value.isInline()) {
         inline += value.length();
       } else {
@@ -123,19 +131,26 @@ final class Gets {
     return inline + Math.min(window, IncomingBody.SPOOL_CHARGE);
   }
 
-  private HttpResponse first(Call call, Value value, boolean isJson) {
+  private HttpResponse one(Call call, Value value, boolean isJson, boolean withHeaders) {
     String tag = EntityTag.of(value.entry(), isJson);
+    Metadata metadata = withHeaders ? value.metadata() : Metadata.NONE;
+    ContentType type = metadata.isEmpty() ? Replies.BYTES : ContentTypes.NO_CONTENT_TYPE;
+    Optional<ByteRange> range = ByteRange.of(call, tag, value.length());
     HttpResponse reply =
-        EntityTag.isKnown(call, tag)
-            ? HttpResponse.create().withStatus(StatusCodes.NOT_MODIFIED)
-            : isJson ? object(value) : range(value, ByteRange.of(call, tag, value.length()));
+        Preconditions.check(call, tag, value.entry())
+            .orElseGet(() -> isJson ? object(value) : range(value, range, type));
+    if (reply.status().isFailure()) {
+      return reply;
+    } else if (!metadata.isEmpty()) {
+      // Also on a 304, whose headers replace those in the browser's cache.
+      reply = reply.addHeaders(ContentSandbox.headersFor(metadata));
+      reply = reply.status().allowsEntity() ? reply.addHeaders(MetadataHeaders.of(metadata)) : reply;
+    }
     DateTime time = DateTime.create(1000 * value.entry().seconds());
-    return reply.status().isFailure()
-        ? reply
-        : EntityTag.addTo(reply, tag).addHeader(LastModified.create(time));
+    return EntityTag.addTo(reply, tag).addHeader(LastModified.create(time));
   }
 
-  private HttpResponse range(Value value, Optional<ByteRange> requested) {
+  private HttpResponse range(Value value, Optional<ByteRange> requested, ContentType type) {
     long length = value.length();
     ByteRange range = requested.orElse(new ByteRange(0, length));
     if (requested.isPresent() && range.isEmpty()) {
@@ -143,7 +158,7 @@ final class Gets {
           .reply("The value has " + length + " bytes.")
           .addHeader(RawHeader.create(CONTENT_RANGE, "bytes */" + length));
     }
-    HttpResponse reply = part(value, range);
+    HttpResponse reply = part(value, range, type);
     if (reply.status().isFailure()) {
       return reply;
     }
@@ -156,16 +171,16 @@ final class Gets {
             .addHeader(RawHeader.create(CONTENT_RANGE, part));
   }
 
-  private HttpResponse part(Value value, ByteRange range) {
+  private HttpResponse part(Value value, ByteRange range, ContentType type) {
     long charge = bytesOf(List.of(value));
     if (value.isInline()) {
       ByteString bytes = ByteString.fromArrayUnsafe(value.bytes());
       ByteString part = bytes.slice((int) range.from(), (int) range.to());
-      return StreamedReply.inMemory(Replies.BYTES, part, charge, replies);
+      return StreamedReply.inMemory(type, part, charge, replies);
     }
     return replies.hasCapacity(charge)
         ? StreamedReply.ofLength(
-            Replies.BYTES,
+            type,
             range.to() - range.from(),
             replies.holdDuring(client.stream(value, range.from(), range.to()), charge))
         : Refusal.TOO_MANY_REPLIES.reply();
@@ -183,11 +198,7 @@ final class Gets {
   }
 
   private static Item itemOf(Value value, String after) {
-    Map<String, Object> head =
-        Replies.object(
-            "id", value.entry().toString(),
-            "time", value.entry().seconds(),
-            "size", value.length());
+    Map<String, Object> head = EntryFormat.fieldsOf(value);
     return new Item(Replies.withValue(head), value, ByteString.fromString(after));
   }
 

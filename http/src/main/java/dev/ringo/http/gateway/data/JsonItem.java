@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.jr.ob.JSON;
 import dev.ringo.client.Codec;
 import dev.ringo.client.CodecException;
+import dev.ringo.format.Metadata;
 import dev.ringo.http.exchange.PercentEncoding;
 import java.io.IOException;
 import java.util.Arrays;
@@ -19,9 +20,9 @@ import java.util.Set;
 
 /**
  * An item as a line of JSON: {@code key} or {@code path}, and {@code value} in base64 or {@code
- * text}. Other fields are ignored, so that the entries of a domain are valid items.
+ * text}, and optionally {@code metadata}. Other fields are ignored, so that the entries of a domain are valid items.
  */
-public record JsonItem(byte[] key, byte[] value, Optional<String> idempotencyKey) {
+public record JsonItem(byte[] key, byte[] value, Optional<String> idempotencyKey, Metadata metadata) {
 
   /** Callers limit the length of a line. */
   private static final JsonFactory JSON =
@@ -43,6 +44,7 @@ public record JsonItem(byte[] key, byte[] value, Optional<String> idempotencyKey
    */
   public static JsonItem parse(String line) {
     Map<String, byte[]> fields = new HashMap<>();
+    Metadata metadata = Metadata.NONE;
     try (JsonParser parser = JSON.createParser(line)) {
       require(parser.nextToken() == JsonToken.START_OBJECT, NO_OBJECT);
       while (parser.nextToken() != JsonToken.END_OBJECT) {
@@ -52,6 +54,8 @@ public record JsonItem(byte[] key, byte[] value, Optional<String> idempotencyKey
           require(isText, "'" + field + "' must be a string");
           require(
               fields.put(field, bytes(field, parser)) == null, "it contains '" + field + "' twice");
+        } else if (field.equals("metadata") && parser.currentToken() != JsonToken.VALUE_NULL) {
+          metadata = Metadata.fromJson(parser);
         } else {
           parser.skipChildren();
         }
@@ -69,7 +73,7 @@ public record JsonItem(byte[] key, byte[] value, Optional<String> idempotencyKey
     require(
         key != null && value != null, "expected 'key' or 'path', and 'value' (base64) or 'text'");
     return new JsonItem(
-        key, value, Optional.ofNullable(fields.get("idempotency_key")).map(Codec.utf8()::decode));
+        key, value, Optional.ofNullable(fields.get("idempotency_key")).map(Codec.utf8()::decode), metadata);
   }
 
   private static void require(boolean isValid, String message) {

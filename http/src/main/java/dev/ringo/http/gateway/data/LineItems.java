@@ -13,7 +13,7 @@ import java.util.Optional;
 final class LineItems extends BatchBody {
 
   /** Bytes that a line may have besides its value. */
-  private static final int LINE_OVERHEAD = 32 * 1024;
+  private static final int LINE_OVERHEAD = 64 * 1024;
 
   private final int maxValue;
   private final int maxLine;
@@ -80,7 +80,7 @@ final class LineItems extends BatchBody {
     }
     return item.value().length > maxValue
         ? tooLarge(maxValue)
-        : new Valid(item.key(), item.value(), item.idempotencyKey());
+        : new Valid(item.key(), item.value(), item.metadata(), item.idempotencyKey());
   }
 
   private BatchItem tooLong() {

@@ -2,6 +2,7 @@ package dev.ringo.http.gateway.data;
 
 import akka.util.ByteString;
 import dev.ringo.format.Frame;
+import dev.ringo.format.Metadata;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.gateway.data.BatchItem.Valid;
 import java.nio.ByteOrder;
@@ -38,7 +39,7 @@ final class PrefixedItems extends BatchBody {
     byte[] key = body.take((int) keyLength).toArray();
     byte[] value = body.slice((int) keyLength, (int) (keyLength + valueLength)).toArray();
     consume(LENGTHS + key.length + value.length);
-    return Optional.of(new Valid(key, value, Optional.empty()));
+    return Optional.of(new Valid(key, value, Metadata.NONE, Optional.empty()));
   }
 
   @Override

@@ -130,6 +130,10 @@ public final class CheckProofCommand implements Callable<Integer> {
       origin = "It was put at %s.".formatted(arrived);
       fields.put("put", arrived.toString());
     }
+    if (!entry.metadata().isEmpty()) {
+      origin += "\nIts metadata is " + entry.metadata().toJson();
+      fields.put("metadata", entry.metadata().toMap());
+    }
     fields.putAll(
         Json.object(
             "time", state.time(),

@@ -1,0 +1,182 @@
+package dev.ringo.format;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonParser;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * The metadata of a value, which is part of its entry. Immutable. Every method that creates one
+ * throws an {@link IllegalArgumentException} if a limit is exceeded or the input is malformed.
+ *
+ * @param type the media type. Like the encoding and the disposition, it is the value of an HTTP
+ *     header (RFC 9110, RFC 6266) of 1 to 1,024 printable ASCII characters
+ * @param user at most 64 pairs and 8,192 bytes of UTF-8. Names are lower-case HTTP tokens of up to
+ *     128 characters, and values have no control characters
+ */
+public record Metadata(
+    Optional<String> type,
+    Optional<String> encoding,
+    Optional<String> disposition,
+    Map<String, String> user) {
+
+  /** Upper bound on the size of the {@link #frame} in bytes, even if all text must be escaped. */
+  public static final int MAX_FRAME_BYTES = 24 * 1024;
+
+  private static final int MAX_USER_BYTES = 8192;
+
+  /** Each pair is a response header, and common HTTP clients accept only 100 of those. */
+  private static final int MAX_USER_PAIRS = 64;
+
+  private static final Pattern HEADER_VALUE = Pattern.compile("[!-~]([ -~]{0,1022}[!-~])?");
+  private static final Pattern USER_NAME = Pattern.compile("[-a-z0-9!#$%&'*+.^_`|~]{1,128}");
+  private static final Pattern USER_VALUE = Pattern.compile("[^\\p{Cntrl}\\p{Cs}]*+");
+
+  /** No metadata, which takes no space in an entry. */
+  public static final Metadata NONE =
+      new Metadata(Optional.empty(), Optional.empty(), Optional.empty(), Map.of());
+
+  public Metadata {
+    checkHeader("type", type);
+    checkHeader("encoding", encoding);
+    checkHeader("disposition", disposition);
+    user = Collections.unmodifiableMap(new TreeMap<>(user));
+    if (user.size() > MAX_USER_PAIRS || sizeOf(user) > MAX_USER_BYTES) {
+      throw new IllegalArgumentException(
+          "user metadata is limited to %s pairs and %s bytes, but has %s and %s"
+              .formatted(MAX_USER_PAIRS, MAX_USER_BYTES, user.size(), sizeOf(user)));
+    }
+    user.forEach(Metadata::checkPair);
+  }
+
+  private static void checkHeader(String name, Optional<String> value) {
+    if (value.isPresent() && !HEADER_VALUE.matcher(value.get()).matches()) {
+      throw new IllegalArgumentException(
+          "the content " + name + " must be 1 to 1024 printable ASCII characters, unpadded");
+    }
+  }
+
+  private static void checkPair(String name, String value) {
+    if (!USER_NAME.matcher(name).matches()) {
+      throw new IllegalArgumentException(
+          "the name '" + name + "' must be a lower-case HTTP header name of 1 to 128 characters");
+    } else if (!USER_VALUE.matcher(value).matches()) {
+      throw new IllegalArgumentException(
+          "the value of '" + name + "' must be Unicode text without control characters");
+    }
+  }
+
+  private static int sizeOf(Map<String, String> user) {
+    int bytes = 0;
+    for (Map.Entry<String, String> pair : user.entrySet()) {
+      bytes += pair.getKey().length() + pair.getValue().getBytes(UTF_8).length;
+    }
+    return bytes;
+  }
+
+  public Metadata withType(String newType) {
+    return new Metadata(Optional.of(newType), encoding, disposition, user);
+  }
+
+  public Metadata withEncoding(String newEncoding) {
+    return new Metadata(type, Optional.of(newEncoding), disposition, user);
+  }
+
+  public Metadata withDisposition(String newDisposition) {
+    return new Metadata(type, encoding, Optional.of(newDisposition), user);
+  }
+
+  /** Adds or replaces a pair of user metadata. */
+  public Metadata withUser(String name, String value) {
+    Map<String, String> pairs = new TreeMap<>(user);
+    pairs.put(name, value);
+    return new Metadata(type, encoding, disposition, pairs);
+  }
+
+  public boolean isEmpty() {
+    return type.isEmpty() && encoding.isEmpty() && disposition.isEmpty() && user.isEmpty();
+  }
+
+  /** Returns the size of all names and values in bytes. */
+  public int size() {
+    return isEmpty()
+        ? 0
+        : type.orElse("").length()
+            + encoding.orElse("").length()
+            + disposition.orElse("").length()
+            + sizeOf(user);
+  }
+
+  /** Returns the fields of the JSON form. Empty ones are omitted. */
+  public Map<String, Object> toMap() {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    type.ifPresent(value -> fields.put("type", value));
+    encoding.ifPresent(value -> fields.put("encoding", value));
+    disposition.ifPresent(value -> fields.put("disposition", value));
+    if (!user.isEmpty()) {
+      fields.put("user", user);
+    }
+    return fields;
+  }
+
+  /** Returns canonical JSON, like {@code {"type":"image/png","user":{"author":"Ada"}}}. */
+  public String toJson() {
+    return MetadataJson.write(this);
+  }
+
+  public static Metadata fromJson(String json) {
+    return MetadataJson.read(json, true);
+  }
+
+  /** Reads the object at a parser's current token. */
+  public static Metadata fromJson(JsonParser parser) throws IOException {
+    return MetadataJson.read(parser, true);
+  }
+
+  /** Returns the JSON in base64, for the header {@code Ringo-Metadata}. */
+  public String toBase64() {
+    return Base64.getEncoder().encodeToString(toJson().getBytes(UTF_8));
+  }
+
+  public static Metadata fromBase64(String base64) {
+    ByteBuffer json = ByteBuffer.wrap(Base64.getDecoder().decode(base64));
+    try {
+      return fromJson(UTF_8.newDecoder().decode(json).toString());
+    } catch (CharacterCodingException e) {
+      throw new IllegalArgumentException("metadata must be JSON in UTF-8", e);
+    }
+  }
+
+  /**
+   * Returns the frame, or no bytes if this is empty. It must precede a blob's checksums: earlier
+   * releases take it for such checksums, and use only the last ones of an entry.
+   */
+  public byte[] frame() {
+    return isEmpty()
+        ? new byte[0]
+        : Frame.control(
+            Frame.METADATA | Frame.BLOCKS | Frame.VALUE_METADATA, toJson().getBytes(UTF_8));
+  }
+
+  /**
+   * Decodes a frame, and ignores the fields of later releases.
+   *
+   * @throws DamagedEntryException if it is unreadable
+   */
+  public static Metadata of(Frame frame) {
+    try {
+      return MetadataJson.read(new String(frame.value(), UTF_8), false);
+    } catch (IllegalArgumentException e) {
+      throw new DamagedEntryException(0, e.getMessage());
+    }
+  }
+}
