@@ -50,6 +50,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
       permits ReadBlock,
           PushBlock,
           DiscardUpload,
+          Abandon,
           ExpireUploads,
           Pull,
           PullFinished,
@@ -89,6 +90,9 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
 
   /** Deletes the staged blocks of an upload, unless a pull has adopted them. */
   public record DiscardUpload(EntryId upload) implements Command, DataMessage {}
+
+  /** Deletes a blob whose put was not stored, unless the node has seen an entry for it. */
+  public record Abandon(String name) implements Command, DataMessage {}
 
   enum ExpireUploads implements Command {
     INSTANCE
@@ -260,6 +264,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
         .onMessage(ReadBlock.class, this::onReadBlock)
         .onMessage(PushBlock.class, this::onPushBlock)
         .onMessage(DiscardUpload.class, this::onDiscardUpload)
+        .onMessage(Abandon.class, this::onAbandon)
         .onMessageEquals(ExpireUploads.INSTANCE, this::onExpireUploads)
         .onMessage(Pull.class, this::onPull)
         .onMessage(PullFinished.class, this::onPullFinished)
@@ -304,6 +309,25 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
     return this;
   }
 
+  private Behavior<Command> onAbandon(Abandon abandon) {
+    ChunkId chunk = recentPuts.remove(abandon.name());
+    if (chunk != null) {
+      pulls
+          .find(chunk, abandon.name())
+          .ifPresentOrElse(
+              pending -> pending.isAbandoned = true, () -> deleteUnclaimed(chunk, abandon.name()));
+    }
+    return this;
+  }
+
+  private void deleteUnclaimed(ChunkId chunk, String name) {
+    try {
+      files.deleteUnclaimed(chunk, name);
+    } catch (IOException e) {
+      LOG.warn("could not delete {} of {}: {}", name, chunk, e.toString());
+    }
+  }
+
   private Behavior<Command> onExpireUploads() {
     isExpiryScheduled = false;
     files.staged().discardIdle(disk);
@@ -321,11 +345,15 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
 
   private Behavior<Command> onPull(Pull pull) {
     Optional<PullQueue.PendingPull> existing = pulls.find(pull.chunk(), pull.value().name());
-    if (existing.isEmpty() && holds(pull)) {
+    // Any pull for an entry claims the blob, also if it joins that of the put.
+    boolean isHeld = (existing.isEmpty() || !pull.forPut()) && holds(pull);
+    if (existing.isEmpty() && isHeld) {
       pull.replyTo().tell(pulled(pull, Outcome.COMPLETE));
       return this;
-    } else if (!pulls.add(pull)) {
+    } else if (!pulls.add(withRecentChunk(pull))) {
       pull.replyTo().tell(pulled(pull, Outcome.NOT_FOUND));
+    } else if (existing.isEmpty() && pull.forPut()) {
+      remember(pull);
     }
     existing.map(value -> value.running).ifPresent(running -> running.startWith(pull.from()));
     startPulls();
@@ -350,7 +378,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
         .next()
         .ifPresent(
             next -> {
-              Pull pull = withRecentChunk(next.pull);
+              Pull pull = next.pull;
               next.running = new BlobPull(getContext().getSystem(), files, nodes, pull);
               getContext()
                   .pipeToSelf(
@@ -371,6 +399,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
   }
 
   private void remember(Pull put) {
+    files.markUnclaimed(put.chunk(), put.value().name());
     recentPuts.put(put.value().name(), put.chunk());
     if (recentPuts.size() > MAX_RECENT_PUTS) {
       recentPuts.remove(recentPuts.keySet().iterator().next());
@@ -380,8 +409,8 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
   private Behavior<Command> onPullFinished(PullFinished finished) {
     Optional<PullQueue.PendingPull> done = pulls.complete(finished.chunk(), finished.name());
     if (done.isPresent()) {
-      if (done.get().pull.forPut() && finished.outcome() == Outcome.COMPLETE) {
-        remember(done.get().pull);
+      if (done.get().isAbandoned) {
+        deleteUnclaimed(finished.chunk(), finished.name());
       }
       Pulled reply = pulled(done.get().pull, finished.outcome());
       done.get().requesters.forEach(requester -> transport.tell(requester, reply));

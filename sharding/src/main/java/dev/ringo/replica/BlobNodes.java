@@ -20,7 +20,7 @@ public interface BlobNodes {
   /** Returns all reachable nodes, first those on which the ring places the chunk's replicas. */
   List<NodeId> nearest(ChunkId chunk);
 
-  /** Whether a node's release understands {@link BlobHost.PushBlock}. */
+  /** Whether a node's release understands the messages of {@link BlobPusher}. */
   default boolean acceptsPushes(NodeId node) {
     return true;
   }

@@ -1,5 +1,7 @@
 package dev.ringo.replica;
 
+import dev.ringo.format.BlobRef;
+import java.util.Collection;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.format.EntryId;
@@ -45,6 +47,14 @@ public final class BlobPusher {
    */
   public IncomingBlob.Listener push(EntryId upload, Supplier<List<NodeId>> targets) {
     return new Push(upload, targets);
+  }
+
+  /** Asks nodes to delete the blob of a put that is certainly not stored. */
+  public void abandon(BlobRef blob, Collection<NodeId> receivers) {
+    receivers.stream()
+        .filter(nodes::acceptsPushes)
+        .flatMap(node -> nodes.hostOn(node).stream())
+        .forEach(host -> transport.tellBulk(host, new BlobHost.Abandon(blob.name())));
   }
 
   private synchronized boolean tryAcquire(NodeId node) {

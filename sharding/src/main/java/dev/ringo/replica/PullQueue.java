@@ -35,6 +35,9 @@ final class PullQueue {
     /** The pull in flight; null while queued. */
     BlobPull running;
 
+    /** Whether the put has failed meanwhile. */
+    boolean isAbandoned;
+
     private PendingPull(Pull pull) {
       this.pull = pull;
     }

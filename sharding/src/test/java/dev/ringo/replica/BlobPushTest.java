@@ -1,5 +1,7 @@
 package dev.ringo.replica;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import dev.ringo.format.BlobRef;
@@ -194,6 +196,24 @@ final class BlobPushTest extends NodesWithBlobs {
     }
     assertThat(stalledDisk).hasSize(StagedBlobs.MAX_QUEUED_BLOCKS);
     replica.eraseSpools((domain, entry) -> false);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anAbandonedBlobIsDeletedAfterItsPullUnlessAnEntryNeedsIt(boolean hasEntry)
+      throws IOException {
+    BlobRef value = receive(gateway, random(BLOCK)).value();
+    TestProbe<BlobHost.Command> link = testKit.createTestProbe();
+    ActorRef<BlobHost.Command> source = hosts.put(node(1), link.ref());
+    TestProbe<BlobHost.Pulled> pulled = testKit.createTestProbe();
+    ActorRef<BlobHost.Command> host = hosts.get(node(2));
+    host.tell(new BlobHost.Pull(CHUNK, List.of(), value, List.of(node(1)), true, pulled.ref()));
+    host.tell(new BlobHost.Pull(CHUNK, List.of(), value, List.of(), !hasEntry, pulled.ref()));
+    host.tell(new BlobHost.Abandon(value.name()));
+    source.tell(link.receiveMessage(LIMIT));
+
+    assertThat(pulled.receiveMessage(LIMIT).outcome()).isEqualTo(Outcome.COMPLETE);
+    assertThat(BlobFiles.blobsIn(replica.directoryOf(CHUNK))).hasSize(hasEntry ? 1 : 0);
   }
 
   @Test

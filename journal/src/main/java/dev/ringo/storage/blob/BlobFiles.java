@@ -1,5 +1,6 @@
 package dev.ringo.storage.blob;
 
+import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.UUID;
 import dev.ringo.format.BlobRef;
@@ -60,6 +61,7 @@ public final class BlobFiles {
   private static final String ERASED = "erased-values";
 
   private static final int MAX_TRACKED_DIRECTORIES = 10_000;
+  private static final int MAX_UNCLAIMED = 1_000;
 
   /** Gives a file its final name. If this fails or returns false, the name does not exist. */
   public interface Naming {
@@ -77,6 +79,9 @@ public final class BlobFiles {
 
   /** Files whose directory entries may not be synced yet. */
   private final Set<Path> unsynced = ConcurrentHashMap.newKeySet();
+
+  /** The files of recent puts that no entry has asked for, oldest first; guarded by this. */
+  private final Set<Path> unclaimed = new LinkedHashSet<>();
 
   /** The entry of a put whose outcome is unknown. */
   private record UncertainPut(DomainName domain, Frame entry) {}
@@ -246,6 +251,7 @@ public final class BlobFiles {
    */
   public synchronized boolean holds(ChunkId chunk, BlobRef blob) {
     Path file = fileOf(chunk, blob.name());
+    unclaimed.remove(file);
     if (unsynced.contains(file)) {
       return false;
     }
@@ -268,6 +274,26 @@ public final class BlobFiles {
       return false;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Records that a missing blob is about to be pulled ahead of its entry. */
+  public synchronized void markUnclaimed(ChunkId chunk, String name) {
+    unclaimed.add(fileOf(chunk, name));
+    if (unclaimed.size() > MAX_UNCLAIMED) {
+      unclaimed.remove(unclaimed.iterator().next());
+    }
+  }
+
+  /**
+   * Deletes the blob of a failed put, unless {@link #holds} was called since {@link
+   * #markUnclaimed}. A replica calls it before it accepts an entry, so no entry loses its blob.
+   */
+  public synchronized void deleteUnclaimed(ChunkId chunk, String name) throws IOException {
+    Path file = fileOf(chunk, name);
+    if (unclaimed.remove(file)) {
+      Files.deleteIfExists(file);
+      Files.deleteIfExists(partOf(file));
     }
   }
 

@@ -163,6 +163,9 @@ final class Puts {
   CompletionStage<PutResult> deleteAfter(CompletionStage<PutResult> put, SpooledBlob spooled) {
     return put.whenComplete(
         (outcome, error) -> {
+          if (outcome instanceof NotStored) {
+            pusher.abandon(spooled.value(), view.membership().reachable());
+          }
           // If the entry may still be stored, replicas may still fetch its value.
           if (outcome instanceof PutResult.Unknown) {
             spooled.listener().onEnd();

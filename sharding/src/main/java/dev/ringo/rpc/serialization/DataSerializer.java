@@ -76,6 +76,7 @@ public final class DataSerializer extends SerializerWithStringManifest
           Map.entry("u", BlobHost.PushBlock.class),
           Map.entry("U", BlobHost.BlockPushed.class),
           Map.entry("y", BlobHost.DiscardUpload.class),
+          Map.entry("Y", BlobHost.Abandon.class),
           Map.entry("k", BlobHost.Check.class),
           Map.entry("K", BlobHost.Checked.class),
           Map.entry("v", BlobHost.Pull.class),

@@ -117,6 +117,20 @@ final class BlobsTest {
   }
 
   @Test
+  void aRefusedPutLeavesNoFile() throws Exception {
+    DomainName name = cluster.create("refused", CreateOptions.within(AWAIT_TIMEOUT));
+    PutOptions once = PutOptions.within(AWAIT_TIMEOUT).withIdempotencyKey("once");
+    await(cluster.client(1).put(name, bytes("k"), bytes("first"), once));
+
+    assertThat(await(cluster.client(1).put(name, bytes("k"), value(400_002), once)))
+        .isInstanceOf(PutResult.NotStored.class);
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .ignoreExceptions()
+        .until(() -> filesOfLength(400_002).isEmpty());
+  }
+
+  @Test
   void anUnavailableBlobIsRetriedUntilTheTimeout() throws Exception {
     DomainName name = cluster.create("away", CreateOptions.within(AWAIT_TIMEOUT));
     byte[] value = value(400_001);

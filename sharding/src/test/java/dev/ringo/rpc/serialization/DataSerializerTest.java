@@ -306,6 +306,7 @@ final class DataSerializerTest {
         new BlobHost.PushBlock(new EntryId(2), 3, ref(), new byte[] {1, 2}),
         new BlobHost.BlockPushed(3),
         new BlobHost.DiscardUpload(new EntryId(2)),
+        new BlobHost.Abandon("value-1-2"),
         new BlobHost.Check(chunk, external(), ref()),
         new BlobHost.Checked(chunk, "value-1-2", BlobHost.State.REPAIRED),
         new ReplicaHost.GetStats(ref()),

@@ -354,6 +354,7 @@ final class GoldenSamples {
     samples.put("blob-push", new BlobHost.PushBlock(new EntryId(2), 3, ref.narrow(), KEY));
     samples.put("blob-push-reply", new BlobHost.BlockPushed(3));
     samples.put("blob-discard", new BlobHost.DiscardUpload(new EntryId(2)));
+    samples.put("blob-abandon", new BlobHost.Abandon("value-1-2"));
     samples.put("blob-check", new BlobHost.Check(CHUNK, blob, ref.narrow()));
     addEach(
         samples,
