@@ -137,6 +137,7 @@ export default defineConfig({
         'docs/command-line',
         'docs/errors',
         'docs/java-client',
+        'docs/files',
         'docs/tables',
         'docs/python',
         'docs/disk-format',

@@ -97,6 +97,7 @@ paths:
         - $ref: '#/components/parameters/to'
         - $ref: '#/components/parameters/limit'
         - $ref: '#/components/parameters/follow'
+        - $ref: '#/components/parameters/versions'
         - $ref: '#/components/parameters/skipExpired'
         - $ref: '#/components/parameters/keys'
         - $ref: '#/components/parameters/prefix'
@@ -194,12 +195,18 @@ paths:
           $ref: '#/components/responses/Error'
   /mon/data/{domain}/{key}:
     get:
-      summary: 'All values of a key, the first one (single), or the newest one (latest)'
+      summary: 'All values of a key, one of them (single, latest, version), or a list without bytes (versions)'
       parameters:
         - $ref: '#/components/parameters/domain'
         - $ref: '#/components/parameters/key'
         - $ref: '#/components/parameters/single'
         - $ref: '#/components/parameters/latest'
+        - $ref: '#/components/parameters/readVersion'
+        - $ref: '#/components/parameters/versions'
+        - $ref: '#/components/parameters/afterVersion'
+        - $ref: '#/components/parameters/limit'
+        - $ref: '#/components/parameters/ifMatch'
+        - $ref: '#/components/parameters/ifNoneMatch'
         - $ref: '#/components/parameters/read'
         - $ref: '#/components/parameters/since'
         - $ref: '#/components/parameters/until'
@@ -209,6 +216,10 @@ paths:
         '200':
           description: Each value as `<decimal length> ok <bytes>`, the raw bytes with `single` or `latest`, or JSON
           headers:
+            Ringo-Metadata-Status:
+              description: '`unknown` if a node of an earlier release may have omitted metadata'
+              schema:
+                type: string
             Ringo-Incomplete:
               description: Present if missing nodes may have more values, like `incomplete` in the JSON end marker
               schema:
@@ -230,6 +241,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/domain'
         - $ref: '#/components/parameters/key'
+        - $ref: '#/components/parameters/metadata'
         - $ref: '#/components/parameters/restore'
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/idempotencyKey'
@@ -271,6 +283,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/domain'
         - $ref: '#/components/parameters/key'
+        - $ref: '#/components/parameters/metadata'
         - $ref: '#/components/parameters/restore'
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/idempotencyKey'
@@ -1024,7 +1037,7 @@ components:
     ifMatch:
       in: header
       name: If-Match
-      description: Writes only if the key has this version, as returned in ETag
+      description: Proceeds only if the key has this version, as returned in ETag
       schema:
         type: string
     ifNoneMatch:
@@ -1183,10 +1196,41 @@ components:
       allowEmptyValue: true
       schema:
         type: string
+    readVersion:
+      in: query
+      name: version
+      description: >-
+        An entry id. Only this value, in the format of `latest`
+      schema:
+        type: string
+    versions:
+      in: query
+      name: versions
+      description: >-
+        A flag. NDJSON with `id`, `time`, `size`, `sha256` and any `metadata` of each value, without its bytes
+      allowEmptyValue: true
+      schema:
+        type: string
+    afterVersion:
+      in: query
+      name: after
+      description: >-
+        With `versions`, the id after which the list continues
+      schema:
+        type: string
+    metadata:
+      in: header
+      name: Ringo-Metadata
+      description: >-
+        The value's metadata as JSON in base64, with the optional strings `type`, `encoding` and `disposition`, and
+        `user`, an object of strings. Without it, Content-Type, Content-Encoding, Content-Disposition and
+        Ringo-Meta-NAME are stored. The reply confirms this with `Ringo-Metadata-Status: kept`
+      schema:
+        type: string
     latest:
       in: query
       name: latest
-      description: A flag. The newest value only, in the format of `single`. Takes precedence over `single`
+      description: A flag. The newest value only, with its metadata as headers. Takes precedence over `single`
       allowEmptyValue: true
       schema:
         type: string

@@ -2,13 +2,18 @@ package dev.ringo.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
+import dev.ringo.format.Metadata;
+import dev.ringo.format.ValueDigest;
 import dev.ringo.format.file.EventReader;
 import dev.ringo.format.file.Serialized;
 import dev.ringo.format.file.Trailer;
 import dev.ringo.journal.JournalSettings.Fsync;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -185,5 +191,45 @@ final class ErasureTest {
 
     FileJournal.eraseQuarantined(quarantined, frame -> false, offsets -> {});
     assertThat(isSecretInAnyFile()).isFalse();
+  }
+
+  @Test
+  void metadataIsErasedWithItsValueOrElseTheDamageIsReported() throws IOException {
+    ValueDigest digest = new ValueDigest();
+    digest.add(ByteBuffer.allocate(1));
+    BlobRef blob = digest.describe(EntryId.at(1));
+    ByteArrayOutputStream entry = new ByteArrayOutputStream();
+    entry.writeBytes(Metadata.NONE.withUser("note", SECRET).frame());
+    entry.writeBytes(blob.metadataFrame());
+    int userFrameAt = entry.size();
+    entry.writeBytes(blob.frame(EntryId.at(1), KEY));
+    AtomicBoolean isReported = new AtomicBoolean();
+    ErasureFilter filter =
+        new ErasureFilter() {
+          @Override
+          public boolean isErased(Frame frame) {
+            return frame.hasKey(KEY);
+          }
+
+          @Override
+          public void onUnerasableDamage() {
+            isReported.set(true);
+          }
+        };
+
+    Path data = Files.write(directory.resolve("data"), entry.toByteArray());
+    Erasure.run(data, 1, Erasure.find(data, entry.size(), filter));
+    assertThat(isSecretInAnyFile()).isFalse();
+    assertThat(isReported).isFalse();
+
+    for (int at = 0; at < userFrameAt; at += 7) {
+      byte[] damaged = entry.toByteArray();
+      damaged[at] ^= 1;
+      Files.write(data, damaged);
+      for (int pass = 0; pass < 2; pass++) {
+        Erasure.run(data, 1, Erasure.find(data, entry.size(), filter));
+        assertThat(isReported.getAndSet(false)).as("byte %d, pass %d", at, pass).isTrue();
+      }
+    }
   }
 }

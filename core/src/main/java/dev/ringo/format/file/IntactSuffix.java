@@ -51,15 +51,17 @@ public record IntactSuffix(int from, int count) {
 
   /**
    * Drops the first entry if its value's metadata may be among the damaged bytes: they end like a
-   * frame of JSON, or are unrecognizable at both ends.
+   * frame of JSON or a zeroed one, or are unrecognizable at both ends.
    */
   IntactSuffix withCompleteMetadata(byte[] bytes, int damagedAt) {
     EntryScan first = new EntryScan(bytes, from);
     if (from - damagedAt <= Frame.OVERHEAD || !first.next()) {
       return this;
     }
+    byte last = bytes[from - Frame.MAGIC_BYTES - 1];
     boolean mayBeLost =
-        bytes[from - Frame.MAGIC_BYTES - 1] == '}'
+        last == '}'
+            || last == 0
             || (!Frame.hasTailBefore(bytes, from) && Frame.lengthAt(bytes, damagedAt) < 0);
     return mayBeLost && !Frame.at(bytes, from).has(Frame.VALUE_METADATA)
         ? new IntactSuffix(first.end(), count - 1)

@@ -6,6 +6,7 @@ import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.stream.javadsl.Sink;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.client.ChunkReplicas;
 import dev.ringo.client.ChunkStatus;
@@ -27,6 +28,7 @@ import dev.ringo.client.TableOptions;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.client.Version;
 import dev.ringo.client.WriteResult.Written;
 import dev.ringo.entity.CreateChunk;
 import dev.ringo.entity.CreateChunk.CreateReply;
@@ -34,9 +36,11 @@ import dev.ringo.entity.CreateChunk.CreateStatus;
 import dev.ringo.entity.Owners;
 import dev.ringo.entity.PutBatch;
 import dev.ringo.entity.PutReply;
+import dev.ringo.format.Digests;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.IdempotencyKey;
+import dev.ringo.format.Metadata;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.ChunkInfo;
@@ -47,6 +51,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -450,6 +455,30 @@ final class ChunksTest {
       }
       assertThat(numbers(1, domain, "k", GET)).isEqualTo(expected);
       assertThat(numbers(1, domain, "none", GET)).isEmpty();
+    }
+  }
+
+  @Test
+  void versionsAndTheirMetadataAreFoundInEveryChunk() throws Exception {
+    DomainName domain = cluster.create("versions", CREATE);
+    RingoClient client = cluster.client(MEMBERS - 1);
+    byte[] key = bytes("k");
+    List<Version> versions = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      Metadata metadata = Metadata.NONE.withUser("n" + i, "x".repeat(8_000));
+      byte[] value = value(i, 10);
+      Stored stored = (Stored) await(client.put(domain, key, value, PUT.withMetadata(metadata)));
+      String sha256 = HexFormat.of().formatHex(Digests.sha256().digest(value));
+      versions.add(new Version(stored.entry(), 10, Optional.of(sha256), metadata));
+    }
+    for (int i = 0; i < versions.size(); i++) {
+      EntryId id = versions.get(i).id();
+      Value found = ((Found<Value>) await(client.getVersion(domain, key, id, GET))).values().get(0);
+      assertThat(found.version()).isEqualTo(versions.get(i));
+      assertThat(found.chunkNumber()).isGreaterThanOrEqualTo(i / 10);
+      var later = client.versions(domain, key, Optional.of(id), GET);
+      assertThat(await(later.runWith(Sink.seq(), cluster.system(0))))
+          .isEqualTo(versions.subList(i + 1, versions.size()));
     }
   }
 }

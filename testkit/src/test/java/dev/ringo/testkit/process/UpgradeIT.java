@@ -70,6 +70,11 @@ final class UpgradeIT {
           cluster.start(release.withId(node.id()));
           useTable(cluster);
         }
+        if (release.equals(current)) {
+          putWithMetadata(cluster.nodes().get(0));
+        }
+        assertThat(send(cluster.nodes().get(0), "GET", "/mon/data/archive/file", "").body())
+            .isEqualTo("1 ok x300000 ok " + "x".repeat(300_000));
       }
       awaitHealthyAndProgressing(cluster);
       stopped = true;
@@ -82,6 +87,21 @@ final class UpgradeIT {
           puts.get(), Duration.ofNanos(longestNanos.get()).toMillis());
       assertThat(failures).hasValue(0);
       assertThat(DomainChecker.check(history).violations()).isEmpty();
+    }
+  }
+
+  /** Puts an inline value and a blob, which the last release must still be able to read. */
+  private void putWithMetadata(ProcessNode node) {
+    for (int length : new int[] {1, 300_000}) {
+      HttpRequest put =
+          HttpRequest.newBuilder(node.gateway().resolve("/mon/data/archive/file"))
+              .headers("Ringo-Meta-Author", "Ada", "Idempotency-Key", "file-" + length)
+              .POST(BodyPublishers.ofString("x".repeat(length)))
+              .build();
+      Awaitility.await("metadata is accepted")
+          .atMost(GENEROUS)
+          .ignoreExceptionsInstanceOf(IOException.class)
+          .until(() -> http.send(put, BodyHandlers.discarding()).statusCode() == 200);
     }
   }
 

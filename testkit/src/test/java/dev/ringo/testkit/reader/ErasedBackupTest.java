@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ringo.format.Digests;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
+import dev.ringo.format.Metadata;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.reader.DomainReader;
 import dev.ringo.reader.Entry;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +31,9 @@ final class ErasedBackupTest {
     ByteArrayOutputStream object = new ByteArrayOutputStream();
     for (String key : new String[] {"a", "b"}) {
       for (long second : new long[] {1, 3}) {
+        if (second == 1) {
+          object.writeBytes(Metadata.NONE.withType("text/" + key).frame());
+        }
         object.writeBytes(Frame.encode(EntryId.at(second), 0, bytes(key), bytes(key + second)));
       }
     }
@@ -47,6 +52,8 @@ final class ErasedBackupTest {
     write("backups/2026-12-21T00:00:00Z-" + digest, list);
     assertThat(DomainReader.open("d", directory).entries().map(Entry::valueText))
         .containsExactly("a3", "b1", "b3");
+    assertThat(DomainReader.open("d", directory).entries().map(Entry::metadata))
+        .containsExactly(Map.of(), Map.of("type", "text/b"), Map.of());
   }
 
   private static byte[] bytes(String text) {

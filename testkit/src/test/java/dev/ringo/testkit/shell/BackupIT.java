@@ -2,6 +2,13 @@ package dev.ringo.testkit.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.stream.javadsl.Sink;
+import dev.ringo.client.Codec;
+import dev.ringo.client.Domain;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.Version;
+import dev.ringo.format.Metadata;
 import dev.ringo.testkit.RingoCluster;
 import dev.ringo.testkit.harness.GatewayClient;
 import dev.ringo.testkit.history.DomainHistory;
@@ -54,11 +61,18 @@ final class BackupIT {
     String longValue = "0123456789".repeat(60_000);
     Path proof = directory.resolve("proof");
     int[] before;
+    List<Version> posters;
     try (RingoCluster cluster = start(3)) {
       GatewayClient videos = client(cluster, LAST);
       videos.create();
       assertThat(videos.put("film", longValue)).isEqualTo(Outcome.STORED);
       Files.writeString(proof, prove(cluster, "film"));
+      Metadata metadata = Metadata.NONE.withType("text/plain;charset=utf-8").withUser("by", "Zoë");
+      for (String poster : List.of("small", longValue)) {
+        videos(cluster).put("poster", poster, metadata).toCompletableFuture().join();
+      }
+      posters = posters(cluster);
+      assertThat(posters).extracting(Version::metadata).containsExactly(metadata, metadata);
       client(cluster, EVENTS).create();
       assertThat(run(cluster, "table", "create", "sessions").awaitExit()).isZero();
       assertThat(run(cluster, "table", "put", "sessions", "a", "Ada").awaitExit()).isZero();
@@ -94,6 +108,7 @@ final class BackupIT {
               .hasSizeGreaterThanOrEqualTo(before[writer])
               .isEqualTo(IntStream.range(0, values.size()).mapToObj(i -> "value" + i).toList());
         }
+        assertThat(posters(cluster)).isEqualTo(posters);
         List<String> films = client(cluster, LAST).get("film").orElseThrow();
         assertThat(films).containsExactly(longValue);
         Path film = Files.writeString(directory.resolve("film"), films.get(0));
@@ -104,6 +119,22 @@ final class BackupIT {
         assertThat(get.out()).isEqualTo("Ada");
       }
     }
+  }
+
+  private static Domain<String, String> videos(RingoCluster cluster) {
+    return cluster
+        .client(0)
+        .domain(LAST, Codec.utf8(), Codec.utf8())
+        .withPuts(PutOptions.within(AWAIT_TIMEOUT))
+        .withGets(GetOptions.within(AWAIT_TIMEOUT));
+  }
+
+  private static List<Version> posters(RingoCluster cluster) {
+    return videos(cluster)
+        .versions("poster")
+        .runWith(Sink.seq(), cluster.system(0))
+        .toCompletableFuture()
+        .join();
   }
 
   /** Starts nodes with disks and small chunks. */

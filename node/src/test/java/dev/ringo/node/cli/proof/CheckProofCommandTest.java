@@ -9,6 +9,7 @@ import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.ErasedEntry;
 import dev.ringo.format.Frame;
+import dev.ringo.format.Metadata;
 import dev.ringo.format.ValueDigest;
 import dev.ringo.node.CommandRun;
 import dev.ringo.node.cli.ExitCode;
@@ -247,5 +248,23 @@ final class CheckProofCommandTest {
 
   private static CommandRun checkGrowth(Path proof, Path before) {
     return CommandRun.of("check-proof", proof.toString(), "--since", before.toString());
+  }
+
+  @Test
+  void metadataIsProvenWithTheValue() throws IOException {
+    Metadata metadata = Metadata.NONE.withType("text/csv");
+    String frame = HexFormat.of().formatHex(metadata.frame());
+    String other = HexFormat.of().formatHex(metadata.withType("text/xml").frame());
+    for (int index : new int[] {10, 11}) {
+      byte[] value = index == 10 ? SHORT : LONG;
+      entries.add(HexFormat.of().parseHex(frame + HexFormat.of().formatHex(entries.get(index - 1))));
+      byte[] proof = proofOf(entries.size());
+      assertThat(check(proof, value).out()).contains("Its metadata is {\"type\":\"text/csv\"}");
+      for (String forgery : List.of(other, "")) {
+        String forged = new String(proof, StandardCharsets.UTF_8).replace(frame, forgery);
+        assertThat(check(forged.getBytes(StandardCharsets.UTF_8), value).err())
+            .contains("not proven");
+      }
+    }
   }
 }

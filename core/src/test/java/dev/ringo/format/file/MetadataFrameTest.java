@@ -1,0 +1,42 @@
+package dev.ringo.format.file;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
+import dev.ringo.format.Metadata;
+import java.io.ByteArrayOutputStream;
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
+
+final class MetadataFrameTest {
+
+  private static final Metadata METADATA =
+      Metadata.NONE.withUser("b", "ü😀").withUser("a", "").withType("image/png");
+
+  @Test
+  void theFormatIsStable() {
+    String json = "{\"type\":\"image/png\",\"user\":{\"a\":\"\",\"b\":\"ü😀\"}}";
+    int flags = 2 | 16 | 1024 | 131072;
+    byte[] frame = Frame.encode(new EntryId(0), flags, new byte[0], json.getBytes(UTF_8));
+    assertThat(METADATA.frame()).isEqualTo(frame);
+    assertThat(Metadata.of(Frame.at(frame, 0))).isEqualTo(METADATA);
+    assertThat(Metadata.NONE.frame()).isEmpty();
+  }
+
+  @Test
+  void aReaderDoesNotResumeAtAValueWhoseMetadataIsLost() {
+    ByteArrayOutputStream two = new ByteArrayOutputStream();
+    for (int i = 0; i < 2; i++) {
+      two.writeBytes(METADATA.frame());
+      two.writeBytes(Frame.encode(new EntryId(1), 0, new byte[1], "{}".getBytes(UTF_8)));
+    }
+    for (int zeros = 1; zeros <= two.size() / 2; zeros++) {
+      byte[] bytes = two.toByteArray();
+      Arrays.fill(bytes, 0, zeros, (byte) 0);
+      assertThat(IntactSuffix.after(bytes, 0, 2).withCompleteMetadata(bytes, 0))
+          .isEqualTo(new IntactSuffix(two.size() / 2, 1));
+    }
+  }
+}
