@@ -1,5 +1,6 @@
 package dev.ringo.node;
 
+import dev.ringo.node.cli.remote.Versions;
 import dev.ringo.node.backup.BackupCommand;
 import dev.ringo.node.backup.ErasureCommands;
 import dev.ringo.node.backup.ReadBackupCommands;
@@ -62,7 +63,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "",
       "Exit codes: 0 success; 1 failure; 2 usage error; 3 a node ran out of memory; 4 a"
           + " node was repeatedly removed during startup; 5 no such domain or key; 6 version"
-          + " conflict on a table key."
+          + " conflict, or --if-absent found a value."
     })
 public final class Main {
 
@@ -74,7 +75,7 @@ public final class Main {
 
   private static final List<String> NAMES =
       List.of(
-          ("start start-nodes create-node invite config create retention delete put get head ls keys status"
+          ("start start-nodes create-node invite config create retention delete put get head versions ls keys status"
                   + " erase erasures prove check-proof ring leave forget scrub clock domains table token cat tail import export"
                   + " backup backups verify-backup restore verify info completion")
               .split(" ", -1));
@@ -141,6 +142,7 @@ public final class Main {
       case "cat", "tail" -> method(ReadCommands.class, name);
       case "erase", "erasures" -> method(ErasureCommands.class, name);
       case "retention", RETENTION_ALIAS -> method(RetentionCommands.class, "retention");
+      case "versions" -> method(Versions.class, name);
       case "clock" -> method(RetentionCommands.class, name);
       case "domains" -> method(DomainsCommand.class, name);
       case "status", "ring", "leave", "forget", "scrub" -> method(ClusterCommands.class, name);

@@ -74,6 +74,11 @@ public final class FakeGateway implements AutoCloseable {
     return on(request, exchange -> answer(exchange, status, body.getBytes(StandardCharsets.UTF_8)));
   }
 
+  /** Sets the default answer to the requests whose query begins with a parameter. */
+  public FakeGateway onOtherQuery(String parameter, int status, String body) {
+    return on("?" + parameter, status, body);
+  }
+
   /** Sends an answer with a status and a body. */
   public static void answer(HttpExchange exchange, int status, byte[] body) throws IOException {
     boolean none = exchange.getRequestMethod().equals("HEAD") || body.length == 0;
@@ -94,7 +99,8 @@ public final class FakeGateway implements AutoCloseable {
       requests.add(request);
     }
     try (exchange) {
-      Answer answer = answers.get(request);
+      String parameter = String.valueOf(exchange.getRequestURI().getRawQuery()).split("&", 2)[0];
+      Answer answer = answers.getOrDefault(request, answers.get("?" + parameter));
       if (answer == null) {
         String body = "{\"code\":\"no-such-path\",\"message\":\"No such path: " + request + "\"}";
         answer(exchange, 404, body.getBytes(StandardCharsets.UTF_8));

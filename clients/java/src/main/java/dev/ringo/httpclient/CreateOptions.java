@@ -1,5 +1,6 @@
 package dev.ringo.httpclient;
 
+import java.time.temporal.ChronoUnit;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -26,7 +27,7 @@ public final class CreateOptions {
 
   /** Makes values expire at an age, which is rounded up to whole seconds. */
   public CreateOptions withKeep(Duration age) {
-    Duration rounded = age.plusNanos(999_999_999).withNanos(0);
+    Duration rounded = age.plusNanos(999_999_999).truncatedTo(ChronoUnit.SECONDS);
     // The gateway accepts nine digits, which as seconds are only 31 years.
     boolean isDays = rounded.equals(Duration.ofDays(rounded.toDays()));
     return with("keep", isDays ? rounded.toDays() + "d" : rounded.toSeconds() + "s");

@@ -1,5 +1,6 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.format.Metadata;
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
@@ -153,7 +154,8 @@ final class CsvSource extends TextSource {
     return Optional.of(
         item(
             fields.get(keyColumn).getBytes(StandardCharsets.UTF_8),
-            value.getBytes(StandardCharsets.UTF_8)));
+            value.getBytes(StandardCharsets.UTF_8),
+            Metadata.NONE));
   }
 
   private String object(List<String> fields) {

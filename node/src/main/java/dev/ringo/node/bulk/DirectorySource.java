@@ -1,102 +1,118 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.client.CodecException;
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.node.cli.Progress;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import dev.ringo.client.Codec;
+import java.nio.file.attribute.BasicFileAttributes;
 
-/** The files below a directory, sorted by their names. The key of a file is its path. */
-final class DirectorySource extends ImportSource {
+/** The files below a directory, sorted by their names and grouped by their keys. */
+final class DirectorySource {
 
-  private static final char REPLACEMENT_CHARACTER = '\uFFFD';
+  /** The files with a key's values, oldest first. Only encoded names give a key several. */
+  record KeyFiles(byte[] key, List<Path> files) {}
 
   private final Path directory;
+  private final URI uri;
   private final boolean namesAreEncoded;
-  private final Deque<Iterator<Path>> open = new ArrayDeque<>();
-  private long files;
+  private final Consumer<String> onSkipped;
+  private final Consumer<String> onFailure;
+  private final Deque<Path> pending = new ArrayDeque<>();
 
-  /** Opens a directory, whose file names are plain text or percent-encoded by an export. */
-  DirectorySource(Path directory, boolean namesAreEncoded) throws IOException {
+  /**
+   * Opens a directory.
+   *
+   * @param namesAreEncoded whether it has {@link FileNames} instead of {@link PlainNames}
+   * @param onSkipped receives a message about each item that is not a file
+   * @param onFailure receives a message about each item that cannot be read
+   */
+  DirectorySource(
+      Path directory,
+      boolean namesAreEncoded,
+      Consumer<String> onSkipped,
+      Consumer<String> onFailure)
+      throws IOException {
     this.directory = directory;
+    this.uri = directory.toUri();
     this.namesAreEncoded = namesAreEncoded;
-    open.push(sorted(directory));
+    this.onSkipped = onSkipped;
+    this.onFailure = onFailure;
+    enter(directory);
   }
 
-  private Iterator<Path> sorted(Path parent) throws IOException {
+  private void enter(Path parent) throws IOException {
     Comparator<Path> order = namesAreEncoded ? FileNames.ORDER : Comparator.naturalOrder();
     try (Stream<Path> found = Files.list(parent)) {
-      return found.sorted(order).toList().iterator();
+      found.sorted(order.reversed()).forEachOrdered(pending::push);
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
     }
   }
 
-  @Override
-  Optional<Item> read() throws IOException {
-    while (!open.isEmpty()) {
-      if (!open.peek().hasNext()) {
-        open.pop();
-        continue;
-      }
-      Path found = open.peek().next();
-      if (Files.isDirectory(found, LinkOption.NOFOLLOW_LINKS)) {
-        open.push(sorted(found));
-      } else if (Files.isRegularFile(found)) {
-        files++;
-        String name = directory.relativize(found).toString();
-        return Optional.of(new Item(name, keyOf(name), new byte[0], Optional.of(found)));
-      } else {
-        System.err.println(
-            "ringo import: skipping " + found + ": not a regular file or a link to one");
+  /** Returns the files of the next key, or empty at the end. */
+  Optional<KeyFiles> next() {
+    while (!pending.isEmpty()) {
+      Path found = pending.pop();
+      try {
+        if (Files.readAttributes(found, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+            .isDirectory()) {
+          enter(found);
+        } else if (Files.isRegularFile(found)) {
+          return Optional.of(withLaterValues(found));
+        } else {
+          onSkipped.accept("skipping " + found + ": not a regular file or a link to one");
+        }
+      } catch (IOException e) {
+        onFailure.accept(CommandFailure.reason(e));
       }
     }
     return Optional.empty();
   }
 
-  private byte[] keyOf(String name) {
-    if (name.indexOf(REPLACEMENT_CHARACTER) >= 0) {
-      throw CommandFailure.failed(
-          name + " has a name that is not UTF-8: rename it, or put it with 'ringo put --file'");
+  private KeyFiles withLaterValues(Path first) {
+    byte[] key = keyOf(first);
+    List<Path> files = new ArrayList<>(List.of(first));
+    while (namesAreEncoded
+        && !pending.isEmpty()
+        && Files.isRegularFile(pending.peek())
+        && Arrays.equals(key, keyOf(pending.peek()))) {
+      files.add(pending.pop());
+    }
+    return new KeyFiles(key, files);
+  }
+
+  private byte[] keyOf(Path file) {
+    String name = PlainNames.relativize(uri, file);
+    byte[] bytes = name.getBytes(StandardCharsets.ISO_8859_1);
+    if (!namesAreEncoded) {
+      return PlainNames.unescaped(name).filter(key -> !hasOtherFile(key, name)).orElse(bytes);
     }
     try {
-      return namesAreEncoded ? FileNames.key(name) : name.getBytes(StandardCharsets.UTF_8);
-    } catch (IllegalArgumentException e) {
+      return FileNames.key(Codec.utf8().decode(bytes));
+    } catch (IllegalArgumentException | CodecException e) {
       throw CommandFailure.failed(
-          name + " is not a name that 'ringo export' writes; omit --encoded, or rename it");
+          file + " is not a name that 'ringo export --all-versions' writes; omit --encoded, or rename it");
     }
   }
 
-  @Override
-  String format() {
-    return namesAreEncoded ? "files with encoded names" : "files";
-  }
-
-  @Override
-  Progress.Unit unit() {
-    return Progress.Unit.ENTRIES;
-  }
-
-  @Override
-  long done() {
-    return files;
-  }
-
-  @Override
-  long total() throws IOException {
-    try (Stream<Path> found = Files.walk(directory)) {
-      return found.filter(Files::isRegularFile).count();
-    }
-  }
-
-  @Override
-  public void close() {
-    open.clear();
+  /** Two files with one key would replace each other in every import. */
+  private boolean hasOtherFile(byte[] key, String name) {
+    String plain = PlainNames.of(key);
+    return !plain.equals(name) && Files.isRegularFile(PlainNames.resolve(directory, plain));
   }
 }

@@ -1,5 +1,12 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.node.cli.Json;
+import java.io.BufferedReader;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashSet;
+import dev.ringo.node.cli.FileMetadata;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.Connections;
 import java.io.IOException;
@@ -22,10 +29,16 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A directory with a file for each value. {@link FileNames} defines the names. */
+/**
+ * A directory with the newest value of each key under its {@link PlainNames plain name}, or with
+ * all versions under {@link FileNames encoded names}.
+ */
 final class DirectoryTarget implements ExportTarget {
 
   private static final String FILE = "file";
+
+  /** The field that marks the state of an export with only the newest values. */
+  private static final String NEWEST = "newest";
 
   /** Number of files that are synced at the same time, which takes a tenth of the time. */
   private static final int SYNC_PARALLELISM = 8;
@@ -37,7 +50,9 @@ final class DirectoryTarget implements ExportTarget {
 
   private final Path directory;
   private final boolean isTable;
+  private final boolean allVersions;
   private final StateFile stateFile;
+  private final Set<String> notices = new LinkedHashSet<>();
 
   /** The names for the values in temporary files, in their order and by their lower case. */
   private final Map<String, String> staged = new LinkedHashMap<>();
@@ -45,10 +60,26 @@ final class DirectoryTarget implements ExportTarget {
   /** The files since the last sync. */
   private final List<Path> added = new ArrayList<>();
 
-  DirectoryTarget(Path directory, boolean isTable, StateFile stateFile) {
+  DirectoryTarget(Path directory, boolean isTable, boolean allVersions, StateFile stateFile) {
     this.directory = directory;
     this.isTable = isTable;
+    this.allVersions = allVersions;
     this.stateFile = stateFile;
+  }
+
+  /** Whether a state file exists and belongs to an export of all versions. */
+  static boolean hasAllVersions(Path stateFile) {
+    try (BufferedReader lines = Files.newBufferedReader(stateFile)) {
+      return Json.parse(String.valueOf(lines.readLine())) instanceof Map<?, ?> state
+          && !state.containsKey(NEWEST);
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  @Override
+  public Set<String> notices() {
+    return notices;
   }
 
   @Override
@@ -62,9 +93,14 @@ final class DirectoryTarget implements ExportTarget {
 
   @Override
   public void resume(Map<?, ?> state, List<? extends Map<?, ?>> records) throws IOException {
+    if (!state.isEmpty() && state.containsKey(NEWEST) == allVersions) {
+      throw CommandFailure.failed(
+          "%s has another layout: %s --all-versions to continue it, or choose another TARGET"
+              .formatted(directory, allVersions ? "omit" : "add"));
+    }
     Files.createDirectories(directory);
     for (Map<?, ?> record : records) {
-      Path file = directory.resolve(String.valueOf(record.get(FILE)));
+      Path file = pathOf(String.valueOf(record.get(FILE)));
       Files.deleteIfExists(file);
       // The deletion must be durable before its record is removed.
       added.add(file);
@@ -85,7 +121,13 @@ final class DirectoryTarget implements ExportTarget {
     }
     if (!isTable) {
       // The id of a table's entry is its version, and has no time.
-      Files.setLastModifiedTime(part, FileTime.from(entry.id().seconds(), TimeUnit.SECONDS));
+      Files.setLastModifiedTime(part, timeOf(entry));
+    }
+    if (!FileMetadata.isExpressedBy(pathOf(name), entry.metadata())) {
+      notices.add(METADATA_OMITTED);
+    }
+    if (name.startsWith(PlainNames.ESCAPED)) {
+      notices.add("keys that cannot be paths are in " + directory.resolve(PlainNames.ESCAPED));
     }
     staged.put(folded(name), name);
     if (staged.size() == MAX_STAGED) {
@@ -96,9 +138,20 @@ final class DirectoryTarget implements ExportTarget {
     }
   }
 
-  /** No key has this name, as two hex digits follow a percent sign. */
+  private static FileTime timeOf(Entry entry) {
+    FileTime put = FileTime.from(entry.id().seconds(), TimeUnit.SECONDS);
+    Instant time = FileMetadata.modified(entry.metadata()).orElse(put).toInstant();
+    // The JDK sets the epoch instead of an earlier time that has a fraction.
+    return FileTime.from(time.isBefore(Instant.EPOCH) ? time.truncatedTo(ChronoUnit.SECONDS) : time);
+  }
+
+  /** No key has this name in either layout. */
   private Path part(int number) {
-    return directory.resolve("%part" + number);
+    return directory.resolve(PlainNames.PART + number);
+  }
+
+  private Path pathOf(String name) {
+    return PlainNames.resolve(directory, name);
   }
 
   /** The file system may ignore case. */
@@ -106,20 +159,20 @@ final class DirectoryTarget implements ExportTarget {
     return name.toLowerCase(Locale.ROOT);
   }
 
-  /** Returns a free name. If a staged name may be in its way, lets the file system decide. */
+  /** Returns the name for a value. If a staged name may be in its way, lets the file system decide. */
   private String reserve(byte[] key) throws IOException {
-    String path = folded(FileNames.of(key));
+    String path = folded(allVersions ? FileNames.of(key) : PlainNames.of(key));
     for (int slash = path.indexOf('/'); slash >= 0; slash = path.indexOf('/', slash + 1)) {
       if (staged.containsKey(path.substring(0, slash))) {
         publish();
       }
     }
-    String name = free(key);
+    String name = nameOf(key);
     if (!staged.containsKey(folded(name))) {
       return name;
     }
     publish();
-    return free(key);
+    return nameOf(key);
   }
 
   /**
@@ -129,21 +182,45 @@ final class DirectoryTarget implements ExportTarget {
   private void publish() throws IOException {
     List<String> names = List.copyOf(staged.values());
     staged.clear();
-    for (String name : names) {
-      stateFile.record(Map.of(FILE, name));
+    // A domain's newest values need no undo, as a resumed export replaces them.
+    if (allVersions || isTable) {
+      for (String name : names) {
+        stateFile.record(Map.of(FILE, name));
+      }
+      stateFile.sync();
     }
-    stateFile.sync();
     try {
       for (int i = 0; i < names.size(); i++) {
-        added.add(Files.move(part(i), directory.resolve(names.get(i))));
+        added.add(move(part(i), names.get(i)));
       }
     } catch (FileSystemException e) {
       throw explained(e);
     }
   }
 
+  private Path move(Path part, String name) throws IOException {
+    Path file = pathOf(name);
+    if (allVersions || !Files.exists(file)) {
+      return Files.move(part, file);
+    } else if (mayBeAlias(name, part)) {
+      throw CommandFailure.failed(
+          file
+              + " may hold the value of another key, as this file system does not distinguish all"
+              + " names: export to another TARGET with --all-versions");
+    }
+    notices.add("only the newest value of each key is kept; --all-versions writes all");
+    return Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  /** Of the systems that can ignore case, only macOS reveals a file's own spelling. */
+  private boolean mayBeAlias(String name, Path part) throws IOException {
+    Path upperCase = part.resolveSibling(part.getFileName().toString().toUpperCase(Locale.ROOT));
+    return !pathOf(name).toRealPath().equals(PlainNames.resolve(directory.toRealPath(), name))
+        || (Files.exists(upperCase) && !System.getProperty("os.name").startsWith("Mac"));
+  }
+
   private static CommandFailure explained(FileSystemException failure) throws IOException {
-    if (!String.valueOf(failure.getReason()).contains("too long")) {
+    if (!String.valueOf(failure.getReason()).matches(".*(too long|Illegal byte|Invalid).*")) {
       throw failure;
     }
     return CommandFailure.failed(
@@ -151,20 +228,40 @@ final class DirectoryTarget implements ExportTarget {
             .formatted(failure.getMessage()));
   }
 
+  private String nameOf(byte[] key) throws IOException {
+    return allVersions ? free(key) : plain(key);
+  }
+
+  /** Returns the name of a key's only file, and creates the directories above it. */
+  private String plain(byte[] key) throws IOException {
+    String name = PlainNames.of(key);
+    Path file = pathOf(name);
+    Path ancestor = file.getParent();
+    while (!Files.exists(ancestor)) {
+      ancestor = ancestor.getParent();
+    }
+    if (Files.isDirectory(file) || !Files.isDirectory(ancestor)) {
+      // Of the keys "a" and "a/b", only the first can have its path.
+      name = PlainNames.escaped(key);
+    }
+    Files.createDirectories(pathOf(name).getParent());
+    return name;
+  }
+
   /** Returns an unused file name for a value of a key, and creates the directories above it. */
   private String free(byte[] key) throws IOException {
     String name = FileNames.of(key);
     try {
-      Files.createDirectories(directory.resolve(name).getParent());
+      Files.createDirectories(pathOf(name).getParent());
     } catch (FileSystemException e) {
       // A directory cannot be where a file is.
       name = FileNames.flat(key);
-      Files.createDirectories(directory.resolve(name).getParent());
+      Files.createDirectories(pathOf(name).getParent());
     }
     if (!isTaken(name)) {
       return name;
     }
-    boolean isDirectory = Files.isDirectory(directory.resolve(name), LinkOption.NOFOLLOW_LINKS);
+    boolean isDirectory = Files.isDirectory(pathOf(name), LinkOption.NOFOLLOW_LINKS);
     long first = isDirectory ? 1 : 2;
     return FileNames.numbered(name, firstFree(name, first));
   }
@@ -190,7 +287,7 @@ final class DirectoryTarget implements ExportTarget {
 
   private boolean isTaken(String name) {
     return name.equals(staged.get(folded(name)))
-        || Files.exists(directory.resolve(name), LinkOption.NOFOLLOW_LINKS);
+        || Files.exists(pathOf(name), LinkOption.NOFOLLOW_LINKS);
   }
 
   @Override
@@ -208,7 +305,7 @@ final class DirectoryTarget implements ExportTarget {
       force(changed);
     }
     added.clear();
-    return Map.of();
+    return allVersions ? Map.of() : Map.of(NEWEST, true);
   }
 
   private void addDirectories(Path file, Set<Path> directories) {

@@ -192,6 +192,7 @@ public final class DomainEntries implements EntrySource {
     if (follow) {
       request.within(IDLE_TIMEOUT);
     }
+    gateway.warnOfUnknownMetadata(request);
     return new EntryStream(new BufferedInputStream(request.body(), 1 << 16));
   }
 

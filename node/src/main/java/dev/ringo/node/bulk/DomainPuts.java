@@ -1,5 +1,6 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.node.cli.remote.Versions;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.jr.ob.JSON;
@@ -101,7 +102,9 @@ final class DomainPuts implements Puts {
               .with("Content-Type", "application/octet-stream")
               .with("Idempotency-Key", item.digest(domain, importId));
       try {
+        request.with(item.metadata()).onUpload(stored::uploaded);
         Reply.ok(item.file().map(request::send).orElseGet(() -> request.send(item.value())).text());
+        requireMetadataKept(item, request);
         retries.reset();
         stored.item(item);
         return;
@@ -139,6 +142,7 @@ final class DomainPuts implements Puts {
         }
         List<?> reply = Reply.list(Reply.parse(line));
         if (!reply.isEmpty() && "ok".equals(reply.get(0))) {
+          requireMetadataKept(item, request);
           pending.remove(item);
           stored.item(item);
         } else {
@@ -148,6 +152,12 @@ final class DomainPuts implements Puts {
       return failure;
     } catch (CommandFailure e) {
       return e;
+    }
+  }
+
+  private static void requireMetadataKept(Item item, Request request) {
+    if (!item.metadata().isEmpty() && request.header(Versions.METADATA_STATUS) == null) {
+      throw Versions.gatewayTooOld("it stored " + item.name() + " without its metadata");
     }
   }
 
@@ -166,6 +176,7 @@ final class DomainPuts implements Puts {
         json.writeStringField("path", PercentEncoding.encode(item.key()));
         json.writeBinaryField("value", item.value());
         json.writeStringField("idempotency_key", item.digest(domain, importId));
+        EntryLine.write(item.metadata(), json);
         json.writeEndObject();
         json.writeRaw('\n');
       }

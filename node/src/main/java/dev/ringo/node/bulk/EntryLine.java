@@ -1,5 +1,6 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.format.Metadata;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.ringo.client.Codec;
@@ -42,7 +43,7 @@ public final class EntryLine {
   }
 
   /** Writes an entry of a domain in the human-readable format. Does not hold blobs in memory. */
-  static void write(EntryId id, byte[] key, InputStream value, int length, OutputStream out)
+  static void write(EntryId id, byte[] key, Metadata metadata, InputStream value, int length, OutputStream out)
       throws IOException {
     write(
         out,
@@ -50,6 +51,7 @@ public final class EntryLine {
           json.writeStringField("entry", id.toString());
           json.writeNumberField("time", id.seconds());
           write("key", key, json);
+          write(metadata, json);
           if (length <= EntryStream.MAX_IN_MEMORY) {
             write("value", value.readAllBytes(), json);
           } else {
@@ -73,6 +75,7 @@ public final class EntryLine {
             json.writeNumberField("time", entry.id().seconds());
           }
           json.writeNumberField("size", entry.length());
+          write(entry.metadata(), json);
           json.writeFieldName("value");
           json.writeBinary(entry.value(), entry.length());
         });
@@ -91,6 +94,14 @@ public final class EntryLine {
             json.writeBooleanField("deleted", true);
           }
         });
+  }
+
+  /** Writes the field {@code metadata}, unless there is none. */
+  static void write(Metadata metadata, JsonGenerator json) throws IOException {
+    if (!metadata.isEmpty()) {
+      json.writeFieldName("metadata");
+      json.writeRawValue(metadata.toJson());
+    }
   }
 
   private static void write(String field, byte[] bytes, JsonGenerator json) throws IOException {

@@ -32,7 +32,8 @@ import picocli.CommandLine.Parameters;
     name = "export",
     description = {
       "Writes the entries of a domain or table to a directory, or a file of JSON lines, CSV or"
-          + " Parquet. A directory gets a file for each value, JSON has values in base64, and CSV"
+          + " Parquet. A directory gets the newest value of each key, JSON has all values in"
+          + " base64 with their metadata, and CSV"
           + " holds text only. 'ringo import' reads all of them but Parquet.",
       "Running the same command again resumes the export of a domain, or exports a"
           + " table from scratch. A Parquet file must not exist yet. Progress is saved in"
@@ -90,6 +91,13 @@ public final class ExportCommand implements Callable<Integer> {
       names = "--binary",
       description = "For Parquet: writes keys and values as bytes instead of UTF-8 text.")
   private boolean isBinary;
+
+  @Option(
+      names = "--all-versions",
+      description =
+          "For a directory: writes every value, with percent-encoded names that end with #2, #3"
+              + " and so on.")
+  private boolean allVersions;
 
   @Mixin private GapOptions gaps;
   @Mixin private GatewayClient gateway;
@@ -193,14 +201,19 @@ public final class ExportCommand implements Callable<Integer> {
       Files.deleteIfExists(unfinished);
       ParquetFile file = new ParquetFile(unfinished, chosen, isBinary, tableSize.isPresent());
       long done = 0;
+      boolean omittedMetadata = false;
       try (file) {
         for (; entry.isPresent(); entry = entries.next()) {
+          omittedMetadata |= !entry.get().metadata().isEmpty();
           file.write(entry.get().id(), entry.get().key(), entry.get().value().readAllBytes());
           progress.update(++done);
         }
       }
       Files.move(unfinished, path);
       progress.clear();
+      if (omittedMetadata) {
+        System.err.println("ringo export: " + ExportTarget.METADATA_OMITTED);
+      }
       if (file.typeMismatches() > 0) {
         System.err.printf(
             "ringo export: columns are null in %d places, where a value is not a JSON object"
@@ -247,7 +260,7 @@ public final class ExportCommand implements Callable<Integer> {
     }
   }
 
-  private static Path stateBeside(Path path) {
+  static Path stateBeside(Path path) {
     return path.resolveSibling(path.getFileName() + ".ringo-export");
   }
 
@@ -299,7 +312,7 @@ public final class ExportCommand implements Callable<Integer> {
   private ExportTarget to(Path path, StateFile state) {
     String name = String.valueOf(path.getFileName()).toLowerCase(Locale.ROOT);
     if (Files.isDirectory(path) || target.endsWith("/")) {
-      return new DirectoryTarget(path, tableSize.isPresent(), state);
+      return new DirectoryTarget(path, tableSize.isPresent(), allVersions, state);
     }
     if (name.matches(OTHER_FILE)) {
       requireDirectoryOf(path);
@@ -317,7 +330,7 @@ public final class ExportCommand implements Callable<Integer> {
                   + " directory of that name")
               .formatted(target));
     }
-    return new DirectoryTarget(path, tableSize.isPresent(), state);
+    return new DirectoryTarget(path, tableSize.isPresent(), allVersions, state);
   }
 
   /** Copies the entries from a position on to the target, which holds those before it. */
@@ -351,6 +364,7 @@ public final class ExportCommand implements Callable<Integer> {
       }
     } finally {
       progress.clear();
+      to.notices().forEach(notice -> System.err.println("ringo export: " + notice));
     }
     json.report(
         "exported: %d entries, %d in total".formatted(done - before, done),

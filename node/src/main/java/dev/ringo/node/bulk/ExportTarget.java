@@ -1,5 +1,6 @@
 package dev.ringo.node.bulk;
 
+import java.util.Set;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -7,11 +8,16 @@ import java.util.Map;
 /** The destination of an export. */
 interface ExportTarget extends AutoCloseable {
 
+  String METADATA_OMITTED = "some metadata does not fit this format; a .jsonl file keeps all of it";
+
   /** Whether the target exists. An empty directory does not count. */
   boolean exists();
 
   /** Removes the entries that were added, and recorded, after a state from {@link #sync}. */
   void resume(Map<?, ?> state, List<? extends Map<?, ?>> records) throws IOException;
+
+  /** Returns what the user must know about entries that were not exported as they are. */
+  Set<String> notices();
 
   void add(Entry entry) throws IOException;
 

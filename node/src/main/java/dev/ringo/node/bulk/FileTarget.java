@@ -1,5 +1,6 @@
 package dev.ringo.node.bulk;
 
+import java.util.Set;
 import de.siegmar.fastcsv.writer.CsvWriter;
 import de.siegmar.fastcsv.writer.LineDelimiter;
 import dev.ringo.client.Codec;
@@ -30,6 +31,7 @@ final class FileTarget implements ExportTarget {
   private final Optional<String> delimiter;
 
   private final boolean isTable;
+  private boolean omittedMetadata;
   private FileChannel channel;
   private OutputStream out = OutputStream.nullOutputStream();
 
@@ -66,6 +68,7 @@ final class FileTarget implements ExportTarget {
       EntryLine.writeExport(entry, isTable, out);
       return;
     }
+    omittedMetadata |= !entry.metadata().isEmpty();
     try {
       List<String> row = List.of(text(entry.key()), text(entry.value().readAllBytes()));
       writeRow(row, delimiter.get());
@@ -75,6 +78,11 @@ final class FileTarget implements ExportTarget {
                   + " .jsonl file")
               .formatted(entry.id(), PercentEncoding.encode(entry.key())));
     }
+  }
+
+  @Override
+  public Set<String> notices() {
+    return omittedMetadata ? Set.of(METADATA_OMITTED) : Set.of();
   }
 
   /** Decodes text. Refuses a zero byte, as an import would take the file for UTF-16. */

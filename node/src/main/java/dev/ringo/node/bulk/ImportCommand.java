@@ -27,14 +27,15 @@ import picocli.CommandLine.Spec;
           + " domain or table. The"
           + " key of a file is its path. A line is an object such as"
           + " {\"key\":\"bash\",\"text\":\"hello\"}. A CSV file begins with the names of its columns.",
-      "Run the same command again to resume the import. Progress is saved in"
+      "Run the same command again to store the new and changed files of a directory, or to"
+          + " resume the import of a file, whose progress is saved in"
           + " SOURCE.ringo-import."
     },
     footer = {
       "  ringo import archive photos/",
       "  ringo import archive packages.jsonl",
       "  ringo import people people.csv --key-column email --value-column name",
-      "  ringo import archive backup/archive/ --encoded    from 'ringo export'",
+      "  ringo import archive history/ --encoded    from 'export --all-versions'",
       "  zcat a.jsonl.gz | ringo import archive - --state a.state"
     })
 public final class ImportCommand implements Callable<Integer> {
@@ -54,7 +55,7 @@ public final class ImportCommand implements Callable<Integer> {
   @Option(
       names = "--state",
       paramLabel = "FILE",
-      description = "The progress file to use instead of SOURCE.ringo-import.")
+      description = "The progress file to use instead of SOURCE.ringo-import; unused for a directory.")
   private Path stateFile;
 
   @Option(
@@ -66,6 +67,7 @@ public final class ImportCommand implements Callable<Integer> {
   private DuplicateCheck.Policy onDuplicate = DuplicateCheck.Policy.FAIL;
 
   @Mixin private SourceOptions options;
+  @Mixin private DirectoryOptions directoryOptions;
   @Mixin private GatewayClient gateway;
   @Mixin private JsonOption json;
 
@@ -74,6 +76,10 @@ public final class ImportCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Optional<Path> path = path();
+    if (path.filter(Files::isDirectory).isPresent()) {
+      importDirectory(path.get());
+      return ExitCode.OK;
+    }
     Optional<Path> state =
         Optional.ofNullable(stateFile)
             .or(() -> path.map(p -> p.resolveSibling(p.getFileName() + ".ringo-import")));
@@ -86,6 +92,17 @@ public final class ImportCommand implements Callable<Integer> {
       run(path, new StateFile(state));
     }
     return ExitCode.OK;
+  }
+
+  private void importDirectory(Path directory) throws IOException {
+    boolean storesAll = onDuplicate == DuplicateCheck.Policy.STORE;
+    DirectoryImport.Result result =
+        directoryOptions.run(directory, Destination.of(domain, gateway), storesAll);
+    report(result.stored(), result.stored() + result.unchanged());
+    if (result.failed() > 0) {
+      throw CommandFailure.failed(
+          result.failed() + " items failed; correct the errors above and run the command again");
+    }
   }
 
   private void run(Optional<Path> path, StateFile state) {
@@ -165,9 +182,13 @@ public final class ImportCommand implements Callable<Integer> {
       }
       throw e;
     }
+    report(importer.imported(), importer.total());
+  }
+
+  private void report(long imported, long total) {
     json.report(
-        "imported: %d items, %d in total".formatted(importer.imported(), importer.total()),
-        Json.object("imported", importer.imported(), "in_all", importer.total()));
+        "imported: %d items, %d in total".formatted(imported, total),
+        Json.object("imported", imported, "in_all", total));
   }
 
   /** Skips the stored items. Returns false if the source or its options have changed since. */
@@ -181,12 +202,6 @@ public final class ImportCommand implements Callable<Integer> {
     if (path.isEmpty()) {
       throw CommandFailure.failed(
           "the input is not the one that was imported up to " + state.get("last"));
-    }
-    if (isSameFormat && Files.isDirectory(path.get())) {
-      throw CommandFailure.failed(
-          ("the files up to %s are not those that were imported: some were changed, added, removed"
-                  + " or renamed")
-              .formatted(state.get("last")));
     }
     if (Importer.storedItems(saved) > 0) {
       printNotice(

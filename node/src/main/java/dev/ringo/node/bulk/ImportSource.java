@@ -2,7 +2,6 @@ package dev.ringo.node.bulk;
 
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
-import dev.ringo.node.cli.Progress;
 import dev.ringo.node.cli.remote.Reply;
 import java.io.Closeable;
 import java.io.IOException;
@@ -59,8 +58,7 @@ abstract class ImportSource implements Closeable {
     if (digest.equals(position.get("digest"))) {
       return true;
     }
-    boolean isOfText = newest.filter(item -> item.file().isEmpty()).isPresent();
-    if (!isOfText || !previousDigest.equals(position.get("before"))) {
+    if (newest.isEmpty() || !previousDigest.equals(position.get("before"))) {
       return false;
     }
     // The line was being written when it was read.
@@ -74,8 +72,6 @@ abstract class ImportSource implements Closeable {
 
   /** Returns the format and the options that determine the items of the source. */
   abstract String format();
-
-  abstract Progress.Unit unit();
 
   abstract long done();
 

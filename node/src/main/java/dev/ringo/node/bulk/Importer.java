@@ -17,7 +17,7 @@ import java.util.UUID;
 final class Importer {
 
   static final int BATCH_ITEMS = 500;
-  private static final int BATCH_BYTES = 4 << 20;
+  static final int BATCH_BYTES = 4 << 20;
   private static final long SAVE_INTERVAL_NANOS = 1_000_000_000;
 
   private static final long LONG_AGO = 1;
@@ -69,7 +69,7 @@ final class Importer {
     Object savedId = saved.isEmpty() ? null : saved.get(0).get(IMPORT);
     this.importId = savedId == null ? UUID.randomUUID().toString() : savedId.toString();
     this.puts = destination.puts(importId, this::stored);
-    this.progress = new Progress(source.unit());
+    this.progress = new Progress(Progress.Unit.BYTES);
     this.begin = source.done();
     this.before = storedItems(saved);
     this.done = before;
@@ -112,7 +112,7 @@ final class Importer {
     progress.begin(begin, progress.isShown() ? source.total() : 0);
     try {
       for (Optional<Item> item = next(); item.isPresent(); item = next()) {
-        add(item.get().load());
+        add(item.get());
       }
       sendBatch();
       storedBefore.clear();

@@ -1,5 +1,6 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.format.Metadata;
 import dev.ringo.format.Digests;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,12 +11,12 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /** An item of an import, with a name such as "line 7". The value is in memory or in a file. */
-record Item(String name, byte[] key, byte[] value, Optional<Path> file) {
+record Item(String name, byte[] key, byte[] value, Optional<Path> file, Metadata metadata) {
 
   /** Returns the item with its value in memory, unless the value is large. */
   Item load() throws IOException {
     return file.isPresent() && Files.size(file.get()) <= EntryStream.MAX_IN_MEMORY
-        ? new Item(name, key, Files.readAllBytes(file.get()), Optional.empty())
+        ? new Item(name, key, Files.readAllBytes(file.get()), Optional.empty(), metadata)
         : this;
   }
 
@@ -34,6 +35,9 @@ record Item(String name, byte[] key, byte[] value, Optional<Path> file) {
     digest.update((name + '\0' + key.length + ' ').getBytes(StandardCharsets.UTF_8));
     digest.update(key);
     digest.update(value);
+    if (!metadata.isEmpty()) {
+      digest.update(metadata.toJson().getBytes(StandardCharsets.UTF_8));
+    }
     if (file.isPresent()) {
       String version = Files.size(file.get()) + " " + Files.getLastModifiedTime(file.get());
       digest.update(version.getBytes(StandardCharsets.UTF_8));

@@ -47,7 +47,7 @@ final class LinesSource extends TextSource {
     }
     try {
       JsonItem item = JsonItem.parse(line);
-      return item(item.key(), item.value());
+      return item(item.key(), item.value(), item.metadata());
     } catch (IllegalArgumentException e) {
       throw invalid(e.getMessage());
     }

@@ -10,6 +10,9 @@ interface Puts {
   @FunctionalInterface
   interface Stored {
     void item(Item item) throws IOException;
+
+    /** Called for each part of a large value that is sent to a domain. */
+    default void uploaded(long bytes) {}
   }
 
   /** Puts items, and returns when all are stored. */

@@ -161,7 +161,7 @@ public final class ReadCommands {
         if (raw) {
           entry.copyTo(out);
         } else {
-          EntryLine.write(entry.id(), entry.key(), entry.value(), entry.length(), out);
+          EntryLine.write(entry.id(), entry.key(), entry.metadata(), entry.value(), entry.length(), out);
         }
         if (from.follows()) {
           out.flush();
@@ -191,7 +191,7 @@ public final class ReadCommands {
         } else {
           byte[] value = entry.value();
           InputStream bytes = new ByteArrayInputStream(value);
-          EntryLine.write(entry.id(), entry.key(), bytes, value.length, out);
+          EntryLine.write(entry.id(), entry.key(), entry.metadata(), bytes, value.length, out);
         }
       }
     }
@@ -209,7 +209,7 @@ public final class ReadCommands {
       return;
     }
     try (InputStream bytes = value.open()) {
-      EntryLine.write(entry.id(), entry.key(), bytes, (int) value.length(), out);
+      EntryLine.write(entry.id(), entry.key(), entry.metadata(), bytes, (int) value.length(), out);
     }
   }
 }

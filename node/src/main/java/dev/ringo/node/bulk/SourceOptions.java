@@ -3,7 +3,6 @@ package dev.ringo.node.bulk;
 import dev.ringo.node.cli.CommandFailure;
 import java.io.IOException;
 import java.nio.charset.Charset;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
@@ -24,11 +23,6 @@ final class SourceOptions {
           "The file format; by default inferred from the extension: .csv, .tsv, or .jsonl,"
               + " .ndjson, .json.")
   private Optional<Format> format = Optional.empty();
-
-  @Option(
-      names = "--encoded",
-      description = "The names of the files are percent-encoded, as 'ringo export' writes them.")
-  private boolean encoded;
 
   @Option(
       names = "--encoding",
@@ -60,16 +54,8 @@ final class SourceOptions {
               + " first line.")
   private Optional<String> delimiter = Optional.empty();
 
-  /** Opens a file or directory, or standard input if no path is given. */
+  /** Opens a file, or standard input if no path is given. */
   ImportSource open(Optional<Path> path) throws IOException {
-    if (path.isPresent() && Files.isDirectory(path.get())) {
-      if (!encoded && Files.exists(Path.of(path.get() + ".ringo-export"))) {
-        System.err.println(
-            "ringo import: the directory is an export: without --encoded, keys keep the escapes"
-                + " and #N suffixes of its file names");
-      }
-      return new DirectorySource(path.get(), encoded);
-    }
     Format sourceFormat =
         format.orElseGet(() -> path.map(SourceOptions::formatOf).orElse(Format.JSONL));
     Optional<Character> separator = delimiter(path);

@@ -1,5 +1,6 @@
 package dev.ringo.node.bulk;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
@@ -24,6 +25,7 @@ public final class TablePuts implements Puts {
   private final String path;
   private final Stored stored;
   private final Retries retries = new Retries();
+  private final AtomicBoolean hasWarned = new AtomicBoolean();
 
   TablePuts(GatewayClient gateway, String table, Stored stored) {
     this.gateway = gateway;
@@ -74,6 +76,9 @@ public final class TablePuts implements Puts {
   }
 
   private Item put(Item item) {
+    if (!item.metadata().isEmpty() && !hasWarned.getAndSet(true)) {
+      System.err.println("ringo import: a table does not keep the metadata of values");
+    }
     try {
       return retries
           .inParallel()

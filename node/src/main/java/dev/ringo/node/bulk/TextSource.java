@@ -1,7 +1,7 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.format.Metadata;
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.node.cli.Progress;
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -118,17 +118,12 @@ abstract class TextSource extends ImportSource {
     first = line;
   }
 
-  final Item item(byte[] key, byte[] value) {
-    return new Item("line " + first, key, value, Optional.empty());
+  final Item item(byte[] key, byte[] value, Metadata metadata) {
+    return new Item("line " + first, key, value, Optional.empty(), metadata);
   }
 
   final CommandFailure invalid(String reason) {
     return CommandFailure.failed("line " + first + ": " + reason);
-  }
-
-  @Override
-  final Progress.Unit unit() {
-    return Progress.Unit.BYTES;
   }
 
   @Override

@@ -3,7 +3,7 @@ package dev.ringo.node.cli;
 import java.io.IOException;
 import java.util.Locale;
 
-/** The progress, rate and remaining time of a command, shown only in a terminal. */
+/** A progress bar with the rate and remaining time, shown only in a terminal. Thread-safe. */
 public final class Progress {
 
   public enum Unit {
@@ -21,11 +21,22 @@ public final class Progress {
 
   private static final long REFRESH_NANOS = 200_000_000;
 
-  private final boolean isShown = isTerminal();
+  private static final int BAR_WIDTH = 16;
+
+  /** A longer line would wrap in a standard terminal, and could not be overwritten. */
+  private static final int LINE_WIDTH = 79;
+
+  /** Determined on first use, because starting a process would slow down short commands. */
+  private static final class StandardError {
+    static final boolean IS_TERMINAL = isTerminal();
+  }
+
   private final Unit unit;
   private final long startNanos = System.nanoTime();
   private long begin;
   private long total;
+  private long added;
+  private boolean isDrawn;
   private long shownNanos = startNanos;
 
   public Progress(Unit unit) {
@@ -45,29 +56,42 @@ public final class Progress {
 
   /** Whether the progress is shown. If not, the total need not be computed. */
   public boolean isShown() {
-    return isShown;
+    return StandardError.IS_TERMINAL;
   }
 
   /** Sets the amount that was done before, and the total, which is 0 if it is unknown. */
-  public void begin(long from, long to) {
+  public synchronized void begin(long from, long to) {
     begin = from;
     total = to;
   }
 
   /** Shows the completed amount, including what earlier runs completed. */
-  public void update(long done) {
+  public synchronized void update(long done) {
     long now = System.nanoTime();
-    if (isShown && now - shownNanos > REFRESH_NANOS) {
+    if (now - shownNanos > REFRESH_NANOS && isShown()) {
       shownNanos = now;
       String line = line(unit, begin, done, total, (now - startNanos) / 1e9);
-      System.err.print("\r" + line + " ");
+      draw(line);
+      isDrawn = true;
     }
+  }
+
+  /** Adds to the completed amount, and shows it once it is a whole unit. */
+  public synchronized void add(long amount) {
+    added += amount;
+    if (added >= unit.size) {
+      update(begin + added);
+    }
+  }
+
+  private static void draw(String line) {
+    System.err.print("\r" + (line + " ".repeat(LINE_WIDTH)).substring(0, LINE_WIDTH) + "\r");
   }
 
   /** Returns the line to show after a number of seconds. */
   static String line(Unit unit, long begin, long done, long total, double seconds) {
     double rate = Math.max(1e-9, (done - begin) / seconds);
-    String share = total == 0 ? "" : String.format(Locale.ROOT, "%3d%%  ", share(done, total));
+    String share = total == 0 ? "" : bar(done, total);
     String left =
         total == 0
             ? ""
@@ -84,14 +108,18 @@ public final class Progress {
         left);
   }
 
-  private static long share(long done, long total) {
-    return Math.min(100, 100 * done / total);
+  private static String bar(long done, long total) {
+    int percent = (int) Math.min(100, 100 * done / total);
+    int filled = percent * BAR_WIDTH / 100;
+    String bar = "#".repeat(filled) + "-".repeat(BAR_WIDTH - filled);
+    return String.format(Locale.ROOT, "[%s] %3d%%  ", bar, percent);
   }
 
   /** Removes the progress from the terminal. */
-  public void clear() {
-    if (isShown) {
-      System.err.print("\r" + " ".repeat(70) + "\r");
+  public synchronized void clear() {
+    if (isDrawn) {
+      draw("");
+      isDrawn = false;
     }
   }
 }

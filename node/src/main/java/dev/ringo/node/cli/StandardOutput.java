@@ -40,7 +40,11 @@ public final class StandardOutput extends OutputStream {
 
   /** Whether output to a file was truncated. A closed pipe does not count. */
   public static boolean isTruncated() {
-    return System.out.checkError() && Files.isRegularFile(Path.of("/dev/stdout"));
+    return System.out.checkError() && isFile();
+  }
+
+  public static boolean isFile() {
+    return Files.isRegularFile(Path.of("/dev/stdout"));
   }
 
   @Override

@@ -81,8 +81,8 @@ final class ExportCommandTest {
                 exchange, 200, Entries.utf8(answers.incrementAndGet() == 1 ? line : line + end)));
     assertThat(export(file).out()).isEqualTo("exported: 1 entries, 1 in total\n");
     assertThat(Files.readString(file)).isEqualTo(line);
-    assertThat(export(directory.resolve("files")).code()).isZero();
-    assertThat(export(directory.resolve("files")).code()).isZero();
+    assertThat(export(directory.resolve("files"), "--all-versions").code()).isZero();
+    assertThat(export(directory.resolve("files"), "--all-versions").code()).isZero();
     assertThat(Files.readAllBytes(directory.resolve("files").resolve("%FF")))
         .containsExactly(0xff, 0);
     assertThat(export(file, "--from", "0:1").err()).contains("--from is for domains");
@@ -113,7 +113,7 @@ final class ExportCommandTest {
             .entry("a", "6")
             .entry("../x", "7")
             .end("0:9"));
-    CommandRun run = export(directory.resolve("out"));
+    CommandRun run = export(directory.resolve("out"), "--all-versions");
     assertThat(run.err()).isEmpty();
     assertThat(run.out()).isEqualTo("exported: 8 entries, 8 in total\n");
     assertThat(files(directory.resolve("out")))
@@ -137,6 +137,41 @@ final class ExportCommandTest {
                 "7"));
     assertThat(Files.getLastModifiedTime(directory.resolve("out/a")).toMillis())
         .isEqualTo(1_795_312_748_000L);
+  }
+
+  @Test
+  void aDirectoryHasTheNewestValuesAndEscapesOnlyUnsafeKeys() throws IOException {
+    Path out = directory.resolve("out");
+    Entries first = new Entries().entry("a 1%", "old").entry("a 1%/b", "old").entry("c/d", "3");
+    stream("0:1", first.entry("c", "4").entry("../x y", "5").entry("%part0", "6").end("0:7"));
+    stream("0:7", new Entries().entry("a 1%", "1").entry("a 1%/b", "2").end("0:9"));
+
+    assertThat(export(out).warnings()).contains("%escaped").doesNotContain("newest");
+    assertThat(export(out, "--all-versions").err()).contains("omit --all-versions");
+    assertThat(export(out).warnings()).contains("only the newest value");
+
+    assertThat(files(out))
+        .isEqualTo(
+            Map.of(
+                "a 1%", "1",
+                "%escaped/a 1%25%2Fb", "2",
+                "c/d", "3",
+                "%escaped/c", "4",
+                "%escaped/%2E.%2Fx y", "5",
+                "%escaped/%25part0", "6"));
+  }
+
+  /** A link stands in for a file system that ignores case. */
+  @Test
+  void theFileOfAnotherKeyIsNotReplaced() throws IOException {
+    Path out = directory.resolve("out");
+    stream("0:1", new Entries().entry("a/x", "1").end("0:2"));
+    stream("0:2", new Entries().entry("b/x", "2").end("0:3"));
+    assertThat(export(out).code()).isZero();
+    Files.createSymbolicLink(out.resolve("b"), out.resolve("a"));
+
+    assertThat(export(out).err()).contains("may hold the value of another key");
+    assertThat(out.resolve("a/x")).hasContent("1");
   }
 
   /** The container image has no programs but Ringo's. */
@@ -249,7 +284,7 @@ final class ExportCommandTest {
     Path out = directory.resolve("out");
     stream("0:1", new Entries().entry("a", "1").entry("a", "2").end("0:3"));
     assertThat(export(file).code()).isZero();
-    assertThat(export(out).code()).isZero();
+    assertThat(export(out, "--all-versions").code()).isZero();
     String whole = Files.readString(file);
     // A kill leaves this: the state is older than the end of the file.
     Path state = directory.resolve("d.jsonl.ringo-export");
@@ -265,7 +300,7 @@ final class ExportCommandTest {
     Files.writeString(
         directory.resolve("out.ringo-export"), older + "}\n{\"file\":\"a#2\"}\n{\"file\":\"a#");
     assertThat(export(file).out()).isEqualTo("exported: 1 entries, 2 in total\n");
-    assertThat(export(out).out()).isEqualTo("exported: 1 entries, 2 in total\n");
+    assertThat(export(out, "--all-versions").out()).isEqualTo("exported: 1 entries, 2 in total\n");
     assertThat(Files.readString(file)).isEqualTo(whole);
     assertThat(files(out)).isEqualTo(Map.of("a", "1", "a#2", "2"));
   }
@@ -414,7 +449,7 @@ final class ExportCommandTest {
     Path out = directory.resolve("out");
     try (StateFile state = new StateFile(Optional.of(directory.resolve("state")))) {
       state.write(Map.of("domain", "d"));
-      DirectoryTarget interrupted = new DirectoryTarget(out, false, state);
+      DirectoryTarget interrupted = new DirectoryTarget(out, false, true, state);
       interrupted.resume(Map.of(), List.of());
       for (int i = 0; i < 600; i++) {
         byte[] key = Entries.utf8("k");
@@ -423,7 +458,7 @@ final class ExportCommandTest {
       assertThat(files(out)).hasSize(600).containsKeys("k", "k#300");
 
       List<Map<?, ?>> saved = state.read();
-      try (DirectoryTarget resumed = new DirectoryTarget(out, false, state)) {
+      try (DirectoryTarget resumed = new DirectoryTarget(out, false, true, state)) {
         resumed.resume(saved.get(0), saved.subList(1, saved.size()));
       }
     }

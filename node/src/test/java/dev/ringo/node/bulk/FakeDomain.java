@@ -18,6 +18,8 @@ import java.util.stream.Collectors;
 /** A domain {@code d} that takes batches, detects repeated puts, and fails on demand. */
 final class FakeDomain {
 
+  static final String NO_VERSIONS = "{\"end\":true,\"versions\":0}\n";
+
   private final FakeGateway gateway;
   private final Set<String> known = new HashSet<>();
   private final List<String> stored = new ArrayList<>();
@@ -30,6 +32,7 @@ final class FakeDomain {
     gateway.on("POST /mon/data/d?batch", this::batch);
     gateway.on("POST /mon/data/d/large.bin", this::put);
     gateway.on("GET /mon/data/d?keys&limit=1", this::firstKey);
+    gateway.onOtherQuery("versions", 200, NO_VERSIONS);
     list(gateway, "c1");
   }
 
@@ -82,11 +85,16 @@ final class FakeDomain {
     answers.add("{\"end\":true,\"items\":" + items + ",\"stored\":" + items + "}");
     List<String> given = answers.subList(0, Math.min(answers.size(), answersBeforeItBreaks));
     answersBeforeItBreaks = Integer.MAX_VALUE;
+    confirmMetadata(exchange);
     exchange.sendResponseHeaders(200, 0);
     OutputStream out = exchange.getResponseBody();
     for (String answer : given) {
       out.write(Entries.utf8(answer + "\n"));
     }
+  }
+
+  static void confirmMetadata(HttpExchange exchange) {
+    exchange.getResponseHeaders().add("Ringo-Metadata-Status", "kept");
   }
 
   /** Removes all data, as expiry does. */
@@ -121,6 +129,7 @@ final class FakeDomain {
   }
 
   private synchronized void put(HttpExchange exchange) throws IOException {
+    confirmMetadata(exchange);
     int length = exchange.getRequestBody().readAllBytes().length;
     String idempotencyKey = exchange.getRequestHeaders().getFirst("Idempotency-Key");
     FakeGateway.answer(

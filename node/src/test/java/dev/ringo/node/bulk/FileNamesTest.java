@@ -45,6 +45,10 @@ final class FileNamesTest {
       for (int at = 0; at < key.length; at++) {
         key[at] = letters[random.nextInt(letters.length)];
       }
+      assertThat(PlainNames.unescaped(PlainNames.escaped(key)).orElseThrow()).isEqualTo(key);
+      String plain = PlainNames.of(key);
+      assertThat(PlainNames.resolve(Path.of("/d"), plain).normalize()).hasToString("/d/" + plain);
+      assertThat(plain.split("/")).allMatch(part -> part.length() <= 255);
       String path = FileNames.of(key);
       assertThat(FileNames.key(path)).isEqualTo(key);
       assertThat(FileNames.key(FileNames.numbered(path, 12))).isEqualTo(key);

@@ -102,11 +102,13 @@ final class FormatsPropertyTest {
   @BeforeEach
   void acceptBatches() {
     FakeDomain.list(gateway, "c1");
+    gateway.onOtherQuery("versions", 200, FakeDomain.NO_VERSIONS);
     gateway.on(
         "POST /mon/data/d?batch",
         exchange -> {
           List<String> lines =
               new String(exchange.getRequestBody().readAllBytes(), UTF_8).lines().toList();
+          FakeDomain.confirmMetadata(exchange);
           lines.stream().map(JsonItem::parse).forEach(it -> add(copied, it.key(), it.value()));
           FakeGateway.answer(exchange, 200, Entries.utf8("[\"ok\"]\n".repeat(lines.size())));
         });
@@ -140,6 +142,7 @@ final class FormatsPropertyTest {
         entries.entry(new EntryId(i), key, value);
         String base64 = Base64.getEncoder().encodeToString(value);
         tableLines.append(Json.text(Map.of("path", path, "version", i, "value", base64)) + "\n");
+        gateway.on("GET /mon/table/d/" + path, 404, "{\"code\":\"no-such-key\"}");
         gateway.on(
             "PUT /mon/table/d/" + path,
             exchange -> {
@@ -188,15 +191,29 @@ final class FormatsPropertyTest {
   })
   void anExportIsImportedUnchanged(String file, boolean isTable) {
     generate(isTable, !file.endsWith("sv"));
-    assertThat(export(file).err()).isEmpty();
+    assertThat(export(file, "--all-versions").err()).isEmpty();
     assertThat(run("import", file, "--encoded").err()).isEmpty();
+    assertThat(copied).containsExactlyInAnyOrderEntriesOf(original);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDirectoryWithPlainNamesKeepsTheNewestValueOfEveryKey(boolean isTable) {
+    generate(isTable, true);
+    original.replaceAll((key, values) -> List.of(values.get(values.size() - 1)));
+
+    assertThat(export("files").err()).isEmpty();
+    CommandRun imported = run("import", "files");
+
+    assertThat(imported.err()).isEmpty();
+    assertThat(imported.warnings()).doesNotContain("--encoded");
     assertThat(copied).containsExactlyInAnyOrderEntriesOf(original);
   }
 
   @Test
   void anImportThatKeepsTheEncodedNamesOfAnExportSaysSo() {
     entries.entry("a b", "1");
-    export("files");
+    export("files", "--all-versions");
     assertThat(run("import", "files").warnings()).contains("without --encoded");
   }
 

@@ -51,7 +51,7 @@ final class ImportCommandTest {
     CommandRun run = run(directory.resolve("in"));
     assertThat(run.err()).isEmpty();
     assertThat(run.out()).isEqualTo("imported: 3 items, 3 in total\n");
-    assertThat(domain.stored()).containsExactly("a%2Fx%20y=1", "b=2", "large.bin=262145 bytes");
+    assertThat(domain.stored()).containsExactlyInAnyOrder("a%2Fx%20y=1", "b=2", "large.bin=262145 bytes");
   }
 
   @Test
@@ -351,22 +351,40 @@ final class ImportCommandTest {
   }
 
   @Test
-  void filesThatWereAddedInBetweenAreNotTakenForStored() throws IOException {
-    file("in/b", "2");
-    assertThat(run(directory.resolve("in")).code()).isZero();
-    file("in/c", "3");
-    assertThat(run(directory.resolve("in")).out()).isEqualTo("imported: 1 items, 2 in total\n");
-    file("in/a", "1");
-    assertThat(run(directory.resolve("in")).err())
-        .contains("the files up to c are not those that were imported");
+  void aFileThatIsTooLargeDoesNotHoldBackTheOthers() throws IOException {
+    file("in/large.bin", "x".repeat(EntryStream.MAX_IN_MEMORY + 1));
+    file("in/z", "1");
+    gateway.on(
+        "POST /mon/data/d/large.bin",
+        exchange -> {
+          exchange.getRequestBody().readAllBytes();
+          FakeGateway.answer(exchange, 413, Entries.utf8("{\"code\":\"value-too-large\"}"));
+        });
+
+    CommandRun run = run(directory.resolve("in"));
+
+    assertThat(run.code()).isEqualTo(ExitCode.FAILED);
+    assertThat(run.warnings()).contains("large.bin");
+    assertThat(domain.stored()).containsExactly("z=1");
   }
 
   @Test
-  void aFileOfADirectoryThatWasChangedIsNotTakenForStored() throws IOException {
-    file("in/b", "2");
-    assertThat(run(directory.resolve("in")).code()).isZero();
-    file("in/b", "22");
-    assertThat(run(directory.resolve("in")).err()).contains("some were changed, added");
+  void filesThatCannotBeComparedAreStoredOnlyOnRequest() throws IOException {
+    Path source = file("in/a", "1").getParent();
+    gateway.onOtherQuery("versions", 403, "{\"code\":\"forbidden\",\"message\":\"No.\"}");
+
+    assertThat(run(source).err()).contains("cannot check whether", "--duplicates store");
+    assertThat(run(source, "--duplicates=store").code()).isZero();
+    assertThat(domain.stored()).containsExactly("a=1");
+  }
+
+  @Test
+  void aGatewayThatDropsMetadataFailsTheImport() throws IOException {
+    Path source = file("in/a", "1").getParent();
+    gateway.on("POST /mon/data/d?batch", 200, "[\"ok\"]\n");
+
+    assertThat(run(source).err()).contains("must be upgraded", "without its metadata");
+    assertThat(run(source, "--no-metadata").code()).isZero();
   }
 
   /** Two similar imports within the deduplication window must not share idempotency keys. */

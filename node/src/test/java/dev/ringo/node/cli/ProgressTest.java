@@ -10,9 +10,9 @@ final class ProgressTest {
   @Test
   void rateAndRemainingTimeAreOfWhatIsDoneNow() {
     assertThat(Progress.line(Unit.ENTRIES, 1000, 3000, 5000, 4))
-        .isEqualTo(" 60%  3,000 entries  500 entries/s  4 s left");
+        .isEqualTo("[#########-------]  60%  3,000 entries  500 entries/s  4 s left");
     assertThat(Progress.line(Unit.BYTES, 0, 50_000_000, 100_000_000, 5))
-        .isEqualTo(" 50%  50 MB  10 MB/s  5 s left");
+        .isEqualTo("[########--------]  50%  50 MB  10 MB/s  5 s left");
   }
 
   @Test

@@ -1,5 +1,7 @@
 package dev.ringo.node.cli.remote;
 
+import dev.ringo.node.cli.Progress;
+import dev.ringo.format.Metadata;
 import dev.ringo.httpclient.GatewayRequest;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
@@ -164,6 +166,9 @@ public final class DomainCommands {
       @Parameters(paramLabel = "KEY", description = "1 to 4,096 bytes.") String key,
       @Parameters(arity = "0..1", paramLabel = "VALUE", description = "The value.") String value,
       @Mixin ValueOption source,
+      @Mixin MetadataOptions metadataOptions,
+      @Option(names = "--if-absent", description = "Exits with 6 instead if the key has a value.")
+          boolean ifAbsent,
       @Option(
               names = "--idempotency-key",
               paramLabel = "TEXT",
@@ -172,22 +177,31 @@ public final class DomainCommands {
                       + " deduplicated.")
           String givenKey,
       @Mixin GatewayClient gateway,
-      @Mixin JsonOption json) {
+      @Mixin JsonOption json)
+      throws IOException {
+    Optional<String> guessedType = source.guessedType();
+    Metadata metadata = metadataOptions.toMetadata(guessedType);
+    // A guessed type may be dropped during an upgrade, but what the user asked for may not.
+    boolean isPlain = metadata.isEmpty() && !ifAbsent;
     String idempotencyKey = givenKey == null ? UUID.randomUUID().toString() : givenKey;
     Request request =
         gateway
-            .post(Paths.item(domain, key))
-            .with("Content-Type", "application/octet-stream")
+            .post(isPlain ? Paths.item(domain, key) : Paths.versions(domain, key))
+            .with("Content-Type", guessedType.orElse("application/octet-stream"))
+            .with(metadata)
             .with("Idempotency-Key", idempotencyKey)
             .with(GatewayRequest.UNUSED_KEY, String.valueOf(givenKey == null));
     try {
-      source.send(value, request);
+      source.send(value, ifAbsent ? request.with("If-None-Match", "*") : request);
       List<?> stored = Reply.ok(request.text());
       json.report(
           "stored: chunk %s, entry %s, owner %s"
               .formatted(stored.get(1), stored.get(2), stored.get(0)),
           Json.object("chunk", stored.get(1), "id", stored.get(2), "owner", stored.get(0)));
     } catch (CommandFailure failure) {
+      if (!isPlain && failure.code().equals("no-such-path")) {
+        throw Versions.gatewayTooOld("it supports neither metadata nor --if-absent");
+      }
       throw request.isUnknown()
           ? failure.withHint(
               "; it may be stored: put it again with --idempotency-key " + idempotencyKey)
@@ -204,6 +218,23 @@ public final class DomainCommands {
         names = "--raw",
         description = "As the gateway writes them: '<length> ok <bytes>' for each.")
     private boolean raw;
+
+    @Option(names = "--latest", description = "The newest value only, its bytes and nothing else.")
+    private boolean latest;
+
+    @Option(
+        names = "--version",
+        paramLabel = "ID",
+        description = "Only the value with this id from 'ringo versions'.")
+    private String version;
+
+    /** Returns the parameter that selects one value, or an empty text. */
+    String selection() {
+      if (version != null) {
+        return "&version=" + Paths.encode("version", version);
+      }
+      return latest ? "&latest" : single ? "&single" : "";
+    }
   }
 
   @Command(
@@ -213,7 +244,7 @@ public final class DomainCommands {
               + " and time of each entry.",
       footer = {
         "  ringo get archive greeting",
-        "  ringo get archive photo --single > photo.jpg",
+        "  ringo get archive photo --latest > photo.jpg",
         "  ringo get archive greeting --since 2026-12-01T08:00:00Z",
         "  ringo get archive greeting --json | jq -r '.value | @base64d'"
       })
@@ -226,22 +257,31 @@ public final class DomainCommands {
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json)
       throws IOException {
-    boolean single = format != null && format.single;
+    String selection = format == null ? "" : format.selection();
+    boolean single = !selection.isEmpty();
     boolean raw = format != null && format.raw;
     if (json.isEnabled() && raw) {
       throw CommandFailure.usage("--json and --raw cannot be combined");
     }
-    String query = (single ? "&single" : "") + times.query() + partial.query();
+    String query = selection + times.query() + partial.query();
     Request request = gateway.get(Paths.item(domain, key) + query.replaceFirst("&", "?"));
     if (json.isEnabled()) {
       request.with("Accept", "application/json");
+    }
+    Progress progress = new Progress(Progress.Unit.BYTES);
+    if (!StandardOutput.isTerminal()) {
+      request.onDownload(progress::add);
     }
     try (BufferedInputStream body = new BufferedInputStream(request.body());
         OutputStream out = StandardOutput.open()) {
       String missing = request.header("Ringo-Result");
       if (missing != null) {
         throw Reply.failure(missing, missing, false);
+      } else if (single && !format.single && request.header("ETag") == null) {
+        throw Versions.gatewayTooOld("it cannot read a version");
       }
+      progress.begin(
+          0, Optional.ofNullable(request.header("Content-Length")).map(Long::parseLong).orElse(0L));
       if (json.isEnabled() && !single) {
         Values.copyLines(body, out);
       } else if (single || raw) {
@@ -256,6 +296,11 @@ public final class DomainCommands {
       if (incomplete != null) {
         throw Reply.failure("incomplete", incomplete, false);
       }
+    } catch (CommandFailure e) {
+      boolean isUnknownVersion = single && format.version != null && e.code().equals("no-such-key");
+      throw isUnknownVersion ? CommandFailure.notFound("the key has no such version") : e;
+    } finally {
+      progress.clear();
     }
   }
 
@@ -266,7 +311,7 @@ public final class DomainCommands {
               + " no values.",
       footer = {
         "  ringo head archive greeting",
-        "  ringo head archive greeting > /dev/null || ringo put archive greeting hello"
+        "  ringo head archive greeting > /dev/null || echo missing"
       })
   static void head(
       @Parameters(paramLabel = "DOMAIN", description = A_DOMAIN) String domain,
@@ -339,16 +384,31 @@ public final class DomainCommands {
       @Parameters(arity = "0..1", paramLabel = "PREFIX", description = KeyOptions.PREFIX)
           String prefix,
       @Mixin KeyOptions keys,
+      @Option(
+              names = "--folders",
+              description = "Prints one level only: a folder stands for all keys below its slash.")
+          boolean folders,
       @Mixin PartialOption partial,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json)
       throws IOException {
-    printKeys(gateway.get(Paths.domain(domain) + keys.query(prefix) + partial.query()), json);
+    String query = keys.query(prefix) + (folders ? "&delimiter=%2F" : "") + partial.query();
+    printKeys(gateway.get(Paths.domain(domain) + query), folders, json);
   }
 
   public static void printKeys(Request request, JsonOption json) throws IOException {
+    printKeys(request, false, json);
+  }
+
+  private static void printKeys(Request request, boolean folders, JsonOption json)
+      throws IOException {
     try (OutputStream out = StandardOutput.open()) {
-      request.list("keys", key -> out.write(StandardOutput.line(display(key, "key", json))));
+      request.list("keys", key -> {
+            if (folders && !key.containsKey("folder")) {
+              throw Versions.gatewayTooOld("it cannot list folders");
+            }
+            out.write(StandardOutput.line(display(key, "key", json)));
+          });
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.ringo.node.cli.remote;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import dev.ringo.httpclient.GatewaySelector;
 import dev.ringo.httpclient.GatewayTransport;
 import dev.ringo.node.cli.CommandFailure;
@@ -59,6 +60,7 @@ public final class GatewayClient {
   private String trustedPem;
 
   private final Map<Path, String> texts = new HashMap<>();
+  private final AtomicBoolean hasWarned = new AtomicBoolean();
 
   public Request get(String path) {
     return request("GET", path);
@@ -75,6 +77,13 @@ public final class GatewayClient {
     Request request = new Request(transportFor(base), method, base, path);
     token().ifPresent(token -> request.with("Authorization", "Bearer " + token));
     return request.onConnectionFailure(() -> gateways.reportFailure(base));
+  }
+
+  /** Warns once if the response to a read may lack metadata. */
+  public void warnOfUnknownMetadata(Request read) {
+    if ("unknown".equals(read.header(Versions.METADATA_STATUS)) && !hasWarned.getAndSet(true)) {
+      System.err.println("ringo: metadata may be missing while a node runs an earlier release");
+    }
   }
 
   private synchronized GatewaySelector selector() {

@@ -42,6 +42,11 @@ public final class Paths {
     return domain(domain) + "/" + encode("key", key);
   }
 
+  /** Returns a path of a key that earlier releases refuse instead of misinterpreting it. */
+  public static String versions(String domain, String key) {
+    return "/mon/versions/" + encode("domain name", domain) + "/" + encode("key", key);
+  }
+
   public static String table(String table) {
     return TABLES + encode("table's name", table);
   }

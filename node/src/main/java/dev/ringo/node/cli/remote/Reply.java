@@ -69,10 +69,11 @@ public final class Reply {
               "there is no such table: list tables with 'ringo table ls', or create one with"
                   + " 'ringo table create'");
       case "no-such-key" -> CommandFailure.notFound("the key has no values");
-      case "version-conflict" -> CommandFailure.conflict(message);
+      case "version-conflict", "key-exists" -> CommandFailure.conflict(message);
       case "bad-parameter" -> CommandFailure.usage(message);
       // The gateway has looked for an intact replica until its timeout.
       case "damaged" -> CommandFailure.failed(message);
+      case "upgrading" -> CommandFailure.failed(message);
       case "expired" -> CommandFailure.failed(message + " (--skip-expired)");
       case "incomplete" -> CommandFailure.failed(message + " (--partial continues without them)");
       case "busy", "too-many-requests" -> CommandFailure.busy(message);

@@ -1,5 +1,8 @@
 package dev.ringo.node.cli.remote;
 
+import java.io.OutputStream;
+import java.util.function.LongConsumer;
+import dev.ringo.format.Metadata;
 import dev.ringo.httpclient.GatewayRequest;
 import dev.ringo.httpclient.GatewayResponse;
 import dev.ringo.httpclient.GatewayTransport;
@@ -36,6 +39,7 @@ public final class Request {
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
   private static final int MAX_ERROR_BYTES = 4096;
+  private static final int UPLOAD_BUFFER_BYTES = 1 << 16;
 
   private final GatewayTransport transport;
   private final URI base;
@@ -43,6 +47,8 @@ public final class Request {
   private Duration idleTimeout = IDLE_TIMEOUT;
   private Runnable onBroken = () -> {};
   private Optional<GatewayResponse> response = Optional.empty();
+  private LongConsumer onUpload = bytes -> {};
+  private LongConsumer onDownload = bytes -> {};
   private boolean sent;
   private boolean unreachable;
   private boolean outcomeUnknown;
@@ -65,6 +71,23 @@ public final class Request {
     } catch (IllegalArgumentException e) {
       throw CommandFailure.usage(e.getMessage());
     }
+  }
+
+  /** Sets the metadata of the value that the request puts. */
+  public Request with(Metadata metadata) {
+    return metadata.isEmpty() ? this : with("Ringo-Metadata", metadata.toBase64());
+  }
+
+  /** Sets a function that receives the number of bytes in each sent part of a file or stream. */
+  public Request onUpload(LongConsumer meter) {
+    onUpload = meter;
+    return this;
+  }
+
+  /** Sets a function that receives the number of bytes in each block read from the response. */
+  Request onDownload(LongConsumer meter) {
+    onDownload = meter;
+    return this;
   }
 
   /** Sets a function to call when the connection fails. */
@@ -99,7 +122,7 @@ public final class Request {
   /** Sends a body. Its length is -1 if it is unknown. */
   public Request send(InputStream body, long length) {
     try (body) {
-      return send(length, body::transferTo);
+      return send(length, out -> upload(body, out));
     } catch (IOException e) {
       throw explain(e);
     }
@@ -116,6 +139,14 @@ public final class Request {
       return this;
     } catch (IOException e) {
       throw explain(e);
+    }
+  }
+
+  private void upload(InputStream body, OutputStream out) throws IOException {
+    byte[] buffer = new byte[UPLOAD_BUFFER_BYTES];
+    for (int read = body.read(buffer); read >= 0; read = body.read(buffer)) {
+      out.write(buffer, 0, read);
+      onUpload.accept(read);
     }
   }
 
@@ -164,7 +195,9 @@ public final class Request {
     @Override
     public int read(byte[] to, int offset, int length) {
       try {
-        return in.read(to, offset, length);
+        int read = in.read(to, offset, length);
+        onDownload.accept(Math.max(0, read));
+        return read;
       } catch (IOException e) {
         throw explain(e);
       }

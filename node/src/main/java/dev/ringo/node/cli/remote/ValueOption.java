@@ -1,5 +1,9 @@
 package dev.ringo.node.cli.remote;
 
+import dev.ringo.node.cli.Progress;
+import java.io.IOException;
+import java.util.Optional;
+import dev.ringo.node.cli.FileMetadata;
 import dev.ringo.node.cli.CommandFailure;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -11,11 +15,26 @@ public final class ValueOption {
   @Option(names = "--file", paramLabel = "FILE", description = "A file that holds the value.")
   private Path file;
 
+  /** Returns the content type that the name of the file suggests. */
+  Optional<String> guessedType() throws IOException {
+    return file == null ? Optional.empty() : FileMetadata.typeOf(file);
+  }
+
   /** Sends the argument unless it is null, or else the file or standard input. */
   public void send(String value, Request request) {
     if (value != null && file != null) {
       throw CommandFailure.usage("there are two values, one as an argument and one in --file");
     }
+    Progress progress = new Progress(Progress.Unit.BYTES);
+    progress.begin(0, file == null ? 0 : file.toFile().length());
+    try {
+      upload(value, request.onUpload(progress::add));
+    } finally {
+      progress.clear();
+    }
+  }
+
+  private void upload(String value, Request request) {
     if (file != null) {
       request.send(file);
     } else if (value != null) {

@@ -1,5 +1,6 @@
 package dev.ringo.node.cli.remote;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.node.CommandRun;
@@ -60,6 +61,31 @@ final class PutCommandTest {
     writer.destroy();
     assertThat(put.err()).isEmpty();
     assertThat(got).hasValue("chunked piped");
+  }
+
+  @Test
+  void aGatewayOfThePreviousReleaseIsNotMisunderstood() {
+    FakeGateway.Answer allValues =
+        exchange -> {
+          exchange.getResponseHeaders().add("Content-Type", "application/octet-stream");
+          FakeGateway.answer(exchange, 200, "1 ok a1 ok b".getBytes(StandardCharsets.UTF_8));
+        };
+    gateway.on("GET /mon/data/d/k?latest", allValues).on("GET /mon/data/d/k?versions", allValues);
+    gateway.onOtherQuery("keys", 200, "{\"key\":\"a/b\"}\n{\"end\":true}\n");
+    AtomicReference<String> got = received();
+
+    for (String command :
+        List.of(
+            "put d k v --if-absent",
+            "put d k v --meta a=b",
+            "get d k --latest",
+            "versions d k",
+            "keys d --folders")) {
+      CommandRun run = CommandRun.of((command + " --url " + gateway.url()).split(" ", -1));
+      assertThat(run.err()).contains("must be upgraded");
+      assertThat(run.out()).isEmpty();
+    }
+    assertThat(got).hasNullValue();
   }
 
   @Test

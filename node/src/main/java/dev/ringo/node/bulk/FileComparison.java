@@ -1,0 +1,88 @@
+package dev.ringo.node.bulk;
+
+import dev.ringo.format.Digests;
+import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.ExitCode;
+import dev.ringo.node.cli.remote.Paths;
+import dev.ringo.node.cli.remote.Reply;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.util.ArrayDeque;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import dev.ringo.node.cli.remote.Versions;
+import dev.ringo.node.bulk.DirectorySource.KeyFiles;
+import dev.ringo.node.cli.FileMetadata;
+
+/**
+ * Compares files with the values of their key, by size and SHA-256. Thread-safe.
+ *
+ * @param allVersions whether the files are a key's history, and not only its newest value
+ * @param comparesTimes whether a file with another modification time counts as changed
+ */
+record FileComparison(Destination destination, boolean allVersions, boolean comparesTimes) {
+
+  /** Returns the files from the first one that is not stored. Sends one request, as a rule. */
+  List<Path> missing(KeyFiles group) throws IOException {
+    String key = "/" + PercentEncoding.encode(group.key());
+    if (destination.isTable()) {
+      Path last = group.files().get(group.files().size() - 1);
+      return hasBytesOf(last, Paths.table(destination.name()) + key) ? List.of() : List.of(last);
+    } else if (destination.noindex()) {
+      throw CommandFailure.failed("gets find nothing in a noindex domain");
+    }
+    String path = Paths.domain(destination.name()) + key;
+    Queue<Path> missing = new ArrayDeque<>(group.files());
+    Versions.list(
+        destination.gateway(),
+        path,
+        allVersions ? "" : "&latest",
+        version -> {
+          if (!missing.isEmpty() && isSame(missing.peek(), version, path)) {
+            missing.remove();
+          }
+        });
+    return List.copyOf(missing);
+  }
+
+  private boolean isSame(Path file, Map<?, ?> version, String path) throws IOException {
+    Optional<FileTime> modified = FileMetadata.modified(Versions.metadataIn(version));
+    boolean isTouched =
+        modified.isPresent() && !modified.get().equals(Files.getLastModifiedTime(file));
+    if (Files.size(file) != Reply.number(version, "size") || (comparesTimes && isTouched)) {
+      return false;
+    }
+    return version.get("sha256") instanceof String digest
+        ? digest.equals(sha256(Files.newInputStream(file)))
+        : hasBytesOf(file, path + "?version=" + version.get("id"));
+  }
+
+  private boolean hasBytesOf(Path file, String path) throws IOException {
+    try {
+      return sha256(destination.gateway().get(path).body()).equals(sha256(Files.newInputStream(file)));
+    } catch (CommandFailure e) {
+      if (e.exitCode() == ExitCode.NOT_FOUND) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  private static String sha256(InputStream bytes) throws IOException {
+    MessageDigest digest = Digests.sha256();
+    try (bytes) {
+      bytes.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+    }
+    return HexFormat.of().formatHex(digest.digest());
+  }
+}

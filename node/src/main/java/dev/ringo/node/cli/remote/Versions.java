@@ -1,0 +1,88 @@
+package dev.ringo.node.cli.remote;
+
+import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.Json;
+import dev.ringo.node.cli.JsonOption;
+import dev.ringo.node.cli.StandardOutput;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Instant;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import dev.ringo.format.Metadata;
+
+/** Lists the versions of a key. */
+public final class Versions {
+
+  /** The response header that says whether metadata was kept, or is unknown. */
+  public static final String METADATA_STATUS = "Ringo-Metadata-Status";
+
+  private Versions() {}
+
+  @Command(
+      name = "versions",
+      description =
+          "Prints the id, time, size and metadata of each value of a key, oldest first. Exits with"
+              + " 5 if the key has no values. --json adds the SHA-256.",
+      footer = {
+        "  ringo versions archive photo.jpg",
+        "  ringo versions archive photo.jpg --latest --json | jq .metadata"
+      })
+  static void versions(
+      @Parameters(paramLabel = "DOMAIN", description = "An existing domain.") String domain,
+      @Parameters(paramLabel = "KEY", description = "The key.") String key,
+      @Option(names = "--latest", description = "The newest value only.") boolean latest,
+      @Mixin TimeOptions times,
+      @Mixin PartialOption partial,
+      @Mixin GatewayClient gateway,
+      @Mixin JsonOption json)
+      throws IOException {
+    String query = (latest ? "&latest" : "") + times.query() + partial.query();
+    try (OutputStream out = StandardOutput.open()) {
+      Request.Line print =
+          line -> out.write(StandardOutput.line(json.isEnabled() ? Json.text(line) : text(line)));
+      if (list(gateway, Paths.item(domain, key), query, print) == 0) {
+        throw CommandFailure.notFound("the key has no values");
+      }
+    }
+  }
+
+  private static String text(Map<?, ?> version) {
+    Metadata metadata = metadataIn(version);
+    return "%s  %s  %s bytes%s"
+        .formatted(
+            version.get("id"),
+            Instant.ofEpochSecond(Reply.number(version, "time")),
+            version.get("size"),
+            metadata.isEmpty() ? "" : "  " + metadata.toJson());
+  }
+
+  /**
+   * Reads the versions of the key at a path, and returns their number.
+   *
+   * @param query further parameters, each with an ampersand before it
+   */
+  public static long list(GatewayClient gateway, String path, String query, Request.Line each)
+      throws IOException {
+    Request request = gateway.get(path + "?versions" + query);
+    if ("application/octet-stream".equals(request.header("Content-Type"))) {
+      request.body().close();
+      throw gatewayTooOld("it cannot list versions");
+    }
+    gateway.warnOfUnknownMetadata(request);
+    return Reply.number(request.list("versions", each), "versions");
+  }
+
+  public static Metadata metadataIn(Map<?, ?> version) {
+    Object fields = version.get("metadata");
+    return fields == null ? Metadata.NONE : Metadata.fromJson(Json.text(fields));
+  }
+
+  /** Returns the failure for a gateway of a release without metadata and versions. */
+  public static CommandFailure gatewayTooOld(String consequence) {
+    return CommandFailure.failed("the gateway must be upgraded: " + consequence);
+  }
+}

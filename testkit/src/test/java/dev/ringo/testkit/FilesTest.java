@@ -1,0 +1,275 @@
+package dev.ringo.testkit;
+
+import dev.ringo.node.Main;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.httpclient.Codec;
+import dev.ringo.httpclient.CreateOptions;
+import dev.ringo.httpclient.CreateResult;
+import dev.ringo.httpclient.Domain;
+import dev.ringo.httpclient.Domain.KeyOrFolder;
+import dev.ringo.httpclient.Domain.Versioned;
+import dev.ringo.httpclient.EraseResult;
+import dev.ringo.httpclient.Metadata;
+import dev.ringo.httpclient.PutOptions;
+import dev.ringo.httpclient.PutResult.Stored;
+import dev.ringo.httpclient.Ringo;
+import dev.ringo.httpclient.ValueResult;
+import dev.ringo.httpclient.Version;
+import java.net.URLConnection;
+
+/** Files, metadata and versions through the command line and the HTTP client, with one node. */
+final class FilesTest {
+
+  private static final String PICTURE = "png/Gr%C3%B6%C3%9Fe%201%20(final).png";
+
+  /** Percent-encoded, so that they do not depend on the locale. */
+  private static final List<String> AWKWARD =
+      List.of(
+          PICTURE,
+          "100%25",
+          "a%2520b",
+          "a%20b",
+          "a+b",
+          "a",
+          "A",
+          "a%232",
+          "%252E%252E/x",
+          "...",
+          ".hidden/-rf",
+          "%20space%20/dot.",
+          "line%0Abreak%09",
+          "%5C%22'*%3F%3A%3C%3E%7C&$",
+          "%C3%A4",
+          "a%CC%88",
+          "%F0%9F%98%80",
+          "latin1-%E4/%FF",
+          "x".repeat(255),
+          "%E2%82%AC".repeat(85),
+          "d/".repeat(40) + "deep");
+
+  @AutoClose private static RingoCluster cluster;
+  @TempDir private Path directory;
+  private String warnings = "";
+
+  @BeforeAll
+  static void start() {
+    cluster = RingoCluster.start(1);
+  }
+
+  private String ringo(Object... command) {
+    return exitsWith(0, command);
+  }
+
+  /** Runs a command, and returns its output with a character for each byte. */
+  private String exitsWith(int expected, Object... command) {
+    String[] arguments =
+        Stream.concat(Stream.of(command), Stream.of("--url", cluster.node(0).gateway()))
+            .map(Object::toString)
+            .toArray(String[]::new);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    PrintStream outBefore = System.out;
+    PrintStream errBefore = System.err;
+    System.setOut(new PrintStream(out, true, ISO_8859_1));
+    System.setErr(new PrintStream(err, true, ISO_8859_1));
+    try {
+      int code = Main.ringo(arguments).execute(arguments);
+      warnings = err.toString(ISO_8859_1);
+      assertThat(code).as("%s: %s", List.of(arguments), warnings).isEqualTo(expected);
+    } finally {
+      System.setOut(outBefore);
+      System.setErr(errBefore);
+    }
+    return out.toString(ISO_8859_1);
+  }
+
+  private Path write(String encodedName, int size, int seed) throws IOException {
+    Path file = Path.of(URI.create(directory.toUri() + "in/" + encodedName));
+    Files.createDirectories(file.getParent());
+    byte[] bytes = new byte[size];
+    new Random(seed).nextBytes(bytes);
+    FileTime time = FileTime.from(Instant.ofEpochSecond(1_000_000_000L + size, 123_456_789));
+    return Files.setLastModifiedTime(Files.write(file, bytes), time);
+  }
+
+  /** Returns the modification time and the hash of each file. */
+  private static Map<Path, String> contents(Path root) throws IOException {
+    Map<Path, String> contents = new TreeMap<>();
+    try (Stream<Path> all = Files.walk(root)) {
+      for (Path file : all.filter(Files::isRegularFile).toList()) {
+        int hash = Arrays.hashCode(Files.readAllBytes(file));
+        contents.put(root.relativize(file), Files.getLastModifiedTime(file) + " " + hash);
+      }
+    }
+    return contents;
+  }
+
+  private static Domain<String, String> domain(String name) {
+    return Ringo.connect(cluster.node(0).gateway().toString())
+        .domain(name, Codec.utf8(), Codec.utf8());
+  }
+
+  @Test
+  void aDirectoryIsImportedChangedImportedAgainAndExported() throws IOException {
+    for (int i = 0; i < AWKWARD.size(); i++) {
+      write(AWKWARD.get(i), i, i);
+    }
+    Path large = write("large.pdf", 600_000, 1);
+    Path in = directory.resolve("in");
+    Path out = directory.resolve("out");
+    ringo("create", "files");
+    assertThat(ringo("import", "files", in)).contains(" 22 items, 22 in total");
+    assertThat(ringo("import", "files", in)).contains(" 0 items, 22 in total");
+    assertThat(directory.toFile().list()).containsExactly("in");
+    assertThat(ringo("get", "files", "large.pdf")).isEqualTo(Files.readString(large, ISO_8859_1));
+    ringo("export", "files", out);
+    assertThat(warnings).doesNotContain("ringo export");
+    assertThat(contents(out)).hasSize(22).isEqualTo(contents(in));
+
+    write("%01sorts-first", 5, 1);
+    Path picture = write(PICTURE, 70, 1);
+    // Neither its size nor its time changes.
+    write("large.pdf", 600_000, 2);
+    Files.setLastModifiedTime(in.resolve("a"), FileTime.fromMillis(0));
+    assertThat(ringo("import", "files", in, "--ignore-mtime")).contains(" 3 items, 23 in total");
+    assertThat(ringo("import", "files", in)).contains(" 1 items");
+    // An earlier version has these bytes, but not the newest.
+    write("large.pdf", 600_000, 1);
+    assertThat(ringo("import", "files", in)).contains(" 1 items");
+
+    for (Path target : List.of(out, directory.resolve("fresh"))) {
+      ringo("export", "files", target);
+      assertThat(contents(target)).isEqualTo(contents(in));
+    }
+    assertThat(ringo("import", "files", out)).contains(" 0 items, 23 in total");
+    URI link = cluster.node(0).gateway().resolve("/mon/data/files/" + PICTURE + "?latest");
+    URLConnection browser = link.toURL().openConnection();
+    assertThat(browser.getContentType()).isEqualTo("image/png");
+    assertThat(browser.getInputStream()).hasBinaryContent(Files.readAllBytes(picture));
+    assertThat(ringo("keys", "files", "d/", "--folders")).isEqualTo("d/d/\n");
+
+    Path history = directory.resolve("history");
+    ringo("export", "files", history, "--all-versions");
+    ringo("create", "history");
+    assertThat(ringo("import", "history", history, "--encoded")).contains(" 27 items");
+    assertThat(ringo("import", "history", history, "--encoded")).contains(" 0 items, 27");
+    assertThat(ringo("import", "history", in)).contains(" 0 items");
+  }
+
+  @Test
+  void valuesWithoutMetadataAreComparedByTheirBytes() throws IOException {
+    Path in = write("a", 5, 1).getParent();
+    ringo("create", "bare");
+    ringo("table", "create", "table");
+    for (String name : List.of("bare", "table")) {
+      write("b", 5, 1);
+      assertThat(ringo("import", name, in, "--no-metadata")).contains(" 2 items");
+      write("b", 5, 2);
+      assertThat(ringo("import", name, in)).contains(" 1 items, 2 in total");
+    }
+    assertThat(warnings).contains("a table does not keep");
+  }
+
+  @Test
+  void eachFormatKeepsMetadataOrSaysThatItDoesNot() throws IOException {
+    Metadata metadata =
+        Metadata.NONE.withType("a/b").withEncoding("br").withDisposition("inline").withUser("by", "Zoë 😀");
+    ringo("create", "source");
+    for (String value : List.of("small", "x".repeat(300_000))) {
+      ringo(
+          "put", "source", "k", value, "--content-type=a/b", "--content-encoding=br",
+          "--content-disposition=inline", "--meta=by=Zoë 😀");
+    }
+    for (String target : List.of("a.csv", "a.parquet", "a")) {
+      ringo("export", "source", directory.resolve(target));
+      assertThat(warnings).contains("some metadata does not fit");
+    }
+    assertThat(ringo("cat", "source", "--limit=1")).contains("\"type\":\"a/b\"");
+
+    ringo("export", "source", directory.resolve("a.jsonl"));
+    ringo("create", "copy");
+    ringo("import", "copy", directory.resolve("a.jsonl"));
+    assertThat(domain("copy").versions("k").map(Version::metadata)).containsExactly(metadata, metadata);
+  }
+
+  @Test
+  void commandsReadVersions() throws IOException {
+    Path file = write("a.png", 300, 1);
+    ringo("create", "versions");
+    exitsWith(5, "versions", "versions", "k");
+    ringo("put", "versions", "k", "first", "--if-absent");
+    exitsWith(6, "put", "versions", "k", "lost", "--if-absent");
+    ringo("put", "versions", "k", "--file", file);
+
+    String listed = ringo("versions", "versions", "k");
+    assertThat(listed).hasLineCount(2).endsWith("300 bytes  {\"type\":\"image/png\"}\n");
+    assertThat(ringo("get", "versions", "k", "--version", listed.split(" ", 2)[0])).isEqualTo("first");
+    assertThat(ringo("get", "versions", "k", "--latest")).isEqualTo(Files.readString(file, ISO_8859_1));
+    exitsWith(5, "get", "versions", "k", "--version", "1000000000000000");
+    assertThat(warnings).contains("no such version");
+  }
+
+  @Test
+  void theHttpClientHandlesVersions() throws IOException {
+    Domain<String, String> domain = domain("client");
+    Metadata metadata = Metadata.NONE.withType("text/plain").withUser("by", "😀".repeat(2047));
+    domain.create();
+    assertThat(domain.getLatest("a/b")).isEqualTo(new ValueResult.Missing<>());
+    String first =
+        ((Stored) domain.put("a/b", "1", PutOptions.DEFAULT.withMetadata(metadata).ifAbsent())).entry();
+    assertThat(domain.putIfAbsent("a/b", "lost")).asString().contains("NotStored", "key-exists");
+    domain.putAll(List.of(new Domain.Item<>("c", "3"), new Domain.Item<>("a/b", "2", metadata)));
+
+    Versioned<String> latest = ((ValueResult.Found<Versioned<String>>) domain.getLatest("a/b")).value();
+    assertThat(latest.value()).isEqualTo("2");
+    assertThat(latest.version().metadata()).isEqualTo(metadata);
+    assertThat(domain.versions("a/b").map(Version::id)).containsExactly(first, latest.version().id());
+    assertThat(domain.entries().map(Domain.Entry::metadata))
+        .containsExactlyInAnyOrder(metadata, Metadata.NONE, metadata);
+    assertThat(domain.openVersion("a/b", first)).hasContent("1");
+    assertThat(domain.list("", "/"))
+        .containsExactly(new KeyOrFolder<>("a/", true), new KeyOrFolder<>("c", false));
+    assertThat(domain.list("", "/", "a/")).containsExactly(new KeyOrFolder<>("c", false));
+
+    assertThat(domain.eraseVersion("a/b", latest.version().id())).isInstanceOf(EraseResult.Erased.class);
+    assertThat(domain.getVersion("a/b", latest.version().id())).isEqualTo(new ValueResult.Missing<>());
+    assertThat(domain.openLatest("a/b")).hasContent("1");
+    assertThat(domain.erase("a/b")).isInstanceOf(EraseResult.Erased.class);
+    assertThat(domain.versions("a/b")).isEmpty();
+  }
+
+  @Test
+  void theHttpClientCreatesADomainWithItsPolicy() {
+    CreateOptions options =
+        CreateOptions.DEFAULT
+            .withKeep(Duration.ofDays(36_500))
+            .withKeepSize(123_456_789)
+            .withLock(Instant.parse("2099-01-01T00:00:00Z"))
+            .withCompliance(Instant.parse("2098-01-01T00:00:00Z"))
+            .withHold("a b");
+
+    assertThat(domain("kept").create(options)).isEqualTo(new CreateResult.Created());
+    assertThat(ringo("retention", "kept")).contains("36500d", "123456789", "2099", "2098", "a%20b");
+  }
+}
