@@ -160,7 +160,12 @@ final class PeersBench implements Callable<Integer> {
   private void report(String label, int valueSize, Supplier<Measurement> run) {
     List<Measurement> all = Stream.generate(run).limit(runs).toList();
     for (Measurement measured : all) {
-      check(measured, valueSize);
+      if (here.program().isEmpty()) {
+        check(measured, valueSize);
+      } else if (measured.failures() > 0) {
+        // The table shows another store's failures, which should not end the whole comparison.
+        System.err.print(measured.report(valueSize));
+      }
       System.err.printf(Locale.ROOT, "%s: %s: %,.1f/s%n", here, label, measured.rate());
     }
     System.out.println(PeersTable.line(label, valueSize, median(all)));

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /** A table that compares the rates and latencies of stores. */
 final class PeersTable {
 
-  private record Result(double rate, int bytes, double micros, double p99, double switches) {
+  private record Result(double rate, int bytes, double micros, double p99, double switches, double failed) {
 
     @Override
     public String toString() {
@@ -27,7 +27,7 @@ final class PeersTable {
   }
 
   private static final Pattern LINE =
-      Pattern.compile("(.+): rate (\\S+), bytes (\\S+), p50 (\\S+), p99 (\\S+), switches (\\S+)");
+      Pattern.compile("(.+): rate (\\S+), bytes (\\S+), p50 (\\S+), p99 (\\S+), switches (\\S+), failed (\\S+)");
 
   private final Map<PeerKind, Map<String, Result>> rows = new EnumMap<>(PeerKind.class);
 
@@ -43,7 +43,9 @@ final class PeersTable {
         + ", p99 "
         + measured.micros(99)
         + ", switches "
-        + measured.switches();
+        + measured.switches()
+        + ", failed "
+        + measured.failureRatio();
   }
 
   /** Adds a result from a line of a child process. Ignores other lines. */
@@ -55,8 +57,9 @@ final class PeersTable {
       double micros = Double.parseDouble(matcher.group(4));
       double p99 = Double.parseDouble(matcher.group(5));
       double switches = Double.parseDouble(matcher.group(6));
+      double failed = Double.parseDouble(matcher.group(7));
       rows.computeIfAbsent(system, first -> new LinkedHashMap<>())
-          .put(matcher.group(1), new Result(rate, bytes, micros, p99, switches));
+          .put(matcher.group(1), new Result(rate, bytes, micros, p99, switches, failed));
     }
   }
 
@@ -93,6 +96,9 @@ final class PeersTable {
                 }));
     appendRows(text, "p99 in ms", rows, result -> result.p99() / 1e3);
     appendRows(text, "context switches", rows, Result::switches);
+    Map<PeerKind, Map<String, Result>> failing = new LinkedHashMap<>(rows);
+    failing.values().removeIf(row -> row.values().stream().allMatch(cell -> cell.failed() == 0));
+    appendRows(text, "% failed", failing, result -> 100 * result.failed());
     return text.toString();
   }
 
