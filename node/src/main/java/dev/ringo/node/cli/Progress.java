@@ -99,11 +99,11 @@ public final class Progress {
                 Locale.ROOT, "  %d s left", (long) Math.ceil(Math.max(0, total - done) / rate));
     return String.format(
         Locale.ROOT,
-        "%s%,d %s  %,d %s/s%s",
+        "%s%,d %s  %s %s/s%s",
         share,
         done / unit.size,
         unit.name,
-        (long) rate / unit.size,
+        String.format(Locale.ROOT, rate < unit.size ? "%.2f" : "%,.0f", rate / unit.size),
         unit.name,
         left);
   }

@@ -18,5 +18,6 @@ final class ProgressTest {
   @Test
   void withoutATotalThereIsNoShare() {
     assertThat(Progress.line(Unit.ENTRIES, 0, 7, 0, 1)).isEqualTo("7 entries  7 entries/s");
+    assertThat(Progress.line(Unit.BYTES, 0, 1_000_000, 0, 4)).isEqualTo("1 MB  0.25 MB/s");
   }
 }
