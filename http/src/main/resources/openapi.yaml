@@ -300,6 +300,29 @@ paths:
             text/plain: {}
         default:
           $ref: '#/components/responses/Error'
+    delete:
+      summary: Erases one version of a key from the files of all nodes
+      parameters:
+        - $ref: '#/components/parameters/domain'
+        - $ref: '#/components/parameters/key'
+        - $ref: '#/components/parameters/timeout'
+        - name: version
+          in: query
+          required: true
+          description: The entry id, in hex. If the key has no such version, the reply is 404 `no-such-key`
+          schema:
+            type: string
+      responses:
+        '200':
+          description: Like the reply to the erasure of a key, with the `version`. `values` is 0 if it is repeated
+          content:
+            text/plain: {}
+        '202':
+          description: Like 200, but some nodes have not finished erasing
+          content:
+            text/plain: {}
+        default:
+          $ref: '#/components/responses/Error'
   /mon/erasures:
     get:
       summary: Lists erasures as NDJSON. The end marker has the timestamp that a new erasure would get

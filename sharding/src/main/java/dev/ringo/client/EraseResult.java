@@ -1,6 +1,6 @@
 package dev.ringo.client;
 
-/** The result of erasing a key. */
+/** The result of erasing a key or a version. */
 public sealed interface EraseResult {
 
   /**

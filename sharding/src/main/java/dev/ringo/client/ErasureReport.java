@@ -1,13 +1,16 @@
 package dev.ringo.client;
 
+import dev.ringo.format.EntryId;
+import java.util.Optional;
+import dev.ringo.format.file.Erasure;
 import dev.ringo.ring.DomainName;
 import java.time.Instant;
 import java.util.List;
 
 /**
- * An erasure of a key, and its progress on the nodes.
+ * An erasure of a key or of one version, and its progress on the nodes.
  *
- * @param id the salted hash of the key
+ * @param id the salted hash of the key, followed by the id of the version if there is one
  * @param time when the erasure was committed
  * @param upTo the latest timestamp that an erased value can have, which may be later than the
  *     commit
@@ -22,4 +25,10 @@ public record ErasureReport(
     Instant upTo,
     List<String> done,
     List<String> working,
-    List<String> unreachable) {}
+    List<String> unreachable) {
+
+  /** Returns the only version that was erased; empty if the whole key was. */
+  public Optional<EntryId> version() {
+    return Erasure.entryIn(id);
+  }
+}

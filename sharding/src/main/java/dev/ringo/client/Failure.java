@@ -44,6 +44,7 @@ public record Failure(Reason reason, String message) {
         && reason != Reason.OTHER_KIND
         && reason != Reason.EXPIRED
         && reason != Reason.KEY_EXISTS
+        && reason != Reason.NO_SUCH_VERSION
         && reason != Reason.INVALID;
   }
 
@@ -90,6 +91,8 @@ public record Failure(Reason reason, String message) {
     IDEMPOTENCY_KEY_REUSED,
     /** The key of a put {@linkplain PutOptions#ifAbsent if absent} has a value. */
     KEY_EXISTS,
+    /** The key has no version with the id to erase. */
+    NO_SUCH_VERSION,
     /** A lock or a legal hold of the domain forbids the request. */
     LOCKED,
     /** The request itself is invalid, for instance a key that is too long. */

@@ -74,8 +74,8 @@ public record PutOptions(
    * concurrent such puts, one is stored and the others fail with {@link Failure.Reason#KEY_EXISTS}.
    * A retry of the stored one succeeds if it has the same idempotency key.
    *
-   * <p>The put fails with {@link Failure.Reason#UNAVAILABLE} without a majority of the nodes, while
-   * missing nodes may have a value, and during an upgrade. It is {@link Failure.Reason#INVALID} in
+   * <p>The put fails with {@link Failure.Reason#UNAVAILABLE} without a majority of the nodes and while
+   * missing nodes may have a value, and with {@link Failure.Reason#UPGRADING} during an upgrade. It is {@link Failure.Reason#INVALID} in
    * a {@code noindex} domain, with an id, and in a sequence.
    */
   public PutOptions ifAbsent() {

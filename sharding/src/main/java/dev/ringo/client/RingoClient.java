@@ -203,6 +203,16 @@ public interface RingoClient {
   CompletionStage<EraseResult> erase(DomainName domain, byte[] key, Duration timeout);
 
   /**
+   * Like {@link #erase}, but only for the value with an entry id. Concurrent erasures share their
+   * work on the nodes. Repeating one succeeds, and counts no value. Fails with {@link
+   * Failure.Reason#NO_SUCH_VERSION} if the key has no such value, with {@link
+   * Failure.Reason#UPGRADING} during an upgrade, and with {@link Failure.Reason#INVALID} in a
+   * {@code noindex} domain.
+   */
+  CompletionStage<EraseResult> eraseVersion(
+      DomainName domain, byte[] key, EntryId version, Duration timeout);
+
+  /**
    * Returns all erasures, the newest first, with the nodes that have completed them. Fails with a
    * {@link dev.ringo.client.ReadException} if they cannot be read.
    */

@@ -26,6 +26,9 @@ public enum Feature {
   /** Puts with a condition on the key's values. */
   CONDITIONAL_PUTS(2),
 
+  /** Erasures of one version of a key. */
+  VERSION_ERASURES(2),
+
   /** Creation with a retention policy, and the protection of locks and holds after a split. */
   POLICY_CONFLICTS(2),
 

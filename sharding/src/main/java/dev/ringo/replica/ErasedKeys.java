@@ -55,7 +55,7 @@ public final class ErasedKeys extends ErasureList implements Extension {
    */
   private final Set<Erasure> unfinished = new HashSet<>();
 
-  /** The complete erasures, by the hashes of their keys. */
+  /** The complete erasures, by their ids. */
   private final Map<String, Erasure> finished = new ConcurrentHashMap<>();
 
   /** The copy that outlives the actor system of a node without a disk. */
@@ -72,20 +72,22 @@ public final class ErasedKeys extends ErasureList implements Extension {
     boolean isOnDisk = system.settings().config().getBoolean("ringo.store.on-disk");
     node = isOnDisk ? Optional.of(FileJournal.directory(system)) : Optional.empty();
     memory = isOnDisk ? Optional.empty() : Optional.of(NodeMemory.get(system).erasures());
-    node.ifPresent(directory -> tryLoad(directory.resolve(FILE)));
-    unfinished.forEach(erasure -> finished.put(erasure.key(), erasure));
-    unfinished.clear();
+    for (Erasure erasure : node.map(it -> tryLoad(it.resolve(FILE))).orElse(List.of())) {
+      finished.put(erasure.id(), erasure);
+      unfinished.remove(erasure);
+    }
     node.ifPresent(directory -> tryLoad(directory.resolve(PENDING_FILE)));
     memory.ifPresent(known -> List.copyOf(known.values()).forEach(this::add));
     // The versions in the file may be those of another table.
     newest = 0;
   }
 
-  private void tryLoad(Path file) {
+  private List<Erasure> tryLoad(Path file) {
     try {
-      load(file);
+      return load(file);
     } catch (IOException e) {
       LOG.warn("Repeating all erasures: {}", e.toString());
+      return List.of();
     }
   }
 
@@ -98,7 +100,7 @@ public final class ErasedKeys extends ErasureList implements Extension {
     boolean isNew = super.add(erasure);
     if (isNew) {
       unfinished.add(erasure);
-      memory.ifPresent(known -> known.put(erasure.key(), erasure));
+      memory.ifPresent(known -> known.put(erasure.id(), erasure));
       generation++;
       listeners.forEach(listener -> listener.accept(erasure.domain()));
     }
@@ -109,9 +111,9 @@ public final class ErasedKeys extends ErasureList implements Extension {
   /** Stops applying an erasure. If it is added again, it is unfinished again. */
   synchronized void withdraw(Erasure erasure) {
     remove(erasure);
-    finished.remove(erasure.key());
-    memory.ifPresent(known -> known.remove(erasure.key()));
-    unfinished.removeIf(other -> other.key().equals(erasure.key()));
+    finished.remove(erasure.id());
+    memory.ifPresent(known -> known.remove(erasure.id()));
+    unfinished.removeIf(other -> other.id().equals(erasure.id()));
   }
 
   /** Rewrites the files without the withdrawn erasures. Must not overlap with a pass. */
@@ -176,13 +178,13 @@ public final class ErasedKeys extends ErasureList implements Extension {
   public void markFinished(Set<Erasure> completed) throws IOException {
     Map<String, Erasure> all = new HashMap<>(finished);
     BinaryOperator<Erasure> later = BinaryOperator.maxBy(Comparator.comparingLong(Erasure::upTo));
-    completed.forEach(erasure -> all.merge(erasure.key(), erasure, later));
+    completed.forEach(erasure -> all.merge(erasure.id(), erasure, later));
     save(FILE, all.values());
     synchronized (this) {
       for (Erasure erasure : completed) {
         // It may have been withdrawn during the pass.
         if (unfinished.remove(erasure)) {
-          finished.merge(erasure.key(), erasure, later);
+          finished.merge(erasure.id(), erasure, later);
         }
       }
     }

@@ -55,7 +55,7 @@ public final class ErasureConflicts implements Extension {
   record Review(DomainName domain, RetentionPolicy policy, ActorRef<Suspended> replyTo)
       implements ControlMessage {}
 
-  /** The suspended erasures of a domain, by the hash codes of their ids. */
+  /** The suspended erasures of a domain, by the hash codes of their key hashes. */
   public record Suspended(Set<Integer> hashes) implements ControlMessage {
 
     public static final Suspended NONE = new Suspended(Set.of());
@@ -127,7 +127,7 @@ public final class ErasureConflicts implements Extension {
   public CompletionStage<Void> admit(Erasure erasure) {
     DomainName domain = erasure.domain();
     CompletionStage<Boolean> isCurrent =
-        erased.covers(erasure) || isSuspended(erasure.key())
+        erased.covers(erasure) || isSuspended(erasure.id())
             ? CompletableFuture.completedFuture(true)
             : catalog
                 .storedPolicy(domain)
@@ -152,18 +152,18 @@ public final class ErasureConflicts implements Extension {
       suspend(erasure);
     } else {
       erased.add(erasure);
-      suspended.remove(erasure.key());
+      suspended.remove(erasure.id());
     }
   }
 
   private void suspend(Erasure erasure) {
-    if (!isSuspended(erasure.key())) {
-      LOG.warn("Erasure {} in {} is suspended after a split", erasure.key(), erasure.domain());
+    if (!isSuspended(erasure.id())) {
+      LOG.warn("Erasure {} in {} is suspended after a split", erasure.id(), erasure.domain());
       erased.withdraw(erasure);
       hasUnsaved.set(true);
     }
     suspended.merge(
-        erasure.key(), erasure, (one, other) -> one.upTo() > other.upTo() ? one : other);
+        erasure.id(), erasure, (one, other) -> one.upTo() > other.upTo() ? one : other);
   }
 
   /** Suspends and resumes erasures as policies change. Blocks; must not overlap with a pass. */
@@ -197,7 +197,7 @@ public final class ErasureConflicts implements Extension {
     erased.all().filter(isInDomain.and(isProtected)).toList().forEach(this::suspend);
     for (Erasure resumed : suspended().filter(isInDomain.and(isProtected.negate())).toList()) {
       erased.add(resumed);
-      suspended.remove(resumed.key());
+      suspended.remove(resumed.id());
     }
   }
 
@@ -218,7 +218,8 @@ public final class ErasureConflicts implements Extension {
     RetentionPolicy policy = catalog.policy(domain);
     return catalog.isDeleted(domain)
         ? any -> false
-        : lockedOrHeld(domain, policy).or(it -> policy.conflicts().wasTwoDomainsAt(it.upTo()));
+        : lockedOrHeld(domain, policy)
+            .or(it -> !it.isOfOneEntry() && policy.conflicts().wasTwoDomainsAt(it.upTo()));
   }
 
   private Predicate<Erasure> lockedOrHeld(DomainName domain, RetentionPolicy policy) {
@@ -231,7 +232,7 @@ public final class ErasureConflicts implements Extension {
             .flatMap(creation -> policy.holds().stream().map(key -> Erasure.hash(creation, key)))
             .collect(Collectors.toSet());
     // Until the domain's creation is known, any hash may be that of a held key.
-    return erasure -> held.isEmpty() || held.contains(erasure.key());
+    return erasure -> held.isEmpty() || held.contains(erasure.keyHash());
   }
 
   /**
@@ -277,7 +278,7 @@ public final class ErasureConflicts implements Extension {
       Set<Integer> hashes =
           suspended()
               .filter(erasure -> erasure.domain().equals(request.domain()))
-              .map(erasure -> erasure.key().hashCode())
+              .map(erasure -> erasure.keyHash().hashCode())
               .collect(Collectors.toSet());
       request.replyTo().tell(new Suspended(hashes));
     }

@@ -54,7 +54,7 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
 
     boolean has(Frame entry) {
       return !ledger.seconds().isEmpty()
-          && ledger.isErased(source, entry.key(), entry.id().seconds());
+          && ledger.isErased(source, entry.key(), entry.id());
     }
   }
 

@@ -1,5 +1,7 @@
 package dev.ringo.format.backup;
 
+import dev.ringo.format.EntryId;
+import java.util.stream.Stream;
 import dev.ringo.format.Digests;
 import dev.ringo.format.backup.BackupManifest.Dataset;
 import dev.ringo.format.file.Erasure;
@@ -25,10 +27,10 @@ import java.util.function.BinaryOperator;
  * within its scopes to other domains of that name. Ledgers can be merged in any order. A ledger is
  * stored as a {@link BackupManifest} without objects. Not thread-safe.
  *
- * @param seconds by key hash, the epoch second up to which the key's values were erased
+ * @param seconds by erasure id, the epoch second up to which the key's values were erased
  * @param creations by a domain's path, its creation ids in hex. They salt the key hashes, and each
  *     restore of a domain adds one
- * @param scopes by key hash, a space and a cluster id or {@link #ALL_CLUSTERS}, the time in the
+ * @param scopes by erasure id, a space and a cluster id or {@link #ALL_CLUSTERS}, the time in the
  *     name of the last backup in the scope
  */
 public record ErasureLedger(
@@ -122,22 +124,28 @@ public record ErasureLedger(
     return true;
   }
 
-  /** Whether an entry of a domain was erased, given its key and the epoch second in its id. */
-  public boolean isErased(Source source, byte[] key, long second) {
-    return isErasedIn(source.creation(), key, second)
+  /** Whether an entry of a domain was erased, by itself or with its key. */
+  public boolean isErased(Source source, byte[] key, EntryId entry) {
+    return isErasedIn(source.creation(), key, entry)
         || creations.getOrDefault(source.path(), Set.of()).stream()
-            .filter(other -> !other.equals(source.creation()) && isErasedIn(other, key, second))
-            .map(other -> hash(other, key))
-            .anyMatch(
-                hash ->
-                    covers(hash, source.cluster(), source) || covers(hash, ALL_CLUSTERS, source));
+            .filter(other -> !other.equals(source.creation()))
+            .flatMap(other -> erasuresOf(other, key, entry))
+            .anyMatch(id -> covers(id, source.cluster(), source) || covers(id, ALL_CLUSTERS, source));
   }
 
   /** Like {@link #isErased}, but only for erasures in the domain with this creation id. */
-  public boolean isErasedIn(String creation, byte[] key, long second) {
-    return !seconds.isEmpty()
-        && !creation.isEmpty()
-        && second <= seconds.getOrDefault(hash(creation, key), -1L);
+  public boolean isErasedIn(String creation, byte[] key, EntryId entry) {
+    return erasuresOf(creation, key, entry).findAny().isPresent();
+  }
+
+  /** Returns the ids of the erasures that cover an entry. */
+  private Stream<String> erasuresOf(String creation, byte[] key, EntryId entry) {
+    if (seconds.isEmpty() || creation.isEmpty()) {
+      return Stream.empty();
+    }
+    String hash = hash(creation, key);
+    return Stream.of(hash, Erasure.idOf(hash, entry))
+        .filter(id -> entry.seconds() <= seconds.getOrDefault(id, -1L));
   }
 
   private boolean covers(String hash, String cluster, Source source) {

@@ -1,5 +1,7 @@
 package dev.ringo.format.file;
 
+import dev.ringo.format.EntryId;
+import java.util.Optional;
 import dev.ringo.format.Digests;
 import dev.ringo.ring.DomainName;
 import java.nio.ByteBuffer;
@@ -7,15 +9,19 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 
 /**
- * An erasure of all entries of a key whose ids are not newer than {@code upTo}.
+ * An erasure of all entries of a key whose ids are not newer than {@code upTo}, or of one entry.
  *
- * @param key the hash of the key
+ * @param id the {@link #hash} of the key, or the result of {@link #idOf} for one entry
  * @param upTo seconds since 1970
  * @param version a number that increases with each erasure in the cluster
  */
-public record Erasure(DomainName domain, String key, long upTo, long version) {
+public record Erasure(DomainName domain, String id, long upTo, long version) {
 
   private static final int HASH_BYTES = 16;
+  private static final char SEPARATOR = '-';
+
+  /** Ends the line of an erasure of one entry. Earlier releases drop it when they rewrite it. */
+  private static final String ENTRY_MARKER = " entry";
 
   /**
    * Returns the hash that stands for a key.
@@ -29,6 +35,41 @@ public record Erasure(DomainName domain, String key, long upTo, long version) {
     return HexFormat.of().formatHex(digest.digest(key), 0, HASH_BYTES);
   }
 
+  /**
+   * Returns the id of the erasure of one entry. Earlier releases take it for the hash of a key that
+   * does not exist, and erase nothing.
+   */
+  public static String idOf(String keyHash, EntryId entry) {
+    return keyHash + SEPARATOR + entry;
+  }
+
+  /** Returns the id of the erasure of a key, or of only one of its entries. */
+  public static String idOf(long creation, byte[] key, Optional<EntryId> entry) {
+    String hash = hash(creation, key);
+    return entry.map(only -> idOf(hash, only)).orElse(hash);
+  }
+
+  /** Returns the only entry that the erasure with an id covers; empty for the erasure of a key. */
+  public static Optional<EntryId> entryIn(String id) {
+    int at = id.indexOf(SEPARATOR);
+    return at < 0
+        ? Optional.empty()
+        : Optional.of(new EntryId(Long.parseUnsignedLong(id.substring(at + 1), 16)));
+  }
+
+  public boolean isOfOneEntry() {
+    return id.indexOf(SEPARATOR) >= 0;
+  }
+
+  public String keyHash() {
+    return isOfOneEntry() ? id.substring(0, id.indexOf(SEPARATOR)) : id;
+  }
+
+  /** Whether the release that wrote a line could carry out its erasure. */
+  static boolean wasUnderstood(String line) {
+    return !parse(line).isOfOneEntry() || line.endsWith(ENTRY_MARKER);
+  }
+
   static Erasure parse(String line) {
     String[] parts = line.split(" ", -1);
     return new Erasure(
@@ -40,6 +81,6 @@ public record Erasure(DomainName domain, String key, long upTo, long version) {
 
   public String line() {
     String name = HexFormat.of().formatHex(domain.bytes());
-    return version + " " + upTo + " " + key + " " + name + "\n";
+    return version + " " + upTo + " " + id + " " + name + (isOfOneEntry() ? ENTRY_MARKER : "") + "\n";
   }
 }

@@ -1,5 +1,6 @@
 package dev.ringo.format.file;
 
+import java.util.List;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.Frame;
 import dev.ringo.replication.ChunkInfo;
@@ -18,14 +19,18 @@ import java.util.stream.Stream;
 /** The set of known erasures. Thread-safe. */
 public class ErasureList {
 
-  /** The erasures of a domain by the hashes of their keys, and the newest {@code upTo} of all. */
+  /** The erasures of a domain by their ids, and the newest {@code upTo} of all. */
   private static final class DomainErasures {
-    private final Map<String, Erasure> byKey = new ConcurrentHashMap<>();
+    private final Map<String, Erasure> byId = new ConcurrentHashMap<>();
     private volatile long newest;
+    private volatile boolean hasSingleEntries;
 
     synchronized boolean add(Erasure erasure) {
-      Erasure known = byKey.get(erasure.key());
-      byKey.merge(erasure.key(), erasure, (one, other) -> one.upTo() > other.upTo() ? one : other);
+      if (erasure.isOfOneEntry()) {
+        hasSingleEntries = true;
+      }
+      Erasure known = byId.get(erasure.id());
+      byId.merge(erasure.id(), erasure, (one, other) -> one.upTo() > other.upTo() ? one : other);
       newest = Math.max(newest, erasure.upTo());
       return known == null || known.upTo() < erasure.upTo();
     }
@@ -41,16 +46,18 @@ public class ErasureList {
     load(nodeDirectory.resolve(FILE));
   }
 
-  /** Adds the erasures in a file, if it exists. */
-  protected final void load(Path file) throws IOException {
+  /** Adds the erasures in a file, if it exists. Returns those that its writer understood. */
+  protected final List<Erasure> load(Path file) throws IOException {
     if (Files.exists(file)) {
       String lines = CheckedFile.read(file);
       try {
         lines.lines().map(Erasure::parse).toList().forEach(this::add);
+        return lines.lines().filter(Erasure::wasUnderstood).map(Erasure::parse).toList();
       } catch (RuntimeException e) {
         throw new IOException(file + " is damaged", e);
       }
     }
+    return List.of();
   }
 
   /** Adds an erasure. Returns whether it covers entries that no known erasure did. */
@@ -61,13 +68,13 @@ public class ErasureList {
   /** Removes the erasure of a key, however far it reaches. */
   protected final void remove(Erasure erasure) {
     Optional.ofNullable(domains.get(erasure.domain()))
-        .ifPresent(it -> it.byKey.remove(erasure.key()));
+        .ifPresent(it -> it.byId.remove(erasure.id()));
   }
 
   /** Whether an erasure adds nothing to the known ones. */
   public final boolean covers(Erasure erasure) {
     return Optional.ofNullable(domains.get(erasure.domain()))
-        .map(domain -> domain.byKey.get(erasure.key()))
+        .map(domain -> domain.byId.get(erasure.id()))
         .filter(known -> known.upTo() >= erasure.upTo())
         .isPresent();
   }
@@ -78,7 +85,7 @@ public class ErasureList {
 
   public final Stream<Erasure> all() {
     return domains.values().stream()
-        .map(domain -> domain.byKey.values())
+        .map(domain -> domain.byId.values())
         .flatMap(Collection::stream);
   }
 
@@ -87,8 +94,8 @@ public class ErasureList {
   }
 
   /**
-   * Returns the epoch second up to which this entry's key is erased; -1 if no erasure can cover the
-   * entry.
+   * Returns the epoch second up to which this entry's key is erased, or its own second if only it is
+   * erased; -1 if no erasure can cover the entry.
    */
   public final long upTo(ChunkInfo chunk, Frame entry) {
     DomainErasures domain = domains.get(chunk.domain());
@@ -96,8 +103,12 @@ public class ErasureList {
       return NONE;
     }
     try {
-      Erasure found = domain.byKey.get(Erasure.hash(chunk.creation(), entry.key()));
-      return found == null ? NONE : found.upTo();
+      String hash = Erasure.hash(chunk.creation(), entry.key());
+      Erasure ofKey = domain.byId.get(hash);
+      long upTo = ofKey == null ? NONE : ofKey.upTo();
+      return domain.hasSingleEntries && domain.byId.containsKey(Erasure.idOf(hash, entry.id()))
+          ? Math.max(upTo, entry.id().seconds())
+          : upTo;
     } catch (DamagedEntryException e) {
       return NONE;
     }

@@ -78,6 +78,7 @@ public final class Failures {
       case UPGRADING -> ErrorCode.UPGRADING;
       case INVALID -> ErrorCode.INVALID;
       case KEY_EXISTS -> ErrorCode.KEY_EXISTS;
+      case NO_SUCH_VERSION -> ErrorCode.NO_SUCH_KEY;
       case LOCKED -> ErrorCode.LOCKED;
       // The gateway reads bytes, which are never decoded.
       case UNDECODABLE -> ErrorCode.INTERNAL;

@@ -29,7 +29,7 @@ public enum Route {
   DOMAIN("/mon/data/<domain>", GET, HEAD, POST, DELETE),
   VALUES("/mon/data/<domain>/<key>", GET, HEAD, POST, DELETE),
   /** Writes that a gateway of an earlier release would misread on {@link #VALUES}. */
-  VERSIONS("/mon/versions/<domain>/<key>", POST),
+  VERSIONS("/mon/versions/<domain>/<key>", POST, DELETE),
   RETENTION("/mon/retention/<domain>", GET, HEAD, POST),
   STATE("/mon/proofs/<domain>", GET, HEAD),
   PROOF("/mon/proofs/<domain>/<key>", GET, HEAD),

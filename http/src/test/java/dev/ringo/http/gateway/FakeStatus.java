@@ -1,5 +1,6 @@
 package dev.ringo.http.gateway;
 
+import dev.ringo.format.EntryId;
 import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.client.ChunkReplicas;
 import dev.ringo.client.ChunkStatus;
@@ -168,6 +169,12 @@ abstract class FakeStatus extends AbstractRingoClient {
   @Override
   public CompletionStage<EraseResult> erase(DomainName domain, byte[] key, Duration timeout) {
     return done(new EraseResult.NotErased(Failure.NO_SUCH_DOMAIN));
+  }
+
+  @Override
+  public CompletionStage<EraseResult> eraseVersion(
+      DomainName domain, byte[] key, EntryId version, Duration timeout) {
+    return erase(domain, key, timeout);
   }
 
   @Override

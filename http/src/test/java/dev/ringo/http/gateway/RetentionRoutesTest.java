@@ -113,6 +113,39 @@ final class RetentionRoutesTest {
     assertThat(node.send("GET", "/mon/data/once/k", "").text()).isEqualTo("1 ok a");
   }
 
+  private static Reply delete(String target) {
+    return node.send("DELETE", target, "");
+  }
+
+  @Test
+  void oneVersionIsErasedOnlyAtItsOwnPathAndUnlessItIsProtected() {
+    post("/mon/data/drafts?create");
+    node.send("POST", "/mon/data/drafts/k?restore=100000001", "a");
+    node.send("POST", "/mon/data/drafts/k?restore=100000002", "b");
+    String newest = "/mon/versions/drafts/k?version=100000002";
+
+    assertThat(
+            List.of(
+                "/mon/data/drafts?version=100000002",
+                "/mon/data/drafts/k?version=100000002",
+                "/mon/data/drafts/k?latest",
+                "/mon/versions/drafts/",
+                "/mon/versions/drafts/k",
+                "/mon/versions/drafts/k?version",
+                "/mon/versions/drafts/k?version="))
+        .allSatisfy(target -> assertThat(delete(target).status()).isEqualTo(400));
+    assertThat(delete("/mon/versions/drafts/other?version=100000002").status()).isEqualTo(404);
+    post("/mon/retention/drafts?hold=k");
+    assertThat(delete(newest).status()).isEqualTo(409);
+    post("/mon/retention/drafts?release=k&lock=2999-12-31");
+    assertThat(delete(newest).status()).isEqualTo(409);
+    post("/mon/retention/drafts?lock=off");
+
+    assertThat(delete(newest).text()).contains("\"values\":1", "\"version\":\"100000002\"");
+    assertThat(delete(newest).text()).contains("\"values\":0");
+    assertThat(node.send("GET", "/mon/data/drafts/k?latest", "").text()).isEqualTo("a");
+  }
+
   private static int restore(String domain, long second) {
     byte[] frame = Frame.encode(EntryId.at(second), 0, new byte[] {'r'}, new byte[] {'v'});
     try (Wire wire = node.connect()) {

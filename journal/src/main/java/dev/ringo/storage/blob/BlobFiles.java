@@ -410,9 +410,9 @@ public final class BlobFiles {
     }
   }
 
-  /** Remembers the key of a received blob that outlives its put, until its file is deleted. */
-  public void retain(SpooledBlob blob, DomainName domain, byte[] key) {
-    Frame entry = Frame.at(blob.value().frame(blob.id(), key), 0);
+  /** Remembers the entry of a received blob that outlives its put, until its file is deleted. */
+  public void retain(SpooledBlob blob, DomainName domain, byte[] key, EntryId id) {
+    Frame entry = Frame.at(blob.value().frame(id, key), 0);
     retainedSpools.put(blob, new UncertainPut(domain, entry));
   }
 

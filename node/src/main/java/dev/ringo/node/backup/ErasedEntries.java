@@ -59,7 +59,7 @@ record ErasedEntries(ErasureLedger ledger, String cluster, String time, Set<Stri
             .toList();
     return entry -> {
       boolean isErased =
-          sources.stream().anyMatch(it -> ledger.isErased(it, entry.key(), entry.id().seconds()));
+          sources.stream().anyMatch(it -> ledger.isErased(it, entry.key(), entry.id()));
       if (isErased) {
         affected.add(part.path());
       }

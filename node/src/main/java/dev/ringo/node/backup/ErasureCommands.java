@@ -26,7 +26,7 @@ public final class ErasureCommands {
   @Command(
       name = "erase",
       description =
-          "Erases all values of a key from the files of all nodes. This cannot be undone."
+          "Erases all values of a key, or one version, from the files of all nodes. This cannot be undone."
               + " Later puts of the key are not affected. Backups keep the values; the command"
               + " lists those that may contain them, and records the erasure in their targets so"
               + " that a restore of this cluster's backups omits them.",
@@ -34,10 +34,16 @@ public final class ErasureCommands {
   static void erase(
       @Parameters(paramLabel = "DOMAIN", description = "An existing domain.") String domain,
       @Parameters(paramLabel = "KEY", description = "The key.") String key,
+      @Option(
+              names = "--version",
+              paramLabel = "ID",
+              description = "Erases only the value with this entry id.")
+          String version,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json)
       throws IOException {
-    Map<?, ?> erased = gateway.request("DELETE", Paths.item(domain, key)).map();
+    String path = version == null ? Paths.item(domain, key) : Paths.version(domain, key, version);
+    Map<?, ?> erased = gateway.request("DELETE", path).map();
     StringBuilder text = new StringBuilder();
     text.append(
         Boolean.FALSE.equals(erased.get("values_exact")) ? "erased: at least " : "erased: ");

@@ -156,7 +156,7 @@ final class Pruner {
             new Archive(archive.store(), key),
             older,
             entry -> {
-              if (!erased.isErasedIn(domain.creation(), entry.key(), entry.id().seconds())) {
+              if (!erased.isErasedIn(domain.creation(), entry.key(), entry.id())) {
                 missing.add(entry.id().value());
               }
             });

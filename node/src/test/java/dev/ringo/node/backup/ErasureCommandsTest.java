@@ -62,6 +62,14 @@ final class ErasureCommandsTest {
   }
 
   @Test
+  void aVersionIsErasedAtAPathThatEarlierGatewaysRefuse() {
+    String reply = ERASURE.formatted(",\"values\":1");
+    gateway.on("DELETE /mon/versions/d/k?version=100000002", 200, reply);
+
+    assertThat(run("erase d k --version 100000002")).startsWith("erased: 1 values");
+  }
+
+  @Test
   void backupsInARemovedTargetAreNamedNoMore() {
     gateway.on(
         "DELETE /mon/table/ringo.backups/p",

@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.format.EntryId;
 import java.util.concurrent.CompletableFuture;
 import dev.ringo.catalog.CatalogEntry;
 import static java.util.concurrent.CompletableFuture.completedFuture;
@@ -399,6 +400,12 @@ final class ClusterClient extends StatusClient implements Extension {
   @Override
   public CompletionStage<EraseResult> erase(DomainName domain, byte[] key, Duration timeout) {
     return erasures.erase(domain, key, timeout);
+  }
+
+  @Override
+  public CompletionStage<EraseResult> eraseVersion(
+      DomainName domain, byte[] key, EntryId version, Duration timeout) {
+    return erasures.eraseVersion(domain, key, version, timeout);
   }
 
   @Override

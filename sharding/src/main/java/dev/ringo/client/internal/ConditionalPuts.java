@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.lookup.ValueSearch.Mode;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.PutOptions;
@@ -32,7 +33,7 @@ record ConditionalPuts(ClusterClient client) {
 
   private static final Failure UPGRADING =
       new Failure(
-          Reason.UNAVAILABLE,
+          Reason.UPGRADING,
           "a node of an earlier release cannot check conditions: finish the upgrade");
 
   private static final Failure NO_MAJORITY =
@@ -73,7 +74,12 @@ record ConditionalPuts(ClusterClient client) {
         .infoOf(domain, remaining(put.deadlineNanos()))
         .thenCompose(attempts::next)
         .exceptionally(thrown -> attempts.failed(ReadException.failureOf(thrown)))
-        .thenAccept(put.result()::complete);
+        .thenAccept(
+            result -> {
+              // After an unknown outcome, an erasure finds the spooled value by this id.
+              put.reassignId(attempts.last.id());
+              put.result().complete(result);
+            });
     return put.result();
   }
 
@@ -116,8 +122,10 @@ record ConditionalPuts(ClusterClient client) {
     }
 
     private CompletionStage<PutResult> onPresent(Gets.Probe read) {
-      if (mayReturn && read.page().values().get(0).entry().equals(last.id())) {
-        return completedFuture(last.unknown("the key's value has the id of this put"));
+      if (mayReturn
+          && (read.page().mayBeIncomplete(Mode.ALL)
+              || read.page().values().get(0).entry().equals(last.id()))) {
+        return completedFuture(last.unknown("a returning replica may have stored this put"));
       }
       // Only the owner can tell whether the value is from an earlier put with the idempotency key.
       return mayBeRetry

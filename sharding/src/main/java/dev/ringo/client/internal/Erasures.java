@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.format.EntryId;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.ring.BuiltInTables;
 import dev.ringo.client.FetchResult.Present;
@@ -44,7 +45,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Commits key erasures and reports their progress on the nodes. */
+/** Commits erasures of keys and versions, and reports their progress on the nodes. */
 record Erasures(StatusClient client) {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -53,6 +54,22 @@ record Erasures(StatusClient client) {
 
   /** The number of erasures in one request for progress, about 40 bytes each. */
   private static final int PROGRESS_PAGE_SIZE = 10_000;
+
+  private static final Failure UPGRADING =
+      new Failure(
+          Failure.Reason.UPGRADING,
+          "a node of an earlier release cannot erase one version: finish the upgrade");
+
+  private static final Failure UNINDEXED =
+      new Failure(
+          Failure.Reason.INVALID, "a noindex domain cannot find a version: erase the whole key");
+
+  /** A key, or only one version of it. */
+  private record Target(byte[] key, Optional<EntryId> version) {
+    String id(long creation) {
+      return Erasure.idOf(creation, key, version);
+    }
+  }
 
   /** The number of a key's values, and the latest epoch second in their ids. */
   private record Existing(long values, long newestSecond, boolean isExact) {
@@ -72,6 +89,7 @@ record Erasures(StatusClient client) {
   /** Erases a key, and waits until all reachable nodes are done, or until the timeout. */
   CompletionStage<EraseResult> erase(DomainName domain, byte[] key, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
+    Target target = new Target(key, Optional.empty());
     return client
         .changePolicy(domain, List.of(), remaining(deadline))
         .thenCompose(
@@ -91,8 +109,51 @@ record Erasures(StatusClient client) {
                     .thenCompose(
                         newest ->
                             withUnindexed(newest, key, values, deadline)
-                                .thenCompose(all -> commitAndAwait(newest, key, all, deadline))))
+                                .thenCompose(all -> commitAndAwait(newest, target, all, deadline))))
         .exceptionally(failed -> new NotErased(ReadException.failureOf(failed)));
+  }
+
+  /** Like {@link #erase}, for one version. */
+  CompletionStage<EraseResult> eraseVersion(
+      DomainName domain, byte[] key, EntryId version, Duration timeout) {
+    if (!client.view.allSupport(Feature.VERSION_ERASURES)) {
+      return CompletableFuture.completedFuture(new NotErased(UPGRADING));
+    }
+    long deadline = System.nanoTime() + timeout.toNanos();
+    Target target = new Target(key, Optional.of(version));
+    return client
+        .changePolicy(domain, List.of(), timeout)
+        .thenAccept(policy -> checkLocks((PolicyResult.Found) FailedResult.orThrow(policy), key))
+        .thenCompose(allowed -> client.newestChunk(domain, remaining(deadline)))
+        .thenCompose(
+            newest ->
+                countVersion(newest, target, deadline)
+                    .thenApply(count -> new Existing(count, version.seconds(), true))
+                    .thenCompose(found -> commitAndAwait(newest, target, found, deadline)))
+        .exceptionally(failed -> new NotErased(ReadException.failureOf(failed)));
+  }
+
+  /**
+   * Returns 1 if a version exists, and 0 if an erasure of it does. Otherwise it fails, because an
+   * erasure is recorded forever.
+   */
+  private CompletionStage<Integer> countVersion(ChunkInfo newest, Target target, long deadline) {
+    if (newest.noindex()) {
+      throw new ReadException(UNINDEXED);
+    }
+    EntryId version = target.version().orElseThrow();
+    Failure missing =
+        new Failure(Failure.Reason.NO_SUCH_VERSION, "the key has no version " + version);
+    return client
+        .getVersion(newest.domain(), target.key(), version, GetOptions.within(remaining(deadline)))
+        .thenApply(result -> (ValuesResult.Found<Value>) FailedResult.orThrow(result))
+        .thenCompose(
+            found ->
+                found.values().isEmpty()
+                    ? find(target.id(newest.creation()), deadline)
+                        .thenApply(
+                            it -> it.map(any -> 0).orElseThrow(() -> new ReadException(missing)))
+                    : CompletableFuture.completedFuture(1));
   }
 
   private void checkLocks(PolicyResult.Found found, byte[] key) {
@@ -106,8 +167,8 @@ record Erasures(StatusClient client) {
   }
 
   private CompletionStage<EraseResult> commitAndAwait(
-      ChunkInfo newest, byte[] key, Existing found, long deadline) {
-    return commitAll(newest, key, found, deadline)
+      ChunkInfo newest, Target target, Existing found, long deadline) {
+    return commitAll(newest, target, found, deadline)
         .thenCompose(erasure -> await(erasure, deadline))
         .thenApply(report -> new Erased(report, found.values(), found.isExact()));
   }
@@ -242,7 +303,7 @@ record Erasures(StatusClient client) {
    * partition may have created it. Returns the last erasure, which each node completes last.
    */
   private CompletionStage<TableItem<String, ErasedKey>> commitAll(
-      ChunkInfo newest, byte[] key, Existing values, long deadline) {
+      ChunkInfo newest, Target target, Existing values, long deadline) {
     return Eraser.table(client)
         .create(Eraser.options(remaining(deadline)))
         .thenApply(FailedResult::orThrow)
@@ -251,8 +312,8 @@ record Erasures(StatusClient client) {
             created ->
                 client.changePolicy(
                     newest.domain(), client.catalog.forgottenStores(), remaining(deadline)))
-        .thenAccept(policy -> checkLocks((PolicyResult.Found) FailedResult.orThrow(policy), key))
-        .thenCompose(allowed -> prepare(newest, key))
+        .thenAccept(policy -> checkLocks((PolicyResult.Found) FailedResult.orThrow(policy), target.key()))
+        .thenCompose(allowed -> prepare(newest, target))
         .thenCompose(
             creations -> {
               DomainName domain = newest.domain();
@@ -260,20 +321,20 @@ record Erasures(StatusClient client) {
                   CompletableFuture.completedFuture(null);
               for (long other : creations) {
                 if (other != newest.creation()) {
-                  last = last.thenCompose(before -> commit(domain, other, key, values, deadline));
+                  last = last.thenCompose(before -> commit(domain, other, target, values, deadline));
                 }
               }
               return last.thenCompose(
-                  before -> commit(domain, newest.creation(), key, values, deadline));
+                  before -> commit(domain, newest.creation(), target, values, deadline));
             });
   }
 
   /** Announces the key to the reachable nodes, and returns the domain's creation ids on them. */
-  private CompletionStage<List<Long>> prepare(ChunkInfo newest, byte[] key) {
+  private CompletionStage<List<Long>> prepare(ChunkInfo newest, Target target) {
     List<CompletionStage<List<Long>>> replies = new ArrayList<>();
     for (NodeId node : client.view.membership().reachable()) {
       if (client.view.supports(node, Feature.ERASURE_HINTS)) {
-        replies.add(prepare(node, newest, key));
+        replies.add(prepare(node, newest, target));
       }
     }
     if (!client.view.allSupport(Feature.ERASURE_HINTS)) {
@@ -286,31 +347,33 @@ record Erasures(StatusClient client) {
         .thenApply(all -> all.stream().flatMap(List::stream).distinct().toList());
   }
 
-  private CompletionStage<List<Long>> prepare(NodeId node, ChunkInfo newest, byte[] key) {
+  private CompletionStage<List<Long>> prepare(NodeId node, ChunkInfo newest, Target target) {
+    Long entry = target.version().map(EntryId::value).orElse(null);
     return client
         .view
         .<Eraser.Prepare, Eraser.Prepared>ask(
             node,
             Eraser.NAME,
-            replyTo -> new Eraser.Prepare(newest.domain(), newest.creation(), key, replyTo),
+            replyTo -> new Eraser.Prepare(newest.domain(), newest.creation(), target.key(), entry, replyTo),
             REPLY_TIMEOUT)
         .thenApply(reply -> reply.map(Eraser.Prepared::creations).orElse(List.of()));
   }
 
   private CompletionStage<TableItem<String, ErasedKey>> commit(
-      DomainName internalName, long creation, byte[] key, Existing values, long deadline) {
+      DomainName internalName, long creation, Target target, Existing values, long deadline) {
     long now = now();
     String domain = internalName.latin1();
-    ErasedKey fresh = new ErasedKey(domain, Math.max(now, values.newestSecond()), now);
-    String hash = Erasure.hash(creation, key);
+    long upTo = target.version().map(EntryId::seconds).orElse(Math.max(now, values.newestSecond()));
+    ErasedKey fresh = new ErasedKey(domain, upTo, now);
+    String id = target.id(creation);
     return Eraser.table(client)
         .withWriteTimeout(remaining(deadline))
-        .update(hash, fresh, fresh::merge)
+        .update(id, fresh, fresh::merge)
         .thenApply(
             updated -> {
               UpdateResult.Updated<ErasedKey> committed =
                   (UpdateResult.Updated<ErasedKey>) FailedResult.orThrow(updated);
-              return new TableItem<>(hash, committed.version(), committed.value());
+              return new TableItem<>(id, committed.version(), committed.value());
             });
   }
 
@@ -339,14 +402,13 @@ record Erasures(StatusClient client) {
 
   private ErasureReport report(
       TableItem<String, ErasedKey> erasure, List<NodeReport<Eraser.Progress>> reports) {
-    long version = erasure.version();
     return new ErasureReport(
         erasure.key(),
         new DomainName(erasure.value().domain()),
         Instant.ofEpochSecond(erasure.value().time()),
         Instant.ofEpochSecond(erasure.value().upTo()),
-        nodesWhere(reports, progress -> progress.includes(erasure.key(), version)),
-        nodesWhere(reports, progress -> !progress.includes(erasure.key(), version)),
+        nodesWhere(reports, node -> isDone(erasure, node)),
+        nodesWhere(reports, node -> !isDone(erasure, node)),
         Stream.concat(
                 reports.stream()
                     .filter(node -> node.report().isEmpty())
@@ -357,10 +419,17 @@ record Erasures(StatusClient client) {
             .toList());
   }
 
+  /** A node of an earlier release claims to have erased a version without doing so. */
+  private boolean isDone(TableItem<String, ErasedKey> erasure, NodeReport<Eraser.Progress> node) {
+    return node.report().orElseThrow().includes(erasure.key(), erasure.version())
+        && (Erasure.entryIn(erasure.key()).isEmpty()
+            || client.view.supports(node.node().id(), Feature.VERSION_ERASURES));
+  }
+
   private static List<String> nodesWhere(
-      List<NodeReport<Eraser.Progress>> reports, Predicate<Eraser.Progress> filter) {
+      List<NodeReport<Eraser.Progress>> reports, Predicate<NodeReport<Eraser.Progress>> filter) {
     return reports.stream()
-        .filter(node -> node.report().filter(filter).isPresent())
+        .filter(node -> node.report().isPresent() && filter.test(node))
         .map(node -> node.node().toString())
         .toList();
   }

@@ -233,7 +233,7 @@ final class Puts {
         .whenComplete(
             (outcome, error) -> {
               if (outcome instanceof PutResult.Unknown) {
-                local.blobs().ifPresent(blobs -> blobs.files().retain(spooled, domain, key));
+                local.blobs().ifPresent(blobs -> blobs.files().retain(spooled, domain, key, put.id()));
               }
             });
   }

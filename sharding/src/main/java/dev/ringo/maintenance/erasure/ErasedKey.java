@@ -3,7 +3,7 @@ package dev.ringo.maintenance.erasure;
 import com.fasterxml.jackson.annotation.JsonProperty;
 
 /**
- * A committed erasure of all values of a key. The erasure table stores it under the key's hash; the
+ * A committed erasure of a key or of one version. The erasure table stores it under its id; the
  * key itself is not stored.
  *
  * @param domain name of the domain, one character per byte

@@ -1,5 +1,7 @@
 package dev.ringo.maintenance.erasure;
 
+import dev.ringo.format.EntryId;
+import java.util.Optional;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -102,8 +104,10 @@ public final class Eraser {
    * can look it up in its index. Erases nothing by itself.
    *
    * @param creation the creation id of the domain's newest chunk
+   * @param entry the id of the only entry to erase; null for all of them
    */
-  public record Prepare(DomainName domain, long creation, byte[] key, ActorRef<Prepared> replyTo)
+  public record Prepare(
+      DomainName domain, long creation, byte[] key, Long entry, ActorRef<Prepared> replyTo)
       implements Command, ControlMessage {}
 
   /** The domain's creation ids on a node. Each side of a network partition may have created it. */
@@ -180,8 +184,9 @@ public final class Eraser {
 
   private Behavior<Command> onPrepare(Prepare request) {
     Set<Long> creations = ErasureConflicts.creationsOf(system, request.domain());
-    creations.forEach(creation -> hints.add(creation, request.key()));
-    hints.add(request.creation(), request.key());
+    Optional<EntryId> entry = Optional.ofNullable(request.entry()).map(EntryId::new);
+    Stream.concat(creations.stream(), Stream.of(request.creation()))
+        .forEach(salt -> hints.add(Erasure.idOf(salt, request.key(), entry), request.key()));
     request.replyTo().tell(new Prepared(List.copyOf(creations)));
     // The catalog may not list the table yet.
     follow();
@@ -293,13 +298,13 @@ public final class Eraser {
   private static CompletionStage<Done> resubmit(Erasure erasure, Table<String, ErasedKey> table) {
     ErasedKey known = new ErasedKey(erasure.domain().latin1(), erasure.upTo(), erasure.upTo());
     return table
-        .fetch(erasure.key())
+        .fetch(erasure.id())
         .thenCompose(
             found ->
                 found instanceof Present<ErasedKey> other && other.value().upTo() >= known.upTo()
                     ? CompletableFuture.completedFuture(Done.getInstance())
                     : table
-                        .update(erasure.key(), known, known::merge)
+                        .update(erasure.id(), known, known::merge)
                         .thenApply(FailedResult::orThrow)
                         .thenApply(updated -> Done.getInstance()));
   }

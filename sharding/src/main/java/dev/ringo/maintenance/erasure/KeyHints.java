@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The keys that are about to be erased, by their hashes. They exist only in memory and must never
+ * The keys that are about to be erased, by erasure id. They exist only in memory and must never
  * be logged. A missing hint makes an erasure slower, but not less complete. Thread-safe.
  */
 final class KeyHints {
@@ -22,16 +22,16 @@ final class KeyHints {
           .executor(Runnable::run)
           .build();
 
-  void add(long creation, byte[] key) {
-    keys.put(Erasure.hash(creation, key), key);
+  void add(String erasureId, byte[] key) {
+    keys.put(erasureId, key);
   }
 
   Optional<byte[]> keyOf(Erasure erasure) {
-    return Optional.ofNullable(keys.getIfPresent(erasure.key()));
+    return Optional.ofNullable(keys.getIfPresent(erasure.id()));
   }
 
   void remove(Erasure erasure) {
-    keys.invalidate(erasure.key());
+    keys.invalidate(erasure.id());
   }
 
   /** Forgets the keys whose erasure never arrived. */

@@ -1,9 +1,10 @@
 package dev.ringo.maintenance.erasure;
 
+import java.util.Arrays;
+import java.util.TreeSet;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.replica.SealedKeyIndex;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashSet;
@@ -27,7 +28,7 @@ final class KeysToErase {
   private static final int MAX_VIEWS = 1000;
 
   private final Set<Long> creations;
-  private final List<byte[]> known = new ArrayList<>();
+  private final Set<byte[]> known = new TreeSet<>(Arrays::compareUnsigned);
   private final Set<String> unknownHashes = new HashSet<>();
   private byte[] lastHashed = {};
 
@@ -37,7 +38,7 @@ final class KeysToErase {
   KeysToErase(Collection<Erasure> erasures, Set<Long> creations, KeyHints hints) {
     this.creations = creations;
     for (Erasure erasure : erasures) {
-      hints.keyOf(erasure).ifPresentOrElse(known::add, () -> unknownHashes.add(erasure.key()));
+      hints.keyOf(erasure).ifPresentOrElse(known::add, () -> unknownHashes.add(erasure.keyHash()));
     }
   }
 

@@ -1,5 +1,11 @@
 package dev.ringo.client.internal;
 
+import akka.stream.javadsl.Sink;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -207,6 +213,83 @@ final class ErasedValuesTest {
     assertThat(files.isErased(chunk, "value-0-1")).isFalse();
   }
 
+  private static String filesIn(Path directory) throws IOException {
+    StringBuilder all = new StringBuilder();
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        all.append(Files.readString(file, StandardCharsets.ISO_8859_1));
+      }
+    }
+    return all.toString();
+  }
+
+  /** Waits, because the node may replace a file while it is read. */
+  private static void awaitGone(NodeDirectory node, String... texts) {
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .ignoreExceptions()
+        .until(() -> Stream.of(texts).noneMatch(filesIn(node.path())::contains));
+  }
+
+  private static void assertVersions(LocalCluster cluster, EntryId... ids) throws Exception {
+    RingoClient client = cluster.client(0);
+    byte[] key = bytes("report");
+    assertThat(
+            await(
+                client
+                    .versions(NAME, key, Optional.empty(), CONFIRMED)
+                    .map(version -> version.id())
+                    .runWith(Sink.seq(), cluster.system(0))))
+        .containsExactly(ids);
+    assertThat(((Found<Value>) await(client.getLatest(NAME, key, CONFIRMED))).values())
+        .extracting(Value::entry)
+        .containsExactly(ids[ids.length - 1]);
+  }
+
+  @Test
+  void erasedVersionsLeaveAllFilesAndTheOthersStay(@TempDir Path root) throws Exception {
+    NodeDirectory node = NodeDirectory.create(root, NodeId.random());
+    byte[] key = bytes("report");
+    try (LocalCluster cluster =
+        LocalCluster.start(0, 1, Map.of("ringo.domain.chunk-size", 20_000))) {
+      cluster.join(node);
+      RingoClient client = cluster.client(0);
+      await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
+      EntryId[] ids = new EntryId[6];
+      for (int i = 0; i < ids.length; i++) {
+        // The blob seals the first chunk.
+        byte[] value = Arrays.copyOf(bytes("secret-" + i), i == 4 ? 300_000 : 100);
+        PutOptions options = PutOptions.within(AWAIT_TIMEOUT);
+        ids[i] = ((Stored) await(client.put(NAME, key, value, options))).entry();
+      }
+      LocalReplicaInventory local = LocalReplicaInventory.get(cluster.system(1));
+      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> local.keyIndex().stats().indexed() == 1);
+
+      List<CompletionStage<EraseResult>> erasures =
+          Stream.of(ids[1], ids[4], ids[5])
+              .map(id -> client.eraseVersion(NAME, key, id, AWAIT_TIMEOUT))
+              .toList();
+      assertThat(await(RequestSender.all(erasures))).hasOnlyElementsOfType(Erased.class);
+      assertVersions(cluster, ids[0], ids[2], ids[3]);
+      awaitGone(node, "secret-1", "secret-4", "secret-5");
+
+      // An earlier release records such an erasure as done, without the marker.
+      long creation = Catalog.get(cluster.system(1)).find(NAME).orElseThrow().creation();
+      String id = Erasure.idOf(creation, key, Optional.of(ids[3]));
+      cluster.crash(1);
+      Path list = node.path().resolve("erased");
+      String line = new Erasure(NAME, id, ids[3].seconds(), 9).line().replace(" entry", "");
+      CheckedFile.replace(list, line + CheckedFile.read(list));
+      cluster.join(node);
+      assertVersions(cluster, ids[0], ids[2]);
+      awaitGone(node, "secret-3");
+
+      await(client.eraseVersion(NAME, key, ids[0], AWAIT_TIMEOUT));
+      await(client.eraseVersion(NAME, key, ids[2], AWAIT_TIMEOUT));
+      awaitGone(node, "secret", "report");
+    }
+  }
+
   /** A changed digit of a time would erase later values, too, and that of a version no key. */
   @Test
   void aNodeWithADamagedErasureListRepeatsTheErasures(@TempDir Path root) throws Exception {
@@ -319,7 +402,7 @@ final class ErasedValuesTest {
       IncomingBlob upload = client.receive(NAME);
       SpooledBlob timedOut = upload.finish();
       BlobFiles blobs = LocalReplicaInventory.get(cluster.system(0)).blobs().orElseThrow().files();
-      blobs.retain(timedOut, NAME, bytes("k"));
+      blobs.retain(timedOut, NAME, bytes("k"), timedOut.id());
 
       client.erase(NAME, bytes("k"), AWAIT_TIMEOUT);
       Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> Files.notExists(timedOut.file()));

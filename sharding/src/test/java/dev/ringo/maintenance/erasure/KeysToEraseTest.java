@@ -83,7 +83,7 @@ final class KeysToEraseTest {
 
   @Test
   void aHintSavesListingTheKeys() {
-    hints.add(CREATION, KEY);
+    hints.add(Erasure.hash(CREATION, KEY), KEY);
     View view = new View(bits(1, 2, 3), bits(), 1);
     assertThat(keys().chunksWithoutKeys(() -> view)).isEqualTo(bits(1, 2));
   }

@@ -29,12 +29,12 @@ final class ErasedBackupTest {
   @Test
   void valuesErasedBeforeTheBackupAreNotReturned() throws IOException {
     ByteArrayOutputStream object = new ByteArrayOutputStream();
-    for (String key : new String[] {"a", "b"}) {
+    for (String key : new String[] {"a", "b", "c"}) {
       for (long second : new long[] {1, 3}) {
         if (second == 1) {
           object.writeBytes(Metadata.NONE.withType("text/" + key).frame());
         }
-        object.writeBytes(Frame.encode(EntryId.at(second), 0, bytes(key), bytes(key + second)));
+        object.writeBytes(Frame.encode(new EntryId(second << 32), 0, bytes(key), bytes(key + second)));
       }
     }
     object.writeBytes(Frame.encode(new EntryId(0), Frame.SKIP, bytes("end"), bytes("end")));
@@ -43,17 +43,17 @@ final class ErasedBackupTest {
     byte[] list =
         bytes(
             """
-            {"format":1,"begin":"2026-12-21T00:00:00Z","erased":{"%s":2}}
+            {"format":1,"begin":"2026-12-21T00:00:00Z","erased":{"%s":2,"%s-300000000":3}}
             {"domain":"d","path":"d","creation":"c1","chunks":1}
-            {"object":"%s","size":1,"entries":4,"next":"0:5","after":0}
+            {"object":"%s","size":1,"entries":6,"next":"0:7","after":0}
             """
-                .formatted(Erasure.hash(CREATION, bytes("a")), name));
+                .formatted(Erasure.hash(CREATION, bytes("a")), Erasure.hash(CREATION, bytes("b")), name));
     String digest = HexFormat.of().formatHex(Digests.sha256().digest(list));
     write("backups/2026-12-21T00:00:00Z-" + digest, list);
     assertThat(DomainReader.open("d", directory).entries().map(Entry::valueText))
-        .containsExactly("a3", "b1", "b3");
+        .containsExactly("a3", "b1", "c1", "c3");
     assertThat(DomainReader.open("d", directory).entries().map(Entry::metadata))
-        .containsExactly(Map.of(), Map.of("type", "text/b"), Map.of());
+        .containsExactly(Map.of(), Map.of("type", "text/b"), Map.of("type", "text/c"), Map.of());
   }
 
   private static byte[] bytes(String text) {

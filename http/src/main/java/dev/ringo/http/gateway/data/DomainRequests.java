@@ -106,6 +106,9 @@ public final class DomainRequests {
     if (!call.isGet()) {
       EntityTag.checkDomainWrite(call, isPost && parts.length > 1);
     }
+    if (call.is(HttpMethods.DELETE)) {
+      ErasureRequests.checkScope(call);
+    }
     Optional<DomainName> domain = call.name("domain", parts[0]);
     if (domain.isEmpty()) {
       return Operation.reply(Replies.INVALID_REQUEST);

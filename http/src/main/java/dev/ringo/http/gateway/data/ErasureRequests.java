@@ -1,5 +1,10 @@
 package dev.ringo.http.gateway.data;
 
+import dev.ringo.format.EntryId;
+import dev.ringo.http.exchange.ErrorCode;
+import dev.ringo.http.exchange.Route;
+import java.util.Optional;
+import dev.ringo.http.exchange.Parameters;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCodes;
 import dev.ringo.client.EraseResult;
@@ -21,11 +26,30 @@ import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** The requests that erase keys of domains, and list the erasures. */
+/** The requests that erase keys and versions of domains, and list the erasures. */
 public record ErasureRequests(RingoClient client) {
+
+  private static final String VERSION = "version";
+
+  /** Refuses a deletion that may be meant for fewer values than it would remove. */
+  static void checkScope(Call call) {
+    Parameters parameters = call.parameters();
+    if (parameters.flag(VERSION) != (call.route() == Route.VERSIONS) || parameters.flag("latest")) {
+      parameters.refuse(
+          ErrorCode.BAD_PARAMETER,
+          "To erase one version, use DELETE " + Route.VERSIONS.path() + "?version=<id>.");
+    }
+  }
 
   Operation erase(Call call, DomainName domain, byte[] key) {
     Duration timeout = call.timeout(Timeouts::get);
+    if (call.route() == Route.VERSIONS) {
+      Optional<EntryId> version = call.parameters().entryId(VERSION);
+      return () ->
+          client
+              .eraseVersion(domain, key, version.orElseThrow(), timeout)
+              .thenApply(ErasureRequests::erased);
+    }
     return () -> client.erase(domain, key, timeout).thenApply(ErasureRequests::erased);
   }
 
@@ -44,7 +68,7 @@ public record ErasureRequests(RingoClient client) {
   }
 
   private static Map<String, Object> fields(ErasureReport report) {
-    return Replies.object(
+    Map<String, Object> fields = Replies.object(
         "id", report.id(),
         "domain", report.domain().toString(),
         "path", PercentEncoding.encode(report.domain().baseName().bytes()),
@@ -53,6 +77,8 @@ public record ErasureRequests(RingoClient client) {
         "done", report.done(),
         "working", report.working(),
         "unreachable", report.unreachable());
+    report.version().ifPresent(id -> fields.put(VERSION, id.toString()));
+    return fields;
   }
 
   /** Lists the erasures. The last line has the time that an erasure would get now. */

@@ -47,6 +47,11 @@ public final class Paths {
     return "/mon/versions/" + encode("domain name", domain) + "/" + encode("key", key);
   }
 
+  /** Returns the path at which one version of a key is erased. */
+  public static String version(String domain, String key, String id) {
+    return versions(domain, key) + "?version=" + encode("version", id);
+  }
+
   public static String table(String table) {
     return TABLES + encode("table's name", table);
   }
