@@ -8,6 +8,7 @@ import itertools
 import json
 import os
 import queue
+import re
 import socket
 import ssl
 import sys
@@ -32,6 +33,7 @@ QUIET = 7
 
 REFUSALS = {
     "busy": ("503 Service Unavailable", "busy"),
+    "upgrading": ("503 Service Unavailable", "upgrading"),
     "full": ("507 Insufficient Storage", "full"),
     "too-many": ("429 Too Many Requests", "too-many-requests", "Retry-After: 1"),
 }
@@ -133,6 +135,8 @@ class Gateway(GatewayStub):
             return response(json.dumps(failure).encode(), "504 Gateway Timeout", "Ringo-Result: unknown")
         if fault == "unresolved":
             return self.forward(request) if "partial" in request.target else unresolved(request)
+        if fault == "old":
+            return self.old(request)
         if fault == "redirect":
             location = f"Location: http://{self.scenario.address(other)}{request.target}"
             return response(b"", "307 Temporary Redirect", location)
@@ -147,6 +151,16 @@ class Gateway(GatewayStub):
             b"".join(reply)
             return None
         return {"pass": lambda: reply, "cut": lambda: half(reply), "one": lambda: one_event(reply), "slow": lambda: slowly(reply)}[fault]()
+
+    def old(self, request: Request) -> Iterator[bytes]:
+        """Answers like a release without metadata, versions and folders, which ignores unknown parameters."""
+        path, _, query = request.target.partition("?")
+        unknown = ("latest", "version", "versions", "raw", "delimiter")
+        query = "&".join(each for each in query.split("&") if each.partition("=")[0] not in unknown)
+        path = path.replace("/mon/versions/", "/mon/unknown/")
+        reply = self.forward(request._replace(target=f"{path}?{query}"))
+        yield re.sub(rb"Ringo-Metadata-Status: \w+\r\n", b"", next(reply))
+        yield from reply
 
     def quiet(self) -> Iterator[bytes]:
         """An idle watch that disconnects after the client's timeout has elapsed."""

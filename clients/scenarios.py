@@ -46,6 +46,9 @@ FIRST = "the first program of the README"
 
 BROWSER = "store and read a value in a browser"
 
+LARGEST_METADATA = {"type": "a/" + "b" * 1022, "user": {f"{number:02}": "é" * 63 for number in range(64)}}
+"""As percent-encoded headers, it exceeds the default limit of Node.js."""
+
 
 class Client:
     """A client's driver: it gets each call as a line of JSON, and answers with one."""
@@ -97,7 +100,7 @@ class Run:
         self.client = client
         self.scenario = scenario
         unique = f"{client.name}-{number}-{os.getpid()}"
-        self.names: Dict[str, Any] = {"domain": f"d-{unique}", "table": f"t-{unique}"}
+        self.names: Dict[str, Any] = {"domain": f"d-{unique}", "table": f"t-{unique}", "largest": LARGEST_METADATA}
         self.gateways = Gateways(node, scenario.get("gateways", {}))
         given = scenario.get("addresses", list(self.gateways.all)[:1])
         self.options = {
@@ -114,7 +117,7 @@ class Run:
         if isinstance(written, dict) and "count" in written:
             numbers = range(written.get("first", 0), written["count"])
             return [[self.value(f"key {number}"), self.value(str(number))] for number in numbers]
-        if isinstance(written, dict):
+        if isinstance(written, dict) and written.keys() & {"hex", "size"}:
             size = written.get("size", 0)
             data = bytes.fromhex(written["hex"]) if "hex" in written else (bytes(range(251)) * (size // 251 + 1))[:size]
             return {"bytes": base64.b64encode(data).decode("ascii")}
@@ -134,7 +137,7 @@ class Run:
             self.gateways.node.expire(self.names["domain"])
             return
         expected = ("call", "is", "in_any_order", "error", "stored", "found", "save", "next", "again", "takes")
-        plain = ("idempotency_key", "from")
+        plain = ("idempotency_key", "from", "id")
         arguments = {
             name: value if name in plain and value[:1] != "$" else self.value(value)
             for name, value in step.items()

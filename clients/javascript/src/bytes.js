@@ -46,6 +46,16 @@ export function unquote(text) {
   return Uint8Array.from(bytes, (character) => character.charCodeAt(0));
 }
 
+export function toBase64(value) {
+  const bytes = toBytes(value);
+  // String.fromCharCode accepts only a limited number of arguments.
+  const pieces = [];
+  for (let offset = 0; offset < bytes.length; offset += 8192) {
+    pieces.push(String.fromCharCode(...bytes.subarray(offset, offset + 8192)));
+  }
+  return btoa(pieces.join(''));
+}
+
 export function fromBase64(text) {
   const characters = atob(text);
   const bytes = new Uint8Array(characters.length);

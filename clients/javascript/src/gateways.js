@@ -177,6 +177,11 @@ class Reply {
     }
   }
 
+  /** Discards the body. */
+  close() {
+    this.#abort.abort();
+  }
+
   async bytes() {
     const parts = [];
     for await (const part of this.parts()) {

@@ -57,7 +57,7 @@ export async function* changes(reply, idleTimeout) {
 }
 
 /** fetch may report a response as complete even if it was truncated in the middle of a line. */
-function parse(text) {
+export function parse(text) {
   try {
     return JSON.parse(text);
   } catch (cause) {

@@ -38,11 +38,53 @@ export interface KeySearch extends Timeout {
   limit?: number;
 }
 
-export interface Entry {
-  key: Uint8Array;
+/** The immutable metadata of a value. A put with invalid metadata fails with `bad-metadata`. */
+export interface Metadata {
+  /** The `Content-Type`. */
+  type?: string;
+  /** The `Content-Encoding`. The client never compresses or decompresses. */
+  encoding?: string;
+  /** The `Content-Disposition`. */
+  disposition?: string;
+  /** Up to 64 pairs and 8,192 bytes of UTF-8. Names are lower-case HTTP tokens. */
+  user?: Record<string, string>;
+}
+
+export interface PutOptions extends Timeout {
+  /** Without any, the type of a `Blob` is stored. */
+  metadata?: Metadata;
+  /** Fails with `key-exists` if the key has a value. Of concurrent puts, exactly one succeeds. */
+  ifAbsent?: boolean;
+  /** Identifies the put for ten minutes; random by default. */
+  idempotencyKey?: string;
+}
+
+export type Item = [key: Name, value: Bytes, metadata?: Metadata];
+
+/** One value of a key. */
+export interface StoredValue {
   value: Uint8Array;
   id: string;
   time: Date;
+  metadata: Metadata;
+}
+
+/** Describes one value of a key. */
+export interface Version extends Omit<StoredValue, 'value'> {
+  /** In bytes. */
+  size: number;
+  /** In lower-case hex. Large values from early releases have none. */
+  sha256?: string;
+}
+
+export interface KeyOrFolder {
+  /** A key, or the common prefix of a folder's keys, which ends with the delimiter. */
+  name: Uint8Array;
+  isFolder: boolean;
+}
+
+export interface Entry extends StoredValue {
+  key: Uint8Array;
   /** The cursor to resume after this entry. */
   next: string;
 }
@@ -112,7 +154,7 @@ export class Ringo {
     domain: Name,
     key: Name,
     value: Bytes | Blob | AsyncIterable<Bytes>,
-    options?: Timeout & { idempotencyKey?: string },
+    options?: PutOptions,
   ): Promise<string>;
 
   /**
@@ -122,7 +164,7 @@ export class Ringo {
    */
   putMany(
     domain: Name,
-    items: Iterable<[Name, Bytes]> | AsyncIterable<[Name, Bytes]>,
+    items: Iterable<Item> | AsyncIterable<Item>,
     options?: Timeout & { idempotencyKey?: string },
   ): Promise<number>;
 
@@ -132,14 +174,50 @@ export class Ringo {
   /** Returns the first value of a key, which never changes, or undefined if there is none. */
   getOne(domain: Name, key: Name, options?: ReadOptions & TimeRange & PartialRead): Promise<Uint8Array | undefined>;
 
-  /** Streams the first value of a key, for large values. Resumes after a lost connection. */
-  getStream(domain: Name, key: Name, options?: Timeout & PartialRead): AsyncGenerator<Uint8Array, void>;
+  /** Returns the newest value of a key with its metadata, or undefined if there is none. */
+  getLatest(domain: Name, key: Name, options?: ReadOptions & TimeRange & PartialRead): Promise<StoredValue | undefined>;
+
+  /** Returns the value with an id from `put` or `versions`, or undefined if the key does not have it. */
+  getVersion(domain: Name, key: Name, id: string, options?: ReadOptions & PartialRead): Promise<StoredValue | undefined>;
+
+  /**
+   * Lists the versions of a key without their bytes, oldest first. `after` is the id to continue after.
+   *
+   * @throws RingoError with `invalid` if the version to continue after has been erased or has expired
+   */
+  versions(
+    domain: Name,
+    key: Name,
+    options?: Timeout & TimeRange & PartialRead & { after?: string; limit?: number },
+  ): AsyncGenerator<Version, void>;
+
+  /**
+   * Irreversibly erases one value of a key from the files of all nodes. `values` is 0 if it was already erased.
+   *
+   * @throws RingoError with `no-such-key` if the key never had that version
+   */
+  eraseVersion(domain: Name, key: Name, id: string, options?: Timeout): ReturnType<Ringo['erase']>;
+
+  /**
+   * Streams a large value, and resumes after a lost connection. `version` is an id or `'latest'`; the default is the
+   * key's first value.
+   *
+   * @throws RingoError with `value-changed` if the stream would resume with another value
+   */
+  getStream(
+    domain: Name,
+    key: Name,
+    options?: Timeout & PartialRead & { version?: string },
+  ): AsyncGenerator<Uint8Array, void>;
 
   /** Irreversibly erases all values of a key from the files of all nodes. */
   erase(domain: Name, key: Name, options?: Timeout): Promise<{ values: number; [nodes: string]: unknown }>;
 
   /** Lists keys in the order of their bytes. */
   keys(domain: Name, options?: KeySearch & PartialRead): AsyncGenerator<Uint8Array, void>;
+
+  /** Like `keys`, but groups the keys that contain the delimiter (by default `/`) after the prefix into folders. */
+  list(domain: Name, options?: KeySearch & PartialRead & { delimiter?: Name }): AsyncGenerator<KeyOrFolder, void>;
 
   /** Lists the entries of a domain in the order of their puts. */
   entries(

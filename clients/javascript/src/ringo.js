@@ -1,8 +1,9 @@
-import { fromBase64, quote, segment, splitStream, toBytes, unquote } from './bytes.js';
-import { RingoError, hadNoEffect, errorOf, undefinedIfMissing } from './errors.js';
+import { fromBase64, quote, segment, splitStream, toBase64, toBytes, unquote } from './bytes.js';
+import { RingoError, hadNoEffect, errorOf, gatewayTooOld, undefinedIfMissing } from './errors.js';
 import { Gateways } from './gateways.js';
-import { lines } from './replies.js';
+import { lines, parse } from './replies.js';
 import { Table } from './table.js';
+import { describe, metadataToSend, rawValueQuery, requireVersion, versionId } from './versions.js';
 
 export { RingoError } from './errors.js';
 
@@ -30,8 +31,7 @@ export class Ringo {
     const query = { create: true, replicas, keep, 'keep-size': keepSize, lock, compliance };
     const checkPolicy = (reply) => {
       if ([keep, keepSize, lock, compliance].some(Boolean) && !reply.headers.get('ringo-retention')) {
-        const message = "An older gateway created the domain without its retention policy. Set it with 'ringo retention'.";
-        throw new RingoError('unexpected-reply', message);
+        throw gatewayTooOld("it created the domain without its retention policy, which 'ringo retention' sets");
       }
     };
     await this.#acknowledged('POST', data(domain), query, { timeout }, checkPolicy);
@@ -41,16 +41,23 @@ export class Ringo {
     await this.json('DELETE', data(domain), {}, { timeout, canRetry: hadNoEffect });
   }
 
-  async put(domain, key, value, { idempotencyKey: givenKey, timeout } = {}) {
+  async put(domain, key, value, { metadata: givenMetadata, ifAbsent, idempotencyKey: givenKey, timeout } = {}) {
+    const metadata = metadataToSend(givenMetadata);
+    const path = metadata || ifAbsent ? pathOfVersions(domain, key) : pathOfKey(domain, key);
     const isNewKey = givenKey === undefined;
     const idempotencyKey = isNewKey ? randomKey() : givenKey;
     const isStream = !(value instanceof Blob) && typeof value?.[Symbol.asyncIterator] === 'function';
     const source = {};
     const body = isStream ? splitStream(value, source) : value instanceof Blob ? value : toBytes(value);
     const extraSeconds = isStream ? STREAM_SECONDS : (2 * (body.size ?? body.length)) / MIB;
-    const options = { timeout, extraSeconds, body, isNewKey, headers: { 'Idempotency-Key': idempotencyKey }, canRetry: () => !isStream };
+    const headers = {
+      'Idempotency-Key': idempotencyKey,
+      ...(metadata && { 'Ringo-Metadata': toBase64(JSON.stringify(metadata)) }),
+      ...(ifAbsent && { 'If-None-Match': '*' }),
+    };
+    const options = { timeout, extraSeconds, body, isNewKey, headers, canRetry: () => !isStream };
     try {
-      const [, , id] = await this.#acknowledged('POST', pathOfKey(domain, key), {}, options);
+      const [, , id] = await this.#acknowledged('POST', path, {}, options);
       return id;
     } catch (error) {
       if (source.failure) {
@@ -76,6 +83,9 @@ export class Ringo {
         for await (const result of lines(reply)) {
           if (result[0] !== 'ok') {
             throw Object.assign(errorOf(reply.status, reply.headers, JSON.stringify(result)), { item });
+          }
+          if (batch.hasMetadata[item - stored] && !reply.headers.has('ringo-metadata-status')) {
+            throw gatewayTooOld('it stored the value without its metadata', { item });
           }
           item++;
         }
@@ -112,7 +122,35 @@ export class Ringo {
     return this.call('GET', pathOfKey(domain, key), query, { timeout }, (reply) => reply.bytes()).catch(undefinedIfMissing);
   }
 
-  async *getStream(domain, key, { partial, timeout } = {}) {
+  async getLatest(domain, key, options = {}) {
+    return this.#getStored(pathOfKey(domain, key), { latest: true, ...times(options.since, options.until) }, options);
+  }
+
+  async getVersion(domain, key, id, options = {}) {
+    return this.#getStored(pathOfKey(domain, key), { version: versionId(id) }, options);
+  }
+
+  async #getStored(path, selection, { anyReplica, partial, timeout }) {
+    const query = { ...selection, read: anyReplica ? 'any' : undefined, partial };
+    const headers = { Accept: 'application/json' };
+    const read = async (reply) => {
+      const line = parse(await requireVersion(reply).text());
+      return { value: fromBase64(line.value), ...describe(line) };
+    };
+    return this.call('GET', path, query, { timeout, headers }, read).catch(undefinedIfMissing);
+  }
+
+  async *versions(domain, key, options = {}) {
+    const query = { versions: true, ...times(options.since, options.until) };
+    for await (const line of this.#listing(pathOfKey(domain, key), query, options)) {
+      if ('value' in line) {
+        throw gatewayTooOld('it cannot list versions');
+      }
+      yield { ...describe(line), size: line.size, sha256: line.sha256 };
+    }
+  }
+
+  async *getStream(domain, key, { version, partial, timeout } = {}) {
     let offset = 0;
     let tag;
     for (;;) {
@@ -121,15 +159,13 @@ export class Ringo {
       const reply = await this.call(
         'GET',
         pathOfKey(domain, key),
-        { single: true, partial },
+        { ...rawValueQuery(version), partial },
         { timeout, headers },
-        (opened) => opened,
+        (opened) => (version === undefined ? opened : requireVersion(opened)),
       );
       if (offset && reply.status !== 206) {
-        throw new RingoError(
-          'value-changed',
-          'The value changed during the download because its domain was recreated. Restart the download.',
-        );
+        reply.close();
+        throw new RingoError('value-changed', "The key's value changed during the download. Restart the download.");
       }
       tag = reply.headers.get('etag');
       try {
@@ -147,11 +183,28 @@ export class Ringo {
   }
 
   async erase(domain, key, { timeout = this.#timeout ?? READ_SECONDS } = {}) {
-    return this.json('DELETE', pathOfKey(domain, key), {}, { timeout });
+    // A retry would also erase the values that were put in between.
+    return this.json('DELETE', pathOfKey(domain, key), {}, { timeout, canRetry: hadNoEffect });
+  }
+
+  async eraseVersion(domain, key, id, { timeout = this.#timeout ?? READ_SECONDS } = {}) {
+    return this.json('DELETE', pathOfVersions(domain, key), { version: versionId(id) }, { timeout });
   }
 
   async *keys(domain, options = {}) {
     yield* this.keysAt(data(domain), options);
+  }
+
+  async *list(domain, { prefix = '', delimiter = '/', ...options } = {}) {
+    if (toBytes(delimiter).length === 0) {
+      throw new TypeError('A delimiter must not be empty.');
+    }
+    for await (const line of this.#listing(data(domain), { keys: true, prefix, delimiter }, options)) {
+      if (!('folder' in line)) {
+        throw gatewayTooOld('it cannot list folders');
+      }
+      yield { name: unquote(line.path), isFolder: line.folder };
+    }
   }
 
   async *entries(domain, { from, limit, since, until, follow = false, skipExpired, partial, timeout } = {}) {
@@ -162,8 +215,7 @@ export class Ringo {
     };
     for await (const line of this.resumable(data(domain), query, lines, advance, { timeout, isEndless: follow })) {
       if (line.path) {
-        const { id, time, next } = line;
-        yield { key: unquote(line.path), value: fromBase64(line.value), id, time: new Date(time * 1000), next };
+        yield { key: unquote(line.path), value: fromBase64(line.value), ...describe(line), next: line.next };
       }
     }
   }
@@ -191,15 +243,20 @@ export class Ringo {
   }
 
   /** @internal The keys of a domain or table. */
-  async *keysAt(path, { prefix = '', after, limit, partial, timeout } = {}) {
-    const query = { keys: true, prefix, after: after === undefined ? undefined : toBytes(after), limit, partial };
-    const advance = (line) => {
-      query.after = unquote(line.path);
-      query.limit = limit === undefined ? undefined : query.limit - 1;
-    };
-    for await (const line of this.resumable(path, query, lines, advance, { timeout })) {
+  async *keysAt(path, { prefix = '', ...options } = {}) {
+    for await (const line of this.#listing(path, { keys: true, prefix }, options)) {
       yield unquote(line.path);
     }
+  }
+
+  /** The lines of a list of keys or versions. */
+  #listing(path, selection, { after, limit, partial, timeout }) {
+    const query = { ...selection, after: after === undefined ? undefined : toBytes(after), limit, partial };
+    const advance = (line) => {
+      query.after = query.versions ? line.id : unquote(line.path);
+      query.limit = limit === undefined ? undefined : query.limit - 1;
+    };
+    return this.resumable(path, query, lines, advance, { timeout });
   }
 
   /** @internal A scan or watch that resumes from its last cursor after a lost connection. */
@@ -283,6 +340,11 @@ function pathOfKey(domain, key) {
   return `${data(domain)}/${segment(key)}`;
 }
 
+/** A path of the key that earlier releases refuse instead of ignoring parts of the request. */
+function pathOfVersions(domain, key) {
+  return `/mon/versions/${segment(domain)}/${segment(key)}`;
+}
+
 function search(query) {
   const given = Object.entries(query).filter(([, value]) => value !== undefined && value !== false);
   return `?${given.map(([name, value]) => (value === true ? name : `${name}=${quote(typeof value === 'number' ? String(value) : value)}`)).join('&')}`;
@@ -294,20 +356,16 @@ function times(since, until) {
 }
 
 async function* batches(items) {
-  let batch = { lines: [], size: 0 };
-  for await (const [key, value] of items) {
-    const bytes = toBytes(value);
-    // String.fromCharCode accepts only a limited number of arguments.
-    const pieces = [];
-    for (let offset = 0; offset < bytes.length; offset += 8192) {
-      pieces.push(String.fromCharCode(...bytes.subarray(offset, offset + 8192)));
-    }
-    const line = `${JSON.stringify({ path: quote(key), value: btoa(pieces.join('')) })}\n`;
+  let batch = { lines: [], hasMetadata: [], size: 0 };
+  for await (const [key, value, given] of items) {
+    const metadata = metadataToSend(given);
+    const line = `${JSON.stringify({ path: quote(key), value: toBase64(value), metadata })}\n`;
     if (batch.lines.length === BATCH_ITEMS || (batch.size > 0 && batch.size + line.length > MIB)) {
       yield batch;
-      batch = { lines: [], size: 0 };
+      batch = { lines: [], hasMetadata: [], size: 0 };
     }
     batch.lines.push(line);
+    batch.hasMetadata.push(metadata !== undefined);
     batch.size += line.length;
   }
   if (batch.size > 0) {

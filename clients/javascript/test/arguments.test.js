@@ -24,3 +24,17 @@ test('create reports a policy that an older gateway ignored', async (t) => {
   await client.create('plain');
   await assert.rejects(client.create('unlocked', { lock: '2030-12-31' }), /without its retention policy/);
 });
+
+test('a missing id does not mean the whole key', async () => {
+  const ringo = new Ringo('127.0.0.1:1', { timeout: 1 });
+  for (const call of ['eraseVersion', 'getVersion']) {
+    await assert.rejects(ringo[call]('files', 'k', undefined), /TypeError: A version must be an id/, call);
+  }
+});
+
+test('metadata that would be dropped is rejected', async () => {
+  const ringo = new Ringo('127.0.0.1:1', { timeout: 1 });
+  for (const metadata of [{ author: 'Ada' }, { user: new Map([['a', 'b']]) }, new Headers({ type: 'a/b' }), 'a/b']) {
+    await assert.rejects(ringo.put('files', 'k', 'v', { metadata }), /TypeError: Metadata must be a plain object/);
+  }
+});

@@ -10,12 +10,23 @@ const calls = {
   },
   create: ({ domain, replicas }) => ringo.create(domain, { replicas }),
   delete: ({ domain }) => ringo.delete(domain),
-  put: ({ domain, key, value, idempotency_key: idempotencyKey }) => ringo.put(domain, key, value, { idempotencyKey }),
-  put_stream: ({ domain, key, value }) => ringo.put(domain, key, pieces(value)),
+  put: ({ domain, key, value, ...options }) => ringo.put(domain, key, value, puts(options)),
+  put_stream: ({ domain, key, value, ...options }) => ringo.put(domain, key, pieces(value), puts(options)),
   put_many: ({ domain, items, idempotency_key: idempotencyKey }) => ringo.putMany(domain, items, { idempotencyKey }),
   get: ({ domain, key, ...options }) => ringo.get(domain, key, reads(options)),
   get_one: ({ domain, key, ...options }) => ringo.getOne(domain, key, reads(options)),
-  get_stream: async ({ domain, key }) => Buffer.concat(await all(ringo.getStream(domain, key))),
+  get_stream: async ({ domain, key, id, latest }) =>
+    Buffer.concat(await all(ringo.getStream(domain, key, { version: latest ? 'latest' : id }))),
+  get_latest: async ({ domain, key, ...options }) => stored(await ringo.getLatest(domain, key, reads(options))),
+  get_version: async ({ domain, key, id, ...options }) => stored(await ringo.getVersion(domain, key, id, reads(options))),
+  versions: async ({ domain, key, limit, ...options }) => {
+    const versions = await all(ringo.versions(domain, key, { limit, ...reads(options) }));
+    return versions.map(({ id, size, sha256, metadata }) => [id, size, Buffer.from(sha256), metadata]);
+  },
+  erase: async ({ domain, key }) => (await ringo.erase(domain, key)).values,
+  erase_version: async ({ domain, key, id }) => (await ringo.eraseVersion(domain, key, id)).values,
+  list: async ({ domain, ...options }) => (await all(ringo.list(domain, options))).map((each) => [each.name, each.isFolder]),
+  entry_metadata: async ({ domain }) => (await all(ringo.entries(domain))).map(({ metadata }) => metadata),
   keys: ({ domain, ...options }) => all(ringo.keys(domain, options)),
   entries: async ({ domain, ...options }) => {
     const entries = await all(ringo.entries(domain, { ...options, ...reads(options) }));
@@ -42,6 +53,14 @@ const calls = {
     };
   },
 };
+
+function puts({ metadata, if_absent: ifAbsent, idempotency_key: idempotencyKey }) {
+  return { metadata, ifAbsent, idempotencyKey };
+}
+
+function stored(found) {
+  return found && [found.id, found.value, found.metadata];
+}
 
 /** The scenarios have seconds, JavaScript has milliseconds. */
 function reads({ since, until, any_replica: anyReplica, skip_expired: skipExpired, partial }) {

@@ -25,6 +25,19 @@ export async function domains(): Promise<Entry[]> {
   return found;
 }
 
+export async function files(): Promise<string | undefined> {
+  await ringo.put('files', 'a/b', 'text', { metadata: { type: 'text/plain', user: { by: 'Ada' } }, ifAbsent: true });
+  // @ts-expect-error: custom fields belong in `user`
+  await ringo.putMany('files', [['a/b', 'text', { by: 'Ada' }]]);
+  for await (const { name } of ringo.list('files', { prefix: 'a/' })) {
+    for await (const { id, metadata } of ringo.versions('files', name, { limit: 1 })) {
+      await ringo.put('copy', name, ringo.getStream('files', name, { version: id }), { metadata });
+      await ringo.eraseVersion('files', name, id);
+    }
+  }
+  return (await ringo.getLatest('files', 'a/b'))?.metadata.user?.by;
+}
+
 export async function tables(): Promise<Change | undefined> {
   const table = ringo.table('sessions');
   try {

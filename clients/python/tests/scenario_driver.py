@@ -11,7 +11,7 @@ import sys
 from itertools import islice
 from typing import Any, Callable, Dict, List, Optional
 
-from ringo import Change, Incomplete, NotFound, Ringo, RingoError
+from ringo import Change, Incomplete, Metadata, NotFound, Ringo, RingoError, Value
 from ringo.aio import AsyncRingo
 
 LOOP = asyncio.new_event_loop()
@@ -65,13 +65,15 @@ class Driver:
     def delete(self, domain: bytes) -> None:
         self.ringo.delete(domain)
 
-    def put(self, domain: bytes, key: bytes, value: bytes, idempotency_key: Optional[str] = None) -> bytes:
-        return bytes(self.ringo.put(domain, key, value, idempotency_key=idempotency_key).id, "ascii")
+    def put(self, domain: bytes, key: bytes, value: Value, metadata: Any = None, **options: Any) -> str:
+        return str(self.ringo.put(domain, key, value, metadata=Metadata(**metadata or {}), **options).id)
 
-    def put_stream(self, domain: bytes, key: bytes, value: bytes) -> None:
-        self.ringo.put(domain, key, (value[offset : offset + 100_000] for offset in range(0, len(value), 100_000)))
+    def put_stream(self, domain: bytes, key: bytes, value: bytes, **options: Any) -> str:
+        parts = (value[offset : offset + 100_000] for offset in range(0, len(value), 100_000))
+        return self.put(domain, key, parts, **options)
 
     def put_many(self, domain: bytes, items: List[Any], idempotency_key: Optional[str] = None) -> int:
+        items = [(key, value, *(Metadata(**fields) for fields in more)) for key, value, *more in items]
         return int(self.ringo.put_many(domain, items, idempotency_key=idempotency_key))
 
     def get(self, domain: bytes, key: bytes, **options: Any) -> List[bytes]:
@@ -87,10 +89,32 @@ class Driver:
                 raise
             return None
 
-    def get_stream(self, domain: bytes, key: bytes) -> bytes:
+    def get_stream(self, domain: bytes, key: bytes, id: Optional[str] = None, latest: bool = False) -> bytes:
         file = io.BytesIO()
-        self.ringo.get_to_file(domain, key, file)
+        self.ringo.get_to_file(domain, key, file, version="latest" if latest else id)
         return file.getvalue()
+
+    def get_latest(self, domain: bytes, key: bytes, **options: Any) -> Any:
+        return stored(lambda: self.ringo.get_latest(domain, key, **options))
+
+    def get_version(self, domain: bytes, key: bytes, id: str, **options: Any) -> Any:
+        return stored(lambda: self.ringo.get_version(domain, key, id, **options))
+
+    def versions(self, domain: bytes, key: bytes, **options: Any) -> List[Any]:
+        versions = self.ringo.versions(domain, key, **options)
+        return [[each.id, each.size, each.sha256.encode(), each.metadata] for each in versions]
+
+    def erase(self, domain: bytes, key: bytes) -> int:
+        return int(self.ringo.erase(domain, key)["values"])
+
+    def erase_version(self, domain: bytes, key: bytes, id: str) -> int:
+        return int(self.ringo.erase_version(domain, key, id)["values"])
+
+    def list(self, domain: bytes, **options: Any) -> List[Any]:
+        return [*self.ringo.list(domain, **options)]
+
+    def entry_metadata(self, domain: bytes) -> List[Metadata]:
+        return [entry.metadata for entry in self.ringo.entries(domain)]
 
     def keys(self, domain: bytes, **options: Any) -> List[bytes]:
         return list(self.ringo.keys(domain, **options))
@@ -140,6 +164,16 @@ class Driver:
             return {"error": "exception", "message": str(failed)}
 
 
+def stored(read: Callable[[], Any]) -> Any:
+    try:
+        found = read()
+    except NotFound as missing:
+        if missing.code != "no-such-key":
+            raise
+        return None
+    return [found.id, found.value, found.metadata]
+
+
 def decode(value: Dict[str, Any]) -> Any:
     return base64.b64decode(value["bytes"]) if "bytes" in value else value
 
@@ -147,6 +181,8 @@ def decode(value: Dict[str, Any]) -> Any:
 def encode(value: Any) -> Any:
     if isinstance(value, bytes):
         return {"bytes": base64.b64encode(value).decode("ascii")}
+    if isinstance(value, Metadata):
+        return {name: each for name, each in vars(value).items() if each}
     if isinstance(value, dict):
         return {name: encode(each) for name, each in value.items()}
     return [encode(each) for each in value] if isinstance(value, (list, tuple)) else value

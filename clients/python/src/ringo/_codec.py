@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
+import base64
 import json
 import struct
-from typing import Any, Dict, Iterable, Iterator, List, Tuple, Union
+import urllib.parse
+from typing import Any, Dict, Iterable, Iterator, List, NamedTuple, Optional, Tuple, Union
 
 from ._connection import Reply
 from ._request import name_bytes
-from .errors import CutOff, Fault, Incomplete, RingoError, Unavailable, error_from_code
-from .models import Name, Stored
+from .errors import CutOff, Fault, Incomplete, RingoError, Unavailable, error_from_code, gateway_too_old
+from .models import Item, Metadata, Stored
 
 _MAX_LINE_BYTES = 512 * 1024 * 1024
 _MAX_VALUE_BYTES = 0xFFFFFFFF
+_ITEM_HEADER = struct.Struct("<II")
 _BATCH_ITEMS = 500
 _BATCH_BYTES = 1024 * 1024
 
@@ -22,6 +25,39 @@ def parse_json(line: bytes) -> Any:
         return json.loads(line)
     except ValueError as problem:
         raise Fault("unexpected-reply", f"not JSON: {line[:200]!r}") from problem
+
+
+def encode_json(fields: Dict[str, Any]) -> bytes:
+    # Escapes could make valid metadata exceed the gateway's limit for a header.
+    return json.dumps(fields, ensure_ascii=False, separators=(",", ":")).encode("utf-8")
+
+
+def encode_metadata(metadata: Optional[Metadata]) -> Dict[str, Any]:
+    """Returns the JSON fields that are set."""
+    if metadata is None:
+        return {}
+    if not isinstance(metadata, Metadata):
+        raise TypeError(f"metadata must be a ringo.Metadata, not {type(metadata).__name__}")
+    fields = {**vars(metadata), "user": dict(metadata.user) or None}
+    return {name: value for name, value in fields.items() if value is not None}
+
+
+def metadata_in(line: Dict[str, Any]) -> Metadata:
+    fields = line.get("metadata", {})
+    return Metadata(fields.get("type"), fields.get("encoding"), fields.get("disposition"), fields.get("user", {}))
+
+
+def value_in(line: Dict[str, Any]) -> bytes:
+    value = base64.b64decode(line["value"], validate=True)
+    if len(value) != line["size"]:
+        raise Fault("unexpected-reply", f"a value of {len(value)} bytes, not {line['size']}")
+    return value
+
+
+def require_version(reply: Reply) -> None:
+    """Rejects the list of all values, which earlier releases send instead of a version."""
+    if "ETag" not in reply.headers:
+        raise gateway_too_old("it cannot read a version", reply.status)
 
 
 def decode_values(reply: Reply) -> Iterator[bytes]:
@@ -52,7 +88,7 @@ def decode_lines(reply: Reply, what: str) -> Iterator[Dict[str, Any]]:
             raise CutOff("cut-off", "the response has no end marker", reply.status)
         line = parse_json(text)
         if "end" not in line:
-            count += "path" in line
+            count += "path" in line or "id" in line
             yield line
             continue
         if line["end"] is not True:
@@ -86,30 +122,53 @@ def decode_events(reply: Reply) -> Iterator[Dict[str, Any]]:
         yield {**data, "event": event, "next": fields[b"id"].decode("ascii")}
 
 
-def encode_batches(items: Iterable[Tuple[Name, bytes]]) -> Iterator[List[bytes]]:
-    batch: List[bytes] = []
+class BatchItem(NamedTuple):
+    key: bytes
+    value: bytes
+    metadata: Dict[str, Any]
+
+    def binary(self) -> bytes:
+        return _ITEM_HEADER.pack(len(self.key), len(self.value)) + self.key + self.value
+
+    def line(self) -> bytes:
+        fields = {"path": urllib.parse.quote(self.key, safe=""), "value": base64.b64encode(self.value).decode("ascii")}
+        return encode_json({**fields, "metadata": self.metadata} if self.metadata else fields) + b"\n"
+
+
+def encode_batch(batch: List[BatchItem]) -> Tuple[str, bytes]:
+    """Returns the content type and body. The binary format is faster, but has no metadata."""
+    if any(item.metadata for item in batch):
+        return "application/x-ndjson", b"".join(item.line() for item in batch)
+    return "application/octet-stream", b"".join(item.binary() for item in batch)
+
+
+def split_batches(items: Iterable[Item]) -> Iterator[List[BatchItem]]:
+    batch: List[BatchItem] = []
     size = 0
     for pair in items:
         try:
-            key, value = pair
+            key, value, metadata = pair if isinstance(pair, (tuple, list)) and len(pair) == 3 else (*pair, None)
         except (TypeError, ValueError):
             raise TypeError(f"put_many takes pairs of key and value, such as dict.items(), not {pair!r:.80}") from None
         name = name_bytes(key, "key")
         if not isinstance(value, (bytes, bytearray, memoryview)):
             raise TypeError(f"a value of put_many must be bytes, not {type(value).__name__}")
-        item = b"%b%b%b" % (struct.pack("<II", len(name), len(value)), name, value)
-        if batch and (len(batch) == _BATCH_ITEMS or size + len(item) > _BATCH_BYTES):
+        item = BatchItem(name, bytes(value), encode_metadata(metadata))
+        length = len(item.line()) if item.metadata else _ITEM_HEADER.size + len(name) + len(item.value)
+        if batch and (len(batch) == _BATCH_ITEMS or size + length > _BATCH_BYTES):
             yield batch
             batch, size = [], 0
         batch.append(item)
-        size += len(item)
+        size += length
     if batch:
         yield batch
 
 
-def decode_batch_results(reply: Reply, dedup_key: str, count: int) -> List[Union[Stored, RingoError]]:
+def decode_batch_results(reply: Reply, dedup_key: str, batch: List[BatchItem]) -> List[Union[Stored, RingoError]]:
     """Decodes the results of a batch. They end early at an item that the gateway could not parse."""
     results: List[Union[Stored, RingoError]] = []
+    count = len(batch)
+    keeps_metadata = "Ringo-Metadata-Status" in reply.headers
     while True:
         text = reply.read_until(b"\n", _MAX_LINE_BYTES)
         if text is None:
@@ -117,7 +176,9 @@ def decode_batch_results(reply: Reply, dedup_key: str, count: int) -> List[Union
         line = parse_json(text)
         if isinstance(line, dict):
             break
-        if line[0] == "ok":
+        if line[0] == "ok" and not keeps_metadata and len(results) < count and batch[len(results)].metadata:
+            results.append(gateway_too_old("it stored the value without its metadata"))
+        elif line[0] == "ok":
             results.append(Stored(line[1], line[2], line[3]))
         else:
             error = error_from_code(line[1], line[2])

@@ -157,6 +157,22 @@ def key_path(domain: Name, key: Name) -> str:
     return f"{domain_path(domain)}/{path_segment(key, 'key')}"
 
 
+def versions_path(domain: Name, key: Name) -> str:
+    """Returns a path of the key that earlier releases refuse instead of ignoring parts of the request."""
+    return f"/mon/versions/{path_segment(domain, 'domain')}/{path_segment(key, 'key')}"
+
+
+def version_query(version: str) -> str:
+    return "version=" + path_segment(version, "version")
+
+
+def raw_value_query(version: Optional[str]) -> str:
+    """Selects the bytes of the first value (None), the newest one (``latest``), or the one with an id."""
+    if version is None:
+        return "single"
+    return "raw&" + ("latest" if version == "latest" else version_query(version))
+
+
 def rules_path(domain: Name) -> str:
     return "/mon/retention/" + path_segment(domain, "domain")
 

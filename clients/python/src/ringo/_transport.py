@@ -149,18 +149,34 @@ class Transport:
         timeout: Optional[float],
         *more_flags: str,
     ) -> Iterator[bytes]:
-        begin = urllib.parse.quote(prefix, safe="")
-        last = None if after is None else path_segment(after, "key")
+        begin = "prefix=" + urllib.parse.quote(prefix, safe="")
+        for line in self.listing(path, "keys", after, limit, timeout, begin, *more_flags):
+            yield urllib.parse.unquote_to_bytes(line["path"])
+
+    def listing(
+        self,
+        path: str,
+        what: str,
+        after: Optional[Name],
+        limit: Optional[int],
+        timeout: Optional[float],
+        *more_flags: str,
+    ) -> Iterator[Dict[str, Any]]:
+        """Yields the lines of a list of ``keys`` or ``versions``, and resumes after a lost connection."""
+        item, cursor = ("key", "path") if what == "keys" else ("version", "id")
+        last = None if after is None else path_segment(after, item)
+        headers = {"Accept": "application/x-ndjson"}
         seconds = self.timeout(timeout, READ_TIMEOUT)
         remaining, retry_deadline = limit, Deadline(seconds)
         while remaining is None or remaining > 0:
-            flags = ["keys", f"prefix={begin}", *more_flags] + ([] if last is None else [f"after={last}"])
+            flags = [what, *more_flags] + ([] if last is None else [f"after={last}"])
             try:
-                with self.stream(path, {"limit": remaining}, Deadline(seconds), seconds, *flags) as reply:
-                    for line in decode_lines(reply, "keys"):
-                        last, retry_deadline = line["path"], Deadline(seconds)
+                parameters = {"limit": remaining}
+                with self.stream(path, parameters, Deadline(seconds), seconds, *flags, headers=headers) as reply:
+                    for line in decode_lines(reply, what):
+                        last, retry_deadline = line[cursor], Deadline(seconds)
                         remaining = None if remaining is None else remaining - 1
-                        yield urllib.parse.unquote_to_bytes(line["path"])
+                        yield line
                 return
             except Unavailable:
                 if retry_deadline.remaining() < _RESUME_BACKOFF:

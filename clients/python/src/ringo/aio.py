@@ -161,10 +161,16 @@ class AsyncRingo(_AsyncAdapter):
     get_range = _as_coroutine(Ringo.get_range)
     get_to_file = _as_coroutine(Ringo.get_to_file)
     erase = _as_coroutine(Ringo.erase)
+    get_latest = _as_coroutine(Ringo.get_latest)
+    get_version = _as_coroutine(Ringo.get_version)
+    erase_version = _as_coroutine(Ringo.erase_version)
+    read_frame = _as_coroutine(Ringo.read_frame)
     nodes = _as_coroutine(Ringo.nodes)
     health = _as_coroutine(Ringo.health)
     domains = _as_async_iterator(Ringo.domains)
     keys = _as_async_iterator(Ringo.keys)
+    list = _as_async_iterator(Ringo.list)
+    versions = _as_async_iterator(Ringo.versions)
     entries = _as_async_iterator(Ringo.entries)
 
     def table(self, name: Name) -> AsyncTable:

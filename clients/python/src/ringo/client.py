@@ -7,11 +7,51 @@ import copy
 import os
 import urllib.parse
 import uuid
-from typing import Any, BinaryIO, Callable, Dict, Iterable, Iterator, List, Literal, Optional, Tuple, Union, overload
+from typing import (
+    TYPE_CHECKING,
+    Any,
+    BinaryIO,
+    Callable,
+    Dict,
+    Iterable,
+    Iterator,
+    List,
+    Literal,
+    Optional,
+    Sequence,
+    Union,
+    overload,
+)
 
-from ._codec import decode_batch_results, decode_entries, decode_lines, decode_values, encode_batches, parse_json
+from ._codec import (
+    BatchItem,
+    decode_batch_results,
+    decode_entries,
+    decode_lines,
+    decode_values,
+    encode_batch,
+    encode_json,
+    encode_metadata,
+    metadata_in,
+    parse_json,
+    require_version,
+    split_batches,
+    value_in,
+)
 from ._connection import BLOCK_SIZE, Reply
-from ._request import MAX_PART_SIZE, Body, domain_path, key_path, rules_path, time_range, with_query
+from ._request import (
+    MAX_PART_SIZE,
+    Body,
+    domain_path,
+    key_path,
+    path_segment,
+    raw_value_query,
+    rules_path,
+    time_range,
+    version_query,
+    versions_path,
+    with_query,
+)
 from ._transport import (
     FOLLOW_TIMEOUT,
     MONITORING_TIMEOUT,
@@ -21,9 +61,25 @@ from ._transport import (
     Transport,
     WriteOutcome,
 )
-from .errors import Fault, Incomplete, RingoError, Unavailable, error_from_code
-from .models import Created, Domain, Name, Stored, StreamedEntry, Time, Value
+from .errors import Fault, Incomplete, RingoError, Unavailable, error_from_code, gateway_too_old
+from .models import (
+    Created,
+    Domain,
+    Item,
+    KeyOrFolder,
+    Metadata,
+    Name,
+    Stored,
+    StoredValue,
+    StreamedEntry,
+    Time,
+    Value,
+    Version,
+)
 from .table import Table
+
+if TYPE_CHECKING:
+    import pandas
 
 _MIN_UPLOAD_RATE = 1024 * 1024
 """The timeout of a put grows by one second per this many bytes."""
@@ -45,7 +101,7 @@ class Ringo:
     applies to each read.
 
     Until the timeout, calls are retried on the next gateway after a lost connection or status 408 or 503. A put keeps
-    its idempotency key. Deletions and table writes are retried only if they definitely had no effect.
+    its idempotency key. Deletions, ``erase`` and table writes are retried only if they definitely had no effect.
 
     Every call may raise a :class:`RingoError`, and ValueError or TypeError for invalid arguments.
     """
@@ -118,8 +174,7 @@ class Ringo:
 
         def check_policy(reply: Reply) -> None:
             if any(policy.values()) and reply.headers.get("ringo-retention") is None:
-                message = "an older gateway created the domain without its retention policy: call retention() to set it"
-                raise Fault("unexpected-reply", message, reply.status)
+                raise gateway_too_old("it created the domain without its retention policy, which retention() sets")
 
         def attempt() -> Created:
             target = with_query(
@@ -205,6 +260,8 @@ class Ringo:
         key: Name,
         value: Value,
         *,
+        metadata: Optional[Metadata] = None,
+        if_absent: bool = False,
         timeout: Optional[float] = None,
         idempotency_key: Optional[str] = None,
     ) -> Stored:
@@ -213,6 +270,7 @@ class Ringo:
         :param value: bytes, a binary file (read from its current position) or an iterable of byte strings. Files and
             iterables are streamed. Pipes and iterables that are not sequences cannot be retried automatically; retry
             with the error's ``idempotency_key``.
+        :param if_absent: raise :class:`KeyExists` if the key has a value. Of concurrent puts, exactly one succeeds.
         :param idempotency_key: 1 to 128 ASCII characters, random by default. Puts with the same key are deduplicated
             for 10 minutes.
         :raises RingoError: with ``stored`` and ``idempotency_key``
@@ -221,13 +279,16 @@ class Ringo:
         more = 50.0 if body.length is None else body.length / _MIN_UPLOAD_RATE
         deadline = self._transport.deadline(timeout, WRITE_TIMEOUT + more)
         dedup_key = uuid.uuid4().hex if idempotency_key is None else idempotency_key
-        path = key_path(domain, key)
+        options = {"If-None-Match": "*"} if if_absent else {}
+        if fields := encode_metadata(metadata):
+            options["Ringo-Metadata"] = base64.b64encode(encode_json(fields)).decode("ascii")
+        path = versions_path(domain, key) if options else key_path(domain, key)
         outcome = WriteOutcome()
 
         def attempt() -> Stored:
             with outcome:
                 target = with_query(path, timeout=deadline.server_timeout_ms())
-                headers = {"Idempotency-Key": dedup_key}
+                headers = {"Idempotency-Key": dedup_key, **options}
                 if idempotency_key is None and outcome.had_no_effect:
                     headers["Ringo-Unused-Key"] = "true"
                 node, chunk, entry = self._transport.request_ok("POST", target, deadline, headers, body)
@@ -243,7 +304,7 @@ class Ringo:
     def put_many(
         self,
         domain: Name,
-        items: Iterable[Tuple[Name, bytes]],
+        items: Iterable[Item],
         *,
         result: Optional[Callable[[int, Union[Stored, RingoError]], object]] = None,
         timeout: Optional[float] = None,
@@ -253,7 +314,7 @@ class Ringo:
 
         ``timeout`` applies to each batch, plus 1 s per MiB. Only one batch is held in memory.
 
-        :param items: key-value pairs
+        :param items: tuples of key and value, or of key, value and :class:`Metadata`
         :param result: called in order with each item's index and its result or error. Without it, the first failed item
             raises its error with ``item`` set; earlier items are stored, and later ones of its batch may be.
         :param idempotency_key: up to 100 ASCII characters. Resending the same items with the same key within 10 minutes
@@ -263,7 +324,7 @@ class Ringo:
         seconds = self._transport.timeout(timeout, WRITE_TIMEOUT)
         is_new_key = idempotency_key is None
         first = stored = 0
-        for batch in encode_batches(items):
+        for batch in split_batches(items):
             while batch:
                 try:
                     results = self._put_batch(domain_path(domain), batch, f"{dedup_key}-{first}", is_new_key, seconds)
@@ -286,22 +347,23 @@ class Ringo:
         return stored
 
     def _put_batch(
-        self, path: str, batch: List[bytes], dedup_key: str, is_new_key: bool, seconds: float
+        self, path: str, batch: List[BatchItem], dedup_key: str, is_new_key: bool, seconds: float
     ) -> List[Union[Stored, RingoError]]:
         """Sends a batch and returns its results, up to the first item that the gateway could not parse."""
-        body = Body(b"".join(batch))
+        content_type, content = encode_batch(batch)
+        body = Body(content)
         deadline = Deadline(seconds + (body.length or 0) / _MIN_UPLOAD_RATE)
         results: List[Union[Stored, RingoError]] = []
         outcome = WriteOutcome()
 
         def attempt() -> None:
-            headers = {"Idempotency-Key": dedup_key, "Content-Type": "application/octet-stream"}
+            headers = {"Idempotency-Key": dedup_key, "Content-Type": content_type}
             if is_new_key and outcome.had_no_effect and not results:
                 headers["Ringo-Unused-Key"] = "true"
             target = with_query(path, "batch", timeout=deadline.server_timeout_ms())
             with outcome:
                 with self._transport.open("POST", target, deadline.socket_timeout, headers, body) as reply:
-                    results[:] = decode_batch_results(reply, dedup_key, len(batch))
+                    results[:] = decode_batch_results(reply, dedup_key, batch)
                 for response in results:
                     if isinstance(response, Unavailable):
                         raise response
@@ -421,7 +483,7 @@ class Ringo:
         read = "any" if any_replica else None
         flags = [*time_range(since, until), *_flags(partial=partial)]
         if single:
-            return self._get_first(path, read, None, Deadline(seconds), *flags)
+            return self._get_bytes(path, None, read, None, Deadline(seconds), *flags)
         if stream:
             return self._stream_values(path, read, seconds, *flags)
         if callback is not None:
@@ -450,14 +512,22 @@ class Ringo:
         with self._transport.stream(path, {"read": read}, Deadline(seconds), seconds, *flags, is_get=True) as reply:
             yield from decode_values(reply)
 
-    def _get_first(
-        self, path: str, read: Optional[str], byte_range: Optional[str], deadline: Deadline, *flags: str
+    def _get_bytes(
+        self,
+        path: str,
+        version: Optional[str],
+        read: Optional[str],
+        byte_range: Optional[str],
+        deadline: Deadline,
+        *flags: str,
     ) -> bytes:
         headers = {"Range": byte_range} if byte_range else {}
 
         def attempt() -> bytes:
-            target = with_query(path, "single", *flags, read=read, timeout=deadline.server_timeout_ms())
+            target = with_query(path, raw_value_query(version), *flags, read=read, timeout=deadline.server_timeout_ms())
             with self._transport.open("GET", target, deadline.socket_timeout, headers) as reply:
+                if version is not None:
+                    require_version(reply)
                 if byte_range and reply.status != 206:
                     raise Fault("unexpected-reply", "the gateway sent the whole value, not a part", reply.status)
                 return reply.read()
@@ -465,17 +535,26 @@ class Ringo:
         return self._transport.retry(deadline, attempt)
 
     def get_range(
-        self, domain: Name, key: Name, start: int, length: Optional[int] = None, *, timeout: Optional[float] = None
+        self,
+        domain: Name,
+        key: Name,
+        start: int,
+        length: Optional[int] = None,
+        *,
+        version: Optional[str] = None,
+        timeout: Optional[float] = None,
     ) -> bytes:
-        """Returns up to ``length`` bytes of a key's first value from offset ``start``, by default to its end.
+        """Returns up to ``length`` bytes of a value from offset ``start``, by default to its end.
 
+        :param version: an id or ``"latest"``; defaults to the key's first value
         :raises Refused: with the code ``range-not-satisfiable`` if ``start`` is beyond the last byte
         :raises NotFound: there is no such domain or key
         """
         if start < 0 or (length is not None and length < 1):
             raise ValueError(f"start {start}, length {length}: start must be at least 0 and length at least 1")
         byte_range = f"bytes={start}-" + ("" if length is None else str(start + length - 1))
-        return self._get_first(key_path(domain, key), None, byte_range, self._transport.deadline(timeout, READ_TIMEOUT))
+        deadline = self._transport.deadline(timeout, READ_TIMEOUT)
+        return self._get_bytes(key_path(domain, key), version, None, byte_range, deadline)
 
     def get_to_file(
         self,
@@ -483,25 +562,28 @@ class Ringo:
         key: Name,
         target: Union[str, os.PathLike[str], BinaryIO],
         *,
+        version: Optional[str] = None,
         timeout: Optional[float] = None,
     ) -> int:
-        """Streams the first value of a key to a file and returns its size in bytes.
+        """Streams a value to a file and returns its size in bytes.
 
         The download resumes after a lost connection. A path is replaced atomically, through a temporary file with the
         suffix ``.part``.
 
         :param target: a path, or a binary file opened for writing
+        :param version: an id or ``"latest"``; defaults to the key's first value
         :param timeout: maximum seconds without progress
+        :raises Fault: with the code ``value-changed`` if the download would resume with another value
         :raises NotFound: there is no such domain or key
         """
         path = key_path(domain, key)
         seconds = self._transport.timeout(timeout, READ_TIMEOUT)
         if not isinstance(target, (str, os.PathLike)):
-            return self._download(path, target, seconds)
+            return self._download(path, version, target, seconds)
         part = os.fspath(target) + ".part"
         try:
             with open(part, "wb") as file:
-                size = self._download(path, file, seconds)
+                size = self._download(path, version, file, seconds)
             os.replace(part, target)
         except BaseException:
             if os.path.exists(part):
@@ -509,14 +591,17 @@ class Ringo:
             raise
         return size
 
-    def _download(self, path: str, file: BinaryIO, seconds: float) -> int:
+    def _download(self, path: str, version: Optional[str], file: BinaryIO, seconds: float) -> int:
+        query = raw_value_query(version)
         done = 0
         tag: Optional[str] = None
         while True:
             headers = {"Range": f"bytes={done}-", "If-Range": tag} if done and tag else {}
             before = done
             try:
-                with self._transport.stream(path, {}, Deadline(seconds), seconds, "single", headers=headers) as reply:
+                with self._transport.stream(path, {}, Deadline(seconds), seconds, query, headers=headers) as reply:
+                    if version is not None:
+                        require_version(reply)
                     if done and reply.status != 206:
                         raise Fault("value-changed", "the value changed during the download", reply.status)
                     tag = reply.headers.get("ETag")
@@ -536,12 +621,102 @@ class Ringo:
         :return: the number of ``values``, and the nodes that have finished (``done``), are still erasing (``working``),
             or will erase when they are reachable again (``unreachable``)
         :raises NotFound: the domain does not exist
+        :raises RingoError: if ``stored`` is None, the outcome is unknown. A retry also erases the values put since.
         """
+        seconds = self._transport.timeout(timeout, READ_TIMEOUT)
+        return dict(parse_json(self._transport.write("DELETE", key_path(domain, key), seconds, fresh=True)))
+
+    # Versions
+
+    def get_latest(
+        self,
+        domain: Name,
+        key: Name,
+        *,
+        any_replica: bool = False,
+        partial: bool = False,
+        since: Optional[Time] = None,
+        until: Optional[Time] = None,
+        timeout: Optional[float] = None,
+    ) -> StoredValue:
+        """Returns the newest value of a key with its metadata. The options are those of :meth:`get`.
+
+        :raises NotFound: there is no such domain or key
+        """
+        flags = ["latest", *time_range(since, until), *_flags(partial=partial)]
+        return self._get_stored(key_path(domain, key), flags, any_replica, timeout)
+
+    def get_version(
+        self,
+        domain: Name,
+        key: Name,
+        version: str,
+        *,
+        any_replica: bool = False,
+        partial: bool = False,
+        timeout: Optional[float] = None,
+    ) -> StoredValue:
+        """Returns one value of a key with its metadata. The options are those of :meth:`get`.
+
+        :param version: an id from :meth:`put` or :meth:`versions`
+        :raises NotFound: there is no such domain, key or version
+        """
+        flags = [version_query(version), *_flags(partial=partial)]
+        return self._get_stored(key_path(domain, key), flags, any_replica, timeout)
+
+    def _get_stored(self, path: str, flags: List[str], any_replica: bool, timeout: Optional[float]) -> StoredValue:
         deadline = self._transport.deadline(timeout, READ_TIMEOUT)
 
+        def attempt() -> StoredValue:
+            target = with_query(path, *flags, read="any" if any_replica else None, timeout=deadline.server_timeout_ms())
+            with self._transport.open("GET", target, deadline.socket_timeout, {"Accept": "application/json"}) as reply:
+                require_version(reply)
+                line = parse_json(reply.read())
+            return StoredValue(value_in(line), line["id"], line["time"], metadata_in(line))
+
+        return self._transport.retry(deadline, attempt)
+
+    def versions(
+        self,
+        domain: Name,
+        key: Name,
+        *,
+        after: Optional[str] = None,
+        limit: Optional[int] = None,
+        partial: bool = False,
+        since: Optional[Time] = None,
+        until: Optional[Time] = None,
+        timeout: Optional[float] = None,
+    ) -> Iterator[Version]:
+        """Lists the versions of a key without their bytes, oldest first. Resumes after a lost connection.
+
+        :param after: the id of the version to continue after
+        :param limit: maximum number of versions
+        :raises NotFound: there is no such domain
+        :raises Refused: the version to continue after has been erased or has expired
+        :raises Incomplete: missing nodes may have more versions, and ``partial`` is not set
+        """
+        flags = [*time_range(since, until), *_flags(partial=partial)]
+        for line in self._transport.listing(key_path(domain, key), "versions", after, limit, timeout, *flags):
+            if "value" in line:
+                raise gateway_too_old("it cannot list versions")
+            yield Version(line["id"], line["time"], line["size"], line.get("sha256"), metadata_in(line))
+
+    def erase_version(
+        self, domain: Name, key: Name, version: str, *, timeout: Optional[float] = None
+    ) -> Dict[str, Any]:
+        """Irreversibly erases the value with an id from the files of all nodes. Idempotent.
+
+        :return: as for :meth:`erase`; ``values`` is 0 if it was already erased
+        :raises NotFound: the domain does not exist, or the key never had that version
+        """
+        deadline = self._transport.deadline(timeout, READ_TIMEOUT)
+        path = versions_path(domain, key)
+        outcome = WriteOutcome()
+
         def attempt() -> Dict[str, Any]:
-            target = with_query(key_path(domain, key), timeout=deadline.server_timeout_ms())
-            with self._transport.open("DELETE", target, deadline.socket_timeout) as reply:
+            target = with_query(path, version_query(version), timeout=deadline.server_timeout_ms())
+            with outcome, self._transport.open("DELETE", target, deadline.socket_timeout) as reply:
                 return dict(parse_json(reply.read()))
 
         return self._transport.retry(deadline, attempt)
@@ -567,6 +742,28 @@ class Ringo:
         :raises NotFound: there is no such domain
         """
         return self._transport.list_keys(domain_path(domain), prefix, after, limit, timeout, *_flags(partial=partial))
+
+    def list(
+        self,
+        domain: Name,
+        prefix: Union[str, bytes] = b"",
+        *,
+        delimiter: Name = "/",
+        after: Optional[Name] = None,
+        limit: Optional[int] = None,
+        partial: bool = False,
+        timeout: Optional[float] = None,
+    ) -> Iterator[KeyOrFolder]:
+        """Like :meth:`keys`, but groups the keys that contain the delimiter after the prefix into folders.
+
+        :param after: the name of the key or folder to continue after
+        """
+        flags = ["prefix=" + urllib.parse.quote(prefix, safe=""), "delimiter=" + path_segment(delimiter, "delimiter")]
+        flags += _flags(partial=partial)
+        for line in self._transport.listing(domain_path(domain), "keys", after, limit, timeout, *flags):
+            if "folder" not in line:
+                raise gateway_too_old("it cannot list folders")
+            yield KeyOrFolder(urllib.parse.unquote_to_bytes(line["path"]), line["folder"])
 
     def entries(
         self,
@@ -601,11 +798,51 @@ class Ringo:
         for line in self._transport.resumable(
             domain_path(domain), decode_entries, start, limit, flags, accept, timeout
         ):
-            value = base64.b64decode(line["value"], validate=True)
-            if len(value) != line["size"]:
-                raise Fault("unexpected-reply", f"a value of {len(value)} bytes, not {line['size']}")
             key = urllib.parse.unquote_to_bytes(line["path"])
-            yield StreamedEntry(key, value, line["id"], line["time"], line["next"])
+            yield StreamedEntry(key, value_in(line), line["id"], line["time"], line["next"], metadata_in(line))
+
+    def read_frame(
+        self,
+        domain: Name,
+        *,
+        columns: Optional[Sequence[str]] = None,
+        key_encoding: Optional[str] = "utf-8",
+        start: Optional[str] = None,
+        limit: Optional[int] = None,
+        since: Optional[Time] = None,
+        until: Optional[Time] = None,
+        skip_expired: bool = False,
+        partial: bool = False,
+        timeout: Optional[float] = None,
+    ) -> pandas.DataFrame:
+        """Reads a domain into memory as a pandas DataFrame, with the options and errors of :meth:`entries`.
+
+        Each entry is a row with the columns ``key``, ``id``, ``time`` (UTC), ``next``, ``metadata`` and ``value``.
+
+        :param columns: fields of JSON values that replace the column ``value``. A missing field is NA. A field named
+            like another column gets the prefix ``value.``.
+        :param key_encoding: the encoding of the keys, or None for bytes
+        :raises ValueError: a key cannot be decoded or, with ``columns``, a value is not a JSON object
+        :raises ImportError: pandas is not installed
+        """
+        from ._dataframe import to_frame
+
+        entries = self.entries(
+            domain,
+            start=start,
+            limit=limit,
+            since=since,
+            until=until,
+            skip_expired=skip_expired,
+            partial=partial,
+            timeout=timeout,
+        )
+        try:
+            return to_frame(entries, columns, key_encoding)
+        except RingoError as error:
+            # The rows so far are discarded, so resuming after them would skip entries.
+            error.next = start
+            raise
 
     def open_entries(
         self,

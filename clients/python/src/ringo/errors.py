@@ -35,7 +35,7 @@ class RingoError(Exception):
 
 
 class NotFound(RingoError):
-    """There is no such domain, table, key, node or path."""
+    """There is no such domain, table, key, version or node."""
 
 
 class DomainExists(RingoError):
@@ -52,12 +52,16 @@ class Refused(RingoError):
     """The request was rejected, for example because of an invalid parameter or an oversized value."""
 
 
+class KeyExists(Refused):
+    """A put with ``if_absent`` failed because the key has a value."""
+
+
 class Full(RingoError):
     """The nodes are out of space: gets succeed, puts fail."""
 
 
 class Fault(RingoError):
-    """An internal server error, or a malformed response."""
+    """An internal server error, a malformed response, or a gateway that is too old for the request."""
 
 
 class Unavailable(RingoError):
@@ -102,7 +106,7 @@ class Incomplete(RingoError):
     values: Sequence[bytes] = ()
 
 
-_NOT_FOUND = {"no-such-domain", "no-such-table", "no-such-key", "no-such-path"}
+_NOT_FOUND = {"no-such-domain", "no-such-table", "no-such-key"}
 
 # The original Erlang gateway reports errors as plain strings without a code.
 _CODES = {
@@ -128,6 +132,11 @@ _UNAVAILABLE = {
 }
 
 
+def gateway_too_old(consequence: str, status: int = 0) -> Fault:
+    """Returns the error for a gateway of an earlier release that does not support a request."""
+    return Fault("gateway-too-old", f"the gateway must be upgraded: {consequence}", status)
+
+
 def error_from_code(code: str, message: str, status: int = 0) -> RingoError:
     """Maps an error code, from a response or from a line of a stream, to an exception."""
     if code in _NOT_FOUND:
@@ -136,6 +145,12 @@ def error_from_code(code: str, message: str, status: int = 0) -> RingoError:
         return DomainExists(code, message, status)
     if code == "version-conflict":
         return Conflict(code, message, status)
+    if code == "key-exists":
+        return KeyExists(code, message, status)
+    if code == "no-such-path":
+        return gateway_too_old("it does not know this request", status)
+    if code == "upgrading":
+        return Refused(code, message, status)
     if code == "expired":
         return Expired(code, message, status)
     if code == "incomplete":
@@ -175,7 +190,7 @@ def error_from_response(status: int, headers: http.client.HTTPMessage, body: byt
         error.version = int(payload["version"])
     if not code and status in (408, 503):
         error = error_from_code("unavailable", f"status {status}: {message}", status)
-    if result in ("not-stored", "no-such-domain") or code == "no-such-domain":
+    if result in ("not-stored", "no-such-domain") or code in ("no-such-domain", "no-such-path"):
         error.stored = False
     retry_after = headers.get("Retry-After") or ""
     error.retry_after = float(retry_after) if retry_after.isdigit() else 0.0

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import datetime
 import zlib
-from typing import Iterable, NamedTuple, Optional, Protocol, Tuple, Union
+from dataclasses import dataclass, field
+from typing import Iterable, Mapping, NamedTuple, Optional, Protocol, Tuple, Union
 
 Name = Union[str, bytes]
 """A domain name or key: bytes, or a string that is encoded as UTF-8."""
@@ -21,6 +22,55 @@ class Readable(Protocol):
 
 Value = Union[bytes, bytearray, memoryview, Readable, Iterable[bytes]]
 """A value to put: bytes, a binary file, or an iterable of byte strings."""
+
+
+@dataclass(frozen=True)
+class Metadata:
+    """The metadata of a value. A put with invalid metadata fails with the code ``bad-metadata``.
+
+    :ivar type: the ``Content-Type``
+    :ivar encoding: the ``Content-Encoding``; the client never compresses or decompresses
+    :ivar disposition: the ``Content-Disposition``
+    :ivar user: up to 64 pairs and 8,192 bytes of UTF-8; names are lower-case HTTP tokens
+    """
+
+    type: Optional[str] = None
+    encoding: Optional[str] = None
+    disposition: Optional[str] = None
+    user: Mapping[str, str] = field(default_factory=dict, hash=False)
+
+
+Item = Union[Tuple[Name, bytes], Tuple[Name, bytes, Metadata]]
+"""A key and a value to put, optionally with metadata."""
+
+
+class Version(NamedTuple):
+    """Describes one value of a key. ``time`` is Unix time in seconds.
+
+    ``sha256`` is in lower-case hex. Large values from early releases have none.
+    """
+
+    id: str
+    time: int
+    size: int
+    sha256: Optional[str]
+    metadata: Metadata
+
+
+class StoredValue(NamedTuple):
+    """One value of a key, with its entry id, Unix time in seconds, and metadata."""
+
+    value: bytes
+    id: str
+    time: int
+    metadata: Metadata
+
+
+class KeyOrFolder(NamedTuple):
+    """A key, or the common prefix of a folder's keys, which ends with the delimiter."""
+
+    name: bytes
+    is_folder: bool
 
 
 class Created(NamedTuple):
@@ -105,3 +155,4 @@ class StreamedEntry(NamedTuple):
     id: str
     time: int
     next: str
+    metadata: Metadata = Metadata()

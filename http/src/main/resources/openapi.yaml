@@ -202,6 +202,7 @@ paths:
         - $ref: '#/components/parameters/single'
         - $ref: '#/components/parameters/latest'
         - $ref: '#/components/parameters/readVersion'
+        - $ref: '#/components/parameters/raw'
         - $ref: '#/components/parameters/versions'
         - $ref: '#/components/parameters/afterVersion'
         - $ref: '#/components/parameters/limit'
@@ -1254,6 +1255,13 @@ components:
       in: query
       name: latest
       description: A flag. The newest value only, with its metadata as headers. Takes precedence over `single`
+      allowEmptyValue: true
+      schema:
+        type: string
+    raw:
+      in: query
+      name: raw
+      description: A flag. With `latest` or `version`, omits the metadata headers, including `Content-Encoding`
       allowEmptyValue: true
       schema:
         type: string

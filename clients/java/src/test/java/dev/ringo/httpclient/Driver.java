@@ -120,21 +120,19 @@ final class Driver {
                   : domain.create(),
               "domain-exists");
       case "delete" -> deleted(domain.delete());
-      case "put" ->
-          put(
-              call.get("idempotency_key") instanceof String once
-                  ? domain.put(key, value, once)
-                  : domain.put(key, value));
+      case "put" -> put(domain.put(key, value, putOptions()));
       case "put_stream" ->
           put(
               domain.putLarge(
-                  key, BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(value))));
+                  key,
+                  BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(value)),
+                  putOptions()));
       case "put_many" -> {
         List<Domain.Item<byte[], byte[]>> items =
             ((List<?>) call.get("items"))
                 .stream()
                     .map(item -> (List<?>) item)
-                    .map(item -> new Domain.Item<>((byte[]) item.get(0), (byte[]) item.get(1)))
+                    .map(Driver::item)
                     .toList();
         List<PutResult> results = domain.putAll(items);
         results.stream()
@@ -154,9 +152,22 @@ final class Driver {
       }
       case "get_one" -> value(domain.getOne(key), false);
       case "get_stream" -> {
-        try (InputStream stream = domain.open(key)) {
+        try (InputStream stream = open(domain, key)) {
           answer.put("result", stream.readAllBytes());
         }
+      }
+      case "get_latest" -> versioned(domain.getLatest(key));
+      case "get_version" -> versioned(domain.getVersion(key, (String) call.get("id")));
+      case "versions" -> list(domain.versions(key).map(Driver::version));
+      case "erase" -> erased(domain.erase(key));
+      case "erase_version" -> erased(domain.eraseVersion(key, (String) call.get("id")));
+      case "entry_metadata" -> list(domain.entries().map(Domain.Entry::metadata));
+      case "list" -> {
+        Stream<Domain.KeyOrFolder<byte[]>> names =
+            call.containsKey("after")
+                ? domain.list(given("prefix"), given("delimiter"), given("after"))
+                : domain.list(given("prefix"), given("delimiter"));
+        list(names.map(each -> List.of(each.name(), each.isFolder())));
       }
       case "keys" -> {
         byte[] after = given("after");
@@ -215,6 +226,51 @@ final class Driver {
     }
   }
 
+  private PutOptions putOptions() {
+    PutOptions options = PutOptions.DEFAULT.withMetadata(Metadata.in(call));
+    options = call.containsKey("if_absent") ? options.ifAbsent() : options;
+    return call.get("idempotency_key") instanceof String once
+        ? options.withIdempotencyKey(once)
+        : options;
+  }
+
+  private static Domain.Item<byte[], byte[]> item(List<?> item) {
+    Metadata metadata =
+        item.size() > 2 ? Metadata.in(Map.of("metadata", item.get(2))) : Metadata.NONE;
+    return new Domain.Item<>((byte[]) item.get(0), (byte[]) item.get(1), metadata);
+  }
+
+  private InputStream open(Domain<byte[], byte[]> domain, byte[] key) throws IOException {
+    if (call.get("id") instanceof String id) {
+      return domain.openVersion(key, id);
+    }
+    return call.containsKey("latest") ? domain.openLatest(key) : domain.open(key);
+  }
+
+  private static List<Object> version(Version version) {
+    byte[] digest = version.sha256().orElseThrow().getBytes(UTF_8);
+    return List.of(version.id(), version.size(), digest, version.metadata());
+  }
+
+  private void versioned(ValueResult<Domain.Versioned<byte[]>> result) {
+    if (result instanceof ValueResult.Found<Domain.Versioned<byte[]>> found) {
+      Version version = found.value().version();
+      answer.put("result", List.of(version.id(), found.value().value(), version.metadata()));
+    } else if (result instanceof ValueResult.Failed<?> failed) {
+      fail(failed.failure(), null);
+    }
+  }
+
+  private void erased(EraseResult result) {
+    if (result instanceof EraseResult.Erased erased) {
+      answer.put("result", erased.values());
+    } else if (result instanceof EraseResult.NotErased not) {
+      fail(not.failure(), false);
+    } else if (result instanceof EraseResult.UnknownErasure unknown) {
+      fail(unknown.failure(), null);
+    }
+  }
+
   private static List<Object> change(TableChange<byte[], byte[]> change) {
     if (change instanceof Put<byte[], byte[]> put) {
       return List.of("put".getBytes(UTF_8), put.key(), put.value());
@@ -236,8 +292,8 @@ final class Driver {
     }
   }
 
-  private void list(Stream<byte[]> keys) {
-    answer.put("result", limited(keys));
+  private void list(Stream<?> items) {
+    answer.put("result", limited(items));
   }
 
   private void created(CreateResult result, String taken) {
@@ -258,7 +314,7 @@ final class Driver {
 
   private void put(PutResult result) {
     if (result instanceof Stored stored) {
-      answer.put("result", stored.entry().getBytes(UTF_8));
+      answer.put("result", stored.entry());
     } else if (result instanceof NotStored not) {
       fail(not.failure(), false);
     } else if (result instanceof Unknown unknown) {
@@ -306,6 +362,10 @@ final class Driver {
     if (value instanceof byte[] bytes) {
       write(
           generator, Collections.singletonMap("bytes", Base64.getEncoder().encodeToString(bytes)));
+    } else if (value instanceof Metadata metadata) {
+      Map<String, Object> fields = metadata.toMap();
+      fields.remove("user", Map.of());
+      write(generator, fields);
     } else if (value instanceof Map<?, ?> map) {
       generator.writeStartObject();
       for (Map.Entry<?, ?> entry : map.entrySet()) {

@@ -70,7 +70,7 @@ final class MetadataAndVersionsTest {
     assertThat(part.headers()).containsAllEntriesOf(headers);
     assertThat(get("png?latest", JSON).text()).contains("\"title\":\"Größe + 100% \"");
     assertThat(get("png").text()).isEqualTo("5 ok bytes");
-    for (Reply reply : List.of(get("png"), get("png?single"))) {
+    for (Reply reply : List.of(get("png"), get("png?single"), get("png?latest&raw"))) {
       assertThat(reply.headers())
           .containsEntry("content-type", "application/octet-stream")
           .doesNotContainKeys("content-encoding", "content-disposition", "ringo-meta-title");

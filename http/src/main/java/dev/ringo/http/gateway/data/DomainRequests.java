@@ -314,7 +314,8 @@ public final class DomainRequests {
   private Operation getVersion(Call call, Supplier<CompletionStage<ValuesResult<Value>>> get) {
     ContentSandbox.refuseCode(call);
     if (!call.parameters().flag("versions")) {
-      return () -> get.get().thenApply(found -> gets.one(call, found, true));
+      boolean withHeaders = !call.parameters().flag("raw");
+      return () -> get.get().thenApply(found -> gets.one(call, found, withHeaders));
     }
     return () ->
         list(
