@@ -44,6 +44,11 @@ class ReadFrameTest(unittest.TestCase):
         self.assertEqual([True, False, True, False, True, True], list(fields.isna().loc[1]))
         self.assertEqual(["Int64", "object", "object", "float64", "boolean", "object"], list(map(str, fields.dtypes)))
 
+    def test_complete_columns_can_be_pivoted(self) -> None:
+        frame = self.read(b'{"item":"a","price":2}', b'{"item":"b","price":3}', columns=["item", "price"])
+        sums = frame.pivot_table(index="key", columns="item", values="price", aggfunc="sum", margins=True)
+        self.assertEqual(5, sums.loc["All", "All"])
+
     def test_undecodable_entries_are_errors(self) -> None:
         for value in (b"\xff", b"[1]"):
             with self.subTest(value), self.assertRaisesRegex(ValueError, "A1 .* not a JSON object"):

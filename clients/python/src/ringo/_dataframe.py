@@ -56,7 +56,10 @@ def _dtype_of(column: List[Any]) -> str:
     kinds = {type(cell) for cell in column if cell is not None}
     largest = max((abs(cell) for cell in column if isinstance(cell, int)), default=0)
     if kinds == {int} and largest < 2**63:
-        return "Int64"
+        # Some operations of pandas 1.5 fail for nullable types, so those are used only if needed.
+        return "Int64" if None in column else "int64"
     if kinds in ({float}, {int, float}) and largest <= 2**53:
         return "float64"
-    return "boolean" if kinds == {bool} else "object"
+    if kinds == {bool}:
+        return "boolean" if None in column else "bool"
+    return "object"
