@@ -4,3 +4,4 @@ import './use.mjs';
 import './sizes.mjs';
 import './states.mjs';
 import './tokens.mjs';
+import './files.mjs';

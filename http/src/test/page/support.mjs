@@ -27,9 +27,13 @@ export const HOSTILE = [
   '\u{1F300}'.repeat(256),
 ];
 
+export const PICTURE = Buffer.from(
+  'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==', 'base64');
+
 export let cluster;
 export let browser;
 export let url;
+let secured;
 
 before(async () => {
   // Postpone forced recovery until the tests are over.
@@ -45,7 +49,14 @@ before(async () => {
 after(async () => {
   await browser?.close();
   await cluster?.end();
+  await secured?.end();
 });
+
+/** Returns the URL and the administrator's token of a separate node that requires tokens. Starts it on first use. */
+export async function nodeWithTokens() {
+  secured ??= await Cluster.start(1, ['--set', 'ringo.http.tokens=on']);
+  return { url: secured.nodes[0].url, admin: await secured.token() };
+}
 
 export async function post(to, path, body) {
   const reply = await fetch(to + path, { method: 'POST', body });
@@ -55,8 +66,8 @@ export async function post(to, path, body) {
 
 export const create = (path) => post(url, `/mon/data/${path}?create`);
 
-/** Opens the console. The test fails if the page logs an error or contacts another origin. */
-export async function open(t, options = DESK, path = '/') {
+/** Opens a blank page. The test fails if the page logs an error or contacts another origin. */
+export async function newPage(t, options, origin) {
   const context = await browser.newContext({ ...options, reducedMotion: 'reduce' });
   const page = await context.newPage();
   page.setDefaultTimeout(TIMEOUT_MS);
@@ -65,7 +76,8 @@ export async function open(t, options = DESK, path = '/') {
   page.on('pageerror', (error) => errors.push(String(error)));
   page.on('dialog', (dialog) => { errors.push(`dialog ${dialog.message()}`); dialog.dismiss(); });
   page.on('request', (request) => {
-    if (!/^(blob|data):/.test(request.url()) && !request.url().startsWith(`${url}/`)) errors.push(`asked for ${request.url()}`);
+    // The chrome schemes are those of the PDF viewer.
+    if (!/^(blob|data|chrome|chrome-extension):/.test(request.url()) && !request.url().startsWith(`${origin}/`)) errors.push(`asked for ${request.url()}`);
   });
   page.mayFail = false;
   t.after(async () => {
@@ -74,6 +86,12 @@ export async function open(t, options = DESK, path = '/') {
     assert.equal(broken, undefined, 'a name ran as a script');
     if (!page.mayFail) assert.deepEqual(errors, []);
   });
+  return page;
+}
+
+/** Opens the console of the cluster. */
+export async function open(t, options = DESK, path = '/') {
+  const page = await newPage(t, options, url);
   await page.goto(url + path);
   return page;
 }

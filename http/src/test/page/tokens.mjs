@@ -2,14 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Cluster } from './cluster.mjs';
-import { DESK, TIMEOUT_MS, browser, isAccessible, state } from './support.mjs';
+import { DESK, TIMEOUT_MS, browser, isAccessible, nodeWithTokens, state } from './support.mjs';
 
 test('the console asks for a token, and shows what it may see', async (t) => {
-  const own = await Cluster.start(1, ['--set', 'ringo.http.tokens=on']);
-  t.after(() => own.end());
-  const admin = await own.token();
-  const { url } = own.nodes[0];
+  const { url, admin } = await nodeWithTokens();
   const ask = async (method, path) => {
     const reply = await fetch(url + path, { method, headers: { Authorization: `Bearer ${admin}` } });
     assert.ok(reply.ok, `${path}: ${reply.status}`);

@@ -3,10 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { DESK, HOSTILE, PHONE, cluster, create, fits, open, post, state, url } from './support.mjs';
-
-const PICTURE = Buffer.from(
-  'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==', 'base64');
+import { DESK, HOSTILE, PHONE, PICTURE, cluster, create, fits, open, post, state, url } from './support.mjs';
 
 test('a healthy cluster is shown with its nodes, domains and load', async (t) => {
   const page = await open(t);
@@ -44,19 +41,21 @@ test('a domain is created, and its values are put, looked at and downloaded', as
     await put.getByRole('button', { name: 'Put' }).click();
     await page.waitForFunction(() => document.querySelector('textarea').value === '');
   }
-  await page.getByRole('link', { name: 'k/1%' }).click();
-  await page.getByText('2 values').waitFor();
+  await page.getByRole('link', { name: 'k/', exact: true }).click();
+  await page.getByRole('link', { name: '1%' }).click();
+  await page.getByText('2 versions').waitFor();
   assert.equal(await key.inputValue(), 'k/1%');
   for (const buffer of [Buffer.from([0, 1, 0xff, 0x41]), PICTURE]) {
     await put.locator('input[type=file]').setInputFiles({ name: 'f', mimeType: 'text/html', buffer });
     await put.getByRole('button', { name: 'Put' }).click();
-    await page.waitForFunction(() => document.querySelector('input[type=file]').value === '');
+    await page.waitForFunction(() => document.querySelector('form input[type=file]').value === '');
   }
-  await page.getByText('4 values').waitFor();
-  assert.deepEqual(await page.locator('.values pre').allTextContents(), [
+  await page.getByText('4 versions').waitFor();
+  await page.locator('.values pre').nth(2).waitFor();
+  assert.deepEqual((await page.locator('.values pre').allTextContents()).reverse(), [
     'first ✓', '{\n  "big": 12345678901234567890,\n  "tags": [\n    "<b>"\n  ],\n  "none": []\n}', `00 01 ff 41${' '.repeat(15)}...A`]);
   assert.equal(await page.locator('.values img').evaluate((image) => image.decode().then(() => image.naturalWidth)), 1);
-  const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Download' }).nth(2).click()]);
+  const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Download' }).nth(1).click()]);
   assert.deepEqual([...readFileSync(await download.path())], [0, 1, 0xff, 0x41]);
 
   await page.getByText('Replica placement').click();
@@ -75,7 +74,8 @@ test('keys are found by prefix, page by page', async (t) => {
   const page = await open(t);
   await page.getByRole('link', { name: 'pages' }).click();
   const keys = page.locator('.keys li');
-  await keys.nth(99).waitFor();
+  await keys.nth(1).waitFor();
+  assert.deepEqual(await keys.allTextContents(), ['even/', 'odd/']);
   await page.getByRole('searchbox', { name: 'Key' }).pressSequentially('odd/');
   await page.waitForFunction(() => document.querySelector('.keys li').textContent === 'odd/1001');
   assert.equal(await keys.count(), 100);
@@ -141,7 +141,7 @@ test('the keyboard is enough', async (t) => {
   await page.locator('h2:focus', { hasText: 'events' }).waitFor();
   await tabTo('2026-12-12');
   await page.keyboard.press('Enter');
-  await page.getByText('3 values').waitFor();
+  await page.getByText('3 versions').waitFor();
   await page.goBack();
   await page.goBack();
   await page.locator('.domains').waitFor();
@@ -163,7 +163,7 @@ test('hostile names are text, whatever they look like', async (t) => {
     await page.waitForFunction((wanted) => document.querySelector('#domain bdi')?.textContent === wanted, shown);
     await fits(page);
     if (name === HOSTILE[0]) {
-      await page.getByRole('link', { name: HOSTILE[1] }).click();
+      for (const part of HOSTILE[1].split(/(?<=\/)/)) await page.getByRole('link', { name: part, exact: true }).click();
       await page.locator('.values pre').waitFor();
       assert.equal(await page.locator('.values pre').textContent(), HOSTILE[2]);
     }

@@ -37,7 +37,8 @@ public final class Console {
 
   private static final String POLICY =
       "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self';"
-          + " img-src 'self' data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+          + " img-src 'self' data: blob:; media-src blob:; frame-src blob:; object-src blob:;"
+          + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
   private static final List<HttpHeader> HEADERS =
       List.of(

@@ -4,8 +4,7 @@ const TIMEOUT_MS = 5000;
 const READ_TIMEOUT_MS = 15000;
 const WRITE_TIMEOUT_MS = 65000;
 
-/** Maximum characters buffered per line: a 4 MiB value in base64. */
-const MAX_LINE_LENGTH = 5_600_000;
+const TOO_OLD = 'This node runs an earlier release that does not support versions. Upgrade it.';
 
 /** An error with a message for the user, and the gateway's error code if there is one. */
 export class ApiError extends Error {
@@ -53,14 +52,40 @@ export const isSignedIn = () => sessionStorage.getItem(TOKEN) !== null;
 
 export const signOut = () => sessionStorage.removeItem(TOKEN);
 
-/** Sends a request. Throws on an error status, or if the response does not start within the timeout. */
-async function send(path, options = {}, timeoutMs = TIMEOUT_MS) {
+/**
+ * Like fetch, which cannot report the progress of an upload.
+ *
+ * @param onProgress receives the number of bytes sent
+ */
+const fetchWithProgress = (path, { method, headers, body, signal }, onProgress) => new Promise((resolve, reject) => {
+  const request = new XMLHttpRequest();
+  request.open(method, path);
+  Object.entries(headers).forEach(([name, value]) => request.setRequestHeader(name, value));
+  request.upload.onprogress = (event) => onProgress(event.loaded);
+  request.onloadend = () => (request.status === 0 ? reject(new Error('no response'))
+    : resolve(new Response(request.responseText || null, { status: request.status })));
+  signal.addEventListener('abort', () => request.abort());
+  request.send(body);
+});
+
+/** Sends a request. Throws on an error status, or if neither upload progress nor a response arrives within the timeout. */
+async function send(path, { onProgress, signal, ...options } = {}, timeoutMs = TIMEOUT_MS) {
+  // The browser would drop such a segment, and send the request to another resource.
+  if (/\/(\.|%2e){1,2}(\/|\?|$)/i.test(path)) throw new ApiError('Browsers cannot address the names "." and "..". Use the command line.');
+  signal?.throwIfAborted();
   const abort = new AbortController();
-  const timer = setTimeout(() => abort.abort(), timeoutMs);
+  signal?.addEventListener('abort', () => abort.abort());
+  let timer;
+  const restartTimer = () => {
+    clearTimeout(timer);
+    timer = setTimeout(() => abort.abort(), timeoutMs);
+  };
+  restartTimer();
   const token = sessionStorage.getItem(TOKEN);
   const headers = { ...(token && { Authorization: `Bearer ${token}` }), ...options.headers };
+  const request = { cache: 'no-store', ...options, headers, signal: abort.signal };
   try {
-    const response = await fetch(path, { cache: 'no-store', ...options, headers, signal: abort.signal });
+    const response = await (onProgress ? fetchWithProgress(path, request, (sent) => { restartTimer(); onProgress(sent); }) : fetch(path, request));
     if (!response.ok) {
       const error = await parseError(response);
       error.status = response.status;
@@ -86,8 +111,6 @@ export async function signIn(token) {
   sessionStorage.setItem(TOKEN, token);
 }
 
-export const download = async (path) => (await send(path, {}, 30000)).blob();
-
 export const health = () => json('/mon/ring/health?timeout=2000');
 export const nodes = () => json('/mon/ring/nodes?detail&timeout=2000');
 export const lastMinute = () => json('/mon/ring/load?last=12&timeout=2000');
@@ -95,7 +118,7 @@ export const lastHour = () => json('/mon/ring/load?hour&timeout=2000');
 export const replicasOf = (path, first, last) => json(`/mon/domains/domain?name=${path}&chunks=${first}-${last}&detail&timeout=3000`);
 export const replicasOn = (node) => json(`/mon/domains/node?name=${encode(node)}&detail&timeout=3000`, READ_TIMEOUT_MS);
 
-/** Yields the lines of a response. An oversized line is truncated and ends the iteration. */
+/** Yields the lines of a response. */
 async function* linesOf(response) {
   const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
   let rest = '';
@@ -108,9 +131,6 @@ async function* linesOf(response) {
         const lines = rest.split('\n');
         rest = lines.pop();
         yield* lines;
-      } else if (rest.length > MAX_LINE_LENGTH) {
-        yield rest;
-        return;
       }
     }
   } finally {
@@ -119,10 +139,11 @@ async function* linesOf(response) {
 }
 
 /** Collects the items of an NDJSON response. Its end marker shows whether the list is complete. */
-async function itemsOf(response, limit = Infinity, read = JSON.parse) {
+async function itemsOf(response, limit = Infinity, { allowsIncomplete } = {}) {
   const items = [];
   for await (const line of linesOf(response)) {
-    const item = read(line);
+    const item = JSON.parse(line);
+    if (item.code === 'incomplete' && allowsIncomplete) return { items, isComplete: true, warning: item.message };
     if (item.end === false) throw new ApiError(item.message);
     if (item.end) return { items, isComplete: true, warning: item.incomplete };
     if (items.length === limit) break;
@@ -141,30 +162,74 @@ export const domain = async (path) => (await itemsOf(await send(`/mon/data?size&
 
 const kindOf = (domain) => (domain.table ? 'table' : 'data');
 
-/** Lists one page of the keys with a prefix, starting after the given key. */
+/** Lists one page of the keys with a percent-encoded prefix, after the given key. Only domains have folders. */
 export async function keys(domain, prefix, after, limit) {
-  const path = `/mon/${kindOf(domain)}/${domain.path}?keys&prefix=${encode(prefix)}&after=${after}&limit=${limit + 1}`;
+  const path = `/mon/${kindOf(domain)}/${domain.path}?keys${domain.table ? '' : '&delimiter=%2F'}&prefix=${prefix}&after=${after}&limit=${limit + 1}`;
   return itemsOf(await send(path, {}, READ_TIMEOUT_MS), limit);
 }
 
-/** Parses a value. For one that is too large to display, returns only the metadata. */
-function parseValue(line) {
-  const head = /^\{"id":"(\w+)","time":(\d+),"size":(\d+)/.exec(line);
-  return head && !line.endsWith('}') ? { id: head[1], time: Number(head[2]), size: Number(head[3]) } : JSON.parse(line);
+const AS_JSON = { headers: { Accept: 'application/json' } };
+
+function blobOf(base64) {
+  const chars = atob(base64);
+  const data = new Uint8Array(chars.length);
+  for (let i = 0; i < data.length; i += 1) data[i] = chars.charCodeAt(i);
+  return new Blob([data]);
 }
 
-/** Returns the values of a domain's key, or the value and version of a table's key. */
-export async function values(domain, key, limit) {
+/** Returns the version and the bytes of a table's key. A missing key has version 0. */
+export async function tableValue(table, key) {
   try {
-    const path = `/mon/${kindOf(domain)}/${domain.path}/${key}?timeout=10000`;
-    const response = await send(path, { headers: { Accept: 'application/json' } }, READ_TIMEOUT_MS);
-    if (domain.table) return { items: [await response.json()], isComplete: true };
-    return { warning: response.headers.get('Ringo-Incomplete'), ...await itemsOf(response, limit, parseValue) };
+    const { version, value } = await (await send(`/mon/table/${table.path}/${key}?timeout=10000`, AS_JSON, READ_TIMEOUT_MS)).json();
+    return { version, blob: blobOf(value) };
   } catch (error) {
-    if (error.code === 'no-such-key') return { items: [], isComplete: true };
+    if (error.code === 'no-such-key') return { version: 0 };
     throw error;
   }
 }
+
+async function listVersions(domain, key, query, limit) {
+  const response = await send(`/mon/data/${domain.path}/${key}?versions&${query}&timeout=10000`, {}, READ_TIMEOUT_MS);
+  if (!response.headers.get('Content-Type')?.includes('json')) throw new ApiError(TOO_OLD);
+  const mayLackMetadata = response.headers.get('Ringo-Metadata-Status') === 'unknown';
+  return { mayLackMetadata, ...await itemsOf(response, limit, { allowsIncomplete: true }) };
+}
+
+/** Lists one page of a key's versions without their bytes, oldest first. */
+export const versions = (domain, key, after, limit) => listVersions(domain, key, `limit=${limit + 1}${after ? `&after=${after}` : ''}`, limit);
+
+export const newestVersion = async (domain, key) => (await listVersions(domain, key, 'latest')).items[0];
+
+async function getVersion(domain, key, { id }, options) {
+  const response = await send(`/mon/data/${domain.path}/${key}?version=${id}&timeout=10000`, options, READ_TIMEOUT_MS);
+  // An earlier release ignores the parameter and returns all values.
+  if (!response.headers.has('ETag')) throw new ApiError(TOO_OLD);
+  return response;
+}
+
+/** Returns a version's bytes as stored. The JSON form keeps the browser from undoing a content encoding. */
+export const storedBytes = async (domain, key, version) => (version.metadata?.encoding
+  ? blobOf((await (await getVersion(domain, key, version, AS_JSON)).json()).value)
+  : (await getVersion(domain, key, version)).blob());
+
+/** Returns the first bytes of a version, after the browser has undone its content encoding. */
+export async function decodedBytes(domain, key, version, maxBytes, signal) {
+  const headers = version.size > maxBytes && !version.metadata?.encoding ? { Range: `bytes=0-${maxBytes - 1}` } : {};
+  const reader = (await getVersion(domain, key, version, { headers, signal })).body.getReader();
+  const parts = [];
+  for (let size = 0; size <= maxBytes;) {
+    const { done, value } = await reader.read();
+    if (done) break;
+    parts.push(value);
+    size += value.length;
+  }
+  reader.cancel().catch(() => {});
+  return new Blob(parts).slice(0, maxBytes);
+}
+
+/** Erases one version. Returns whether all nodes have finished. */
+export const eraseVersion = async (domain, key, { id }) =>
+  (await send(`/mon/versions/${domain.path}/${key}?version=${id}`, { method: 'DELETE' }, WRITE_TIMEOUT_MS)).status === 200;
 
 /** Checks the body, because the gateway reports some failed creates and puts with status 200. */
 async function requireOk(response) {
@@ -182,13 +247,27 @@ export async function createDomain(path, options) {
 export const createTable = (path, options) =>
   send(`/mon/table/${path}?${['create', ...options].join('&')}`, { method: 'POST' }, WRITE_TIMEOUT_MS);
 
-/** Puts a value; one that is sent again with the same idempotency key is stored once. */
-export const put = async (domain, key, body, idempotencyKey) =>
-  requireOk(await send(`/mon/data/${domain.path}/${key}`, {
-    method: 'POST',
-    body,
-    headers: { 'Content-Type': 'application/octet-stream', 'Idempotency-Key': idempotencyKey },
-  }, WRITE_TIMEOUT_MS));
+export const newIdempotencyKey = () =>
+  [...crypto.getRandomValues(new Uint8Array(16))].map((byte) => byte.toString(16).padStart(2, '0')).join('');
+
+const metadataOf = (file) => ({ type: file.type.trim() || undefined, user: { mtime: String(file.lastModified / 1000) } });
+
+/**
+ * Puts a text, or a file with its type and modification time. A retry with the same idempotency key is stored once.
+ *
+ * @param options may have an abort `signal`, and `onProgress`, which receives the number of bytes sent
+ */
+export async function put(domain, key, body, idempotencyKey, options) {
+  const isFile = body instanceof File;
+  const headers = {
+    'Content-Type': 'application/octet-stream',
+    'Idempotency-Key': idempotencyKey,
+    ...(isFile && { 'Ringo-Metadata': btoa(JSON.stringify(metadataOf(body))) }),
+  };
+  // An earlier release refuses /mon/versions instead of dropping the metadata.
+  const path = `/mon/${isFile ? 'versions' : 'data'}/${domain.path}/${key}`;
+  return requireOk(await send(path, { method: 'POST', body, headers, ...options }, WRITE_TIMEOUT_MS));
+}
 
 /** Precondition headers for a version: 0 requires a missing key, undefined means unconditional. */
 const precondition = (version) =>

@@ -3,16 +3,20 @@
 import * as api from './api.js';
 import { Domain } from './domain.js';
 import { Domains } from './domains.js';
-import { time } from './format.js';
+import { nameIn, time } from './format.js';
 import { Charts } from './charts.js';
 import { Nodes } from './nodes.js';
 import { Field, Form, byLength, usePoll, errorMessage } from './components.js';
 import { html, render, useEffect, useState } from './preact.js';
 import { Health } from './health.js';
+import { Uploads, clearUploads } from './upload.js';
 
-/** Returns the domain and key in the URL fragment as path segments. The URL is untrusted input. */
+/** Returns the domain and the key or folder in the URL fragment as path segments. The URL is untrusted input. */
 function useRoute() {
-  const read = () => location.hash.slice(2).split('/').filter(api.isSegment);
+  const read = () => {
+    const [path, target] = location.hash.slice(2).split('/').filter(api.isSegment);
+    return { path, target, isFolder: /%2F\/$/i.test(location.hash) };
+  };
   const [route, setRoute] = useState(read);
   useEffect(() => {
     const change = () => setRoute(read());
@@ -26,7 +30,7 @@ const ConnectionAlert = ({ error, at }) => html`
   <p class="lost" role="alert">${errorMessage(error)} ${at ? `Last updated at ${time(at)}. ` : ''}Open the console of another node, or wait: this page keeps retrying.</p>`;
 
 function Cluster() {
-  const [path, key] = useRoute();
+  const { path, target, isFolder } = useRoute();
   const [node, setNode] = useState(null);
   const health = usePoll(api.health, 2000);
   const nodes = usePoll(api.nodes, 5000);
@@ -46,9 +50,12 @@ function Cluster() {
       ${health.error && html`<${ConnectionAlert} ...${health} />`}
       ${health.value ? html`<${Health} health=${health.value} />` : !health.error && html`<p role="status">Loading …</p>`}
       ${nodes.value && html`<${Nodes} nodes=${nodes.value} health=${health.value} load=${minute.value} onChoose=${choose} />`}
-      ${opened ? html`<${Domain} key=${path} listed=${opened} path=${key} health=${health.value} />`
+      ${path && domains.value && !opened && html`
+        <p class="lost" role="alert"><bdi>${nameIn(path)}</bdi> is not in the list. It does not exist${api.isSignedIn() && ', or your token may not read it'}.</p>`}
+      ${opened ? html`<${Domain} key=${path} listed=${opened} target=${target} isFolder=${isFolder} health=${health.value} />`
         : html`<${Domains} key=${node} all=${domains.value} health=${health.value} error=${domains.error} refresh=${domains.refresh} node=${node} onAnyNode=${() => setNode(null)} />`}
       ${hour.value && html`<${Charts} nodes=${hour.value} />`}
+      <${Uploads} />
     </main>`;
 }
 
@@ -74,6 +81,7 @@ function Console() {
   const [reason, setReason] = useState('');
   useEffect(() => api.whenUnauthorized(setReason), []);
   const signOut = () => {
+    clearUploads();
     api.signOut();
     setReason('You are signed out.');
   };

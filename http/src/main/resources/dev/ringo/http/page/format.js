@@ -37,7 +37,7 @@ export const nodeName = (name) => name.replace(/^ringo-(\w{8}).*/, '$1');
 export const hostOf = (name) => (name.startsWith('ringo-') ? name.slice(name.indexOf('@') + 1) : '');
 
 /** Replaces invisible and bidirectional control characters with their code points. */
-const visible = (text) =>
+export const visible = (text) =>
   text.replace(INVISIBLE, (char) => `[U+${char.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}]`);
 
 /** The display name of a domain or key: percent-encoded if it is not valid UTF-8. */
@@ -51,3 +51,8 @@ export function nameIn(path) {
     return path;
   }
 }
+
+/** Splits a percent-encoded key into its folders and its file name. */
+export const partsOf = (path) => path.split(/%2F/i);
+
+export const fileName = (path) => nameIn(partsOf(path).findLast(Boolean) ?? 'value');

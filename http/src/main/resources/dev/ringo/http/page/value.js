@@ -1,69 +1,16 @@
-// Displays a value with its time and size, as an image, JSON, text or a hex dump.
+// The value of a table's key, and the versions of a domain's key with their metadata.
 
 import * as api from './api.js';
-import { bytes, time } from './format.js';
-import { errorMessage } from './components.js';
-import { html, useState } from './preact.js';
+import { bytes, counted, fileName, time, visible } from './format.js';
+import { Form, errorMessage } from './components.js';
+import { html, useEffect, useRef, useState } from './preact.js';
+import { Preview } from './preview.js';
 
-const MAX_PREVIEW_CHARS = 4000;
-const MAX_PREVIEW_BYTES = 256;
+const VERSIONS = 100;
 
-/** Magic numbers of image formats, in base64. */
-const IMAGE_TYPES = { png: /^iVBORw0KGgo/, jpeg: /^\/9j\//, gif: /^R0lGOD/, webp: /^UklG.{8}RUJQ/ };
-
-const TOKEN = /"(?:[^"\\]|\\.)*"|[[\]{},:]|[^\s[\]{},:"]+/g;
-
-/** Pretty-prints the displayed part of a JSON text, preserving its numbers and strings verbatim. */
-function indented(json) {
-  let depth = 0;
-  const line = () => `\n${'  '.repeat(depth)}`;
-  return json.match(TOKEN).slice(0, MAX_PREVIEW_CHARS + 1).reduce((text, token) => {
-    if ('[{'.includes(token)) {
-      depth += 1;
-      return text + token + line();
-    } else if (']}'.includes(token)) {
-      depth -= 1;
-      return text.trimEnd() + (/[[{]$/.test(text.trimEnd()) ? '' : line()) + token;
-    }
-    return text + (token === ',' ? token + line() : token === ':' ? ': ' : token);
-  }, '');
-}
-
-function isJson(text) {
-  try {
-    return typeof JSON.parse(text) === 'object';
-  } catch {
-    return false;
-  }
-}
-
-function hex(data) {
-  const rows = [];
-  for (let at = 0; at < Math.min(data.length, MAX_PREVIEW_BYTES); at += 8) {
-    const row = [...data.subarray(at, at + 8)];
-    rows.push(`${row.map((byte) => byte.toString(16).padStart(2, '0')).join(' ').padEnd(26)}${row.map((byte) => (byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : '.')).join('')}`);
-  }
-  return rows.join('\n');
-}
-
-function textOf(data) {
-  try {
-    const text = new TextDecoder('utf-8', { fatal: true }).decode(data);
-    return /[\u0000-\u0008\u000e-\u001f]/.test(text) ? null : text;
-  } catch {
-    return null;
-  }
-}
-
-/** Returns the preview of a value and whether it is truncated. */
-function previewOf(base64, data) {
-  const image = Object.keys(IMAGE_TYPES).find((type) => IMAGE_TYPES[type].test(base64));
-  if (image) return { image: `data:image/${image};base64,${base64}` };
-  const text = textOf(data);
-  if (text === null) return { text: hex(data), isTruncated: data.length > MAX_PREVIEW_BYTES };
-  const formatted = isJson(text) ? indented(text) : text;
-  return { text: formatted.slice(0, MAX_PREVIEW_CHARS), isTruncated: formatted.length > MAX_PREVIEW_CHARS };
-}
+/** Older and larger versions are previewed only on request. */
+const AUTO_PREVIEWS = 10;
+const MAX_AUTO_PREVIEW_BYTES = 4 * 2 ** 20;
 
 function download(data, name) {
   const link = document.createElement('a');
@@ -73,32 +20,113 @@ function download(data, name) {
   setTimeout(() => URL.revokeObjectURL(link.href), 10000);
 }
 
-/** A download link for a large value. With a token it is a button, because a link cannot send the token. */
-function DownloadLink({ path, name }) {
-  const [error, setError] = useState(null);
-  const get = () => api.download(path).then((data) => download(data, name), setError);
-  return api.isSignedIn()
-    ? html`<button type="button" class="quiet" onClick=${get}>Download</button><span role="status">${error && errorMessage(error)}</span>`
-    : html`<a href=${path} download=${name}>Download</a>`;
+/** A button, because a link cannot send the token. */
+function Download({ path, read }) {
+  const [{ isBusy, error }, setState] = useState({});
+  const start = async () => {
+    if (isBusy) return;
+    setState({ isBusy: true });
+    try {
+      download(await read(), fileName(path));
+      setState({});
+    } catch (failure) {
+      setState({ error: failure });
+    }
+  };
+  return html`
+    <button type="button" class="quiet" aria-disabled=${isBusy} onClick=${start}>${isBusy ? 'Downloading …' : 'Download'}</button>
+    ${error && html`<span role="status" data-state="failed">${errorMessage(error)}</span>`}`;
 }
 
-/**
- * One value.
- *
- * @param first the download URL, if this is the key's first value
- */
-export function Value({ value, name, first }) {
-  const isLoaded = value.value !== undefined;
-  const data = isLoaded && Uint8Array.from(atob(value.value), (char) => char.charCodeAt(0));
-  const { image, text, isTruncated } = isLoaded ? previewOf(value.value, data) : {};
+export function TableValue({ path, version, blob, error }) {
+  if (!blob) return html`<p role="status">${error ? errorMessage(error) : version === 0 ? 'This key has no value.' : 'Loading …'}</p>`;
+  return html`
+    <p role="status">Version ${version}</p>
+    <div class="values">
+      <div key=${`${path} ${version}`}>
+        <p><span class="dim">${bytes(blob.size)}</span><${Download} path=${path} read=${() => blob} /></p>
+        <${Preview} read=${(maxBytes) => blob.slice(0, maxBytes)} />
+      </div>
+    </div>`;
+}
+
+function Metadata({ version: { id, size, sha256, metadata: { type, encoding, disposition, user = {} } = {} } }) {
+  const modified = new Date(1000 * (user.mtime || NaN));
+  const rows = [
+    ['Version', id], ['Size', counted(size, 'byte')], ['SHA-256', sha256], ['Type', type], ['Encoding', encoding], ['Disposition', disposition],
+    ['Modified', Number.isNaN(modified.getTime()) ? undefined : time(modified)], ...Object.entries(user)];
+  return html`
+    <details>
+      <summary>Metadata</summary>
+      <dl>${rows.map(([name, value]) => value !== undefined && html`<dt>${name}</dt><dd>${visible(value)}</dd>`)}</dl>
+    </details>`;
+}
+
+function Version({ domain, path, version, isNewest, isRecent, onErased }) {
+  const [showsPreview, setShowsPreview] = useState(isRecent && version.size <= MAX_AUTO_PREVIEW_BYTES);
+  const [confirms, setConfirms] = useState(false);
+  const { type, encoding } = version.metadata ?? {};
+  const erase = async () => {
+    const isDone = await api.eraseVersion(domain, path, version);
+    onErased(isDone ? `Erased version ${version.id}.` : `Some nodes have yet to erase version ${version.id}. "ringo erasures" shows their progress.`);
+  };
   return html`
     <li>
       <p>
-        ${value.time && html`<time>${time(new Date(value.time * 1000))}</time> `}<span class="dim">${bytes(value.size)}${isTruncated && ', preview truncated'}</span>
-        ${isLoaded ? html`<button type="button" class="quiet" onClick=${() => download(data, name)}>Download</button>`
-          : first ? html`<${DownloadLink} path=${first} name=${name} />` : html`<span>too large to display: use <code>./ringo get</code></span>`}
+        <time>${time(new Date(version.time * 1000))}</time>
+        ${isNewest && html`<span class="tag">newest</span>`}
+        <span class="dim">${[bytes(version.size), type, encoding].filter(Boolean).join(', ')}</span>
+        ${!showsPreview && html`<button type="button" class="quiet" onClick=${() => setShowsPreview(true)}>Preview</button>`}
+        <${Download} path=${path} read=${() => api.storedBytes(domain, path, version)} />
+        <button type="button" class="quiet" aria-expanded=${confirms} onClick=${() => setConfirms(!confirms)}>Erase …</button>
       </p>
-      ${image && html`<img src=${image} alt="Image preview of the value" />`}
-      ${text && html`<pre tabindex="0" aria-label="Value">${text}</pre>`}
+      ${confirms && html`
+        <${Form} label="Erase a version" buttons=${['Keep', 'Erase permanently']} action=${(_, button) => (button === 'Keep' ? setConfirms(false) : erase())}>
+          <div>Erase version ${version.id} on all nodes? This cannot be undone.
+            Backups need <a href="/page/guide.html?run/erase" target="_blank">a further step</a>.</div>
+        <//>`}
+      ${showsPreview && html`<${Preview} type=${type} read=${(maxBytes, signal) => api.decodedBytes(domain, path, version, maxBytes, signal)} />`}
+      <${Metadata} version=${version} />
     </li>`;
+}
+
+/** Appends the next page. Pages start with the oldest version, so the newest is read separately until they reach it. */
+async function nextPage(domain, path, before) {
+  const page = await api.versions(domain, path, before.at(-1)?.id, VERSIONS);
+  const list = { ...page, items: [...before, ...page.items] };
+  if (page.isComplete) return list;
+  return api.newestVersion(domain, path).then(
+    (newest) => (list.items.some(({ id }) => id === newest?.id) ? list : { ...list, newest }),
+    (error) => ({ ...list, warning: errorMessage(error) }));
+}
+
+/** The versions of a key, newest first. */
+export function Versions({ domain, path, changes, onChange }) {
+  const [{ items, newest, isComplete, warning, mayLackMetadata, error }, setList] = useState({});
+  const [notice, setNotice] = useState('');
+  const request = useRef(0);
+  const load = (before) => {
+    request.current += 1;
+    const requestId = request.current;
+    nextPage(domain, path, before).catch((failure) => ({ error: failure })).then((list) => request.current === requestId && setList(list));
+  };
+  useEffect(() => load([]), [changes]);
+  if (!items) return html`<p role="status">${notice} ${error ? errorMessage(error) : 'Loading …'}</p>`;
+  const onErased = (message) => {
+    setNotice(message);
+    onChange();
+  };
+  const rows = (newest ? [...items, newest] : [...items]).reverse().map((version, i) => html`
+    <${Version} key=${version.id} ...${{ domain, path, version, onErased }} isRecent=${i < AUTO_PREVIEWS}
+      isNewest=${i === 0 && !warning && (isComplete || version === newest)} />`);
+  const total = `${isComplete && !warning ? '' : 'At least '}${counted(rows.length, 'version')}`;
+  if (!isComplete) {
+    rows.splice(newest ? 1 : 0, 0, html`<li key="gap"><button type="button" class="quiet" onClick=${() => load(items)}>Show omitted versions</button></li>`);
+  }
+  return html`
+    <p role="status" data-state="done">${notice}</p>
+    <p role="status">${rows.length === 0 && !warning ? 'This key has no value.' : total}</p>
+    ${warning && html`<p role="alert">Incomplete: ${warning}</p>`}
+    ${mayLackMetadata && html`<p role="alert">Metadata may be missing until all nodes are upgraded.</p>`}
+    <ol class="values">${rows}</ol>`;
 }

@@ -1,0 +1,180 @@
+// Uploads dropped or chosen files, one at a time. The queue belongs to the tab, so it continues while the user browses.
+
+import * as api from './api.js';
+import { useMore } from './components.js';
+import { bytes, count, counted, nameIn } from './format.js';
+import { html, useEffect, useRef, useState } from './preact.js';
+
+const MAX_FILES = 10000;
+const TOO_MANY = `The console uploads up to ${count(MAX_FILES)} files at a time. Use "ringo import" for more.`;
+
+/** Each upload is pending until it has `isStored` or an `error`. It keeps its idempotency key for retries. */
+let uploads = [];
+/** The AbortController of the request in flight, if there is one. */
+let inFlight;
+let finishedRuns = 0;
+const changes = new EventTarget();
+
+const isPending = (upload) => !upload.isStored && !upload.error;
+const notify = () => changes.dispatchEvent(new Event('change'));
+const preventDefault = (event) => event.preventDefault();
+
+/** Renders again when the result of `select` changes. */
+function useQueue(select) {
+  const [value, setValue] = useState(select);
+  useEffect(() => {
+    const update = () => setValue(select());
+    update();
+    changes.addEventListener('change', update);
+    return () => changes.removeEventListener('change', update);
+  }, []);
+  return value;
+}
+
+/** Returns a number that grows whenever the queue has drained. */
+export const useFinishedUploads = () => useQueue(() => finishedRuns);
+
+const skipPending = () => uploads.filter(isPending).forEach((upload) => { upload.error = 'Skipped.'; });
+
+async function send(upload, signal) {
+  const onProgress = (sent) => {
+    upload.sent = sent;
+    notify();
+  };
+  try {
+    onProgress(0);
+    await api.put(upload.domain, upload.key, upload.file, upload.idempotencyKey, { onProgress, signal });
+    Object.assign(upload, { isStored: true, error: undefined });
+  } catch (error) {
+    upload.error = error instanceof api.ApiError ? error.message
+      : `${signal.aborted ? 'Canceled.' : 'The node did not respond, or the file is too large or unreadable.'} It may have been stored.`;
+    if (error.status === 401 || error.status === 403) skipPending();
+  }
+}
+
+async function drain() {
+  notify();
+  if (inFlight) return;
+  addEventListener('beforeunload', preventDefault);
+  for (let next = uploads.find(isPending); next; next = uploads.find(isPending)) {
+    inFlight = new AbortController();
+    await send(next, inFlight.signal);
+  }
+  inFlight = undefined;
+  removeEventListener('beforeunload', preventDefault);
+  finishedRuns += 1;
+  notify();
+}
+
+function enqueue(domain, folder, files) {
+  const added = files.map(({ name, file }) => ({ domain, key: folder + api.encode(name), file, sent: 0, idempotencyKey: api.newIdempotencyKey() }));
+  // Retrying an earlier failure would hide the newer version of its file.
+  const keys = new Set(added.map(({ key }) => key));
+  const isSuperseded = (upload) => upload.domain.path === domain.path && keys.has(upload.key);
+  const kept = uploads.filter((upload) => (upload.error ? !isSuperseded(upload) : inFlight));
+  if (files.length === 0) throw new api.ApiError('There are no files to upload.');
+  if (kept.length + files.length > MAX_FILES) throw new api.ApiError(TOO_MANY);
+  uploads = [...kept, ...added];
+  drain();
+}
+
+function cancel() {
+  skipPending();
+  inFlight?.abort();
+}
+
+function retry() {
+  uploads.forEach((upload) => Object.assign(upload, { error: undefined, sent: 0 }));
+  drain();
+}
+
+export function clearUploads() {
+  cancel();
+  uploads = [];
+  notify();
+}
+
+/** Appends the files of a File or FileSystemEntry, with their relative names. */
+async function collect(source, parent, files) {
+  const name = parent + source.name;
+  if (source.isDirectory) {
+    const reader = source.createReader();
+    const nextBatch = () => new Promise((resolve, reject) => { reader.readEntries(resolve, reject); });
+    for (let batch = await nextBatch(); batch.length > 0; batch = await nextBatch()) {
+      for (const entry of batch) await collect(entry, `${name}/`, files);
+    }
+  } else {
+    if (files.length === MAX_FILES) throw new api.ApiError(TOO_MANY);
+    files.push({ name, file: source instanceof File ? source : await new Promise((resolve, reject) => { source.file(resolve, reject); }) });
+  }
+}
+
+/** Accepts files for a folder. They can be dropped anywhere, because a near miss would make the browser open them. */
+export function DropZone({ domain, folder }) {
+  const [isOver, setOver] = useState(false);
+  const [error, setError] = useState('');
+  const input = useRef();
+  const add = useRef();
+  add.current = async (sources) => {
+    try {
+      setError('');
+      const files = [];
+      for (const source of sources) await collect(source, '', files);
+      enqueue(domain, folder, files);
+    } catch (failure) {
+      setError(failure instanceof api.ApiError ? failure.message : `Nothing was uploaded, because a file is unreadable: ${failure.message}`);
+    }
+  };
+  useEffect(() => {
+    const abort = new AbortController();
+    const on = (type, listener) => addEventListener(type, listener, { signal: abort.signal });
+    // A preview that is dragged within the page counts as a file too.
+    let isFromPage = false;
+    on('dragstart', () => { isFromPage = true; });
+    on('dragend', () => { isFromPage = false; });
+    const onDrag = (event) => {
+      if (isFromPage || !event.dataTransfer.types.includes('Files') || event.target.type === 'file') return;
+      event.preventDefault();
+      setOver(event.type === 'dragover');
+      if (event.type === 'drop') add.current([...event.dataTransfer.items].map((item) => item.webkitGetAsEntry() ?? item.getAsFile()).filter(Boolean));
+    };
+    ['dragover', 'dragleave', 'drop'].forEach((type) => on(type, onDrag));
+    return () => abort.abort();
+  }, []);
+  const onChoose = () => {
+    add.current([...input.current.files]);
+    input.current.value = '';
+  };
+  return html`
+    <div class="drop" data-over=${isOver}>
+      <p>Drop files or folders to upload them to <b><bdi>${nameIn(domain.path)}/${nameIn(folder)}</bdi></b></p>
+      <button type="button" class="quiet" onClick=${() => input.current.click()}>Choose files</button>
+      <input type="file" multiple hidden ref=${input} onChange=${onChoose} />
+      <p role="status" data-state="failed">${error}</p>
+    </div>`;
+}
+
+/** The progress and the failures of the uploads. */
+export function Uploads() {
+  const all = useQueue(() => [...uploads]);
+  const [failures, more] = useMore(all.filter((upload) => upload.error), 5);
+  if (all.length === 0) return null;
+  const current = all.find(isPending);
+  const stored = all.filter((upload) => upload.isStored);
+  const sizeOf = (some) => some.reduce((sum, { file }) => sum + file.size, 0);
+  const sent = sizeOf(stored) + (current?.sent ?? 0);
+  const total = sizeOf(all.filter((upload) => !upload.error));
+  return html`
+    <aside class="uploads" aria-label="Uploads">
+      <div class="buttons">
+        <b role="status" data-state=${current ? 'busy' : failures.length > 0 ? 'failed' : 'done'}>Stored ${count(stored.length)} of ${counted(all.length, 'file')}.</b>
+        ${!current && failures.length > 0 && html`<button type="button" onClick=${retry}>Retry</button>`}
+        <button type="button" class="quiet" onClick=${current ? cancel : clearUploads}>${current ? 'Cancel' : 'Close'}</button>
+      </div>
+      ${current && html`
+        <progress aria-label="Bytes sent" max=${total || 1} value=${sent} />
+        <p class="dim">${bytes(sent)} of ${bytes(total)}: <bdi>${nameIn(current.key)}</bdi></p>`}
+      ${failures.length > 0 && html`<ul>${failures.map(({ key, error }) => html`<li><bdi>${nameIn(key)}</bdi>: ${error}</li>`)}</ul>`}
+      ${more}
+    </aside>`;
+}
