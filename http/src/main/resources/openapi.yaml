@@ -68,7 +68,7 @@ paths:
         - $ref: '#/components/parameters/sizes'
         - name: confirmed
           in: query
-          description: Asks all reachable nodes first. Adds `expired` and `retained` chunks to the domains, and `confirmed` and, with `name`, `deletions` to the end marker
+          description: Asks all reachable nodes first. Adds `expired` and `retained` chunks and the number of `divergences` to the domains, and `confirmed` and, with `name`, `deletions` to the end marker
           allowEmptyValue: true
           schema: {type: string}
         - name: ends
@@ -268,7 +268,8 @@ paths:
         '200':
           description: >-
             All nodes have erased the key. Lists the nodes, and the number of `values`, which is only a lower bound
-            if `values_exact` is false
+            if `values_exact` is false. If `backups_need_sync` is true, a restore into another cluster can bring the
+            values back until the next `ringo backup` or `ringo erasures --sync`
           content:
             text/plain: {}
         '202':
@@ -730,7 +731,7 @@ paths:
       summary: Returns the cluster's time, and whether it is trusted
       responses:
         '200':
-          description: 'time, expected and trusted'
+          description: 'time, expected, trusted and delay_seconds'
           content:
             text/plain: {}
         default:
@@ -741,7 +742,7 @@ paths:
         - $ref: '#/components/parameters/command'
       responses:
         '200':
-          description: 'time, expected and trusted'
+          description: 'time, expected, trusted and delay_seconds'
           content:
             text/plain: {}
         default:

@@ -1,5 +1,9 @@
 package dev.ringo.catalog;
 
+import dev.ringo.replication.Epoch;
+import java.util.concurrent.CompletableFuture;
+import akka.NotUsed;
+import akka.stream.javadsl.Source;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.actor.typed.ActorRef;
@@ -94,6 +98,21 @@ public final class Catalog extends CatalogView implements Extension {
         data ->
             PermanentActor.start(
                 system, CatalogHost.create(this, data.replicator()), NAME, Props.empty()));
+    if (shared.isEmpty()) {
+      followRevokedDeletions(system);
+    }
+  }
+
+  /**
+   * Resolves reused names again while a forgotten node is back. It may have revoked a deletion, and
+   * a client member's requests to the successor would not fail.
+   */
+  private void followRevokedDeletions(ActorSystem<?> system) {
+    Source.tick(POLICY_REFRESH_INTERVAL, POLICY_REFRESH_INTERVAL, NotUsed.getInstance())
+        .filter(tick -> nodes.known().in(KnownNode.State.MEMBER).anyMatch(it -> it.forgottenAt() > 0))
+        .mapConcat(tick -> deletedNames())
+        .mapAsync(1, this::resolveName)
+        .run(system);
   }
 
   public static Catalog get(ActorSystem<?> system) {
@@ -119,15 +138,23 @@ public final class Catalog extends CatalogView implements Extension {
    */
   public RetentionPolicy policyOrRefresh(DomainName internalName) {
     RetentionPolicy known = policy(internalName);
-    if (!isStoredLocally() && known.first() > 0) {
+    if (known.first() > 0) {
+      refreshPolicyIfStale(internalName);
+    }
+    return known;
+  }
+
+  /** Reads a policy on a client member, unless it has done so recently. Never fails. */
+  public CompletionStage<?> refreshPolicyIfStale(DomainName internalName) {
+    if (!isStoredLocally()) {
       long now = System.nanoTime();
       Long last = policyRefreshedAt.get(internalName.baseName());
       boolean isStale = last == null || now - last >= POLICY_REFRESH_INTERVAL.toNanos();
       if (isStale && Objects.equals(last, policyRefreshedAt.put(internalName.baseName(), now))) {
-        resolveName(internalName.baseName());
+        return resolveName(internalName);
       }
     }
-    return known;
+    return CompletableFuture.completedFuture(internalName);
   }
 
   /**
@@ -347,7 +374,7 @@ public final class Catalog extends CatalogView implements Extension {
                 replyTo -> new CatalogHost.ResolveName(visibleName, replyTo),
                 timeout,
                 majorityTimeout.plusSeconds(1))
-            .thenApply(internalName -> internalName.map(this::learnName));
+            .thenApply(reply -> reply.map(resolved -> learnName(visibleName, resolved)));
   }
 
   /**
@@ -368,10 +395,13 @@ public final class Catalog extends CatalogView implements Extension {
                             List.of(attempt.multipliedBy(2), remainingAfter, DECISION_TIMEOUT))));
   }
 
-  private DomainName learnName(CatalogHost.ResolvedName internalName) {
-    deleteUpTo(internalName.name());
-    learn(internalName.name(), internalName.policy());
-    return current(internalName.name().baseName());
+  private DomainName learnName(DomainName requested, CatalogHost.ResolvedName resolved) {
+    deleteUpTo(resolved.name());
+    learn(resolved.name(), resolved.policy());
+    resolved.displaced().ifPresent(it -> learn(it.name(), it.policy()));
+    Optional<DomainName> displaced = resolved.displaced().map(CatalogHost.ResolvedName::name);
+    learnAlias(requested, displaced);
+    return displaced.orElseGet(() -> current(resolved.name().baseName()));
   }
 
   /** Returns this node's coordinator of catalog changes; throws on a client member. */
@@ -506,6 +536,19 @@ public final class Catalog extends CatalogView implements Extension {
     List<PolicyChange> mark = List.of(PolicyChange.reunited(clock.now()));
     localChanges()
         .update(internalName, policy -> policy.wasReunited() ? policy : policy.with(mark));
+  }
+
+  /**
+   * Applies {@link PolicyChange#diverged} in the background, and returns whether it is applied
+   * already. For storage nodes only.
+   */
+  public boolean markDiverged(ChunkInfo chunk, Epoch replaced) {
+    PolicyChange mark = PolicyChange.diverged(chunk.number(), replaced);
+    boolean isApplied = policy(chunk.domain()).registers().containsKey(mark.rule());
+    if (!isApplied) {
+      localChanges().update(chunk.domain(), policy -> policy.with(List.of(mark)));
+    }
+    return isApplied;
   }
 
   /** Explains why the removal of data is paused and what to do; empty if it is not. */

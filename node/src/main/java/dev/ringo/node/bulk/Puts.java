@@ -15,6 +15,9 @@ interface Puts {
     default void uploaded(long bytes) {}
   }
 
+  /** Declares that an earlier run may have stored some of the following items. */
+  default void expectRepetitions() {}
+
   /** Puts items, and returns when all are stored. */
   void batch(List<Item> items) throws IOException;
 

@@ -39,6 +39,12 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
       new Failure(
           Reason.UNAVAILABLE, "the put was sent to a chunk that has lost most of its replicas");
 
+  private static final Failure END_UNKNOWN =
+      new Failure(
+          Reason.UNAVAILABLE,
+          "a node may have accepted puts after the others stopped: start it, or run 'ringo forget'"
+              + " if it is lost");
+
   private static final Failure KEYS_UNKNOWN =
       new Failure(
           Reason.UNAVAILABLE,
@@ -146,7 +152,10 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
 
   @Override
   protected Failure notAccepted() {
-    if (areKeysUnknown) {
+    List<String> last = messenger().lastNodes();
+    if (!last.isEmpty()) {
+      return END_UNKNOWN.withMissing(last);
+    } else if (areKeysUnknown) {
       return KEYS_UNKNOWN;
     }
     return isWithoutReplicas ? Failure.NO_REPLICA : super.notAccepted();
@@ -206,7 +215,7 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
         put.markNotStored();
         yield done(put, ConditionalPuts.KEY_EXISTS);
       }
-      case FORGOTTEN -> onIdTooOld(put);
+      case FORGOTTEN -> onIdRejected(put);
       case BUSY -> onNoCapacity(put, Failure.busy("domain"));
       case TOO_MANY_IDEMPOTENCY_KEYS ->
           onNoCapacity(
@@ -223,6 +232,11 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
               ? refuse(put, IN_UNRESOLVED_TAIL)
               : retryLater();
     };
+  }
+
+  /** Handles a put whose id predates the deduplication window or an erasure of its key. */
+  protected boolean onIdRejected(PendingWrite<PutResult> put) {
+    return onIdTooOld(put);
   }
 
   private PutResult stored(PutReply reply, int item) {

@@ -86,8 +86,10 @@ public final class ClusterCommands {
   }
 
   private static void printRemoval(Map<?, ?> health) {
-    if (health.get("removal_paused") != null) {
-      System.out.println("removal paused: " + health.get("removal_paused"));
+    for (String field : List.of("removal_paused", "removal_delayed", "rollback_blocked")) {
+      if (health.get(field) != null) {
+        System.out.println(field.replace('_', ' ') + ": " + health.get(field));
+      }
     }
     if (health.get("removal_conflicts") instanceof List<?> conflicts) {
       conflicts.forEach(conflict -> System.out.println("conflict: " + conflict));
@@ -229,7 +231,11 @@ public final class ClusterCommands {
       Thread.sleep(POLL_INTERVAL.toMillis());
       Request status = gateway.get(LEAVE);
       try {
+        long before = replicas;
         replicas = reportLeaving(status.map(), json);
+        if (replicas < before) {
+          deadline = System.nanoTime() + LEAVE_TIMEOUT.toNanos();
+        }
         lastError = "";
       } catch (CommandFailure failure) {
         if (status.isRefused()) {
@@ -241,7 +247,7 @@ public final class ClusterCommands {
       }
     }
     throw CommandFailure.failed(
-        "the node has not left within " + LEAVE_TIMEOUT.toMinutes() + " minutes" + lastError);
+        "the node is still leaving, but has handed over nothing for " + LEAVE_TIMEOUT.toMinutes() + " minutes (see 'ringo status')" + lastError);
   }
 
   /** A node that has handed over all replicas says so before it closes its gateway. */
