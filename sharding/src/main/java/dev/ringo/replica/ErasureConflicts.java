@@ -1,5 +1,7 @@
 package dev.ringo.replica;
 
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import dev.ringo.membership.Voter;
 import dev.ringo.ring.BuiltInTables;
 import java.util.Collection;
@@ -86,7 +88,7 @@ public final class ErasureConflicts implements Extension {
   private final ClusterView view;
   private final Catalog catalog;
   private final ErasedKeys erased;
-  private final Map<String, Erasure> suspended = new ConcurrentHashMap<>();
+  private final NavigableMap<String, Erasure> suspended = new ConcurrentSkipListMap<>();
   private final Map<DomainName, Grounds> reviewed = new ConcurrentHashMap<>();
   private final AtomicBoolean hasUnsaved = new AtomicBoolean();
   private final Map<DomainName, VerifiedPrefixes> verified = new ConcurrentHashMap<>();
@@ -127,7 +129,12 @@ public final class ErasureConflicts implements Extension {
     return suspended.values().stream();
   }
 
-  /** Whether an erasure, by the hash of its key, is suspended on this node. */
+  /** Whether an erasure of a key, or of one of its entries, is suspended on this node. */
+  private boolean isAnySuspended(String keyHash) {
+    String next = suspended.ceilingKey(keyHash);
+    return next != null && next.startsWith(keyHash);
+  }
+
   private boolean isSuspended(String erasureId) {
     return suspended.containsKey(erasureId);
   }
@@ -263,7 +270,7 @@ public final class ErasureConflicts implements Extension {
     if (!knowsAllErasures && catalog.find(BuiltInTables.ERASURES).isPresent()) {
       return isProtected(domain);
     }
-    return key.map(it -> isSuspended(Erasure.hash(chunk.creation(), it)))
+    return key.map(it -> isAnySuspended(Erasure.hash(chunk.creation(), it)))
         .orElseGet(() -> suspended().anyMatch(erasure -> erasure.domain().equals(domain)));
   }
 

@@ -143,6 +143,8 @@ final class RetentionRoutesTest {
 
     assertThat(delete(newest).text()).contains("\"values\":1", "\"version\":\"100000002\"");
     assertThat(delete(newest).text()).contains("\"values\":0");
+    assertThat(node.send("POST", "/mon/data/drafts/k?restore=100000002", "b").text())
+        .contains("was erased");
     assertThat(node.send("GET", "/mon/data/drafts/k?latest", "").text()).isEqualTo("a");
   }
 

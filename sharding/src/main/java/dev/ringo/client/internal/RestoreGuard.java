@@ -57,7 +57,7 @@ final class RestoreGuard {
   private static final Failure ERASED =
       new Failure(
           Failure.Reason.INVALID,
-          "the key of a restored entry was erased in this domain: continue with 'ringo restore"
+          "a restored entry or its key was erased in this domain: continue with 'ringo restore"
               + " --other-erasures apply', or restore under another name");
 
   private static final Failure TOO_MANY_IDS =
@@ -159,9 +159,15 @@ final class RestoreGuard {
   }
 
   private CompletionStage<Done> requireNotErased(long creation, Frame entry) {
+    String hash = Erasure.hash(creation, entry.key());
+    return requireNotErasedBy(hash, entry)
+        .thenCompose(done -> requireNotErasedBy(Erasure.idOf(hash, entry.id()), entry));
+  }
+
+  private CompletionStage<Done> requireNotErasedBy(String erasureId, Frame entry) {
     return Eraser.table(ClusterClient.get(system))
         .withGets(GetOptions.within(TIMEOUT))
-        .fetch(Erasure.hash(creation, entry.key()))
+        .fetch(erasureId)
         .thenApply(
             result -> {
               if (result instanceof FetchResult.Present<ErasedKey> erased

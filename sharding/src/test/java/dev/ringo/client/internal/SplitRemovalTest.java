@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.format.EntryId;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.replica.ErasedKeys;
 import dev.ringo.replica.ErasureConflicts;
@@ -179,7 +180,10 @@ final class SplitRemovalTest {
     change(LOCKED, PolicyChange.lock(Instant.now().plus(Duration.ofDays(1))));
     change(HELD, HOLD);
     change(SEALED, HOLD);
-    erase(HELD_ALONE);
+    ValuesResult<Value> only = await(node().getOne(HELD_ALONE, KEY, GetOptions.within(AWAIT_TIMEOUT)));
+    EntryId version = ((ValuesResult.Found<Value>) only).values().get(0).entry();
+    await(node().eraseVersion(HELD_ALONE, KEY, version, AWAIT_TIMEOUT));
+    awaitValues(HELD_ALONE);
     change(CROSSED, HOLD);
     assertThat(await(node().erase(CROSSED, OTHER_KEY, AWAIT_TIMEOUT))).isInstanceOf(EraseResult.Erased.class);
     create(TWICE, "majority");
