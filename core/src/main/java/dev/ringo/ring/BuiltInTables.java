@@ -17,7 +17,16 @@ public final class BuiltInTables {
   /** The key in {@link #BACKUPS} of the last backup that had no errors. */
   public static final String LAST_GOOD_BACKUP = "last-good";
 
+  /** Starts the names of the empty domains that stand for targets missing from {@link #BACKUPS}. */
+  public static final String PENDING_BACKUP_PREFIX = BACKUPS + "-pending.";
+
   public static final List<DomainName> ALL = List.of(ERASURES, ROOTS, BACKUPS);
+
+  /** The access tokens, which no request may read. */
+  public static final DomainName TOKENS = DomainName.of("ringo.tokens");
+
+  /** Precedes a table's name in the name of the domain with the values of its losing replicas. */
+  public static final String CONFLICT_PREFIX = "ringo.conflict.";
 
   private BuiltInTables() {}
 }

@@ -46,6 +46,9 @@ public enum Feature {
 
   /** Reads that return the metadata of values. */
   VALUE_METADATA(2),
+
+  /** The announcement of states that earlier releases must not run in. */
+  ROLLBACK_BLOCKS(2),
   ;
 
   /** The feature level of this release. */

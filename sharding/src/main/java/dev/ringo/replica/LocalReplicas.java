@@ -397,9 +397,9 @@ final class LocalReplicas {
             tell(command.chunk(), new Replica.Drop(command.epoch(), false, log, onDropping));
           }
         };
-    if (remaining.isPresent() && DropCheck.isNeeded(replica, remaining.get())) {
+    if (command.remaining().filter(others -> dropCheck.isNeeded(replica, others)).isPresent()) {
       ActorRef<ReplicaHost.Command> host = context.getSelf();
-      dropCheck.start(command.chunk(), remaining.get(), () -> host.tell(new Step(drop)));
+      dropCheck.start(command.chunk(), command.remaining().get(), () -> host.tell(new Step(drop)));
     } else {
       drop.run();
     }
@@ -415,9 +415,9 @@ final class LocalReplicas {
     }
   }
 
-  /** Quarantines a readable replica, unless it follows a higher epoch. */
-  void quarantineConflicting(ChunkId chunk, Epoch epoch) {
-    tell(chunk, new Replica.Drop(epoch, true, onDropping));
+  /** Quarantines a readable replica, unless it follows a higher epoch or its log has grown. */
+  void quarantineConflicting(ChunkId chunk, Epoch epoch, EpochRuns log) {
+    tell(chunk, new Replica.Drop(epoch, true, Optional.of(log), onDropping));
   }
 
   private void handleDropping(Replica.Dropping dropping) {

@@ -255,13 +255,15 @@ const metadataOf = (file) => ({ type: file.type.trim() || undefined, user: { mti
 /**
  * Puts a text, or a file with its type and modification time. A retry with the same idempotency key is stored once.
  *
+ * @param isKeyUnused whether this is the first attempt with the idempotency key
  * @param options may have an abort `signal`, and `onProgress`, which receives the number of bytes sent
  */
-export async function put(domain, key, body, idempotencyKey, options) {
+export async function put(domain, key, body, idempotencyKey, { isKeyUnused, ...options }) {
   const isFile = body instanceof File;
   const headers = {
     'Content-Type': 'application/octet-stream',
     'Idempotency-Key': idempotencyKey,
+    'Ringo-Unused-Key': `${isKeyUnused}`,
     ...(isFile && { 'Ringo-Metadata': btoa(JSON.stringify(metadataOf(body))) }),
   };
   // An earlier release refuses /mon/versions instead of dropping the metadata.

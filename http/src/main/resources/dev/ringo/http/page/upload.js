@@ -41,9 +41,11 @@ async function send(upload, signal) {
     upload.sent = sent;
     notify();
   };
+  const isKeyUnused = !upload.wasAttempted;
+  upload.wasAttempted = true;
   try {
     onProgress(0);
-    await api.put(upload.domain, upload.key, upload.file, upload.idempotencyKey, { onProgress, signal });
+    await api.put(upload.domain, upload.key, upload.file, upload.idempotencyKey, { isKeyUnused, onProgress, signal });
     Object.assign(upload, { isStored: true, error: undefined });
   } catch (error) {
     upload.error = error instanceof api.ApiError ? error.message

@@ -3,10 +3,12 @@ package dev.ringo.client.internal;
 import dev.ringo.format.EntryId;
 import java.util.concurrent.CompletableFuture;
 import dev.ringo.catalog.CatalogEntry;
+
+import java.util.concurrent.TimeUnit;
+import dev.ringo.entity.HandOver;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.NotUsed;
-import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
@@ -454,7 +456,12 @@ final class ClusterClient extends StatusClient implements Extension {
         LocalLog.MAX_READ_BYTES,
         options,
         ScanFailed::new,
-        budget -> scans.page(domain, scan, max, options, budget),
+        budget ->
+            catalog
+                .refreshPolicyIfStale(domain)
+                .toCompletableFuture()
+                .completeOnTimeout(null, options.timeout().toMillis() / 2, TimeUnit.MILLISECONDS)
+                .thenCompose(any -> scans.page(domain, scan, max, options, budget)),
         (outcome, nanos) -> {});
   }
 
@@ -478,6 +485,6 @@ final class ClusterClient extends StatusClient implements Extension {
 
   @Override
   public void leave() {
-    CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.clusterLeavingReason());
+    HandOver.get(system).leave();
   }
 }
