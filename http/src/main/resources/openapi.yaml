@@ -327,7 +327,9 @@ paths:
           $ref: '#/components/responses/Error'
   /mon/erasures:
     get:
-      summary: Lists erasures as NDJSON. The end marker has the timestamp that a new erasure would get
+      summary: >-
+        Lists erasures as NDJSON. One that conflicts with the other side of a split cluster is `suspended`.
+        The end marker has the timestamp that a new erasure would get
       parameters:
         - $ref: '#/components/parameters/timeout'
       responses:
@@ -383,6 +385,7 @@ paths:
         - $ref: '#/components/parameters/after'
         - $ref: '#/components/parameters/limit'
         - $ref: '#/components/parameters/size'
+        - $ref: '#/components/parameters/partition'
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
@@ -1036,6 +1039,14 @@ components:
       allowEmptyValue: true
       schema:
         type: string
+    partition:
+      in: query
+      name: partition
+      description: Lists only the entries of this partition. Ignored with `keys`, `size` and `watch`
+      schema:
+        type: integer
+        minimum: 0
+        maximum: 1023
     partitions:
       in: query
       name: partitions

@@ -145,19 +145,23 @@ public record KnownNodes(Map<Voter, KnownNode> byStore) {
 
   /**
    * Returns the members that nobody saw depart. An absent one may have been the last to run, and
-   * have accepted puts alone (Skeen, "Determining the Last Process to Fail", 1985).
+   * have accepted puts alone (Skeen, "Determining the Last Process to Fail", 1985). The departure
+   * of a store that is {@linkplain StoreHistory.Run#ahead ahead} does not count.
    */
   public Stream<KnownNode> notOutlived() {
-    return in(State.MEMBER).filter(node -> !node.history().isOutlived());
+    return in(State.MEMBER)
+        .filter(node -> !node.history().isOutlived() || node.history().run().ahead());
   }
 
   /**
    * Returns the absent stores among some that have not run since one of them was rolled back. They
    * alone may have writes that it acknowledged.
    */
-  public List<KnownNode> awaitedAfterRollback(Collection<Voter> stores, Predicate<Voter> isPresent) {
+  public List<KnownNode> awaitedAfterRollback(
+      Collection<Voter> stores, Predicate<Voter> isPresent) {
     List<KnownNode> members = in(State.MEMBER).filter(it -> stores.contains(it.store())).toList();
-    if (members.stream().noneMatch(it -> it.history().rolledBack() > 0 && isPresent.test(it.store()))) {
+    if (members.stream()
+        .noneMatch(it -> it.history().rolledBack() > 0 && isPresent.test(it.store()))) {
       return List.of();
     }
     return members.stream()
@@ -176,6 +180,11 @@ public record KnownNodes(Map<Voter, KnownNode> byStore) {
       sum += node.history().rolledBack();
     }
     return sum;
+  }
+
+  /** Returns the Lamport time at which a store was last forgotten; 0 if none is known. */
+  public long lastForgottenAt() {
+    return byStore.values().stream().mapToLong(KnownNode::forgottenAt).max().orElse(0);
   }
 
   /** Returns a number that changes whenever a store is forgotten. */

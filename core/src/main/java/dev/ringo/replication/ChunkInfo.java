@@ -28,6 +28,9 @@ public record ChunkInfo(
   /** A replica on every node. The value exceeds any cluster size. */
   public static final int ALL = 0xffff;
 
+  /** The number of bits that a table's parameters take in its {@code creation}. */
+  private static final int PARAMETER_BITS = 28;
+
   /** Creates the properties of a domain's chunk. */
   public ChunkInfo(
       DomainName domain, long number, int nrepl, boolean keycache, boolean noindex, long creation) {
@@ -36,7 +39,19 @@ public record ChunkInfo(
 
   /** Returns the properties of a table's partition. {@code creation} encodes the parameters. */
   public static ChunkInfo ofTable(DomainName table, int partition, int nrepl, int partitions) {
-    long creation = ((long) partitions << Short.SIZE) | nrepl;
+    return ofTable(table, partition, nrepl, partitions, 0);
+  }
+
+  /**
+   * Returns the properties of a partition of a table that supersedes those of its name with a lower
+   * rank. The rank lowers {@code creation}, because every release's catalog keeps the lowest one.
+   *
+   * @param rank not negative; all ranks from 32,767 are equal
+   */
+  public static ChunkInfo ofTable(
+      DomainName table, int partition, int nrepl, int partitions, long rank) {
+    long parameters = ((long) partitions << Short.SIZE) | nrepl;
+    long creation = parameters - (Math.min(rank, Short.MAX_VALUE) << PARAMETER_BITS);
     return new ChunkInfo(table, partition, nrepl, false, false, creation, partitions);
   }
 
@@ -59,6 +74,11 @@ public record ChunkInfo(
     return partitions > 0;
   }
 
+  /** Whether this is a partition of a table with a rank above 0. */
+  boolean hasRank() {
+    return isTable() && creation < 0;
+  }
+
   /**
    * Returns a lower bound on the number of chunks. A table has all its partitions from the start.
    */
@@ -66,7 +86,9 @@ public record ChunkInfo(
     return isTable() ? partitions : number + 1;
   }
 
-  /** Returns the number of the partition that has a key, given the key's CRC-32. For tables only. */
+  /**
+   * Returns the number of the partition that has a key, given the key's CRC-32. For tables only.
+   */
   public int partitionOf(int keyCrc) {
     return Integer.remainderUnsigned(keyCrc, partitions);
   }

@@ -95,6 +95,9 @@ public class Ownership extends OwnershipState {
   /** The replicas that the domain no longer waits for, although they may return. */
   private Set<ReplicaId> away = Set.of();
 
+  /** See {@link #expectTwin}. */
+  private boolean mayHaveTwin;
+
   /** Whether a replica that is gone may have been dropped after a move to an absent node. */
   private Predicate<ReplicaId> mayHaveMoved = replica -> false;
 
@@ -131,6 +134,22 @@ public class Ownership extends OwnershipState {
     isFenced = mayForce && epoch.isFinal();
     open(replicas().members(), replicaSetAt());
     open(new TreeSet<>(others), replicaSetAt());
+  }
+
+  /**
+   * Makes the election wait until these replicas have granted or are gone, even if others are a
+   * majority. Call it before {@link #start}.
+   */
+  public void requireGrants(Set<ReplicaId> replicas) {
+    election.require(replicas);
+  }
+
+  /**
+   * Declares that forgotten nodes may have a table of this name, so that a new partition must not
+   * repeat its versions even if it has no rank. Call it before {@link #start}.
+   */
+  public void expectTwin() {
+    mayHaveTwin = true;
   }
 
   /** Opens replicators for replicas that have none. Their claims carry the given replica set. */
@@ -282,7 +301,9 @@ public class Ownership extends OwnershipState {
    */
   public Optional<Epoch> conflictWithReadersOf(EpochRuns other, LogPosition committed) {
     // A deposed owner must not take its successor's entries for a divergence.
-    if (phase != Phase.SERVING || committed.epoch().compareTo(epoch) > 0 || log().holds(committed)) {
+    if (phase != Phase.SERVING
+        || committed.epoch().compareTo(epoch) > 0
+        || log().holds(committed)) {
       return Optional.empty();
     }
     long common = log().commonWith(other);
@@ -345,6 +366,11 @@ public class Ownership extends OwnershipState {
       }
     }
     offer(Batch.barrier(replicaSetAt()));
+    if (info.hasRank() || (mayHaveTwin && log().last() == 1)) {
+      // Forgotten nodes may have a table of this name, so the creation counts as a recovery.
+      LogPosition creation = new LogPosition(log().epochAt(1), 1);
+      TableRecovery.gap(creation, nextPosition()).ifPresent(this::offer);
+    }
     if (info.isTable()) {
       TableRecovery.gap(replicaSetAt().forced(), nextPosition()).ifPresent(this::offer);
       extendBarrier();

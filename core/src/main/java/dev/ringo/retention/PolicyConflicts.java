@@ -1,12 +1,12 @@
 package dev.ringo.retention;
 
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 import dev.ringo.retention.RetentionPolicy.Register;
 import dev.ringo.ring.NodeId;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -60,9 +60,13 @@ public record PolicyConflicts(RetentionPolicy policy) {
         after = after.merge(writes(rule.getKey()).write(node, now.version(), now.value()));
       }
     }
-    return endsDefault || changes.stream().anyMatch(PolicyChange::protects)
-        ? after.merge(writes(PIN).raiseFlag(node))
-        : after;
+    boolean protects = changes.stream().anyMatch(PolicyChange::protects);
+    if (protects) {
+      after = after.merge(new ErasureOrder(policy).protectionBy(node));
+    } else if (changes.contains(PolicyChange.ERASURE)) {
+      after = after.merge(new ErasureOrder(policy).erasureBy(node));
+    }
+    return endsDefault || protects ? after.merge(writes(PIN).raiseFlag(node)) : after;
   }
 
   private List<PolicyChange> currentLimits() {

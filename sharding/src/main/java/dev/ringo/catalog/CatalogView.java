@@ -1,8 +1,8 @@
 package dev.ringo.catalog;
 
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.ring.BuiltInTables;
 import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.util.ArrayList;
@@ -331,8 +331,8 @@ class CatalogView {
   }
 
   /**
-   * Whether a partition belongs to a table that has lost its name to a domain, or to a table with
-   * other parameters. Learning more entries never reverses this.
+   * Whether a partition belongs to a table that has lost its name to a domain, or to a table with a
+   * lower creation id. Learning more entries never reverses this.
    */
   public boolean isSuperseded(ChunkInfo chunk) {
     return chunk.isTable()

@@ -1,6 +1,5 @@
 package dev.ringo.cluster;
 
-import dev.ringo.membership.StoreHistory;
 import akka.actor.ActorSystem;
 import akka.actor.Address;
 import akka.actor.setup.Setup;
@@ -11,6 +10,7 @@ import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.KnownNodes;
 import dev.ringo.membership.MembershipVote.State;
 import dev.ringo.membership.Roster;
+import dev.ringo.membership.StoreHistory;
 import dev.ringo.membership.Voter;
 import dev.ringo.ring.NodeId;
 import java.io.IOException;
@@ -223,20 +223,24 @@ public final class VoteStorage extends Setup {
 
   private static StoreHistory parseHistory(String text) {
     long[] fields = Stream.of(text.split(" ", -1)).mapToLong(Long::parseLong).toArray();
+    boolean ahead = fields.length > 6 && fields[6] != 0;
     return new StoreHistory(
-        new StoreHistory.Run(fields[0], fields[1], fields[2], fields[3]), fields[4], fields[5]);
+        new StoreHistory.Run(fields[0], fields[1], fields[2], fields[3], ahead),
+        fields[4],
+        fields[5]);
   }
 
   private static String format(StoreHistory history) {
     StoreHistory.Run run = history.run();
-    return "%s %s %s %s %s %s"
+    return "%s %s %s %s %s %s %s"
         .formatted(
             run.found(),
             run.first(),
             run.last(),
             run.rollbacksSeen(),
             history.outlived(),
-            history.rolledBack());
+            history.rolledBack(),
+            run.ahead() ? 1 : 0);
   }
 
   private static String format(KnownNode node) {

@@ -1,10 +1,11 @@
 package dev.ringo.entity;
 
-import dev.ringo.cluster.ClusterView;
 import akka.actor.typed.javadsl.ActorContext;
 import dev.ringo.catalog.Catalog;
+import dev.ringo.cluster.ClusterView;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
+import dev.ringo.membership.Voter;
 import dev.ringo.monitoring.LoadMeter;
 import dev.ringo.replica.OwnerMessage;
 import dev.ringo.replica.OwnerMessage.Request;
@@ -24,9 +25,11 @@ import dev.ringo.replication.Takeover;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 
@@ -122,8 +125,35 @@ final class OwnedChunk extends Replicators {
         settings.takeoverTimeout().multipliedBy(1L << Math.min(slowClaims, MAX_DOUBLINGS));
     this.takeoverTimeout =
         timeout.plusMillis(ThreadLocalRandom.current().nextLong(timeout.toMillis()));
+    if (info.isTable() && forgetVersion != 0) {
+      ownership.expectTwin();
+    }
+    ownership.requireGrants(peersOfRolledBack(found.replicaSet().replicas().members()));
     ownership.start(found.others(), found.mayForce());
     step(placement::tick);
+  }
+
+  /**
+   * Returns the replicas on member nodes if one of those was ever rolled back: a majority with it
+   * may lack committed entries. {@link SurveyedNodes#mayElect} accounts for absent nodes.
+   */
+  private Set<ReplicaId> peersOfRolledBack(List<ReplicaId> replicas) {
+    Set<ReplicaId> present = new TreeSet<>();
+    boolean hasRolledBack = false;
+    for (ReplicaId replica : replicas) {
+      Voter store = new Voter(replica.node(), replica.store());
+      if (chunk.view().membership().contains(store)) {
+        present.add(replica);
+        hasRolledBack |=
+            chunk
+                .view()
+                .known()
+                .find(store)
+                .filter(it -> it.history().rolledBack() > 0)
+                .isPresent();
+      }
+    }
+    return hasRolledBack ? present : Set.of();
   }
 
   @Override

@@ -1,12 +1,5 @@
 package dev.ringo.replica;
 
-import java.util.NavigableMap;
-import java.util.concurrent.ConcurrentSkipListMap;
-import dev.ringo.membership.Voter;
-import dev.ringo.ring.BuiltInTables;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.List;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -23,21 +16,30 @@ import dev.ringo.extension.OnePerSystem;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.Erasure;
+import dev.ringo.membership.Voter;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.retention.ErasureOrder;
 import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.ring.BuiltInTables;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.ControlMessage;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -96,6 +98,9 @@ public final class ErasureConflicts implements Extension {
   /** The forgotten stores whose return each domain's verification has taken into account. */
   private final Map<DomainName, Set<Voter>> returned = new HashMap<>();
 
+  /** The replicas whose indexes may lack entries that their files have again. */
+  private final Set<ChunkId> restoring = ConcurrentHashMap.newKeySet();
+
   private volatile boolean knowsAllErasures;
   private volatile Instant lastTrustedTime = Instant.EPOCH;
 
@@ -135,7 +140,8 @@ public final class ErasureConflicts implements Extension {
     return next != null && next.startsWith(keyHash);
   }
 
-  private boolean isSuspended(String erasureId) {
+  /** Whether the erasure with an id is suspended on this node. */
+  public boolean isSuspended(String erasureId) {
     return suspended.containsKey(erasureId);
   }
 
@@ -167,7 +173,7 @@ public final class ErasureConflicts implements Extension {
   private synchronized void place(Erasure erasure) {
     DomainName domain = erasure.domain();
     review(domain);
-    if (!erased.covers(erasure) && isContested(domain) && protection(domain).test(erasure)) {
+    if (!erased.covers(erasure) && isContested(domain) && conflict(domain).test(erasure)) {
       suspend(erasure);
     } else {
       erased.add(erasure);
@@ -218,10 +224,10 @@ public final class ErasureConflicts implements Extension {
       // The conflict has to outlast the membership of the store that returned.
       catalog.markReunited(domain);
     }
-    Predicate<Erasure> isProtected = protection(domain);
+    Predicate<Erasure> conflicts = conflict(domain);
     Predicate<Erasure> isInDomain = erasure -> erasure.domain().equals(domain);
-    erased.all().filter(isInDomain.and(isProtected)).toList().forEach(this::suspend);
-    for (Erasure resumed : suspended().filter(isInDomain.and(isProtected.negate())).toList()) {
+    erased.all().filter(isInDomain.and(conflicts)).toList().forEach(this::suspend);
+    for (Erasure resumed : suspended().filter(isInDomain.and(conflicts.negate())).toList()) {
       erased.add(resumed);
       suspended.remove(resumed.id());
     }
@@ -241,13 +247,23 @@ public final class ErasureConflicts implements Extension {
     verified.remove(domain);
   }
 
+  /** Refuses the affected reads of a replica until {@link #endRestoration}. */
+  public void beginRestoration(ChunkId chunk) {
+    restoring.add(chunk);
+  }
+
+  public void endRestoration(ChunkId chunk) {
+    restoring.remove(chunk);
+  }
+
   /** See {@link ErasedKeys#awaitsRestoration}. An open replica's new entries are checked here. */
   boolean awaitsRestoration(PublishedReplica replica, Optional<byte[]> key) {
     if (!maySuspend(replica.info(), key)) {
       return false;
     }
     VerifiedPrefixes prefixes = verified(replica.info().domain());
-    return !(replica.isClosed() ? prefixes.covers(replica) : prefixes.extendToPlaceholder(replica));
+    return !(replica.isClosed() ? prefixes.covers(replica) : prefixes.extendToPlaceholder(replica))
+        || restoring.contains(replica.info().id());
   }
 
   /** Whether any closed replica of a domain awaits the restoration of a key. No I/O. */
@@ -255,7 +271,8 @@ public final class ErasureConflicts implements Extension {
     if (!isContested(domain)) {
       return false;
     }
-    Collection<PublishedReplica> replicas = LocalReplicaInventory.get(system).ofDomain(domain).values();
+    Collection<PublishedReplica> replicas =
+        LocalReplicaInventory.get(system).ofDomain(domain).values();
     return replicas.stream().limit(1).anyMatch(first -> maySuspend(first.info(), key))
         && !replicas.stream().filter(PublishedReplica::isClosed).allMatch(verified(domain)::covers);
   }
@@ -301,6 +318,14 @@ public final class ErasureConflicts implements Extension {
   private boolean isLocked(RetentionPolicy policy) {
     ClusterClock.get(system).reached().ifPresent(now -> lastTrustedTime = now);
     return lastTrustedTime.isBefore(policy.lockEnd());
+  }
+
+  /** Like {@link #protection}, but without locks and holds that are known to follow an erasure. */
+  private Predicate<Erasure> conflict(DomainName domain) {
+    RetentionPolicy policy = catalog.policy(domain);
+    boolean isOrdered = new ErasureOrder(policy).isKnown();
+    return protection(domain)
+        .and(erasure -> !isOrdered || policy.conflicts().wasTwoDomainsAt(erasure.upTo()));
   }
 
   /** Returns a test of whether an erasure may hit values that it must not remove. */

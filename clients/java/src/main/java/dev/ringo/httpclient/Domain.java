@@ -257,7 +257,8 @@ public final class Domain<K, V> {
     GatewayRequest request =
         putRequest(key, options)
             .withHeader("Idempotency-Key", idempotencyKey)
-            .withHeader(GatewayRequest.UNUSED_KEY, String.valueOf(areKeysUnused || givenKey.isEmpty()))
+            .withHeader(
+                GatewayRequest.UNUSED_KEY, String.valueOf(areKeysUnused || givenKey.isEmpty()))
             .withBody(body);
     Duration timeout = settings.writeTimeout().plus(uploadTime(body.length()));
     try {
@@ -307,7 +308,8 @@ public final class Domain<K, V> {
           "%d items need as many idempotency keys, not %d"
               .formatted(items.size(), idempotencyKeys.size()));
     }
-    Batches batches = new Batches(gateways, path, settings.writeTimeout()).withUnusedKeys(areKeysUnused);
+    Batches batches =
+        new Batches(gateways, path, settings.writeTimeout()).withUnusedKeys(areKeysUnused);
     for (int i = 0; i < items.size(); i++) {
       Item<K, V> item = items.get(i);
       batches.addLine(keys.encode(item.key()), values.encode(item.value()), item.metadata(), Optional.of(idempotencyKeys.get(i)));

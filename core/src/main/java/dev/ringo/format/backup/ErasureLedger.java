@@ -21,6 +21,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * The erasures of a target. Each applies to all backups of the domain in which it was made, and
@@ -31,7 +33,7 @@ import java.util.function.BinaryOperator;
  * @param creations by a domain's path, its creation ids in hex. They salt the key hashes, and each
  *     restore of a domain adds one
  * @param scopes by erasure id, a space and a cluster id or {@link #ALL_CLUSTERS}, the time in the
- *     name of the last backup in the scope
+ *     name of the last backup in the scope. Also holds the counters of {@link #setSuspended}
  */
 public record ErasureLedger(
     Map<String, Long> seconds, Map<String, Set<String>> creations, Map<String, String> scopes)
@@ -42,6 +44,13 @@ public record ErasureLedger(
 
   /** Stands for every cluster id in a scope. */
   public static final String ALL_CLUSTERS = "*";
+
+  private static final Pattern ALIAS = Pattern.compile(".+~\\d+");
+
+  /**
+   * Follows an erasure id in the name of a counter. As in the scope of all clusters, it only grows.
+   */
+  private static final String SUSPENSIONS = " suspensions" + ALL_CLUSTERS;
 
   /**
    * A domain in a backup.
@@ -91,6 +100,31 @@ public record ErasureLedger(
     scopes.merge(scope, lastBackup, BinaryOperator.minBy(order));
   }
 
+  /**
+   * Suspends or resumes an erasure by advancing its counter, which is odd while it is suspended.
+   * The ledger must include that of the target.
+   */
+  public void setSuspended(String id, boolean isSuspended) {
+    if (isSuspended != isSuspended(id)) {
+      scopes.put(id + SUSPENSIONS, HexFormat.of().toHexDigits(suspensions(id) + 1));
+    }
+  }
+
+  private int suspensions(String id) {
+    return HexFormat.fromHexDigits(scopes.getOrDefault(id + SUSPENSIONS, "0"));
+  }
+
+  private boolean isSuspended(String id) {
+    return suspensions(id) % 2 == 1;
+  }
+
+  /** Returns the {@link #seconds} of the erasures that are not suspended. */
+  public Map<String, Long> inEffect() {
+    Map<String, Long> inEffect = new TreeMap<>(seconds);
+    inEffect.keySet().removeIf(this::isSuspended);
+    return inEffect;
+  }
+
   public void addAll(ErasureLedger other) {
     other.scopes.forEach(this::addScope);
     addErasures(other.seconds);
@@ -126,11 +160,34 @@ public record ErasureLedger(
 
   /** Whether an entry of a domain was erased, by itself or with its key. */
   public boolean isErased(Source source, byte[] key, EntryId entry) {
+    return isErased(source, key, entry, any -> true);
+  }
+
+  private boolean isErased(Source source, byte[] key, EntryId entry, Predicate<String> isRelated) {
     return isErasedIn(source.creation(), key, entry)
         || creations.getOrDefault(source.path(), Set.of()).stream()
             .filter(other -> !other.equals(source.creation()))
+            .filter(isRelated)
             .flatMap(other -> erasuresOf(other, key, entry))
             .anyMatch(id -> covers(id, source.cluster(), source) || covers(id, ALL_CLUSTERS, source));
+  }
+
+  /**
+   * Like {@link #isErased}, but ignores another domain that lost its name when a deletion was
+   * revoked. That one has not replaced the older domain, whose values may be locked.
+   */
+  public boolean isCertainlyErased(Source source, byte[] key, EntryId entry) {
+    return isErased(source, key, entry, other -> !wasDisplaced(other));
+  }
+
+  private boolean wasDisplaced(String creation) {
+    return creations.entrySet().stream()
+        .anyMatch(path -> path.getValue().contains(creation) && isAlias(path.getKey()));
+  }
+
+  /** Whether a path has the form {@code NAME~1} of a domain that lost its name. */
+  public static boolean isAlias(String path) {
+    return ALIAS.matcher(path).matches();
   }
 
   /** Like {@link #isErased}, but only for erasures in the domain with this creation id. */
@@ -145,7 +202,7 @@ public record ErasureLedger(
     }
     String hash = hash(creation, key);
     return Stream.of(hash, Erasure.idOf(hash, entry))
-        .filter(id -> entry.seconds() <= seconds.getOrDefault(id, -1L));
+        .filter(id -> entry.seconds() <= seconds.getOrDefault(id, -1L) && !isSuspended(id));
   }
 
   private boolean covers(String hash, String cluster, Source source) {

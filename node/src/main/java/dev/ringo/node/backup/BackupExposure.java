@@ -1,8 +1,8 @@
 package dev.ringo.node.backup;
 
-import java.io.IOException;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -76,7 +76,8 @@ final class BackupExposure {
   }
 
   private boolean includes(ErasureMark mark, Map<?, ?> erasure) {
-    return marks.computeIfAbsent(mark, it -> it.among(erasures)).test(erasure);
+    return !ClusterErasures.isSuspended(erasure)
+        && marks.computeIfAbsent(mark, it -> it.among(erasures)).test(erasure);
   }
 
   private static String phraseOf(Map<String, Object> backups) {

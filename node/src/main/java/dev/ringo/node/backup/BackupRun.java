@@ -68,6 +68,9 @@ final class BackupRun {
   /** Why entries are missing, by path. */
   private final Map<String, String> incomplete = new TreeMap<>();
 
+  /** See {@link Archiver#partlyRead}. */
+  private final Map<String, Set<Integer>> partlyRead = new HashMap<>();
+
   private final Set<String> problems = new LinkedHashSet<>();
   private Duration builtInLimit = BUILT_IN_LIMIT;
 
@@ -112,39 +115,48 @@ final class BackupRun {
     Generation generation = reusable.generation();
     String time = archive.timeAfterLast(start.time());
     KnownBackups planned = new KnownBackups(generation, time, time, 1);
-    if (registry.isEmpty() || !announce(registry.get(), planned)) {
+    boolean isAnnounced = registry.isPresent() && announce(registry.get(), planned);
+    if (!isAnnounced) {
       markPending(claims);
-    } else if (isOwner) {
+    } else if (isOwner && ownership != Claims.Ownership.FOREIGN) {
       renew(claims, registry.get());
     }
 
     long read = readAll(listing, base, reusable);
     NodeLosses losses = lossesBefore.until(NodeLosses.of(gateway));
     Set<String> lost = accountForUnlisted(base, listing, reusable, losses);
-    Optional<ClusterErasures> erasures = isOwner ? readErasures() : Optional.empty();
+    Optional<ClusterErasures> current = readErasures();
+    Optional<ClusterErasures> erasures = current.filter(any -> isOwner);
+    // A suspension destroys nothing, so it needs no ownership.
+    ClusterErasures states = erasures.orElse(current.orElse(ClusterErasures.NONE).onlySuspended());
     ErasureLedger ledger =
         erasures
             .map(all -> all.toLedger(gateway, registry))
             .orElseGet(ErasureLedger::new)
             .scopedTo(cluster, archive.lastTime());
     ledger.addErasures(base.erased());
-    boolean isSynced = sync(ledger) && erasures.isPresent();
+    boolean isSynced = sync(ledger, states) && erasures.isPresent();
+    states.updateSuspensions(ledger);
     ObjectCheck objects = dropVanishedObjects();
     Backup backup =
         new Backup(
             generation,
             new Backup.History(
                 archive.nextRun(generation, time), losses.recoveries(), losses.forgotten(), lost),
-            ledger.seconds(),
+            ledger.inEffect(),
             List.copyOf(incomplete.keySet()),
             List.copyOf(parts.values()));
     if (isSynced) {
       claims.markSynced(erasures.get());
     }
     archive.add(time, backup);
+    if (isAnnounced && ownership == Claims.Ownership.FOREIGN) {
+      // Any earlier, and the run after an interruption would extend the other cluster's backup.
+      renew(claims, registry.get());
+    }
 
     if (isOwner) {
-      prune(new Pruner(archive, listing, objects, backup), isOwn, losses);
+      prune(new Pruner(archive, listing, objects, backup, partlyRead), isOwn, losses);
     }
     removeUnusedObjects(reusable, backup);
     if (!incomplete.isEmpty()) {
@@ -289,6 +301,7 @@ final class BackupRun {
       }
       read(archiver, archiver.known(options), listing);
     }
+    partlyRead.putAll(archiver.partlyRead());
     return ofTokens.entries() + archiver.entries();
   }
 
@@ -352,10 +365,10 @@ final class BackupRun {
   }
 
   /** Merges a ledger and that of the target into each other. Returns whether that succeeded. */
-  private boolean sync(ErasureLedger ledger) throws IOException {
+  private boolean sync(ErasureLedger ledger, ClusterErasures states) throws IOException {
     archive.last().ifPresent(last -> ledger.addErasures(last.erased()));
     try {
-      ledger.addAll(new LedgerFiles(archive).add(ledger));
+      ledger.addAll(new LedgerFiles(archive).add(ledger, states));
       return true;
     } catch (IOException e) {
       problems.add("cannot record the erasures in the target: " + CommandFailure.reason(e));
@@ -369,6 +382,7 @@ final class BackupRun {
     for (Part part : parts.values()) {
       if (part.pieces().removeIf(piece -> !objects.hasItsSize(piece))) {
         incomplete.put(part.path(), part.path() + ": objects vanished from the target meanwhile");
+        partlyRead.remove(part.identity());
       }
     }
     return objects;

@@ -1,9 +1,9 @@
 package dev.ringo.node.backup;
 
-import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.format.backup.ErasureLedger;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.bulk.Entry;
+import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
@@ -52,9 +52,10 @@ record ErasedEntries(
     ErasureLedger ledger = new LedgerFiles(archive).read(archive.isPlain(restored.name()));
     ledger.addErasures(restored.backup().erased());
     archive.last().ifPresent(last -> ledger.addErasures(last.erased()));
-    ErasureLedger received =
-        new Retries().retry(() -> ClusterErasures.read(gateway)).toLedger(gateway, registry);
+    ClusterErasures current = new Retries().retry(() -> ClusterErasures.read(gateway));
+    ErasureLedger received = current.toLedger(gateway, registry);
     ledger.addAll(received);
+    current.updateSuspensions(ledger);
     if (!ledger.seconds().isEmpty()) {
       for (String name : archive.backups()) {
         archive.readIfIntact(name).stream()
@@ -76,7 +77,7 @@ record ErasedEntries(
             .toList();
     return entry -> {
       boolean isErased =
-          ledger.isErased(sources.get(0), entry.key(), entry.id())
+          ledger.isCertainlyErased(sources.get(0), entry.key(), entry.id())
               || (sources.stream().anyMatch(it -> byName.isErased(it, entry.key(), entry.id()))
                   && policy.orElseThrow(() -> undecided(entry)) == Policy.APPLY);
       if (isErased) {

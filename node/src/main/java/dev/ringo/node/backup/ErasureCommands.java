@@ -1,7 +1,5 @@
 package dev.ringo.node.backup;
 
-import java.util.Set;
-import java.util.stream.Stream;
 import dev.ringo.format.backup.ErasureLedger;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.JsonOption;
@@ -15,6 +13,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -68,7 +68,7 @@ public final class ErasureCommands {
     try {
       BackupRegistry registry = BackupRegistry.read(gateway);
       if (registry.targets().isEmpty()) {
-        return BackupExposure.of(registry, List.of(), new ClusterErasures(List.of(), Map.of()));
+        return BackupExposure.of(registry, List.of(), ClusterErasures.NONE);
       }
       ClusterErasures erasures = ClusterErasures.read(gateway);
       ErasureLedger ledger = erasures.toLedger(gateway, Optional.of(registry));
@@ -90,10 +90,7 @@ public final class ErasureCommands {
 
   /** Returns whether the ledger was written, and prints the reason if not. */
   private static boolean write(
-      ErasureLedger ledger,
-      KnownTarget target,
-      ClusterErasures erasures,
-      GatewayClient gateway) {
+      ErasureLedger ledger, KnownTarget target, ClusterErasures erasures, GatewayClient gateway) {
     try (Archive archive = new Archive(target.location().open(), Optional.empty())) {
       if (!archive.hasId(target.id())) {
         throw CommandFailure.failed("the backups are not there");
@@ -102,7 +99,8 @@ public final class ErasureCommands {
         archive.last();
       }
       Claims claims = ownClaims(archive, target, ledger, gateway);
-      new LedgerFiles(archive.store(), target.ledgerKey()).add(target.scope(ledger, archive));
+      new LedgerFiles(archive.store(), target.ledgerKey())
+          .add(target.scope(ledger, archive), erasures);
       claims.markSynced(erasures);
       return true;
     } catch (IOException | CommandFailure e) {
@@ -240,7 +238,7 @@ public final class ErasureCommands {
         known = known.with(new KnownTarget.Shared(mark, last));
       }
       Claims claims = ownClaims(archive, known, ledger, gateway);
-      new LedgerFiles(archive).add(known.scope(ledger, archive));
+      new LedgerFiles(archive).add(known.scope(ledger, archive), erasures);
       claims.markSynced(erasures);
       registry.put(known.with(mark));
     }

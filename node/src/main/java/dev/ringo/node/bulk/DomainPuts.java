@@ -1,19 +1,18 @@
 package dev.ringo.node.bulk;
 
-import dev.ringo.node.cli.remote.Versions;
-
-import dev.ringo.httpclient.GatewayRequest;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.jr.ob.JSON;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.httpclient.GatewayRequest;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.node.cli.remote.Reply;
 import dev.ringo.node.cli.remote.Request;
 import dev.ringo.node.cli.remote.Retries;
+import dev.ringo.node.cli.remote.Versions;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

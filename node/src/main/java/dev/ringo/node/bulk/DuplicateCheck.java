@@ -1,7 +1,5 @@
 package dev.ringo.node.bulk;
 
-import java.nio.file.Path;
-import java.util.Optional;
 import dev.ringo.format.Digests;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.httpclient.ValueListDecoder;
@@ -15,11 +13,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * Looks up items that an earlier run of an import may have stored, when idempotency keys cannot
@@ -74,7 +74,7 @@ final class DuplicateCheck {
   void onMissingState(Optional<Path> path, SourceOptions options) throws IOException {
     if (policy != Policy.FAIL || (!destination.noindex() && destination.isEmpty())) {
       return;
-    } else if (path.filter(it -> Files.isRegularFile(it) || Files.isDirectory(it)).isEmpty()) {
+    } else if (path.filter(Files::isRegularFile).isEmpty()) {
       // A pipe can be read only once.
       doubtful = 1;
       return;
@@ -184,9 +184,6 @@ final class DuplicateCheck {
     String path = Paths.domain(destination.name()) + "/" + PercentEncoding.encode(item.key());
     Request request = destination.gateway().get(path);
     try (OutputStream hashed = new DigestOutputStream(OutputStream.nullOutputStream(), digest)) {
-      if (item.file().isPresent()) {
-        Files.copy(item.file().get(), hashed);
-      }
       byte[] expected = digest.digest(item.value());
       try (InputStream body = new BufferedInputStream(request.body())) {
         ValueListDecoder values = new ValueListDecoder(body);

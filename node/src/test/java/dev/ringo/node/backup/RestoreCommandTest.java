@@ -1,7 +1,5 @@
 package dev.ringo.node.backup;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -16,20 +14,26 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backups of the domains {@code d} and {@code e} and the table {@code t}, and their restores. */
 final class RestoreCommandTest {
 
   private static final String DOMAIN =
       "{\"domain\":\"%1$s\",\"path\":\"%1$s\",\"id\":\"%2$s\",\"creation\":\"c1\",\"chunks\":1}\n";
+
+  private static final String PARTITION = "GET /mon/table/t?timeout=5000&partition=";
 
   @AutoClose private final FakeGateway gateway = new FakeGateway();
 
@@ -162,6 +166,81 @@ final class RestoreCommandTest {
     assertThat(restore.code()).isEqualTo(ExitCode.FAILED);
     assertThat(restore.out()).contains("d, 1 entries", "e, 2 entries", "t, 2 entries");
     assertThat(restore.err()).contains("the entries of d that the backup could not read");
+  }
+
+  /** Makes a complete backup of a table with the key d in partition 0, and a and b in 1. */
+  private void backUpTwoPartitions() {
+    cluster.list(
+        """
+        {"table":true,"path":"t","creation":"20001","id":"2","chunks":2}
+        {"end":true}
+        """);
+    Stream.of("d", "e", "t").forEach(cluster::delete);
+    gateway.on("POST /mon/table/t?create&partitions=2", 200, "{}");
+    gateway.on("PUT /mon/table/t/d", exchange -> set("d", exchange));
+    gateway.on("GET /mon/table/t", 200, lines("1", "d", "a", "b"));
+    assertThat(keptAfterBackup()).isEqualTo(1);
+    assertThat(gateway.requests()).noneMatch(request -> request.contains("partition="));
+    gateway.on("GET /mon/table/t", 500, "{\"message\":\"broken\"}");
+  }
+
+  private static String lines(String value, String... keys) {
+    String encoded = Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8));
+    return Stream.of(keys)
+        .map(key -> "{\"path\":\"%s\",\"value\":\"%s\",\"version\":1}\n".formatted(key, encoded))
+        .collect(Collectors.joining("", "", "{\"end\":true}\n"));
+  }
+
+  private void onlyReadable(int partition, String lines) {
+    gateway.on(PARTITION + partition, 200, lines);
+    gateway.on(PARTITION + (1 - partition), 503, "{\"code\":\"timeout\",\"message\":\"away\"}");
+  }
+
+  private Map<String, String> restoredTable(int exitCode, String... options) {
+    table.clear();
+    CommandRun restore = run("restore", options);
+    assertThat(restore.code()).as(restore.err()).isEqualTo(exitCode);
+    return table;
+  }
+
+  @Test
+  void readablePartitionsAreSavedAndTheOthersAreNamedAndCarriedOver() {
+    backUpTwoPartitions();
+    String complete = Archive.timeOf("backups/" + directory.resolve("backups").toFile().list()[0]);
+    onlyReadable(1, lines("2", "a"));
+    CommandRun backup = run("backup", "--keep", "1");
+    assertThat(backup.code()).isEqualTo(ExitCode.FAILED);
+    assertThat(backup.err()).contains("t: broken (unread partitions: 0)");
+    assertThat(run("restore").err()).contains("the entries of t that the backup could not read");
+    assertThat(restoredTable(ExitCode.FAILED)).isEqualTo(Map.of("d", "1", "a", "2"));
+
+    onlyReadable(0, lines("3", "d"));
+    assertThat(keptAfterBackup()).isEqualTo(2);
+    assertThat(restoredTable(ExitCode.FAILED)).isEqualTo(Map.of("d", "3", "a", "2"));
+    assertThat(restoredTable(ExitCode.OK, "--at", complete))
+        .isEqualTo(Map.of("d", "1", "a", "1", "b", "1"));
+
+    gateway.on(PARTITION + 1, 200, lines("4", "b"));
+    assertThat(keptAfterBackup()).isEqualTo(1);
+    assertThat(restoredTable(ExitCode.OK)).isEqualTo(Map.of("d", "3", "b", "4"));
+  }
+
+  @Test
+  void aFullBackupKeepsTheLastCopyOfAPartitionThatItLacks() {
+    backUpTwoPartitions();
+    onlyReadable(1, lines("2", "a"));
+    assertThat(keptAfterBackup()).isEqualTo(2);
+    onlyReadable(0, lines("3", "d"));
+    assertThat(keptAfterBackup("--full")).isEqualTo(3);
+    assertThat(restoredTable(ExitCode.FAILED)).isEqualTo(Map.of("d", "3"));
+  }
+
+  @Test
+  void aGatewayThatIgnoresThePartitionLeavesThePreviousSnapshot() {
+    backUpTwoPartitions();
+    Stream.of(0, 1).forEach(i -> gateway.on(PARTITION + i, 200, lines("2", "d", "a")));
+    assertThat(run("backup").err()).contains("t: broken (all partitions)");
+    assertThat(restoredTable(ExitCode.FAILED)).isEqualTo(Map.of("d", "1", "a", "1", "b", "1"));
   }
 
   /** A lost value stays lost, so the target would grow without a limit. */
@@ -342,14 +421,56 @@ final class RestoreCommandTest {
   }
 
   private void erase(long creation, String key) {
+    erase(creation, key, "");
+  }
+
+  private void erase(long creation, String key, String moreFields) {
     gateway.on(
         "GET /mon/erasures",
         200,
         """
-        {"id":"%s","path":"d","time":"2026-12-21T00:00:00Z","up_to":"2026-12-21T00:00:00Z"}
+        {"id":"%s","path":"d","time":"2026-12-21T00:00:00Z","up_to":"2026-12-21T00:00:00Z"%s}
         {"end":true,"time":"2026-12-21T00:00:00Z"}
         """
-            .formatted(Erasure.hash(creation, key.getBytes(StandardCharsets.UTF_8))));
+            .formatted(Erasure.hash(creation, key.getBytes(StandardCharsets.UTF_8)), moreFields));
+  }
+
+  @Test
+  void aRestoreOmitsNothingWhileAnErasureIsSuspended() {
+    erase(0xc1, "old");
+    assertThat(run("backup", "--full").code()).isZero();
+    erase(0xc1, "old", ",\"suspended\":true");
+    assertThat(run("restore", "d").out()).contains("d, 1 entries");
+    assertThat(run("backup", "--full").code()).isZero();
+
+    // From here on, only the target knows the state when a restore runs.
+    erase(0xc1, "old");
+    CommandRun restore = run("restore", "d");
+    assertThat(restore.out()).contains("d, 1 entries");
+    assertThat(restore.err()).contains("suspended erasures are restored");
+    erase(0xc1, "old", ",\"done\":[\"n\"]");
+    assertThat(run("backup", "--full").code()).isZero();
+    switchToNewCluster("c2");
+    assertThat(run("restore", "d").out()).contains("d, 0 entries");
+  }
+
+  @Test
+  void theLastBackupWithTheValuesOfASuspendedErasureIsNotPruned() {
+    erase(0xc1, "old", ",\"suspended\":true");
+    read("d?from=0:1", new Entries().end("0:2"));
+    assertThat(keptAfterBackup("--full")).isEqualTo(2);
+    erase(0xc1, "old", ",\"done\":[\"n\"]");
+    assertThat(keptAfterBackup("--full")).isOne();
+  }
+
+  @Test
+  void anInterruptedTakeoverDoesNotExtendTheOtherClustersBackup() {
+    cluster.moveTo("other:1");
+    gateway.on("GET /mon/data/d?from=0:1", 403, "{\"code\":\"forbidden\",\"message\":\"\"}");
+    assertThat(run("backup", "--take-over").code()).isNotZero();
+    entry("d", "new");
+    assertThat(run("backup").err()).contains("--take-over");
+    assertThat(run("backup", "--take-over").out()).contains("4 entries read");
   }
 
   /** A restored domain has another creation, and so its erased keys have other hashes. */
@@ -438,6 +559,17 @@ final class RestoreCommandTest {
   }
 
   /** The new values are not later than the erasure, as if its clock had been ahead. */
+  @Test
+  void anErasureInADisplacedDomainDoesNotSilentlyHideTheValuesOfTheOlderOne() {
+    cluster.list(domain("d").replace("\"c1", "\"c2") + "{\"end\":true}\n");
+    erase(0xc2, "old");
+    assertThat(run("backup", "--full").code()).isZero();
+    cluster.list(domain("d") + domain("d~1").replace("\"c1", "\"c2") + "{\"end\":true}\n");
+    String at = "--at=2026-12-21T00:00:00Z";
+    assertThat(run("restore", "d", at).err()).contains("--other-erasures");
+    assertThat(run("restore", "d", at, "--other-erasures=ignore").out()).contains("d, 1 entries");
+  }
+
   @Test
   void anErasureHidesNothingInALaterDomainOfTheSameName() {
     erase(0xc1, "old");

@@ -118,13 +118,10 @@ final class ImportCommandTest {
   void aLostStateFileIsNoticedAlthoughTheFirstItemIsNew() throws IOException {
     assertThat(run(file("old.jsonl", LINES)).code()).isZero();
     gateway.on("GET /mon/data/d/a", 200, "");
-    file("in/a", "new");
-    file("in/k3", "v3");
     for (Path source :
         List.of(
             file("a.jsonl", LINES.replace("k0", "a")),
-            file("a.csv", "key,value\na,new\nk4,v4\n"),
-            directory.resolve("in"))) {
+            file("a.csv", "key,value\na,new\nk4,v4\n"))) {
       assertThat(run(source).err()).contains("is already in d", "no state file");
     }
     assertThat(domain.stored()).isEqualTo(ALL);

@@ -1,11 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.format.EntryId;
-import java.util.concurrent.CompletableFuture;
-import dev.ringo.catalog.CatalogEntry;
-
-import java.util.concurrent.TimeUnit;
-import dev.ringo.entity.HandOver;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.NotUsed;
@@ -15,6 +9,7 @@ import akka.actor.typed.ExtensionId;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import com.typesafe.config.Config;
+import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.client.Codec;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult;
@@ -43,8 +38,10 @@ import dev.ringo.cluster.Connectivity;
 import dev.ringo.cluster.Feature;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
+import dev.ringo.entity.HandOver;
 import dev.ringo.entity.OwnerSettings;
 import dev.ringo.extension.OnePerSystem;
+import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.Metadata;
 import dev.ringo.lookup.ChunkRange;
@@ -65,9 +62,11 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -119,8 +118,9 @@ final class ClusterClient extends StatusClient implements Extension {
     SealedReads sealed =
         new SealedReads(new NodeLookups(system, chunks), reads, system.executionContext());
     CompletenessCheck completeness = new CompletenessCheck(view);
-    gets = new Gets(chunks, reads, sealed, completeness, this);
-    scans = new Scans(chunks, reads, view, completeness);
+    RejoinCheck rejoins = new RejoinCheck(view, catalog);
+    gets = new Gets(chunks, reads, sealed, completeness, rejoins, this);
+    scans = new Scans(chunks, reads, view, completeness, rejoins);
     valueReader = new BlobReader(system, BlobNodes.of(view));
     tables = TableClient.get(system);
     erasures = new Erasures(this);

@@ -1,20 +1,16 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.format.EntryId;
-import dev.ringo.catalog.Catalog;
-import dev.ringo.ring.BuiltInTables;
-import dev.ringo.client.FetchResult.Present;
-
-import dev.ringo.catalog.CatalogEntry;
-import dev.ringo.ring.BuiltInTables;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.client.EraseResult;
 import dev.ringo.client.EraseResult.Erased;
 import dev.ringo.client.EraseResult.NotErased;
 import dev.ringo.client.ErasureReport;
 import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure;
+import dev.ringo.client.FetchResult.Present;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.NodeReport;
 import dev.ringo.client.PolicyResult;
@@ -28,11 +24,14 @@ import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.cluster.Feature;
+import dev.ringo.format.EntryId;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.maintenance.erasure.ErasedKey;
 import dev.ringo.maintenance.erasure.Eraser;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
+import dev.ringo.retention.PolicyChange;
+import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
@@ -333,14 +332,15 @@ record Erasures(StatusClient client) {
    */
   private CompletionStage<TableItem<String, ErasedKey>> commitAll(
       ChunkInfo newest, Target target, Existing values, long deadline) {
+    List<PolicyChange> marks = new ArrayList<>(client.catalog.forgottenStores());
+    if (client.view.allSupport(Feature.POLICY_CONFLICTS)) {
+      marks.add(PolicyChange.ERASURE);
+    }
     return Eraser.table(client)
         .create(Eraser.options(remaining(deadline)))
         .thenApply(FailedResult::orThrow)
         // Counting may take long, and a lock or a hold may have been set meanwhile.
-        .thenCompose(
-            created ->
-                client.changePolicy(
-                    newest.domain(), client.catalog.forgottenStores(), remaining(deadline)))
+        .thenCompose(created -> client.changePolicy(newest.domain(), marks, remaining(deadline)))
         .thenAccept(policy -> checkLocks((PolicyResult.Found) FailedResult.orThrow(policy), target.key()))
         .thenCompose(allowed -> prepare(newest, target))
         .thenCompose(
@@ -445,7 +445,8 @@ record Erasures(StatusClient client) {
                 client.view.missing().stream())
             .distinct()
             .sorted()
-            .toList());
+            .toList(),
+        !nodesWhere(reports, node -> node.report().orElseThrow().suspends(erasure.key())).isEmpty());
   }
 
   /** A node of an earlier release claims to have erased a version without doing so. */

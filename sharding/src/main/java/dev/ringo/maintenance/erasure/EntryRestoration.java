@@ -1,5 +1,7 @@
 package dev.ringo.maintenance.erasure;
 
+import static dev.ringo.maintenance.erasure.ReplicaActors.await;
+
 import akka.actor.typed.ActorSystem;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.format.BlobRef;
@@ -9,6 +11,7 @@ import dev.ringo.format.file.Disk;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.Patch;
 import dev.ringo.replica.BlobHost;
+import dev.ringo.replica.ErasureConflicts;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.Replica;
@@ -27,7 +30,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import static dev.ringo.maintenance.erasure.ReplicaActors.await;
 
 /**
  * Overwrites placeholders in one replica with their entries. The indexes that lack these entries
@@ -39,6 +41,9 @@ final class EntryRestoration implements AutoCloseable {
 
   /** A longer pull continues, and a later attempt finds its blob. */
   private static final Duration BLOB_TIMEOUT = Duration.ofMinutes(1);
+
+  /** An empty file in the replica's directory, from the first change until it is reloaded. */
+  private static final String MARKER = "restoring";
 
   private final ActorSystem<?> system;
   private final ReplicaActors actors;
@@ -68,7 +73,8 @@ final class EntryRestoration implements AutoCloseable {
     if (local.areInMemory()) {
       begin();
       NodeMemory.get(system)
-          .replaceBatches(persistenceId, all -> all.stream().map(it -> restored(it, entries)).toList());
+          .replaceBatches(
+              persistenceId, all -> all.stream().map(it -> restored(it, entries)).toList());
       return;
     }
     List<Patch> patches = new ArrayList<>();
@@ -87,7 +93,8 @@ final class EntryRestoration implements AutoCloseable {
     EntryScan scan = new EntryScan(batch.bytes(), 0);
     for (long index = batch.first(); batch.kind() == Batch.Kind.DATA && scan.next(); index++) {
       byte[] entry = entries.get(index);
-      if (entry != null && ErasedEntry.standsFor(Arrays.copyOfRange(bytes, scan.start(), scan.end()), entry)) {
+      if (entry != null
+          && ErasedEntry.standsFor(Arrays.copyOfRange(bytes, scan.start(), scan.end()), entry)) {
         bytes = bytes == batch.bytes() ? bytes.clone() : bytes;
         System.arraycopy(entry, 0, bytes, scan.start(), entry.length);
       }
@@ -108,7 +115,8 @@ final class EntryRestoration implements AutoCloseable {
             .await(
                 replica.replica().node(),
                 BlobHost.NAME,
-                replyTo -> new BlobHost.Pull(chunk, List.of(), blob.get(), List.of(), false, replyTo),
+                replyTo ->
+                    new BlobHost.Pull(chunk, List.of(), blob.get(), List.of(), false, replyTo),
                 BLOB_TIMEOUT);
     if (pulled.filter(it -> it.outcome() == BlobHost.Outcome.COMPLETE).isEmpty()) {
       throw new IOException("cannot copy " + blob.get().name() + " from another node");
@@ -116,17 +124,37 @@ final class EntryRestoration implements AutoCloseable {
     local.blobs().orElseThrow().files().unmarkErased(chunk, blob.get().name());
   }
 
+  /**
+   * Completes a restoration that crashed, as the replica may have saved a stale index during it.
+   * Returns whether there was one.
+   */
+  boolean recover() throws IOException {
+    if (!local.areInMemory() && Files.exists(directory().resolve(MARKER))) {
+      begin();
+    }
+    return hasBegun;
+  }
+
+  private Path directory() {
+    return FileJournal.directory(system).resolve(chunk.directoryName());
+  }
+
   private void begin() throws IOException {
     if (hasBegun) {
       return;
     }
     hasBegun = true;
-    LOG.warn("Restoring locked or held values in chunk {} of {}", replica.info().number(), replica.info().domain());
+    ErasureConflicts.get(system).beginRestoration(chunk);
+    LOG.warn(
+        "Restoring locked or held values in chunk {} of {}",
+        replica.info().number(),
+        replica.info().domain());
     await(local.keyIndex().exclude(chunk));
     if (!local.areInMemory()) {
       // Its replay would write the placeholders again.
       await(FileJournal.clearCommitLog(system));
-      Path directory = FileJournal.directory(system).resolve(chunk.directoryName());
+      Path directory = directory();
+      Files.write(directory.resolve(MARKER), new byte[0]);
       for (String name : SealedIndexStore.FILES) {
         Files.deleteIfExists(directory.resolve(name));
       }
@@ -137,7 +165,7 @@ final class EntryRestoration implements AutoCloseable {
 
   /** Reloads the replica if it may have changed, and has it indexed again. */
   @Override
-  public void close() {
+  public void close() throws IOException {
     if (!hasBegun) {
       return;
     }
@@ -148,7 +176,11 @@ final class EntryRestoration implements AutoCloseable {
     } finally {
       actors.tell(chunk, local.areInMemory() ? Replica.Reload.INSTANCE : Replica.Erased.UNKNOWN);
       actors.awaitAppends(chunk);
+      ErasureConflicts.get(system).endRestoration(chunk);
       await(local.keyIndex().include(chunk));
+    }
+    if (!local.areInMemory() && !system.whenTerminated().isCompleted()) {
+      Files.deleteIfExists(directory().resolve(MARKER));
     }
   }
 }

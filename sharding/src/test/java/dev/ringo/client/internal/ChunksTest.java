@@ -1,6 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.retention.PolicyChange;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -46,6 +45,7 @@ import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.PutStatus;
+import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.nio.charset.StandardCharsets;
@@ -123,6 +123,29 @@ final class ChunksTest {
     assertThat(restore(0, domain)).isInstanceOf(PutResult.Stored.class);
     assertThat(restore(1, domain)).isInstanceOf(PutResult.Stored.class);
     put(0, domain, "k", value(1, 10));
+    for (int member = 0; member < MEMBERS; member++) {
+      assertThat(restore(member, domain)).asString().contains("locked and in use");
+    }
+  }
+
+  @Test
+  void anArrivalByAFastClockDoesNotHideALaterPut() throws Exception {
+    DomainName domain = cluster.create("fast-restore", CREATE);
+    List<PolicyChange> lock = List.of(PolicyChange.lock(Instant.now().plusSeconds(3_600)));
+    await(cluster.client(0).changePolicy(domain, lock, AWAIT_TIMEOUT));
+    for (int i = 0; i < 10; i++) {
+      PutOptions old = PUT.withId(EntryId.at(1_577_836_800));
+      await(cluster.client(0).put(domain, bytes("k"), value(i, 7_000), old));
+    }
+    assertThat(restore(1, domain)).isInstanceOf(Stored.class);
+    ChunkId newest = ((Stored) restore(0, domain)).chunk();
+    assertThat(newest).isNotIn(ChunkId.of(0, domain), ChunkId.of(1, domain));
+    EntryId earlier = EntryId.at(Instant.now().getEpochSecond() - 200);
+    byte[] entry = Frame.encode(earlier, 0, bytes("k"), value(0, 10));
+    TestProbe<PutReply> probe = TestProbe.create(cluster.system(0));
+    Owners.get(cluster.system(0))
+        .tell(new PutBatch(1, newest, false, Origin.WRITER, entry, probe.ref()));
+    assertThat(probe.receiveMessage(AWAIT_TIMEOUT).statuses()).containsExactly(PutStatus.STORED);
     for (int member = 0; member < MEMBERS; member++) {
       assertThat(restore(member, domain)).asString().contains("locked and in use");
     }

@@ -1,12 +1,11 @@
 package dev.ringo.client.internal;
 
-import akka.actor.BootstrapSetup;
-import akka.actor.setup.ActorSystemSetup;
-import dev.ringo.replica.memory.NodeMemory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.Address;
+import akka.actor.BootstrapSetup;
 import akka.actor.InternalActorRef;
+import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.MemberStatus;
@@ -27,10 +26,14 @@ import dev.ringo.cluster.Membership;
 import dev.ringo.embedded.RingoStore;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
+import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -113,8 +116,7 @@ public final class LocalCluster implements AutoCloseable {
     Config own =
         ConfigFactory.parseMap(Map.of("akka.cluster.roles", List.copyOf(roles)))
             .withFallback(ConfigFactory.parseMap(settings));
-    ActorSystemSetup setup =
-        ActorSystemSetup.create(BootstrapSetup.create(config(own)), memory);
+    ActorSystemSetup setup = ActorSystemSetup.create(BootstrapSetup.create(config(own)), memory);
     return joinAndStart(ActorSystem.create(Behaviors.empty(), "ringo", setup));
   }
 
@@ -192,6 +194,16 @@ public final class LocalCluster implements AutoCloseable {
                 crashed.stream()
                     .allMatch(system -> system.getWhenTerminated().toCompletableFuture().isDone()));
     addresses.forEach(address -> Cluster.get(systems.get(0)).manager().tell(new Down(address)));
+  }
+
+  /** Sets OUTLIVED to LAST, as if a lagging witness had seen a stopped node depart. */
+  static void recordDeparture(NodeDirectory stopped, NodeDirectory witness) throws IOException {
+    List<String> own =
+        Files.readAllLines(stopped.path().resolve("known-nodes")).stream()
+            .filter(line -> line.startsWith(stopped.node().toString()))
+            .map(line -> line.replaceFirst("(\t\\d+ \\d+ (\\d+) \\d+) \\d+", "$1 $2"))
+            .toList();
+    Files.write(witness.path().resolve("known-nodes"), own, StandardOpenOption.APPEND);
   }
 
   /** Waits until a number of nodes are missing, and forgets them. */

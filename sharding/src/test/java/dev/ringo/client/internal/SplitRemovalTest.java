@@ -1,21 +1,12 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.format.EntryId;
-import dev.ringo.format.TimeSpan;
-import dev.ringo.replica.ErasedKeys;
-import dev.ringo.replica.ErasureConflicts;
-import dev.ringo.replica.ReplicaReader;
-import dev.ringo.replica.ReplicaReader.ReadStatus;
-import dev.ringo.ring.ChunkId;
-import dev.ringo.storage.log.Selection;
-import dev.ringo.catalog.CatalogEntry;
-import java.util.Optional;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.catalog.Catalog;
+import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult;
 import dev.ringo.client.DeleteResult;
@@ -29,19 +20,30 @@ import dev.ringo.client.RingoClient;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValueResult;
 import dev.ringo.client.ValuesResult;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.TimeSpan;
+import dev.ringo.journal.FileJournal;
 import dev.ringo.monitoring.ClusterHealth;
+import dev.ringo.replica.ErasedKeys;
+import dev.ringo.replica.ErasureConflicts;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
+import dev.ringo.replica.ReplicaReader;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.retention.PolicyChange;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
+import dev.ringo.storage.log.Selection;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -67,6 +69,9 @@ final class SplitRemovalTest {
 
   /** Each side erases the key that the other holds, in one closed chunk. */
   private static final DomainName CROSSED = DomainName.of("crossed");
+
+  /** One side erases a key and then locks the domain. */
+  private static final DomainName ORDERED = DomainName.of("ordered");
 
   private static final DomainName ALIAS = DomainName.of("locked~1");
   private static final DomainName FREE = DomainName.of("free");
@@ -97,9 +102,7 @@ final class SplitRemovalTest {
   }
 
   private void put(DomainName domain, byte[] key, String value) throws Exception {
-    assertThat(
-            await(
-                node().put(domain, key, bytes(value), PutOptions.within(AWAIT_TIMEOUT))))
+    assertThat(await(node().put(domain, key, bytes(value), PutOptions.within(AWAIT_TIMEOUT))))
         .isInstanceOf(PutResult.Stored.class);
   }
 
@@ -130,17 +133,16 @@ final class SplitRemovalTest {
   }
 
   private static void awaitValues(RingoClient client, DomainName domain, String... expected) {
-      eventually()
-          .alias(domain.toString())
-          .untilAsserted(
-              () -> {
-                var result =
-                    await(client.get(domain, KEY, GetOptions.within(Duration.ofSeconds(3))));
-                assertThat(result).isInstanceOf(ValuesResult.Found.class);
-                assertThat(((ValuesResult.Found<Value>) result).values())
-                    .extracting(value -> text(client, value))
-                    .containsExactly(expected);
-              });
+    eventually()
+        .alias(domain.toString())
+        .untilAsserted(
+            () -> {
+              var result = await(client.get(domain, KEY, GetOptions.within(Duration.ofSeconds(3))));
+              assertThat(result).isInstanceOf(ValuesResult.Found.class);
+              assertThat(((ValuesResult.Found<Value>) result).values())
+                  .extracting(value -> text(client, value))
+                  .containsExactly(expected);
+            });
   }
 
   private static String text(RingoClient client, Value value) throws Exception {
@@ -163,7 +165,7 @@ final class SplitRemovalTest {
       directories.add(NodeDirectory.create(root, NodeId.random()));
       cluster.join(directories.get(i));
     }
-    for (DomainName domain : List.of(LOCKED, HELD, SEALED, HELD_ALONE, CROSSED, FREE)) {
+    for (DomainName domain : List.of(LOCKED, HELD, SEALED, HELD_ALONE, CROSSED, ORDERED, FREE)) {
       create(domain, "common");
     }
     put(CROSSED, OTHER_KEY, "inline");
@@ -185,10 +187,13 @@ final class SplitRemovalTest {
     await(node().eraseVersion(HELD_ALONE, KEY, version, AWAIT_TIMEOUT));
     awaitValues(HELD_ALONE);
     change(CROSSED, HOLD);
-    assertThat(await(node().erase(CROSSED, OTHER_KEY, AWAIT_TIMEOUT))).isInstanceOf(EraseResult.Erased.class);
+    assertThat(await(node().erase(CROSSED, OTHER_KEY, AWAIT_TIMEOUT)))
+        .isInstanceOf(EraseResult.Erased.class);
     create(TWICE, "majority");
     create(MERGED, "majority");
     cluster.crash(1, 1);
+    LocalCluster.recordDeparture(directories.get(0), directories.get(2));
+    LocalCluster.recordDeparture(directories.get(1), directories.get(2));
     cluster.join(directories.get(2));
     aMinorityRemovesNothing();
     cluster.forgetMissing(1, 2);
@@ -208,7 +213,9 @@ final class SplitRemovalTest {
     List<DomainName> held = List.of(SEALED, HELD_ALONE, CROSSED);
     held.forEach(domain -> awaitValues(domain, "common"));
     awaitValues(HELD, "common", "later");
+    awaitValues(ORDERED);
     anUnverifiedReplicaRefusesOnlyTheAffectedReads();
+    anInterruptedRestorationIsCompleted();
     for (int member = 1; member < cluster.size(); member++) {
       LocalReplicaInventory local = LocalReplicaInventory.get(cluster.system(member));
       for (byte[] key : List.of(KEY, OTHER_KEY)) {
@@ -218,8 +225,9 @@ final class SplitRemovalTest {
     awaitHealthy();
     assertThat(await(node().erasures(AWAIT_TIMEOUT)))
         .filteredOn(erasure -> erasure.domain().deletions() == 0)
+        .filteredOn(erasure -> !erasure.domain().equals(ORDERED))
         .isNotEmpty()
-        .allMatch(erasure -> erasure.done().isEmpty());
+        .allMatch(erasure -> erasure.done().isEmpty() && erasure.isSuspended());
     eventually().until(() -> node().removalStatus().conflicts().size() == held.size() + 3);
     eventually().until(() -> Catalog.get(cluster.system(2)).isDeleted(FREE));
 
@@ -236,14 +244,17 @@ final class SplitRemovalTest {
     eventually().until(() -> node().removalStatus().conflicts().isEmpty());
     eventually()
         .untilAsserted(
-            () -> assertThat(node().removalStatus().rollbackBlock()).contains("a deletion was revoked"));
+            () ->
+                assertThat(node().removalStatus().rollbackBlock())
+                    .contains("a deletion was revoked"));
   }
 
   /** Once all nodes know of the hold, the first get that succeeds has all values in order. */
   private void assertNoReadMisses(DomainName domain, byte[] key, String... expected) {
     for (int member = 1; member < cluster.size(); member++) {
       Catalog catalog = Catalog.get(cluster.system(member));
-      eventually().until(() -> await(catalog.refreshPolicy(domain)) && catalog.policy(domain).holds(key));
+      eventually()
+          .until(() -> await(catalog.refreshPolicy(domain)) && catalog.policy(domain).holds(key));
     }
     ValuesResult<Value> first =
         eventually()
@@ -263,11 +274,25 @@ final class SplitRemovalTest {
         .untilAsserted(
             () -> {
               ErasureConflicts.get(cluster.system(1)).verifyAgain(SEALED);
-              assertThat(readSealed(Selection.ofKey(OTHER_KEY, TimeSpan.ALWAYS))).isEqualTo(ReadStatus.OK);
+              assertThat(readSealed(Selection.ofKey(OTHER_KEY, TimeSpan.ALWAYS)))
+                  .isEqualTo(ReadStatus.OK);
               assertThat(readSealed(ofHeldKey)).isEqualTo(ReadStatus.UNAVAILABLE);
               assertThat(readSealed(Selection.ALL)).isEqualTo(ReadStatus.UNAVAILABLE);
             });
     eventually().until(() -> readSealed(ofHeldKey) == ReadStatus.OK);
+    ErasureConflicts conflicts = ErasureConflicts.get(cluster.system(1));
+    conflicts.beginRestoration(ChunkId.of(0, SEALED));
+    assertThat(readSealed(ofHeldKey)).isEqualTo(ReadStatus.UNAVAILABLE);
+    conflicts.endRestoration(ChunkId.of(0, SEALED));
+  }
+
+  private void anInterruptedRestorationIsCompleted() throws Exception {
+    Path replica =
+        FileJournal.directory(cluster.system(1)).resolve(ChunkId.of(0, SEALED).directoryName());
+    Path marker = Files.createFile(replica.resolve("restoring"));
+    ErasureConflicts.get(cluster.system(1)).verifyAgain(SEALED);
+    eventually().until(() -> Files.notExists(marker));
+    eventually().until(() -> readSealed(Selection.ALL) == ReadStatus.OK);
   }
 
   private ReadStatus readSealed(Selection selection) {
@@ -286,7 +311,8 @@ final class SplitRemovalTest {
         .containsExactly(ALIAS);
     awaitValues(client, LOCKED, "common");
     awaitValues(client, ALIAS, "successor");
-    assertThat(await(client.erase(ALIAS, KEY, AWAIT_TIMEOUT))).isInstanceOf(EraseResult.Erased.class);
+    assertThat(await(client.erase(ALIAS, KEY, AWAIT_TIMEOUT)))
+        .isInstanceOf(EraseResult.Erased.class);
     awaitValues(client, ALIAS);
     awaitValues(client, LOCKED, "common");
   }
@@ -309,6 +335,8 @@ final class SplitRemovalTest {
     change(HELD_ALONE, HOLD);
     erase(HELD);
     erase(SEALED);
+    erase(ORDERED);
+    change(ORDERED, PolicyChange.lock(Instant.now().plus(Duration.ofDays(1))));
     put(HELD, KEY, "later");
     change(CROSSED, PolicyChange.hold(OTHER_KEY, true));
     erase(CROSSED);

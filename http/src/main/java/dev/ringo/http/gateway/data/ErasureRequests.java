@@ -77,7 +77,8 @@ public record ErasureRequests(RingoClient client) {
         "up_to", report.upTo().toString(),
         "done", report.done(),
         "working", report.working(),
-        "unreachable", report.unreachable());
+        "unreachable", report.unreachable(),
+        "suspended", report.isSuspended());
     report.version().ifPresent(id -> fields.put(VERSION, id.toString()));
     return fields;
   }
