@@ -97,9 +97,11 @@ paths:
         - $ref: '#/components/parameters/to'
         - $ref: '#/components/parameters/limit'
         - $ref: '#/components/parameters/follow'
+        - $ref: '#/components/parameters/versions'
         - $ref: '#/components/parameters/skipExpired'
         - $ref: '#/components/parameters/keys'
         - $ref: '#/components/parameters/prefix'
+        - $ref: '#/components/parameters/delimiter'
         - $ref: '#/components/parameters/after'
         - $ref: '#/components/parameters/read'
         - $ref: '#/components/parameters/since'
@@ -193,12 +195,19 @@ paths:
           $ref: '#/components/responses/Error'
   /mon/data/{domain}/{key}:
     get:
-      summary: 'All values of a key, the first one (single), or the newest one (latest)'
+      summary: 'All values of a key, one of them (single, latest, version), or a list without bytes (versions)'
       parameters:
         - $ref: '#/components/parameters/domain'
         - $ref: '#/components/parameters/key'
         - $ref: '#/components/parameters/single'
         - $ref: '#/components/parameters/latest'
+        - $ref: '#/components/parameters/readVersion'
+        - $ref: '#/components/parameters/raw'
+        - $ref: '#/components/parameters/versions'
+        - $ref: '#/components/parameters/afterVersion'
+        - $ref: '#/components/parameters/limit'
+        - $ref: '#/components/parameters/ifMatch'
+        - $ref: '#/components/parameters/ifNoneMatch'
         - $ref: '#/components/parameters/read'
         - $ref: '#/components/parameters/since'
         - $ref: '#/components/parameters/until'
@@ -208,6 +217,10 @@ paths:
         '200':
           description: Each value as `<decimal length> ok <bytes>`, the raw bytes with `single` or `latest`, or JSON
           headers:
+            Ringo-Metadata-Status:
+              description: '`unknown` if a node of an earlier release may have omitted metadata'
+              schema:
+                type: string
             Ringo-Incomplete:
               description: Present if missing nodes may have more values, like `incomplete` in the JSON end marker
               schema:
@@ -229,10 +242,12 @@ paths:
       parameters:
         - $ref: '#/components/parameters/domain'
         - $ref: '#/components/parameters/key'
+        - $ref: '#/components/parameters/metadata'
         - $ref: '#/components/parameters/restore'
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/unusedKey'
+        - $ref: '#/components/parameters/ifAbsent'
       requestBody:
         required: true
         content:
@@ -256,6 +271,52 @@ paths:
             All nodes have erased the key. Lists the nodes, and the number of `values`, which is only a lower bound
             if `values_exact` is false. If `backups_need_sync` is true, a restore into another cluster can bring the
             values back until the next `ringo backup` or `ringo erasures --sync`
+          content:
+            text/plain: {}
+        '202':
+          description: Like 200, but some nodes have not finished erasing
+          content:
+            text/plain: {}
+        default:
+          $ref: '#/components/responses/Error'
+  /mon/versions/{domain}/{key}:
+    post:
+      summary: Like a put to /mon/data, but gateways that would ignore its condition refuse it
+      parameters:
+        - $ref: '#/components/parameters/domain'
+        - $ref: '#/components/parameters/key'
+        - $ref: '#/components/parameters/metadata'
+        - $ref: '#/components/parameters/restore'
+        - $ref: '#/components/parameters/timeout'
+        - $ref: '#/components/parameters/idempotencyKey'
+        - $ref: '#/components/parameters/unusedKey'
+        - $ref: '#/components/parameters/ifAbsent'
+      requestBody:
+        required: true
+        content:
+          application/octet-stream: {}
+      responses:
+        '200':
+          description: 'Owner, chunk and entry id'
+          content:
+            text/plain: {}
+        default:
+          $ref: '#/components/responses/Error'
+    delete:
+      summary: Erases one version of a key from the files of all nodes
+      parameters:
+        - $ref: '#/components/parameters/domain'
+        - $ref: '#/components/parameters/key'
+        - $ref: '#/components/parameters/timeout'
+        - name: version
+          in: query
+          required: true
+          description: The entry id, in hex. If the key has no such version, the reply is 404 `no-such-key`
+          schema:
+            type: string
+      responses:
+        '200':
+          description: Like the reply to the erasure of a key, with the `version`. `values` is 0 if it is repeated
           content:
             text/plain: {}
         '202':
@@ -939,6 +1000,13 @@ components:
       description: With `keys`, only keys with this percent-encoded prefix
       schema:
         type: string
+    delimiter:
+      in: query
+      name: delimiter
+      description: >-
+        With `keys`, groups the keys that contain this text after the prefix. Each line then has the boolean `folder`
+      schema:
+        type: string
     after:
       in: query
       name: after
@@ -1005,7 +1073,7 @@ components:
     ifMatch:
       in: header
       name: If-Match
-      description: Writes only if the key has this version, as returned in ETag
+      description: Proceeds only if the key has this version, as returned in ETag
       schema:
         type: string
     ifNoneMatch:
@@ -1164,10 +1232,48 @@ components:
       allowEmptyValue: true
       schema:
         type: string
+    readVersion:
+      in: query
+      name: version
+      description: >-
+        An entry id. Only this value, in the format of `latest`
+      schema:
+        type: string
+    versions:
+      in: query
+      name: versions
+      description: >-
+        A flag. NDJSON with `id`, `time`, `size`, `sha256` and any `metadata` of each value, without its bytes
+      allowEmptyValue: true
+      schema:
+        type: string
+    afterVersion:
+      in: query
+      name: after
+      description: >-
+        With `versions`, the id after which the list continues
+      schema:
+        type: string
+    metadata:
+      in: header
+      name: Ringo-Metadata
+      description: >-
+        The value's metadata as JSON in base64, with the optional strings `type`, `encoding` and `disposition`, and
+        `user`, an object of strings. Without it, Content-Type, Content-Encoding, Content-Disposition and
+        Ringo-Meta-NAME are stored. The reply confirms this with `Ringo-Metadata-Status: kept`
+      schema:
+        type: string
     latest:
       in: query
       name: latest
-      description: A flag. The newest value only, in the format of `single`. Takes precedence over `single`
+      description: A flag. The newest value only, with its metadata as headers. Takes precedence over `single`
+      allowEmptyValue: true
+      schema:
+        type: string
+    raw:
+      in: query
+      name: raw
+      description: A flag. With `latest` or `version`, omits the metadata headers, including `Content-Encoding`
       allowEmptyValue: true
       schema:
         type: string
@@ -1220,6 +1326,13 @@ components:
       description: '1 to 128 bytes (117 for a batch). A put that repeats it within 10 minutes is stored once'
       schema:
         type: string
+    ifAbsent:
+      name: If-None-Match
+      in: header
+      description: Stores the value only if the key has none. Otherwise the reply is 412 `key-exists`
+      schema:
+        type: string
+        enum: ['*']
     unusedKey:
       in: header
       name: Ringo-Unused-Key
@@ -1282,6 +1395,7 @@ components:
             - bad-invitation
             - bad-item
             - bad-key
+            - bad-metadata
             - bad-parameter
             - body-cut-off
             - body-too-slow
@@ -1298,6 +1412,7 @@ components:
             - invalid
             - is-a-domain
             - is-a-table
+            - key-exists
             - length-required
             - locked
             - method-not-allowed
@@ -1321,6 +1436,7 @@ components:
             - unsafe-operation
             - unsupported-encoding
             - unsupported-type
+            - upgrading
             - uri-too-long
             - value-too-large
             - version-conflict

@@ -576,4 +576,8 @@ public class Ownership extends OwnershipState {
       rounds.onReply(replica, round);
     }
   }
+
+  final long chunkNumber() {
+    return info.number();
+  }
 }

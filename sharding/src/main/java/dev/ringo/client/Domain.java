@@ -5,6 +5,8 @@ import akka.japi.Pair;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.FlowWithContext;
 import akka.stream.javadsl.Source;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Metadata;
 import dev.ringo.ring.DomainName;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -59,6 +61,12 @@ public interface Domain<K, V> {
 
   CompletionStage<PutResult> put(K key, V value, PutOptions options);
 
+  /** Adds a value with metadata; see {@link PutOptions#withMetadata}. */
+  CompletionStage<PutResult> put(K key, V value, Metadata metadata);
+
+  /** Adds a value only if the key has none. See {@link PutOptions#ifAbsent}. */
+  CompletionStage<PutResult> putIfAbsent(K key, V value);
+
   /** Returns all values of a key. */
   CompletionStage<ValuesResult<V>> get(K key);
 
@@ -70,6 +78,12 @@ public interface Domain<K, V> {
 
   /** Returns the newest value of a key: the last one that {@link #get} would return. */
   CompletionStage<ValueResult<V>> getLatest(K key);
+
+  /** Returns the value of a key that has an entry id. */
+  CompletionStage<ValueResult<V>> getVersion(K key, EntryId id);
+
+  /** Streams the ids, sizes and metadata of a key's values; see {@link RingoClient#versions}. */
+  Source<Version, NotUsed> versions(K key);
 
   /**
    * Streams all values of a key, with backpressure. Fails with a {@link ReadException} if they
@@ -115,6 +129,17 @@ public interface Domain<K, V> {
    * @param max maximum number of keys to emit
    */
   Source<K, NotUsed> keys(K prefix, Optional<K> after, long max);
+
+  /**
+   * Streams one level of a key hierarchy, in the order of {@link #keys(Object, Optional, long)}.
+   * Keys that contain the delimiter after the prefix are grouped into folders. A folder costs at
+   * most one request, however many keys it has.
+   *
+   * @param delimiter usually a slash; an empty one groups nothing
+   * @param after exclusive lower bound of the names, such as the last name of another stream
+   * @param max maximum number of keys and folders to emit
+   */
+  Source<KeyOrFolder<K>, NotUsed> list(K prefix, K delimiter, Optional<K> after, long max);
 
   /** Puts key-value pairs; see {@link #puts(int)}. */
   Flow<Pair<K, V>, PutResult, NotUsed> puts();

@@ -43,6 +43,8 @@ public record Failure(Reason reason, String message) {
     return reason != Reason.NO_SUCH_DOMAIN
         && reason != Reason.OTHER_KIND
         && reason != Reason.EXPIRED
+        && reason != Reason.KEY_EXISTS
+        && reason != Reason.NO_SUCH_VERSION
         && reason != Reason.INVALID;
   }
 
@@ -83,8 +85,14 @@ public record Failure(Reason reason, String message) {
     /** A stream has reached a position at which missing nodes may have more entries. */
     INCOMPLETE,
     NO_NODES,
+    /** The request needs a feature that a node of an earlier release lacks. */
+    UPGRADING,
     /** The idempotency key was used for another key or value: the entry is not stored. */
     IDEMPOTENCY_KEY_REUSED,
+    /** The key of a put {@linkplain PutOptions#ifAbsent if absent} has a value. */
+    KEY_EXISTS,
+    /** The key has no version with the id to erase. */
+    NO_SUCH_VERSION,
     /** A lock or a legal hold of the domain forbids the request. */
     LOCKED,
     /** The request itself is invalid, for instance a key that is too long. */

@@ -1,6 +1,7 @@
 package dev.ringo.client;
 
 import dev.ringo.format.EntryId;
+import dev.ringo.format.Metadata;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import java.util.Optional;
  *     newer ones. A locked domain that has received ordinary puts refuses it
  * @param sequence if set, this put is not stored once an earlier put of the sequence has failed
  * @param isKeyUnused see {@link #withUnusedKey}
+ * @param isIfAbsent see {@link #ifAbsent}
  */
 public record PutOptions(
     Ack ack,
@@ -23,7 +25,9 @@ public record PutOptions(
     Duration timeout,
     Optional<EntryId> id,
     Optional<PutSequence> sequence,
-    boolean isKeyUnused) {
+    boolean isKeyUnused,
+    boolean isIfAbsent,
+    Metadata metadata) {
 
   public static final int MAX_IDEMPOTENCY_KEY_BYTES = 128;
 
@@ -41,19 +45,19 @@ public record PutOptions(
 
   public static PutOptions within(Duration timeout) {
     return new PutOptions(
-        Ack.MAJORITY, Optional.empty(), timeout, Optional.empty(), Optional.empty(), false);
+        Ack.MAJORITY, Optional.empty(), timeout, Optional.empty(), Optional.empty(), false, false, Metadata.NONE);
   }
 
   public PutOptions withAck(Ack newAck) {
-    return new PutOptions(newAck, idempotencyKey, timeout, id, sequence, isKeyUnused);
+    return new PutOptions(newAck, idempotencyKey, timeout, id, sequence, isKeyUnused, isIfAbsent, metadata);
   }
 
   public PutOptions withTimeout(Duration newTimeout) {
-    return new PutOptions(ack, idempotencyKey, newTimeout, id, sequence, isKeyUnused);
+    return new PutOptions(ack, idempotencyKey, newTimeout, id, sequence, isKeyUnused, isIfAbsent, metadata);
   }
 
   public PutOptions withIdempotencyKey(String newKey) {
-    return new PutOptions(ack, Optional.of(newKey), timeout, id, sequence, isKeyUnused);
+    return new PutOptions(ack, Optional.of(newKey), timeout, id, sequence, isKeyUnused, isIfAbsent, metadata);
   }
 
   /**
@@ -62,15 +66,37 @@ public record PutOptions(
    * whose outcome is unknown, which could then be stored twice.
    */
   public PutOptions withUnusedKey() {
-    return new PutOptions(ack, idempotencyKey, timeout, id, sequence, true);
+    return new PutOptions(ack, idempotencyKey, timeout, id, sequence, true, isIfAbsent, metadata);
+  }
+
+  /**
+   * Stores the value only if the key has none; erased and expired values do not count. Of
+   * concurrent such puts, one is stored and the others fail with {@link Failure.Reason#KEY_EXISTS}.
+   * A retry of the stored one succeeds if it has the same idempotency key.
+   *
+   * <p>The put fails with {@link Failure.Reason#UNAVAILABLE} without a majority of the nodes and while
+   * missing nodes may have a value, and with {@link Failure.Reason#UPGRADING} during an upgrade. It is {@link Failure.Reason#INVALID} in
+   * a {@code noindex} domain, with an id, and in a sequence.
+   */
+  public PutOptions ifAbsent() {
+    return new PutOptions(ack, idempotencyKey, timeout, id, sequence, isKeyUnused, true, metadata);
+  }
+
+  /**
+   * Stores metadata with the value. The put is refused with {@link Failure.Reason#UPGRADING} unless
+   * {@link RingoClient#supportsMetadata}.
+   */
+  public PutOptions withMetadata(Metadata newMetadata) {
+    return new PutOptions(
+        ack, idempotencyKey, timeout, id, sequence, isKeyUnused, isIfAbsent, newMetadata);
   }
 
   public PutOptions withId(EntryId restored) {
     return new PutOptions(
-        ack, idempotencyKey, timeout, Optional.of(restored), sequence, isKeyUnused);
+        ack, idempotencyKey, timeout, Optional.of(restored), sequence, isKeyUnused, isIfAbsent, metadata);
   }
 
   public PutOptions withSequence(PutSequence newSequence) {
-    return new PutOptions(ack, idempotencyKey, timeout, id, Optional.of(newSequence), isKeyUnused);
+    return new PutOptions(ack, idempotencyKey, timeout, id, Optional.of(newSequence), isKeyUnused, isIfAbsent, metadata);
   }
 }

@@ -5,6 +5,7 @@ import akka.actor.typed.ActorSystem;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import dev.ringo.catalog.CatalogEntry;
+import dev.ringo.format.EntryId;
 import dev.ringo.maintenance.repair.Scrubber;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.DomainSize;
@@ -136,11 +137,13 @@ public interface RingoClient {
   ValueLimits limits();
 
   /**
-   * Starts to receive a value of more than {@link ValueLimits#inline} bytes into a file.
+   * Starts to receive a value of more than {@link ValueLimits#inline} bytes into a file. Its
+   * blocks are sent to the domain's replicas as they are added, but nothing is stored until the
+   * value is put. The caller has to put or drop it.
    *
    * @throws IOException if this node has no disk, or cannot write to it
    */
-  IncomingBlob receive() throws IOException;
+  IncomingBlob receive(DomainName domain) throws IOException;
 
   /**
    * Streams a value from byte offset {@code from} (inclusive) to {@code to} (exclusive), verifying
@@ -165,6 +168,28 @@ public interface RingoClient {
   /** Like {@link #getOne}, for the newest value: the last one that a get of all would return. */
   CompletionStage<ValuesResult<Value>> getLatest(DomainName domain, byte[] key, GetOptions options);
 
+  /** Like {@link #getOne}, for the key's value with an entry id. */
+  CompletionStage<ValuesResult<Value>> getVersion(
+      DomainName domain, byte[] key, EntryId id, GetOptions options);
+
+  /**
+   * Streams the versions of a key, the oldest first, without reading blobs. Fails with a {@link
+   * ReadException} if they cannot be read or may be incomplete.
+   *
+   * @param after the version after which to begin. If the key no longer has it, the stream fails
+   *     with {@link Failure.Reason#INVALID}
+   */
+  Source<Version, NotUsed> versions(
+      DomainName domain, byte[] key, Optional<EntryId> after, GetOptions options);
+
+  /**
+   * Whether all nodes support metadata. While one runs an earlier release, puts with metadata are
+   * refused, and reads may omit the metadata of existing values.
+   */
+  default boolean supportsMetadata() {
+    return true;
+  }
+
   /** Fetches the next page of a get. */
   default CompletionStage<ValuesResult<Value>> next(ValuesResult.Cursor cursor) {
     return cursor.next();
@@ -176,6 +201,16 @@ public interface RingoClient {
    * lock or legal hold.
    */
   CompletionStage<EraseResult> erase(DomainName domain, byte[] key, Duration timeout);
+
+  /**
+   * Like {@link #erase}, but only for the value with an entry id. Concurrent erasures share their
+   * work on the nodes. Repeating one succeeds, and counts no value. Fails with {@link
+   * Failure.Reason#NO_SUCH_VERSION} if the key has no such value, with {@link
+   * Failure.Reason#UPGRADING} during an upgrade, and with {@link Failure.Reason#INVALID} in a
+   * {@code noindex} domain.
+   */
+  CompletionStage<EraseResult> eraseVersion(
+      DomainName domain, byte[] key, EntryId version, Duration timeout);
 
   /**
    * Returns all erasures, the newest first, with the nodes that have completed them. Fails with a

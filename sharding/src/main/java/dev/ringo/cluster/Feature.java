@@ -23,8 +23,17 @@ public enum Feature {
   /** The announcement of a key that is about to be erased. */
   ERASURE_HINTS(1),
 
+  /** Puts with a condition on the key's values. */
+  CONDITIONAL_PUTS(2),
+
+  /** Erasures of one version of a key. */
+  VERSION_ERASURES(2),
+
   /** Creation with a retention policy, and the protection of locks and holds after a split. */
   POLICY_CONFLICTS(2),
+
+  /** Blocks of a large value that are sent to its replicas during the upload. */
+  BLOB_PUSH(2),
 
   /** Gossip about the known and the forgotten nodes. */
   KNOWN_NODES(2),
@@ -34,6 +43,9 @@ public enum Feature {
 
   /** Reads that return the arrival times of restored entries. */
   ARRIVAL_TIMES(2),
+
+  /** Reads that return the metadata of values. */
+  VALUE_METADATA(2),
 
   /** The announcement of states that earlier releases must not run in. */
   ROLLBACK_BLOCKS(2),

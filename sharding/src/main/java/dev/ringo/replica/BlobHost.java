@@ -1,5 +1,8 @@
 package dev.ringo.replica;
 
+import dev.ringo.format.EntryId;
+import java.time.Duration;
+import java.util.LinkedHashMap;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
@@ -45,6 +48,10 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
 
   public sealed interface Command
       permits ReadBlock,
+          PushBlock,
+          DiscardUpload,
+          Abandon,
+          ExpireUploads,
           Pull,
           PullFinished,
           Check,
@@ -73,6 +80,23 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
    * an incomplete file, where wrong bytes do not indicate damage.
    */
   public record BlockRead(long request, byte[] bytes, boolean partial) implements DataMessage {}
+
+  /** A block of an upload in progress, which the node stages for the {@link Pull} that follows. */
+  public record PushBlock(EntryId upload, int block, ActorRef<BlockPushed> replyTo, byte[] bytes)
+      implements Command, DataMessage {}
+
+  /** Says that a block was written or dropped. Only for flow control: it promises nothing. */
+  public record BlockPushed(int block) implements DataMessage {}
+
+  /** Deletes the staged blocks of an upload, unless a pull has adopted them. */
+  public record DiscardUpload(EntryId upload) implements Command, DataMessage {}
+
+  /** Deletes a blob whose put was not stored, unless the node has seen an entry for it. */
+  public record Abandon(String name) implements Command, DataMessage {}
+
+  enum ExpireUploads implements Command {
+    INSTANCE
+  }
 
   /**
    * Asks the node to get a blob for its replica of a chunk. The reply is sent when the pull
@@ -155,6 +179,10 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
   private static final int READERS = 4;
   private static final int MAX_REQUESTERS = 100;
   private static final int MAX_CHECKS = 100;
+  private static final int MAX_RECENT_PUTS = 1_000;
+
+  /** A staged upload is deleted after one to two such intervals without a block. */
+  private static final Duration UPLOAD_EXPIRY_INTERVAL = Duration.ofSeconds(15);
 
   /** A blob that is being checked, with the actors that asked for the check. */
   private record Checking(Check check, Set<ActorRef<Checked>> requesters) {}
@@ -171,6 +199,12 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
   private final Map<PullQueue.Key, Checking> checking = new HashMap<>();
 
   private final ActorRef<Pulled> onRepaired;
+  private final Executor disk;
+
+  /** The chunks for which the latest puts' blobs were pulled, by name, oldest first. */
+  private final Map<String, ChunkId> recentPuts = new LinkedHashMap<>();
+
+  private boolean isExpiryScheduled;
 
   private BlobHost(
       ActorContext<Command> context,
@@ -186,6 +220,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
     this.nodes = nodes;
     this.pulls = new PullQueue(pullParallelism);
     this.cleaner = cleaner;
+    disk = context.getSystem().dispatchers().lookup(DISK);
     readers =
         context.spawn(
             Routers.pool(
@@ -227,6 +262,10 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(ReadBlock.class, this::onReadBlock)
+        .onMessage(PushBlock.class, this::onPushBlock)
+        .onMessage(DiscardUpload.class, this::onDiscardUpload)
+        .onMessage(Abandon.class, this::onAbandon)
+        .onMessageEquals(ExpireUploads.INSTANCE, this::onExpireUploads)
         .onMessage(Pull.class, this::onPull)
         .onMessage(PullFinished.class, this::onPullFinished)
         .onMessage(Check.class, this::onCheck)
@@ -256,13 +295,65 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
     return Behaviors.same();
   }
 
+  private Behavior<Command> onPushBlock(PushBlock push) {
+    files
+        .staged()
+        .write(push.upload(), push.block(), push.bytes(), disk)
+        .thenRun(() -> transport.tell(push.replyTo(), new BlockPushed(push.block())));
+    scheduleExpiry();
+    return this;
+  }
+
+  private Behavior<Command> onDiscardUpload(DiscardUpload discard) {
+    files.staged().discard(discard.upload(), disk);
+    return this;
+  }
+
+  private Behavior<Command> onAbandon(Abandon abandon) {
+    ChunkId chunk = recentPuts.remove(abandon.name());
+    if (chunk != null) {
+      pulls
+          .find(chunk, abandon.name())
+          .ifPresentOrElse(
+              pending -> pending.isAbandoned = true, () -> deleteUnclaimed(chunk, abandon.name()));
+    }
+    return this;
+  }
+
+  private void deleteUnclaimed(ChunkId chunk, String name) {
+    try {
+      files.deleteUnclaimed(chunk, name);
+    } catch (IOException e) {
+      LOG.warn("could not delete {} of {}: {}", name, chunk, e.toString());
+    }
+  }
+
+  private Behavior<Command> onExpireUploads() {
+    isExpiryScheduled = false;
+    files.staged().discardIdle(disk);
+    scheduleExpiry();
+    return this;
+  }
+
+  private void scheduleExpiry() {
+    if (!isExpiryScheduled && !files.staged().isEmpty()) {
+      isExpiryScheduled = true;
+      getContext()
+          .scheduleOnce(UPLOAD_EXPIRY_INTERVAL, getContext().getSelf(), ExpireUploads.INSTANCE);
+    }
+  }
+
   private Behavior<Command> onPull(Pull pull) {
     Optional<PullQueue.PendingPull> existing = pulls.find(pull.chunk(), pull.value().name());
-    if (existing.isEmpty() && holds(pull)) {
+    // Any pull for an entry claims the blob, also if it joins that of the put.
+    boolean isHeld = (existing.isEmpty() || !pull.forPut()) && holds(pull);
+    if (existing.isEmpty() && isHeld) {
       pull.replyTo().tell(pulled(pull, Outcome.COMPLETE));
       return this;
-    } else if (!pulls.add(pull)) {
+    } else if (!pulls.add(withRecentChunk(pull))) {
       pull.replyTo().tell(pulled(pull, Outcome.NOT_FOUND));
+    } else if (existing.isEmpty() && pull.forPut()) {
+      remember(pull);
     }
     existing.map(value -> value.running).ifPresent(running -> running.startWith(pull.from()));
     startPulls();
@@ -298,9 +389,29 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
             });
   }
 
+  /** Lets a pull link a blob whose chunk was sealed between the blob and its entry. */
+  private Pull withRecentChunk(Pull pull) {
+    ChunkId recent = recentPuts.get(pull.value().name());
+    return recent == null || recent.equals(pull.chunk()) || !pull.alsoIn().isEmpty()
+        ? pull
+        : new Pull(
+            pull.chunk(), List.of(recent), pull.value(), pull.from(), pull.forPut(), pull.replyTo());
+  }
+
+  private void remember(Pull put) {
+    files.markUnclaimed(put.chunk(), put.value().name());
+    recentPuts.put(put.value().name(), put.chunk());
+    if (recentPuts.size() > MAX_RECENT_PUTS) {
+      recentPuts.remove(recentPuts.keySet().iterator().next());
+    }
+  }
+
   private Behavior<Command> onPullFinished(PullFinished finished) {
     Optional<PullQueue.PendingPull> done = pulls.complete(finished.chunk(), finished.name());
     if (done.isPresent()) {
+      if (done.get().isAbandoned) {
+        deleteUnclaimed(finished.chunk(), finished.name());
+      }
       Pulled reply = pulled(done.get().pull, finished.outcome());
       done.get().requesters.forEach(requester -> transport.tell(requester, reply));
       startPulls();
@@ -383,9 +494,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
   private Behavior<Command> onTick() {
     getContext()
         .pipeToSelf(
-            CompletableFuture.runAsync(
-                () -> cleaner.clean(files, Instant.now()),
-                getContext().getSystem().dispatchers().lookup(DISK)),
+            CompletableFuture.runAsync(() -> cleaner.clean(files, Instant.now()), disk),
             (done, failure) -> CleanupFinished.INSTANCE);
     return this;
   }

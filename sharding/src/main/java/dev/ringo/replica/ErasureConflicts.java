@@ -33,11 +33,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -62,7 +64,7 @@ public final class ErasureConflicts implements Extension {
   record Review(DomainName domain, RetentionPolicy policy, ActorRef<Suspended> replyTo)
       implements ControlMessage {}
 
-  /** The suspended erasures of a domain, by the hash codes of their ids. */
+  /** The suspended erasures of a domain, by the hash codes of their key hashes. */
   public record Suspended(Set<Integer> hashes) implements ControlMessage {
 
     public static final Suspended NONE = new Suspended(Set.of());
@@ -88,7 +90,7 @@ public final class ErasureConflicts implements Extension {
   private final ClusterView view;
   private final Catalog catalog;
   private final ErasedKeys erased;
-  private final Map<String, Erasure> suspended = new ConcurrentHashMap<>();
+  private final NavigableMap<String, Erasure> suspended = new ConcurrentSkipListMap<>();
   private final Map<DomainName, Grounds> reviewed = new ConcurrentHashMap<>();
   private final AtomicBoolean hasUnsaved = new AtomicBoolean();
   private final Map<DomainName, VerifiedPrefixes> verified = new ConcurrentHashMap<>();
@@ -132,7 +134,13 @@ public final class ErasureConflicts implements Extension {
     return suspended.values().stream();
   }
 
-  /** Whether an erasure, by the hash of its key, is suspended on this node. */
+  /** Whether an erasure of a key, or of one of its entries, is suspended on this node. */
+  private boolean isAnySuspended(String keyHash) {
+    String next = suspended.ceilingKey(keyHash);
+    return next != null && next.startsWith(keyHash);
+  }
+
+  /** Whether the erasure with an id is suspended on this node. */
   public boolean isSuspended(String erasureId) {
     return suspended.containsKey(erasureId);
   }
@@ -144,7 +152,7 @@ public final class ErasureConflicts implements Extension {
   public CompletionStage<Void> admit(Erasure erasure) {
     DomainName domain = erasure.domain();
     CompletionStage<Boolean> isCurrent =
-        erased.covers(erasure) || isSuspended(erasure.key())
+        erased.covers(erasure) || isSuspended(erasure.id())
             ? CompletableFuture.completedFuture(true)
             : catalog
                 .storedPolicy(domain)
@@ -169,19 +177,19 @@ public final class ErasureConflicts implements Extension {
       suspend(erasure);
     } else {
       erased.add(erasure);
-      suspended.remove(erasure.key());
+      suspended.remove(erasure.id());
     }
   }
 
   private void suspend(Erasure erasure) {
-    if (!isSuspended(erasure.key())) {
-      LOG.warn("Erasure {} in {} is suspended after a split", erasure.key(), erasure.domain());
+    if (!isSuspended(erasure.id())) {
+      LOG.warn("Erasure {} in {} is suspended after a split", erasure.id(), erasure.domain());
       erased.withdraw(erasure);
       verifyAgain(erasure.domain());
       hasUnsaved.set(true);
     }
     suspended.merge(
-        erasure.key(), erasure, (one, other) -> one.upTo() > other.upTo() ? one : other);
+        erasure.id(), erasure, (one, other) -> one.upTo() > other.upTo() ? one : other);
   }
 
   /** Suspends and resumes erasures as policies change. Blocks; must not overlap with a pass. */
@@ -221,7 +229,7 @@ public final class ErasureConflicts implements Extension {
     erased.all().filter(isInDomain.and(conflicts)).toList().forEach(this::suspend);
     for (Erasure resumed : suspended().filter(isInDomain.and(conflicts.negate())).toList()) {
       erased.add(resumed);
-      suspended.remove(resumed.key());
+      suspended.remove(resumed.id());
     }
   }
 
@@ -279,7 +287,7 @@ public final class ErasureConflicts implements Extension {
     if (!knowsAllErasures && catalog.find(BuiltInTables.ERASURES).isPresent()) {
       return isProtected(domain);
     }
-    return key.map(it -> isSuspended(Erasure.hash(chunk.creation(), it)))
+    return key.map(it -> isAnySuspended(Erasure.hash(chunk.creation(), it)))
         .orElseGet(() -> suspended().anyMatch(erasure -> erasure.domain().equals(domain)));
   }
 
@@ -325,7 +333,8 @@ public final class ErasureConflicts implements Extension {
     RetentionPolicy policy = catalog.policy(domain);
     return catalog.isDeleted(domain)
         ? any -> false
-        : lockedOrHeld(domain, policy).or(it -> policy.conflicts().wasTwoDomainsAt(it.upTo()));
+        : lockedOrHeld(domain, policy)
+            .or(it -> !it.isOfOneEntry() && policy.conflicts().wasTwoDomainsAt(it.upTo()));
   }
 
   private Predicate<Erasure> lockedOrHeld(DomainName domain, RetentionPolicy policy) {
@@ -338,7 +347,7 @@ public final class ErasureConflicts implements Extension {
             .flatMap(creation -> policy.holds().stream().map(key -> Erasure.hash(creation, key)))
             .collect(Collectors.toSet());
     // Until the domain's creation is known, any hash may be that of a held key.
-    return erasure -> held.isEmpty() || held.contains(erasure.key());
+    return erasure -> held.isEmpty() || held.contains(erasure.keyHash());
   }
 
   /**
@@ -383,7 +392,7 @@ public final class ErasureConflicts implements Extension {
       Set<Integer> hashes =
           suspended()
               .filter(erasure -> erasure.domain().equals(request.domain()))
-              .map(erasure -> erasure.key().hashCode())
+              .map(erasure -> erasure.keyHash().hashCode())
               .collect(Collectors.toSet());
       request.replyTo().tell(new Suspended(hashes));
     }

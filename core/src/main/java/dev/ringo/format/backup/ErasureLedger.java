@@ -1,5 +1,7 @@
 package dev.ringo.format.backup;
 
+import dev.ringo.format.EntryId;
+import java.util.stream.Stream;
 import dev.ringo.format.Digests;
 import dev.ringo.format.backup.BackupManifest.Dataset;
 import dev.ringo.format.file.Erasure;
@@ -27,10 +29,10 @@ import java.util.regex.Pattern;
  * within its scopes to other domains of that name. Ledgers can be merged in any order. A ledger is
  * stored as a {@link BackupManifest} without objects. Not thread-safe.
  *
- * @param seconds by key hash, the epoch second up to which the key's values were erased
+ * @param seconds by erasure id, the epoch second up to which the key's values were erased
  * @param creations by a domain's path, its creation ids in hex. They salt the key hashes, and each
  *     restore of a domain adds one
- * @param scopes by key hash, a space and a cluster id or {@link #ALL_CLUSTERS}, the time in the
+ * @param scopes by erasure id, a space and a cluster id or {@link #ALL_CLUSTERS}, the time in the
  *     name of the last backup in the scope. Also holds the counters of {@link #setSuspended}
  */
 public record ErasureLedger(
@@ -46,7 +48,7 @@ public record ErasureLedger(
   private static final Pattern ALIAS = Pattern.compile(".+~\\d+");
 
   /**
-   * Follows a key hash in the name of a counter. As in the scope of all clusters, it only grows.
+   * Follows an erasure id in the name of a counter. As in the scope of all clusters, it only grows.
    */
   private static final String SUSPENSIONS = " suspensions" + ALL_CLUSTERS;
 
@@ -102,18 +104,18 @@ public record ErasureLedger(
    * Suspends or resumes an erasure by advancing its counter, which is odd while it is suspended.
    * The ledger must include that of the target.
    */
-  public void setSuspended(String hash, boolean isSuspended) {
-    if (isSuspended != isSuspended(hash)) {
-      scopes.put(hash + SUSPENSIONS, HexFormat.of().toHexDigits(suspensions(hash) + 1));
+  public void setSuspended(String id, boolean isSuspended) {
+    if (isSuspended != isSuspended(id)) {
+      scopes.put(id + SUSPENSIONS, HexFormat.of().toHexDigits(suspensions(id) + 1));
     }
   }
 
-  private int suspensions(String hash) {
-    return HexFormat.fromHexDigits(scopes.getOrDefault(hash + SUSPENSIONS, "0"));
+  private int suspensions(String id) {
+    return HexFormat.fromHexDigits(scopes.getOrDefault(id + SUSPENSIONS, "0"));
   }
 
-  private boolean isSuspended(String hash) {
-    return suspensions(hash) % 2 == 1;
+  private boolean isSuspended(String id) {
+    return suspensions(id) % 2 == 1;
   }
 
   /** Returns the {@link #seconds} of the erasures that are not suspended. */
@@ -156,28 +158,26 @@ public record ErasureLedger(
     return true;
   }
 
-  /** Whether an entry of a domain was erased, given its key and the epoch second in its id. */
-  public boolean isErased(Source source, byte[] key, long second) {
-    return isErased(source, key, second, any -> true);
+  /** Whether an entry of a domain was erased, by itself or with its key. */
+  public boolean isErased(Source source, byte[] key, EntryId entry) {
+    return isErased(source, key, entry, any -> true);
   }
 
-  private boolean isErased(Source source, byte[] key, long second, Predicate<String> isRelated) {
-    return isErasedIn(source.creation(), key, second)
+  private boolean isErased(Source source, byte[] key, EntryId entry, Predicate<String> isRelated) {
+    return isErasedIn(source.creation(), key, entry)
         || creations.getOrDefault(source.path(), Set.of()).stream()
-            .filter(other -> !other.equals(source.creation()) && isErasedIn(other, key, second))
+            .filter(other -> !other.equals(source.creation()))
             .filter(isRelated)
-            .map(other -> hash(other, key))
-            .anyMatch(
-                hash ->
-                    covers(hash, source.cluster(), source) || covers(hash, ALL_CLUSTERS, source));
+            .flatMap(other -> erasuresOf(other, key, entry))
+            .anyMatch(id -> covers(id, source.cluster(), source) || covers(id, ALL_CLUSTERS, source));
   }
 
   /**
    * Like {@link #isErased}, but ignores another domain that lost its name when a deletion was
    * revoked. That one has not replaced the older domain, whose values may be locked.
    */
-  public boolean isCertainlyErased(Source source, byte[] key, long second) {
-    return isErased(source, key, second, other -> !wasDisplaced(other));
+  public boolean isCertainlyErased(Source source, byte[] key, EntryId entry) {
+    return isErased(source, key, entry, other -> !wasDisplaced(other));
   }
 
   private boolean wasDisplaced(String creation) {
@@ -191,11 +191,18 @@ public record ErasureLedger(
   }
 
   /** Like {@link #isErased}, but only for erasures in the domain with this creation id. */
-  public boolean isErasedIn(String creation, byte[] key, long second) {
-    return !seconds.isEmpty()
-        && !creation.isEmpty()
-        && second <= seconds.getOrDefault(hash(creation, key), -1L)
-        && !isSuspended(hash(creation, key));
+  public boolean isErasedIn(String creation, byte[] key, EntryId entry) {
+    return erasuresOf(creation, key, entry).findAny().isPresent();
+  }
+
+  /** Returns the ids of the erasures that cover an entry. */
+  private Stream<String> erasuresOf(String creation, byte[] key, EntryId entry) {
+    if (seconds.isEmpty() || creation.isEmpty()) {
+      return Stream.empty();
+    }
+    String hash = hash(creation, key);
+    return Stream.of(hash, Erasure.idOf(hash, entry))
+        .filter(id -> entry.seconds() <= seconds.getOrDefault(id, -1L) && !isSuspended(id));
   }
 
   private boolean covers(String hash, String cluster, Source source) {

@@ -71,6 +71,7 @@ final class FakeRingo extends FakeStatus {
   final AtomicInteger pages = new AtomicInteger();
   volatile CreateOptions createOptions;
   volatile PutOptions putOptions;
+  volatile boolean supportsMetadata = true;
   volatile GetOptions getOptions;
 
   /** The key of the last get, and its domain. */
@@ -104,6 +105,7 @@ final class FakeRingo extends FakeStatus {
 
   @Override
   void reset() {
+    supportsMetadata = true;
     super.reset();
     domains.clear();
     large.clear();
@@ -209,12 +211,17 @@ final class FakeRingo extends FakeStatus {
   }
 
   @Override
+  public boolean supportsMetadata() {
+    return supportsMetadata;
+  }
+
+  @Override
   public ValueLimits limits() {
     return limits;
   }
 
   @Override
-  public IncomingBlob receive() throws IOException {
+  public IncomingBlob receive(DomainName domain) throws IOException {
     return files.receive(EntryId.at(1));
   }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The paths for the retention policy and the proofs of a domain. */
+/** The paths for the retention policy, the versions and the proofs of a domain. */
 final class RetentionRoutesTest {
 
   private static final String RETENTION = "/mon/retention/ruled";
@@ -87,6 +87,65 @@ final class RetentionRoutesTest {
     replies.release(replies.limit());
     assertThat(refused.status()).isEqualTo(503);
     assertThat(refused.text()).startsWith("{\"code\":\"busy\"");
+  }
+
+  @Test
+  void aConditionIsCheckedOrRefusedButNeverIgnored() {
+    String ifAbsent = "If-None-Match: *";
+    assertThat(node.send("POST", "/mon/versions/once/k", "a", ifAbsent).header("ringo-result"))
+        .contains("no-such-domain");
+    post("/mon/data/once?create");
+    Reply won = node.send("POST", "/mon/versions/once/k", "a", ifAbsent, "Idempotency-Key: 1");
+    Reply lost = node.send("POST", "/mon/data/once/k", "b", ifAbsent);
+
+    assertThat(lost.status()).isEqualTo(412);
+    assertThat(lost.text()).contains("key-exists");
+    assertThat(lost.header("ringo-result")).contains("not-stored");
+    assertThat(node.send("POST", "/mon/data/once/k", "a", ifAbsent, "Idempotency-Key: 1").text())
+        .isEqualTo(won.text());
+    assertThat(
+            List.of(
+                node.send("POST", "/mon/data/once/k", "c", "If-None-Match: \"1\""),
+                node.send("POST", "/mon/data/once/k", "c", "If-Match: *"),
+                node.send("POST", "/mon/data/once?batch", "", ifAbsent),
+                node.send("DELETE", "/mon/data/once/k", "", "If-Match: \"1\"")))
+        .allSatisfy(reply -> assertThat(reply.text()).contains("bad-condition"));
+    assertThat(node.send("GET", "/mon/data/once/k", "").text()).isEqualTo("1 ok a");
+  }
+
+  private static Reply delete(String target) {
+    return node.send("DELETE", target, "");
+  }
+
+  @Test
+  void oneVersionIsErasedOnlyAtItsOwnPathAndUnlessItIsProtected() {
+    post("/mon/data/drafts?create");
+    node.send("POST", "/mon/data/drafts/k?restore=100000001", "a");
+    node.send("POST", "/mon/data/drafts/k?restore=100000002", "b");
+    String newest = "/mon/versions/drafts/k?version=100000002";
+
+    assertThat(
+            List.of(
+                "/mon/data/drafts?version=100000002",
+                "/mon/data/drafts/k?version=100000002",
+                "/mon/data/drafts/k?latest",
+                "/mon/versions/drafts/",
+                "/mon/versions/drafts/k",
+                "/mon/versions/drafts/k?version",
+                "/mon/versions/drafts/k?version="))
+        .allSatisfy(target -> assertThat(delete(target).status()).isEqualTo(400));
+    assertThat(delete("/mon/versions/drafts/other?version=100000002").status()).isEqualTo(404);
+    post("/mon/retention/drafts?hold=k");
+    assertThat(delete(newest).status()).isEqualTo(409);
+    post("/mon/retention/drafts?release=k&lock=2999-12-31");
+    assertThat(delete(newest).status()).isEqualTo(409);
+    post("/mon/retention/drafts?lock=off");
+
+    assertThat(delete(newest).text()).contains("\"values\":1", "\"version\":\"100000002\"");
+    assertThat(delete(newest).text()).contains("\"values\":0");
+    assertThat(node.send("POST", "/mon/data/drafts/k?restore=100000002", "b").text())
+        .contains("was erased");
+    assertThat(node.send("GET", "/mon/data/drafts/k?latest", "").text()).isEqualTo("a");
   }
 
   private static int restore(String domain, long second) {

@@ -76,10 +76,9 @@ record ErasedEntries(
             .map(name -> new ErasureLedger.Source(name, part.creation(), cluster, time))
             .toList();
     return entry -> {
-      long second = entry.id().seconds();
       boolean isErased =
-          ledger.isCertainlyErased(sources.get(0), entry.key(), second)
-              || (sources.stream().anyMatch(it -> byName.isErased(it, entry.key(), second))
+          ledger.isCertainlyErased(sources.get(0), entry.key(), entry.id())
+              || (sources.stream().anyMatch(it -> byName.isErased(it, entry.key(), entry.id()))
                   && policy.orElseThrow(() -> undecided(entry)) == Policy.APPLY);
       if (isErased) {
         affected.add(part.path());

@@ -186,7 +186,7 @@ final class Pruner {
             source(),
             older,
             entry -> {
-              if (!erased.isErasedIn(domain.creation(), entry.key(), entry.id().seconds())) {
+              if (!erased.isErasedIn(domain.creation(), entry.key(), entry.id())) {
                 missing.add(entry.id().value());
               }
             });

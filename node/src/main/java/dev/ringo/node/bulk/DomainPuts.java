@@ -12,6 +12,7 @@ import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.node.cli.remote.Reply;
 import dev.ringo.node.cli.remote.Request;
 import dev.ringo.node.cli.remote.Retries;
+import dev.ringo.node.cli.remote.Versions;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -115,7 +116,9 @@ final class DomainPuts implements Puts {
               .with(GatewayRequest.UNUSED_KEY, String.valueOf(areKeysUnused))
               .with("Idempotency-Key", item.digest(domain, importId));
       try {
+        request.with(item.metadata()).onUpload(stored::uploaded);
         Reply.ok(item.file().map(request::send).orElseGet(() -> request.send(item.value())).text());
+        requireMetadataKept(item, request);
         retries.reset();
         stored.item(item);
         return;
@@ -156,6 +159,7 @@ final class DomainPuts implements Puts {
         }
         List<?> reply = Reply.list(Reply.parse(line));
         if (!reply.isEmpty() && "ok".equals(reply.get(0))) {
+          requireMetadataKept(item, request);
           pending.remove(item);
           stored.item(item);
         } else {
@@ -166,6 +170,12 @@ final class DomainPuts implements Puts {
       return failure;
     } catch (CommandFailure e) {
       return e;
+    }
+  }
+
+  private static void requireMetadataKept(Item item, Request request) {
+    if (!item.metadata().isEmpty() && request.header(Versions.METADATA_STATUS) == null) {
+      throw Versions.gatewayTooOld("it stored " + item.name() + " without its metadata");
     }
   }
 
@@ -184,6 +194,7 @@ final class DomainPuts implements Puts {
         json.writeStringField("path", PercentEncoding.encode(item.key()));
         json.writeBinaryField("value", item.value());
         json.writeStringField("idempotency_key", item.digest(domain, importId));
+        EntryLine.write(item.metadata(), json);
         json.writeEndObject();
         json.writeRaw('\n');
       }

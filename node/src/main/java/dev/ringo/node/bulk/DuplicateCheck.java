@@ -74,7 +74,7 @@ final class DuplicateCheck {
   void onMissingState(Optional<Path> path, SourceOptions options) throws IOException {
     if (policy != Policy.FAIL || (!destination.noindex() && destination.isEmpty())) {
       return;
-    } else if (path.filter(it -> Files.isRegularFile(it) || Files.isDirectory(it)).isEmpty()) {
+    } else if (path.filter(Files::isRegularFile).isEmpty()) {
       // A pipe can be read only once.
       doubtful = 1;
       return;
@@ -184,9 +184,6 @@ final class DuplicateCheck {
     String path = Paths.domain(destination.name()) + "/" + PercentEncoding.encode(item.key());
     Request request = destination.gateway().get(path);
     try (OutputStream hashed = new DigestOutputStream(OutputStream.nullOutputStream(), digest)) {
-      if (item.file().isPresent()) {
-        Files.copy(item.file().get(), hashed);
-      }
       byte[] expected = digest.digest(item.value());
       try (InputStream body = new BufferedInputStream(request.body())) {
         ValueListDecoder values = new ValueListDecoder(body);

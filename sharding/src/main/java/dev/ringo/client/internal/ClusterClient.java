@@ -9,6 +9,7 @@ import akka.actor.typed.ExtensionId;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import com.typesafe.config.Config;
+import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.client.Codec;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult;
@@ -34,12 +35,15 @@ import dev.ringo.client.ValueLimits;
 import dev.ringo.client.ValueResult;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.cluster.Connectivity;
+import dev.ringo.cluster.Feature;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
 import dev.ringo.entity.HandOver;
 import dev.ringo.entity.OwnerSettings;
 import dev.ringo.extension.OnePerSystem;
+import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
+import dev.ringo.format.Metadata;
 import dev.ringo.lookup.ChunkRange;
 import dev.ringo.lookup.ValueSearch.Mode;
 import dev.ringo.replica.BlobNodes;
@@ -58,6 +62,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
@@ -83,7 +88,7 @@ final class ClusterClient extends StatusClient implements Extension {
   private final int replicas;
   private final long maxReplyBytes;
 
-  /** Maximum bytes that one get needs: the largest inline value, its key and its frame. */
+  /** Maximum bytes that one get needs: the largest inline value, its key and its frames. */
   private final int maxBytesPerGet;
 
   private final KnownChunks chunks;
@@ -104,11 +109,11 @@ final class ClusterClient extends StatusClient implements Extension {
     replicas = OwnerSettings.defaultReplicas(ringo);
     maxReplyBytes = ringo.getBytes("client.max-reply-bytes");
     ValueLimits limits = ValueLimits.from(ringo);
-    maxBytesPerGet = limits.inline() + 2 * Frame.MAX_KEY_BYTES;
+    maxBytesPerGet = limits.inline() + 2 * Frame.MAX_KEY_BYTES + Metadata.MAX_FRAME_BYTES;
     chunks = new KnownChunks(catalog::find, catalog::policyOrRefresh);
     byName = new RequestsByName(catalog, chunks);
     requests = RequestSender.get(system);
-    puts = new Puts(system, chunks, limits);
+    puts = new Puts(system, chunks, limits, new ConditionalPuts(this));
     ChunkReads reads = new ChunkReads(system, chunks);
     SealedReads sealed =
         new SealedReads(new NodeLookups(system, chunks), reads, system.executionContext());
@@ -230,8 +235,8 @@ final class ClusterClient extends StatusClient implements Extension {
   }
 
   @Override
-  public IncomingBlob receive() throws IOException {
-    return puts.receive();
+  public IncomingBlob receive(DomainName domain) throws IOException {
+    return puts.receive(catalog.current(domain));
   }
 
   @Override
@@ -305,28 +310,39 @@ final class ClusterClient extends StatusClient implements Extension {
   @Override
   public CompletionStage<ValuesResult<Value>> get(
       DomainName domain, byte[] key, GetOptions options) {
-    return getByName(domain, key, Mode.ALL, options);
+    return getByName(domain, key, Mode.ALL, 0, options);
   }
 
   @Override
   public CompletionStage<ValuesResult<Value>> getOne(
       DomainName domain, byte[] key, GetOptions options) {
-    return getByName(domain, key, Mode.FIRST, options);
+    return getByName(domain, key, Mode.FIRST, 0, options);
   }
 
   @Override
   public CompletionStage<ValuesResult<Value>> getLatest(
       DomainName domain, byte[] key, GetOptions options) {
-    return getByName(domain, key, Mode.NEWEST, options);
+    return getByName(domain, key, Mode.NEWEST, 0, options);
+  }
+
+  @Override
+  protected CompletionStage<ValuesResult<Value>> getFrom(
+      DomainName domain, byte[] key, long chunk, GetOptions options) {
+    return getByName(domain, key, Mode.ALL, chunk, options);
+  }
+
+  @Override
+  public boolean supportsMetadata() {
+    return view.allSupport(Feature.VALUE_METADATA);
   }
 
   private CompletionStage<ValuesResult<Value>> getByName(
-      DomainName domain, byte[] key, Mode mode, GetOptions options) {
+      DomainName domain, byte[] key, Mode mode, long firstChunk, GetOptions options) {
     return byName.send(
         domain,
         options.timeout(),
         ValuesResult.Failed::new,
-        internalName -> get(internalName, key, mode, options));
+        internalName -> get(internalName, key, mode, firstChunk, options));
   }
 
   SealedReads sealedReads() {
@@ -334,14 +350,33 @@ final class ClusterClient extends StatusClient implements Extension {
   }
 
   private CompletionStage<ValuesResult<Value>> get(
-      DomainName domain, byte[] key, Mode mode, GetOptions options) {
+      DomainName domain, byte[] key, Mode mode, long firstChunk, GetOptions options) {
     return read(
         requests.check(key).or(() -> chunks.checkIsDomain(domain)),
         Gets.FIRST_BYTES,
         options,
         ValuesResult.Failed::new,
-        budget -> gets.get(domain, key, mode, options, budget),
+        budget -> gets.get(domain, key, mode, firstChunk, options, budget),
         requests.getRecorder(true, ClusterClient::bytesOf));
+  }
+
+  /** See {@link Gets#probe}. */
+  CompletionStage<Gets.Probe> probe(DomainName internalName, byte[] key, Duration timeout) {
+    ReplyBudget budget = new ReplyBudget(replyBytes, maxReplyBytes, maxBytesPerGet, timeout);
+    if (!budget.growTo(Gets.FIRST_BYTES)) {
+      return CompletableFuture.failedStage(new ReadException(RequestSender.BUSY));
+    }
+    return completedFuture(GetOptions.within(timeout))
+        .thenCompose(options -> gets.probe(internalName, key, options, budget))
+        .whenComplete((outcome, error) -> budget.release());
+  }
+
+  /** Returns the parameters of a domain, or fails with a {@link ReadException}. */
+  CompletionStage<ChunkInfo> infoOf(DomainName internalName, Duration timeout) {
+    Optional<CatalogEntry> listed = catalog.find(internalName);
+    return listed.isPresent()
+        ? completedFuture(listed.get().firstChunk())
+        : tables.infoOf(ChunkId.of(chunks.of(internalName) - 1, internalName), timeout);
   }
 
   /** Gets the next values of an earlier get. */
@@ -367,6 +402,12 @@ final class ClusterClient extends StatusClient implements Extension {
   @Override
   public CompletionStage<EraseResult> erase(DomainName domain, byte[] key, Duration timeout) {
     return erasures.erase(domain, key, timeout);
+  }
+
+  @Override
+  public CompletionStage<EraseResult> eraseVersion(
+      DomainName domain, byte[] key, EntryId version, Duration timeout) {
+    return erasures.eraseVersion(domain, key, version, timeout);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.client.KeyOrFolder;
 import akka.NotUsed;
 import akka.japi.Pair;
 import akka.stream.javadsl.Flow;
@@ -20,6 +21,9 @@ import dev.ringo.client.Subscription;
 import dev.ringo.client.Table;
 import dev.ringo.client.ValueResult;
 import dev.ringo.client.ValuesResult;
+import dev.ringo.client.Version;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Metadata;
 import dev.ringo.ring.DomainName;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -86,6 +90,16 @@ final class ClusterDomain<K, V> implements Domain<K, V> {
   }
 
   @Override
+  public CompletionStage<PutResult> put(K key, V value, Metadata metadata) {
+    return put(key, value, puts.withMetadata(metadata));
+  }
+
+  @Override
+  public CompletionStage<PutResult> putIfAbsent(K key, V value) {
+    return put(key, value, puts.ifAbsent());
+  }
+
+  @Override
   public CompletionStage<ValuesResult<V>> get(K key) {
     return reader.get(key, reader.options().timeout());
   }
@@ -103,6 +117,17 @@ final class ClusterDomain<K, V> implements Domain<K, V> {
   @Override
   public CompletionStage<ValueResult<V>> getLatest(K key) {
     return reader.getLatest(key);
+  }
+
+  @Override
+  public CompletionStage<ValueResult<V>> getVersion(K key, EntryId id) {
+    return reader.getVersion(key, id);
+  }
+
+  @Override
+  public Source<Version, NotUsed> versions(K key) {
+    byte[] bytes = reader.keys().encode(key);
+    return reader.client().versions(name(), bytes, Optional.empty(), reader.options());
   }
 
   @Override
@@ -143,6 +168,11 @@ final class ClusterDomain<K, V> implements Domain<K, V> {
   @Override
   public Source<K, NotUsed> keys(K prefix, Optional<K> after, long max) {
     return reader.allKeys(Optional.of(prefix), after, max);
+  }
+
+  @Override
+  public Source<KeyOrFolder<K>, NotUsed> list(K prefix, K delimiter, Optional<K> after, long max) {
+    return reader.list(prefix, delimiter, after).take(max);
   }
 
   @Override
@@ -189,7 +219,7 @@ final class ClusterDomain<K, V> implements Domain<K, V> {
         failure -> RequestFlow.Request.done(new PutResult.NotStored(failure), context),
         bytes ->
             new RequestFlow.Request<>(
-                (long) bytes.first().length + bytes.second().length,
+                (long) bytes.first().length + bytes.second().length + options.metadata().size(),
                 options.timeout(),
                 Optional.of(ByteBuffer.wrap(bytes.first())),
                 remaining ->

@@ -1,5 +1,7 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.replica.KeyPage;
+import dev.ringo.client.KeyOrFolder;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.NotUsed;
@@ -25,6 +27,7 @@ import dev.ringo.client.ValuesResult.Cursor;
 import dev.ringo.client.ValuesResult.Failed;
 import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.client.internal.Paged.PageRequest;
+import dev.ringo.format.EntryId;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,6 +93,13 @@ record DomainReader<K, V>(
         () -> keys.encode(key),
         ValueResult.Failed::new,
         bytes -> client.getLatest(name, bytes, options).thenCompose(this::first));
+  }
+
+  CompletionStage<ValueResult<V>> getVersion(K key, EntryId id) {
+    return RequestSender.ask(
+        () -> keys.encode(key),
+        ValueResult.Failed::new,
+        bytes -> client.getVersion(name, bytes, id, options).thenCompose(this::first));
   }
 
   CompletionStage<ValuesResult<V>> next(Cursor cursor) {
@@ -197,7 +207,7 @@ record DomainReader<K, V>(
     return Paged.all(() -> valuePage(remaining -> get(key, remaining))).mapConcat(page -> page);
   }
 
-  private static <T> PageRequest<T> failing(Failure failure) {
+  static <T> PageRequest<T> failing(Failure failure) {
     return () -> CompletableFuture.failedFuture(new ReadException(failure));
   }
 
@@ -225,13 +235,23 @@ record DomainReader<K, V>(
     return Paged.keys(
             after.map(keys::encode).orElse(EMPTY),
             (int) Math.min(PAGE_SIZE, max),
-            (last, some) ->
-                retry(
-                        remaining ->
-                            client.keys(name, begin, last, some, options.withTimeout(remaining)))
-                    .thenApply(result -> ((KeysResult.Keys) FailedResult.orThrow(result)).page()))
+            (last, some) -> keyPage(begin, last, some))
         .take(max)
         .map(this::key);
+  }
+
+  Source<KeyOrFolder<K>, NotUsed> list(K prefix, K delimiter, Optional<K> after) {
+    byte[] begin = keys.encode(prefix);
+    FolderListing listing =
+        new FolderListing(begin, keys.encode(delimiter), (last, max) -> keyPage(begin, last, max));
+    return Paged.all(() -> listing.after(after.map(keys::encode).orElse(EMPTY)))
+        .mapConcat(items -> items)
+        .map(item -> new KeyOrFolder<>(key(item.name()), item.isFolder()));
+  }
+
+  private CompletionStage<KeyPage> keyPage(byte[] prefix, byte[] after, int max) {
+    return retry(remaining -> client.keys(name, prefix, after, max, options.withTimeout(remaining)))
+        .thenApply(result -> ((KeysResult.Keys) FailedResult.orThrow(result)).page());
   }
 
   /**
@@ -362,7 +382,7 @@ record DomainReader<K, V>(
       throw unreadable("value", entry, failed.failure());
     }
     return new DomainEntry<>(
-        key(entry), ((ValueResult.Found<V>) value).value(), entry.value().entry(), entry.next());
+        key(entry), ((ValueResult.Found<V>) value).value(), entry.value().entry(), entry.next(), entry.value().metadata());
   }
 
   private static ReadException unreadable(String part, ScanResult.Entry entry, Failure cause) {

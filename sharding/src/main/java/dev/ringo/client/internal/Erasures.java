@@ -2,6 +2,7 @@ package dev.ringo.client.internal;
 
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
+import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.client.EraseResult;
 import dev.ringo.client.EraseResult.Erased;
@@ -9,6 +10,7 @@ import dev.ringo.client.EraseResult.NotErased;
 import dev.ringo.client.ErasureReport;
 import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure;
+import dev.ringo.client.FetchResult.Present;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.NodeReport;
 import dev.ringo.client.PolicyResult;
@@ -22,6 +24,7 @@ import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.cluster.Feature;
+import dev.ringo.format.EntryId;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.maintenance.erasure.ErasedKey;
 import dev.ringo.maintenance.erasure.Eraser;
@@ -44,7 +47,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Commits key erasures and reports their progress on the nodes. */
+/** Commits erasures of keys and versions, and reports their progress on the nodes. */
 record Erasures(StatusClient client) {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -53,6 +56,22 @@ record Erasures(StatusClient client) {
 
   /** The number of erasures in one request for progress, about 40 bytes each. */
   private static final int PROGRESS_PAGE_SIZE = 10_000;
+
+  private static final Failure UPGRADING =
+      new Failure(
+          Failure.Reason.UPGRADING,
+          "a node of an earlier release cannot erase one version: finish the upgrade");
+
+  private static final Failure UNINDEXED =
+      new Failure(
+          Failure.Reason.INVALID, "a noindex domain cannot find a version: erase the whole key");
+
+  /** A key, or only one version of it. */
+  private record Target(byte[] key, Optional<EntryId> version) {
+    String id(long creation) {
+      return Erasure.idOf(creation, key, version);
+    }
+  }
 
   /** The number of a key's values, and the latest epoch second in their ids. */
   private record Existing(long values, long newestSecond, boolean isExact) {
@@ -72,6 +91,7 @@ record Erasures(StatusClient client) {
   /** Erases a key, and waits until all reachable nodes are done, or until the timeout. */
   CompletionStage<EraseResult> erase(DomainName domain, byte[] key, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
+    Target target = new Target(key, Optional.empty());
     return client
         .changePolicy(domain, List.of(), remaining(deadline))
         .thenCompose(
@@ -91,8 +111,51 @@ record Erasures(StatusClient client) {
                     .thenCompose(
                         newest ->
                             withUnindexed(newest, key, values, deadline)
-                                .thenCompose(all -> commitAndAwait(newest, key, all, deadline))))
+                                .thenCompose(all -> commitAndAwait(newest, target, all, deadline))))
         .exceptionally(failed -> new NotErased(ReadException.failureOf(failed)));
+  }
+
+  /** Like {@link #erase}, for one version. */
+  CompletionStage<EraseResult> eraseVersion(
+      DomainName domain, byte[] key, EntryId version, Duration timeout) {
+    if (!client.view.allSupport(Feature.VERSION_ERASURES)) {
+      return CompletableFuture.completedFuture(new NotErased(UPGRADING));
+    }
+    long deadline = System.nanoTime() + timeout.toNanos();
+    Target target = new Target(key, Optional.of(version));
+    return client
+        .changePolicy(domain, List.of(), timeout)
+        .thenAccept(policy -> checkLocks((PolicyResult.Found) FailedResult.orThrow(policy), key))
+        .thenCompose(allowed -> client.newestChunk(domain, remaining(deadline)))
+        .thenCompose(
+            newest ->
+                countVersion(newest, target, deadline)
+                    .thenApply(count -> new Existing(count, version.seconds(), true))
+                    .thenCompose(found -> commitAndAwait(newest, target, found, deadline)))
+        .exceptionally(failed -> new NotErased(ReadException.failureOf(failed)));
+  }
+
+  /**
+   * Returns 1 if a version exists, and 0 if an erasure of it does. Otherwise it fails, because an
+   * erasure is recorded forever.
+   */
+  private CompletionStage<Integer> countVersion(ChunkInfo newest, Target target, long deadline) {
+    if (newest.noindex()) {
+      throw new ReadException(UNINDEXED);
+    }
+    EntryId version = target.version().orElseThrow();
+    Failure missing =
+        new Failure(Failure.Reason.NO_SUCH_VERSION, "the key has no version " + version);
+    return client
+        .getVersion(newest.domain(), target.key(), version, GetOptions.within(remaining(deadline)))
+        .thenApply(result -> (ValuesResult.Found<Value>) FailedResult.orThrow(result))
+        .thenCompose(
+            found ->
+                found.values().isEmpty()
+                    ? find(target.id(newest.creation()), deadline)
+                        .thenApply(
+                            it -> it.map(any -> 0).orElseThrow(() -> new ReadException(missing)))
+                    : CompletableFuture.completedFuture(1));
   }
 
   private void checkLocks(PolicyResult.Found found, byte[] key) {
@@ -106,8 +169,8 @@ record Erasures(StatusClient client) {
   }
 
   private CompletionStage<EraseResult> commitAndAwait(
-      ChunkInfo newest, byte[] key, Existing found, long deadline) {
-    return commitAll(newest, key, found, deadline)
+      ChunkInfo newest, Target target, Existing found, long deadline) {
+    return commitAll(newest, target, found, deadline)
         .thenCompose(erasure -> await(erasure, deadline))
         .thenCompose(
             report ->
@@ -136,6 +199,36 @@ record Erasures(StatusClient client) {
 
   private static boolean recordsBackups(CatalogEntry entry) {
     return entry.domain().toString().startsWith(BuiltInTables.BACKUPS.toString());
+  }
+
+  /**
+   * Returns the committed erasure with an id, which the nodes may not have applied yet. Fails with
+   * a {@link ReadException}.
+   */
+  CompletionStage<Optional<ErasedKey>> find(String id, long deadline) {
+    Catalog catalog = client.catalog;
+    DomainName table = catalog.current(BuiltInTables.ERASURES);
+    // Asking for a table that does not exist takes a reply from every node.
+    CompletionStage<Boolean> mayExist =
+        catalog.find(table).isPresent() || !catalog.isStoredLocally()
+            ? CompletableFuture.completedFuture(true)
+            : catalog
+                .refresh(table)
+                .thenApply(hasQuorum -> !hasQuorum || catalog.find(table).isPresent());
+    return mayExist.thenCompose(
+        may -> may ? fetch(id, deadline) : CompletableFuture.completedFuture(Optional.empty()));
+  }
+
+  private CompletionStage<Optional<ErasedKey>> fetch(String id, long deadline) {
+    return Eraser.table(client)
+        .withGets(GetOptions.within(remaining(deadline)))
+        .fetch(id)
+        .thenApply(
+            found ->
+                !FailedResult.isNoSuchDomain(found)
+                        && FailedResult.orThrow(found) instanceof Present<ErasedKey> erasure
+                    ? Optional.of(erasure.value())
+                    : Optional.empty());
   }
 
   static Duration remaining(long deadlineNanos) {
@@ -238,7 +331,7 @@ record Erasures(StatusClient client) {
    * partition may have created it. Returns the last erasure, which each node completes last.
    */
   private CompletionStage<TableItem<String, ErasedKey>> commitAll(
-      ChunkInfo newest, byte[] key, Existing values, long deadline) {
+      ChunkInfo newest, Target target, Existing values, long deadline) {
     List<PolicyChange> marks = new ArrayList<>(client.catalog.forgottenStores());
     if (client.view.allSupport(Feature.POLICY_CONFLICTS)) {
       marks.add(PolicyChange.ERASURE);
@@ -248,8 +341,8 @@ record Erasures(StatusClient client) {
         .thenApply(FailedResult::orThrow)
         // Counting may take long, and a lock or a hold may have been set meanwhile.
         .thenCompose(created -> client.changePolicy(newest.domain(), marks, remaining(deadline)))
-        .thenAccept(policy -> checkLocks((PolicyResult.Found) FailedResult.orThrow(policy), key))
-        .thenCompose(allowed -> prepare(newest, key))
+        .thenAccept(policy -> checkLocks((PolicyResult.Found) FailedResult.orThrow(policy), target.key()))
+        .thenCompose(allowed -> prepare(newest, target))
         .thenCompose(
             creations -> {
               DomainName domain = newest.domain();
@@ -257,20 +350,20 @@ record Erasures(StatusClient client) {
                   CompletableFuture.completedFuture(null);
               for (long other : creations) {
                 if (other != newest.creation()) {
-                  last = last.thenCompose(before -> commit(domain, other, key, values, deadline));
+                  last = last.thenCompose(before -> commit(domain, other, target, values, deadline));
                 }
               }
               return last.thenCompose(
-                  before -> commit(domain, newest.creation(), key, values, deadline));
+                  before -> commit(domain, newest.creation(), target, values, deadline));
             });
   }
 
   /** Announces the key to the reachable nodes, and returns the domain's creation ids on them. */
-  private CompletionStage<List<Long>> prepare(ChunkInfo newest, byte[] key) {
+  private CompletionStage<List<Long>> prepare(ChunkInfo newest, Target target) {
     List<CompletionStage<List<Long>>> replies = new ArrayList<>();
     for (NodeId node : client.view.membership().reachable()) {
       if (client.view.supports(node, Feature.ERASURE_HINTS)) {
-        replies.add(prepare(node, newest, key));
+        replies.add(prepare(node, newest, target));
       }
     }
     if (!client.view.allSupport(Feature.ERASURE_HINTS)) {
@@ -283,31 +376,33 @@ record Erasures(StatusClient client) {
         .thenApply(all -> all.stream().flatMap(List::stream).distinct().toList());
   }
 
-  private CompletionStage<List<Long>> prepare(NodeId node, ChunkInfo newest, byte[] key) {
+  private CompletionStage<List<Long>> prepare(NodeId node, ChunkInfo newest, Target target) {
+    Long entry = target.version().map(EntryId::value).orElse(null);
     return client
         .view
         .<Eraser.Prepare, Eraser.Prepared>ask(
             node,
             Eraser.NAME,
-            replyTo -> new Eraser.Prepare(newest.domain(), newest.creation(), key, replyTo),
+            replyTo -> new Eraser.Prepare(newest.domain(), newest.creation(), target.key(), entry, replyTo),
             REPLY_TIMEOUT)
         .thenApply(reply -> reply.map(Eraser.Prepared::creations).orElse(List.of()));
   }
 
   private CompletionStage<TableItem<String, ErasedKey>> commit(
-      DomainName internalName, long creation, byte[] key, Existing values, long deadline) {
+      DomainName internalName, long creation, Target target, Existing values, long deadline) {
     long now = now();
     String domain = internalName.latin1();
-    ErasedKey fresh = new ErasedKey(domain, Math.max(now, values.newestSecond()), now);
-    String hash = Erasure.hash(creation, key);
+    long upTo = target.version().map(EntryId::seconds).orElse(Math.max(now, values.newestSecond()));
+    ErasedKey fresh = new ErasedKey(domain, upTo, now);
+    String id = target.id(creation);
     return Eraser.table(client)
         .withWriteTimeout(remaining(deadline))
-        .update(hash, fresh, fresh::merge)
+        .update(id, fresh, fresh::merge)
         .thenApply(
             updated -> {
               UpdateResult.Updated<ErasedKey> committed =
                   (UpdateResult.Updated<ErasedKey>) FailedResult.orThrow(updated);
-              return new TableItem<>(hash, committed.version(), committed.value());
+              return new TableItem<>(id, committed.version(), committed.value());
             });
   }
 
@@ -336,14 +431,13 @@ record Erasures(StatusClient client) {
 
   private ErasureReport report(
       TableItem<String, ErasedKey> erasure, List<NodeReport<Eraser.Progress>> reports) {
-    long version = erasure.version();
     return new ErasureReport(
         erasure.key(),
         new DomainName(erasure.value().domain()),
         Instant.ofEpochSecond(erasure.value().time()),
         Instant.ofEpochSecond(erasure.value().upTo()),
-        nodesWhere(reports, progress -> progress.includes(erasure.key(), version)),
-        nodesWhere(reports, progress -> !progress.includes(erasure.key(), version)),
+        nodesWhere(reports, node -> isDone(erasure, node)),
+        nodesWhere(reports, node -> !isDone(erasure, node)),
         Stream.concat(
                 reports.stream()
                     .filter(node -> node.report().isEmpty())
@@ -352,13 +446,20 @@ record Erasures(StatusClient client) {
             .distinct()
             .sorted()
             .toList(),
-        !nodesWhere(reports, progress -> progress.suspends(erasure.key())).isEmpty());
+        !nodesWhere(reports, node -> node.report().orElseThrow().suspends(erasure.key())).isEmpty());
+  }
+
+  /** A node of an earlier release claims to have erased a version without doing so. */
+  private boolean isDone(TableItem<String, ErasedKey> erasure, NodeReport<Eraser.Progress> node) {
+    return node.report().orElseThrow().includes(erasure.key(), erasure.version())
+        && (Erasure.entryIn(erasure.key()).isEmpty()
+            || client.view.supports(node.node().id(), Feature.VERSION_ERASURES));
   }
 
   private static List<String> nodesWhere(
-      List<NodeReport<Eraser.Progress>> reports, Predicate<Eraser.Progress> filter) {
+      List<NodeReport<Eraser.Progress>> reports, Predicate<NodeReport<Eraser.Progress>> filter) {
     return reports.stream()
-        .filter(node -> node.report().filter(filter).isPresent())
+        .filter(node -> node.report().isPresent() && filter.test(node))
         .map(node -> node.node().toString())
         .toList();
   }

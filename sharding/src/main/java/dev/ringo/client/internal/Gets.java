@@ -74,7 +74,7 @@ record Gets(
 
   /** Returns the first page of a key's values, or only its first or its newest value. */
   CompletionStage<ValuesResult<Value>> get(
-      DomainName domain, byte[] key, Mode mode, GetOptions options, ReplyBudget budget) {
+      DomainName domain, byte[] key, Mode mode, long firstChunk, GetOptions options, ReplyBudget budget) {
     long end = chunks.of(domain);
     int max = mode == Mode.FIRST ? 1 : Integer.MAX_VALUE;
     Selection selection = Selection.ofKey(key, options.times());
@@ -86,7 +86,7 @@ record Gets(
             range -> sealed.values(template, mode, range, budget),
             Gets::pageOf,
             ValuePage::followedBy);
-    long from = chunks.isUnindexed(domain) ? end - 1 : 0;
+    long from = chunks.isUnindexed(domain) ? end - 1 : Math.min(firstChunk, end - 1);
     Supplier<CompletionStage<ValuePage<Value>>> search =
         () ->
             (mode == Mode.NEWEST
@@ -96,6 +96,46 @@ record Gets(
     return checked(template, budget, search, page -> page.mayBeIncomplete(mode))
         .thenApply(page -> answer(page, template, mode))
         .exceptionally(thrown -> new ValuesResult.Failed<>(failureOf(thrown)));
+  }
+
+  /** A key's first value, if it has one up to an index of the newest chunk. */
+  record Probe(ValuePage<Value> page, long chunk, long index) {
+
+    Probe with(ValuePage<Value> other) {
+      return new Probe(other, chunk, index);
+    }
+  }
+
+  /** Looks for any value of a key. Fails with a {@link ReadException} if that is uncertain. */
+  CompletionStage<Probe> probe(
+      DomainName domain, byte[] key, GetOptions options, ReplyBudget budget) {
+    Selection selection = Selection.ofKey(key, options.times());
+    ReadRequest template =
+        new ReadRequest(domain, 0, selection, 1, 0, 1, FIRST_BYTES, false, options);
+    Parts<Probe> parts =
+        new Parts<>(
+            range ->
+                sealed
+                    .values(template, Mode.FIRST, range, budget)
+                    .thenApply(page -> new Probe(page, 0, 0)),
+            (open, read) ->
+                new Probe(pageOf(open, read), open.number(), ((ChunkRead.Values) read).upTo()),
+            (earlier, later) -> later.with(earlier.page().followedBy(later.page())));
+    Supplier<CompletionStage<Probe>> search =
+        () ->
+            readFrom(0, chunks.of(domain), template, parts, budget)
+                .thenCompose(
+                    found ->
+                        fill(found.page(), template, Mode.FIRST, budget).thenApply(found::with));
+    return checked(template, budget, search, found -> found.page().isAbsenceUncertain())
+        .thenApply(
+            found -> {
+              Optional<Failure> uncertain = found.ifIncomplete(UnmergedNodes.MAY_BE_INCOMPLETE);
+              if (uncertain.isPresent()) {
+                throw new ReadException(uncertain.get());
+              }
+              return found.result();
+            });
   }
 
   private static ValuePage<Value> pageOf(ReadRequest request, ChunkRead.Result result) {

@@ -1,5 +1,9 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.cluster.Membership;
+import dev.ringo.ring.NodeId;
+import java.util.List;
+import dev.ringo.replica.BlobPusher;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Props;
@@ -20,6 +24,7 @@ import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.IdempotencyKey;
+import dev.ringo.format.Metadata;
 import dev.ringo.replica.BlobNodes;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replication.PutStatus;
@@ -52,17 +57,21 @@ final class Puts {
   private final LocalReplicaInventory local;
   private final RequestSender requests;
   private final KnownChunks chunks;
+  private final ConditionalPuts conditions;
   private final RestoreGuard restores;
   private final ValueLimits limits;
+  private final BlobPusher pusher;
   private final Executor disk;
   private final AtomicLong blobPuts = new AtomicLong();
 
-  Puts(ActorSystem<?> system, KnownChunks chunks, ValueLimits limits) {
+  Puts(ActorSystem<?> system, KnownChunks chunks, ValueLimits limits, ConditionalPuts conditions) {
     this.system = system;
     this.view = ClusterView.get(system);
     this.local = LocalReplicaInventory.get(system);
     this.requests = RequestSender.get(system);
     this.chunks = chunks;
+    this.conditions = conditions;
+    this.pusher = new BlobPusher(system, BlobNodes.of(view));
     this.restores = new RestoreGuard(system);
     // Without a disk, each value has to fit into a message.
     this.limits =
@@ -74,12 +83,23 @@ final class Puts {
     return limits;
   }
 
-  IncomingBlob receive() throws IOException {
+  IncomingBlob receive(DomainName domain) throws IOException {
+    EntryId upload = requests.newId();
     return local
         .blobs()
         .orElseThrow(() -> new IOException("this node has no disk"))
         .files()
-        .receive(requests.newId());
+        .receive(upload, pusher.push(upload, () -> expectedReplicas(domain)));
+  }
+
+  /** Returns the other nodes on which the ring places the domain's newest known chunk. */
+  private List<NodeId> expectedReplicas(DomainName domain) {
+    Membership members = view.membership();
+    NodeId self = view.self().orElseThrow().id();
+    return chunks.newest(domain).stream()
+        .flatMap(chunk -> members.ring().placement(chunk.id(), chunk.replicationFactor()).stream())
+        .filter(node -> !node.equals(self) && members.reachable().contains(node))
+        .toList();
   }
 
   private EntryId idOf(PutOptions options) {
@@ -101,7 +121,7 @@ final class Puts {
                   .thenCompose(put -> put),
           requests.putRecorder(Stored.class, (long) key.length + value.length));
     }
-    int bytes = key.length + value.length;
+    int bytes = key.length + value.length + options.metadata().size();
     return requests.admit(
         bytes,
         rejection,
@@ -122,7 +142,7 @@ final class Puts {
               new Failure(Reason.TIMEOUT, "timed out writing the value to this node's disk")));
     }
     try {
-      IncomingBlob incoming = receive();
+      IncomingBlob incoming = receive(domain);
       try {
         incoming.add(ByteBuffer.wrap(value));
         SpooledBlob spooled = incoming.finish();
@@ -143,8 +163,13 @@ final class Puts {
   CompletionStage<PutResult> deleteAfter(CompletionStage<PutResult> put, SpooledBlob spooled) {
     return put.whenComplete(
         (outcome, error) -> {
+          if (outcome instanceof NotStored) {
+            pusher.abandon(spooled.value(), view.membership().reachable());
+          }
           // If the entry may still be stored, replicas may still fetch its value.
-          if (!(outcome instanceof PutResult.Unknown)) {
+          if (outcome instanceof PutResult.Unknown) {
+            spooled.listener().onEnd();
+          } else {
             disk.execute(spooled::delete);
           }
         });
@@ -176,6 +201,10 @@ final class Puts {
             value.link(),
             value.length(),
             options);
+    local
+        .blobs()
+        .map(blobs -> blobs.files().keepOpen(spooled))
+        .ifPresent(close -> closeAfter(put.result(), close));
     system.systemActorOf(
         BlobTransfer.create(
             Owners.get(system)::tell,
@@ -204,9 +233,13 @@ final class Puts {
         .whenComplete(
             (outcome, error) -> {
               if (outcome instanceof PutResult.Unknown) {
-                local.blobs().ifPresent(blobs -> blobs.files().retain(spooled, domain, key));
+                local.blobs().ifPresent(blobs -> blobs.files().retain(spooled, domain, key, put.id()));
               }
             });
+  }
+
+  private void closeAfter(CompletionStage<PutResult> put, Runnable close) {
+    put.whenCompleteAsync((outcome, error) -> close.run(), disk);
   }
 
   private static Failure failureOf(Optional<PutStatus> transfer) {
@@ -249,7 +282,7 @@ final class Puts {
   }
 
   private byte[] metadata(PutOptions options) {
-    if (options.id().isEmpty() && options.idempotencyKey().isEmpty()) {
+    if (options.id().isEmpty() && options.idempotencyKey().isEmpty() && options.metadata().isEmpty()) {
       return EMPTY;
     }
     ByteArrayOutputStream frames = new ByteArrayOutputStream();
@@ -260,10 +293,18 @@ final class Puts {
         .idempotencyKey()
         .map(text -> IdempotencyKey.of(text.getBytes(StandardCharsets.UTF_8)).metadataFrame())
         .ifPresent(frames::writeBytes);
+    frames.writeBytes(options.metadata().frame());
     return frames.toByteArray();
   }
 
   private CompletionStage<PutResult> send(
+      DomainName domain, PutOptions options, PendingWrite<PutResult> put) {
+    return options.isIfAbsent()
+        ? conditions.putIfAbsent(domain, put, options, attempt -> batch(domain, options, attempt))
+        : batch(domain, options, put);
+  }
+
+  private CompletionStage<PutResult> batch(
       DomainName domain, PutOptions options, PendingWrite<PutResult> put) {
     PutBatcher.Key key =
         new PutBatcher.Key(
@@ -286,6 +327,7 @@ final class Puts {
   private Optional<Failure> check(DomainName domain, byte[] key, PutOptions options) {
     return requests
         .check(key)
+        .or(() -> conditions.check(options))
         .or(
             () ->
                 options
@@ -299,7 +341,18 @@ final class Puts {
                                     .formatted(
                                         PutOptions.MAX_IDEMPOTENCY_KEY_BYTES,
                                         text.getBytes(StandardCharsets.UTF_8).length))))
+        .or(() -> check(options.metadata()))
         .or(() -> chunks.checkIsDomain(domain));
+  }
+
+  private Optional<Failure> check(Metadata metadata) {
+    return metadata.isEmpty() || view.allSupport(Feature.VALUE_METADATA)
+        ? Optional.empty()
+        : Optional.of(
+            new Failure(
+                Reason.UPGRADING,
+                "a node runs a release without metadata: finish the upgrade, or put the value"
+                    + " without metadata"));
   }
 
   private Optional<Failure> check(byte[] value) {

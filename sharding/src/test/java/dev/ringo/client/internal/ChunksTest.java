@@ -6,6 +6,7 @@ import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.stream.javadsl.Sink;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.client.ChunkReplicas;
 import dev.ringo.client.ChunkStatus;
@@ -27,6 +28,7 @@ import dev.ringo.client.TableOptions;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.client.Version;
 import dev.ringo.client.WriteResult.Written;
 import dev.ringo.entity.CreateChunk;
 import dev.ringo.entity.CreateChunk.CreateReply;
@@ -34,9 +36,11 @@ import dev.ringo.entity.CreateChunk.CreateStatus;
 import dev.ringo.entity.Owners;
 import dev.ringo.entity.PutBatch;
 import dev.ringo.entity.PutReply;
+import dev.ringo.format.Digests;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.IdempotencyKey;
+import dev.ringo.format.Metadata;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.ChunkInfo;
@@ -48,6 +52,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -184,6 +189,55 @@ final class ChunksTest {
         .filteredOn(report -> report.domain().equals(domain))
         .extracting(ErasureReport::id)
         .containsExactly(erased.report().id());
+  }
+
+  private static CompletionStage<PutResult> putIfAbsent(DomainName domain, int key, int writer) {
+    PutOptions options = PUT.ifAbsent().withIdempotencyKey(key + "/" + writer);
+    // The winner of every third key seals a chunk, and some values exceed a get's first reply.
+    byte[] value = value(writer, key % 3 == 0 ? 19_000 : 1_000);
+    return cluster.client(writer % MEMBERS).put(domain, bytes("k" + key), value, options);
+  }
+
+  /** Lets writers compete for a key, and returns their outcomes. */
+  private static List<PutResult> compete(DomainName domain, int key, int first) throws Exception {
+    List<PutResult> results =
+        await(
+            RequestSender.all(
+                IntStream.range(first, first + 12)
+                    .mapToObj(writer -> putIfAbsent(domain, key, writer))
+                    .toList()));
+    assertThat(results).filteredOn(ConditionalPuts.KEY_EXISTS::equals).hasSize(11);
+    List<Integer> stored = numbers(0, domain, "k" + key, GET);
+    assertThat(stored).hasSize(1);
+    assertThat(results.get(stored.get(0) - first)).isInstanceOf(Stored.class);
+    return results;
+  }
+
+  @Test
+  void oneConditionalPutWinsAcrossSealsAndErasuresAndItsRetrySucceeds() throws Exception {
+    DomainName domain = cluster.create("contended", CREATE);
+    for (int key = 0; key < 10; key++) {
+      compete(domain, key, 0);
+    }
+    // The same idempotency keys again, some chunks later.
+    assertThat(compete(domain, 0, 0))
+        .filteredOn(Stored.class::isInstance)
+        .extracting(winner -> ((Stored) winner).chunk())
+        .containsExactly(ChunkId.of(0, domain));
+
+    await(cluster.client(0).erase(domain, bytes("k1"), AWAIT_TIMEOUT));
+    compete(domain, 1, 100);
+  }
+
+  @Test
+  void aDomainWithoutAnIndexRefusesConditionalPuts() throws Exception {
+    DomainName domain =
+        cluster.create("blind", new CreateOptions(OptionalInt.empty(), false, true, AWAIT_TIMEOUT));
+
+    for (int member = 0; member < MEMBERS; member++) {
+      NotStored refused = (NotStored) await(putIfAbsent(domain, 1, member));
+      assertThat(refused.failure().reason()).isEqualTo(Reason.INVALID);
+    }
   }
 
   /** The catalog may then name the creation that is not the one of the domain's chunks. */
@@ -453,6 +507,30 @@ final class ChunksTest {
       }
       assertThat(numbers(1, domain, "k", GET)).isEqualTo(expected);
       assertThat(numbers(1, domain, "none", GET)).isEmpty();
+    }
+  }
+
+  @Test
+  void versionsAndTheirMetadataAreFoundInEveryChunk() throws Exception {
+    DomainName domain = cluster.create("versions", CREATE);
+    RingoClient client = cluster.client(MEMBERS - 1);
+    byte[] key = bytes("k");
+    List<Version> versions = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      Metadata metadata = Metadata.NONE.withUser("n" + i, "x".repeat(8_000));
+      byte[] value = value(i, 10);
+      Stored stored = (Stored) await(client.put(domain, key, value, PUT.withMetadata(metadata)));
+      String sha256 = HexFormat.of().formatHex(Digests.sha256().digest(value));
+      versions.add(new Version(stored.entry(), 10, Optional.of(sha256), metadata));
+    }
+    for (int i = 0; i < versions.size(); i++) {
+      EntryId id = versions.get(i).id();
+      Value found = ((Found<Value>) await(client.getVersion(domain, key, id, GET))).values().get(0);
+      assertThat(found.version()).isEqualTo(versions.get(i));
+      assertThat(found.chunkNumber()).isGreaterThanOrEqualTo(i / 10);
+      var later = client.versions(domain, key, Optional.of(id), GET);
+      assertThat(await(later.runWith(Sink.seq(), cluster.system(0))))
+          .isEqualTo(versions.subList(i + 1, versions.size()));
     }
   }
 }

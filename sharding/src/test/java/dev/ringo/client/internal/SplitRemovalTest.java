@@ -20,6 +20,7 @@ import dev.ringo.client.RingoClient;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValueResult;
 import dev.ringo.client.ValuesResult;
+import dev.ringo.format.EntryId;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.monitoring.ClusterHealth;
@@ -181,7 +182,10 @@ final class SplitRemovalTest {
     change(LOCKED, PolicyChange.lock(Instant.now().plus(Duration.ofDays(1))));
     change(HELD, HOLD);
     change(SEALED, HOLD);
-    erase(HELD_ALONE);
+    ValuesResult<Value> only = await(node().getOne(HELD_ALONE, KEY, GetOptions.within(AWAIT_TIMEOUT)));
+    EntryId version = ((ValuesResult.Found<Value>) only).values().get(0).entry();
+    await(node().eraseVersion(HELD_ALONE, KEY, version, AWAIT_TIMEOUT));
+    awaitValues(HELD_ALONE);
     change(CROSSED, HOLD);
     assertThat(await(node().erase(CROSSED, OTHER_KEY, AWAIT_TIMEOUT)))
         .isInstanceOf(EraseResult.Erased.class);

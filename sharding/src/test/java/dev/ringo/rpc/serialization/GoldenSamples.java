@@ -1,5 +1,7 @@
 package dev.ringo.rpc.serialization;
 
+import dev.ringo.entity.ConditionalPutBatch;
+import dev.ringo.replication.PutCondition;
 import akka.actor.typed.ActorRef;
 import dev.ringo.entity.PutBatch;
 import dev.ringo.entity.PutReply;
@@ -213,6 +215,13 @@ final class GoldenSamples {
             Appender.Origin.WRITER_WITH_UNUSED_KEYS,
             Appender.Origin.NEW_WITH_UNUSED_KEYS),
         origin -> new PutBatch(3, CHUNK, true, origin, FRAME, ref.narrow()));
+    samples.put(
+        "conditional-put",
+        new ConditionalPutBatch(
+            new PutBatch(3, CHUNK, true, Appender.Origin.WRITER, FRAME, ref.narrow()),
+            List.of(Optional.of(new PutCondition(4, 5, true)))));
+    PutStatus[] conflict = {PutStatus.CONFLICT};
+    samples.put("put-conflict", new PutReply(1, OWNER, conflict, new long[] {2}, 4, 5));
     PutStatus[] statuses = {
       PutStatus.STORED,
       PutStatus.NO_SUCH_DOMAIN,
@@ -342,6 +351,10 @@ final class GoldenSamples {
     samples.put(
         "blob-read", new BlobHost.ReadBlock(CHUNK, others, "value-1-2", 3, 4, 5, ref.narrow()));
     samples.put("blob-read-reply", new BlobHost.BlockRead(3, KEY, true));
+    samples.put("blob-push", new BlobHost.PushBlock(new EntryId(2), 3, ref.narrow(), KEY));
+    samples.put("blob-push-reply", new BlobHost.BlockPushed(3));
+    samples.put("blob-discard", new BlobHost.DiscardUpload(new EntryId(2)));
+    samples.put("blob-abandon", new BlobHost.Abandon("value-1-2"));
     samples.put("blob-check", new BlobHost.Check(CHUNK, blob, ref.narrow()));
     addEach(
         samples,

@@ -1,10 +1,12 @@
 package dev.ringo.http.gateway.data;
 
+import akka.NotUsed;
 import akka.actor.typed.javadsl.Adapter;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCodes;
 import akka.http.javadsl.model.headers.RawHeader;
+import akka.stream.javadsl.Source;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult;
@@ -12,6 +14,8 @@ import dev.ringo.client.CreateResult.CreateFailed;
 import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.DeleteResult;
 import dev.ringo.client.DeleteResult.NotDeleted;
+import dev.ringo.client.Domain;
+import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.GetOptions;
@@ -21,8 +25,14 @@ import dev.ringo.client.PutResult.NotStored;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Scan;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult;
+import dev.ringo.client.Version;
+import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
+import dev.ringo.format.Metadata;
 import dev.ringo.http.exchange.Call;
+import dev.ringo.http.exchange.EntityTag;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.GatewayContext;
@@ -38,7 +48,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 public final class DomainRequests {
 
@@ -89,7 +102,13 @@ public final class DomainRequests {
               call.timeout(Timeouts::monitoring));
       return () -> CompletableFuture.completedFuture(list.reply());
     }
-    String[] parts = call.partsAfter(Call.DOMAINS + "/");
+    String[] parts = call.partsAfter(call.dataPrefix() + "/");
+    if (!call.isGet()) {
+      EntityTag.checkDomainWrite(call, isPost && parts.length > 1);
+    }
+    if (call.is(HttpMethods.DELETE)) {
+      ErasureRequests.checkScope(call);
+    }
     Optional<DomainName> domain = call.name("domain", parts[0]);
     if (domain.isEmpty()) {
       return Operation.reply(Replies.INVALID_REQUEST);
@@ -126,8 +145,10 @@ public final class DomainRequests {
   }
 
   private Operation keyed(Call call, DomainName domain, String keyPart) {
-    if (keyPart.isEmpty() || keyPart.indexOf('/') >= 0) {
+    if (keyPart.isEmpty()) {
       return Operation.reply(Replies.INVALID_REQUEST);
+    } else if (keyPart.indexOf('/') >= 0 && !allowsSlashes(call)) {
+      return Operation.reply(unescapedSlash(call));
     }
     byte[] key = call.key(keyPart).orElse(new byte[0]);
     if (key.length > Frame.MAX_KEY_BYTES) {
@@ -136,7 +157,20 @@ public final class DomainRequests {
     if (call.is(HttpMethods.DELETE)) {
       return erasures.erase(call, domain, key);
     }
-    return call.is(HttpMethods.POST) ? put(call, domain, key) : get(call, domain, key);
+    return call.is(HttpMethods.POST) ? put(call, domain, key) : withCaveat(get(call, domain, key));
+  }
+
+  /** The requests that the Erlang gateway knew keep its reply to a path with further parts. */
+  private static boolean allowsSlashes(Call call) {
+    return call.isGet()
+        && Stream.of("latest", "version", "versions").anyMatch(call.parameters()::flag);
+  }
+
+  private static HttpResponse unescapedSlash(Call call) {
+    String hint = "Write a slash in a key as %2F, or read the newest value with ?latest.";
+    return call.wantsJson() || call.header("Accept").orElse("").contains("text/html")
+        ? ErrorCode.BAD_KEY.reply(hint)
+        : Replies.INVALID_REQUEST.addHeader(RawHeader.create("Ringo-Hint", hint));
   }
 
   private Operation create(Call call, DomainName domain) {
@@ -177,17 +211,19 @@ public final class DomainRequests {
 
   private static PutOptions putOptions(Call call) {
     PutOptions options = PutOptions.within(call.timeout(Timeouts::put));
+    options = EntityTag.requiresAbsence(call) ? options.ifAbsent() : options;
     return call.header(UNUSED_KEY).equals(Optional.of("true")) ? options.withUnusedKey() : options;
   }
 
   private Operation.OnBody put(Call call, DomainName domain, byte[] key) {
-    PutOptions fresh = putOptions(call);
+    Metadata metadata = MetadataHeaders.of(call, client::supportsMetadata);
+    PutOptions fresh = putOptions(call).withMetadata(metadata);
     PutOptions options = call.parameters().restoredId().map(fresh::withId).orElse(fresh);
     PutOptions once = idempotencyKey(call, 0).map(options::withIdempotencyKey).orElse(options);
     return () ->
         uploads.receive(
             call.request(),
-            client.limits(),
+            domain,
             upload ->
                 upload
                     .file()
@@ -196,7 +232,7 @@ public final class DomainRequests {
                             client.put(
                                 domain, key, file, optionsFor(call, once, file.value().length())))
                     .orElseGet(() -> client.put(domain, key, upload.bytes(), once))
-                    .thenApply(DomainRequests::stored));
+                    .thenApply(result -> stored(result, metadata)));
   }
 
   /** Adds time for a blob, unless the client sets a timeout. */
@@ -208,9 +244,10 @@ public final class DomainRequests {
         : options.withTimeout(requested.compareTo(maxTimeout) < 0 ? requested : maxTimeout);
   }
 
-  private static HttpResponse stored(PutResult result) {
+  private static HttpResponse stored(PutResult result, Metadata metadata) {
     if (result instanceof Stored stored) {
-      return Replies.ok(Replies.stored(stored));
+      HttpResponse reply = Replies.ok(Replies.stored(stored));
+      return metadata.isEmpty() ? reply : reply.addHeader(MetadataHeaders.KEPT);
     } else if (result instanceof NotStored not) {
       Failure failure = not.failure();
       HttpResponse reply = Failures.reply(failure);
@@ -250,15 +287,51 @@ public final class DomainRequests {
     return () -> batches.put(call.request(), domain, options, key, summaryOnly);
   }
 
+  private Operation withCaveat(Operation read) {
+    return client.supportsMetadata()
+        ? read
+        : () -> read.execute().thenApply(reply -> reply.addHeader(MetadataHeaders.UNKNOWN));
+  }
+
   private Operation get(Call call, DomainName domain, byte[] key) {
+    Parameters parameters = call.parameters();
     GetOptions options = call.getOptions();
-    if (call.parameters().flag("latest")) {
-      return () ->
-          client.getLatest(domain, key, options).thenApply(found -> gets.first(call, found));
+    Optional<EntryId> version = parameters.entryId("version");
+    if (version.isPresent()) {
+      return getVersion(call, () -> client.getVersion(domain, key, version.get(), options));
+    } else if (parameters.flag("latest")) {
+      return getVersion(call, () -> client.getLatest(domain, key, options));
+    } else if (parameters.flag("versions")) {
+      Optional<EntryId> after = parameters.entryId("after");
+      long limit = parameters.limit();
+      return () -> list(client.versions(domain, key, after, options).take(limit));
     }
-    return call.parameters().flag("single")
-        ? () -> client.getOne(domain, key, options).thenApply(found -> gets.first(call, found))
+    return parameters.flag("single")
+        ? () -> client.getOne(domain, key, options).thenApply(found -> gets.one(call, found, false))
         : () -> client.get(domain, key, options).thenApply(found -> gets.all(call, found));
+  }
+
+  private Operation getVersion(Call call, Supplier<CompletionStage<ValuesResult<Value>>> get) {
+    ContentSandbox.refuseCode(call);
+    if (!call.parameters().flag("versions")) {
+      boolean withHeaders = !call.parameters().flag("raw");
+      return () -> get.get().thenApply(found -> gets.one(call, found, withHeaders));
+    }
+    return () ->
+        list(
+            Source.completionStage(get.get())
+                .mapConcat(it -> ((ValuesResult.Found<Value>) FailedResult.orThrow(it)).values())
+                .map(Value::version));
+  }
+
+  private CompletionStage<HttpResponse> list(Source<Version, NotUsed> versions) {
+    return lists.reply(versions.map(it -> Replies.line(EntryFormat.fieldsOf(it))), "versions");
+  }
+
+  private CompletionStage<HttpResponse> list(Domain<byte[], byte[]> domain, KeyQuery keys) {
+    return keys.delimiter().length == 0
+        ? lists.keys(domain.keys(keys.prefix(), keys.after(), keys.limit()))
+        : lists.folders(domain.list(keys.prefix(), keys.delimiter(), keys.after(), keys.limit()));
   }
 
   private Operation read(Call call, DomainName domain) {
@@ -266,14 +339,12 @@ public final class DomainRequests {
     if (parameters.flag("keys")) {
       KeyQuery keys = KeyQuery.of(parameters);
       GetOptions options = call.getOptions();
-      return () ->
-          lists.keys(
-              client
-                  .domain(domain)
-                  .withGets(options)
-                  .keys(keys.prefix(), keys.after(), keys.limit()));
+      return () -> list(client.domain(domain).withGets(options), keys);
     }
-    EntryFormat format = call.wantsJson() ? EntryFormat.LINES : EntryFormat.FRAMES;
+    EntryFormat format =
+        parameters.flag("versions")
+            ? EntryFormat.VERSIONS
+            : call.wantsJson() ? EntryFormat.LINES : EntryFormat.FRAMES;
     Scan scan = parameters.scan();
     long limit = parameters.limit();
     boolean follow = parameters.flag("follow");
@@ -282,6 +353,6 @@ public final class DomainRequests {
     }
     DomainRead.Query requested =
         new DomainRead.Query(domain, format, scan, limit, follow, call.getOptions());
-    return () -> new DomainRead(requested, context).respond();
+    return withCaveat(() -> new DomainRead(requested, context).respond());
   }
 }

@@ -15,7 +15,6 @@ import dev.ringo.client.SizeResult;
 import dev.ringo.client.Table;
 import dev.ringo.client.TableCursor;
 import dev.ringo.client.TableOptions;
-import dev.ringo.client.ValueLimits;
 import dev.ringo.format.Frame;
 import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.Call;
@@ -102,6 +101,9 @@ public final class TableRequests {
       return () -> table.get().size().thenApply(TableReplies::counted);
     } else if (parameters.flag("keys")) {
       KeyQuery keys = KeyQuery.of(parameters);
+      if (keys.delimiter().length > 0) {
+        parameters.refuse(ErrorCode.BAD_PARAMETER, "delimiter is supported only for domains.");
+      }
       return () -> lists.keys(table.get().keys(keys.prefix(), keys.after(), keys.limit()));
     }
     OptionalInt only = parameters.partition();
@@ -250,7 +252,7 @@ public final class TableRequests {
     return () ->
         uploads.receive(
             call.request(),
-            new ValueLimits(inline, inline),
+            inline,
             upload ->
                 (version.isPresent()
                         ? table.get().compareAndSet(key, version.getAsLong(), upload.bytes())
