@@ -12,7 +12,6 @@ public final class ValueDigest {
 
   private static final int X_TO_THE_8 = Integer.MIN_VALUE >>> Byte.SIZE;
 
-
   private final MessageDigest md5 = Digests.md5();
   private final MessageDigest sha256 = Digests.sha256();
   private final CRC32 block = new CRC32();
@@ -50,9 +49,9 @@ public final class ValueDigest {
   }
 
   /**
-   * Multiplies a CRC by x^(8 * bytes). The CRC of A followed by B is that of A, shifted by the length
-   * of B, plus that of B (Kadatch and Jenkins, "Everything we know about CRC but afraid to forget",
-   * 2010).
+   * Multiplies a CRC by x^(8 * bytes). The CRC of A followed by B is that of A, shifted by the
+   * length of B, plus that of B (Kadatch and Jenkins, "Everything we know about CRC but afraid to
+   * forget", 2010).
    */
   private static int shift(int crc, int bytes) {
     int shifted = crc;
@@ -85,11 +84,6 @@ public final class ValueDigest {
       endBlock();
     }
     return BlobRef.of(
-        id,
-        md5.digest(),
-        sha256.digest(),
-        valueCrc,
-        length,
-        Arrays.copyOf(crcs, blocks));
+        id, md5.digest(), sha256.digest(), valueCrc, length, Arrays.copyOf(crcs, blocks));
   }
 }

@@ -1,10 +1,10 @@
 package dev.ringo.replication;
 
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.replication.ConditionCheck.Verdict;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 final class ConditionCheckTest {
 

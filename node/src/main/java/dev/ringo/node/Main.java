@@ -1,6 +1,5 @@
 package dev.ringo.node;
 
-import dev.ringo.node.cli.remote.Versions;
 import dev.ringo.node.backup.BackupCommand;
 import dev.ringo.node.backup.ErasureCommands;
 import dev.ringo.node.backup.ReadBackupCommands;
@@ -22,6 +21,7 @@ import dev.ringo.node.cli.remote.DomainCommands;
 import dev.ringo.node.cli.remote.DomainsCommand;
 import dev.ringo.node.cli.remote.RetentionCommands;
 import dev.ringo.node.cli.remote.TokenCommand;
+import dev.ringo.node.cli.remote.Versions;
 import dev.ringo.node.cli.table.TableCommand;
 import dev.ringo.node.server.ConfigCommand;
 import dev.ringo.node.server.Endpoint;

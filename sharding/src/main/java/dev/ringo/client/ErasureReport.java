@@ -1,11 +1,11 @@
 package dev.ringo.client;
 
 import dev.ringo.format.EntryId;
-import java.util.Optional;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.ring.DomainName;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * An erasure of a key or of one version, and its progress on the nodes.

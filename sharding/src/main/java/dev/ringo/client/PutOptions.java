@@ -45,19 +45,29 @@ public record PutOptions(
 
   public static PutOptions within(Duration timeout) {
     return new PutOptions(
-        Ack.MAJORITY, Optional.empty(), timeout, Optional.empty(), Optional.empty(), false, false, Metadata.NONE);
+        Ack.MAJORITY,
+        Optional.empty(),
+        timeout,
+        Optional.empty(),
+        Optional.empty(),
+        false,
+        false,
+        Metadata.NONE);
   }
 
   public PutOptions withAck(Ack newAck) {
-    return new PutOptions(newAck, idempotencyKey, timeout, id, sequence, isKeyUnused, isIfAbsent, metadata);
+    return new PutOptions(
+        newAck, idempotencyKey, timeout, id, sequence, isKeyUnused, isIfAbsent, metadata);
   }
 
   public PutOptions withTimeout(Duration newTimeout) {
-    return new PutOptions(ack, idempotencyKey, newTimeout, id, sequence, isKeyUnused, isIfAbsent, metadata);
+    return new PutOptions(
+        ack, idempotencyKey, newTimeout, id, sequence, isKeyUnused, isIfAbsent, metadata);
   }
 
   public PutOptions withIdempotencyKey(String newKey) {
-    return new PutOptions(ack, Optional.of(newKey), timeout, id, sequence, isKeyUnused, isIfAbsent, metadata);
+    return new PutOptions(
+        ack, Optional.of(newKey), timeout, id, sequence, isKeyUnused, isIfAbsent, metadata);
   }
 
   /**
@@ -74,9 +84,10 @@ public record PutOptions(
    * concurrent such puts, one is stored and the others fail with {@link Failure.Reason#KEY_EXISTS}.
    * A retry of the stored one succeeds if it has the same idempotency key.
    *
-   * <p>The put fails with {@link Failure.Reason#UNAVAILABLE} without a majority of the nodes and while
-   * missing nodes may have a value, and with {@link Failure.Reason#UPGRADING} during an upgrade. It is {@link Failure.Reason#INVALID} in
-   * a {@code noindex} domain, with an id, and in a sequence.
+   * <p>The put fails with {@link Failure.Reason#UNAVAILABLE} without a majority of the nodes and
+   * while missing nodes may have a value, and with {@link Failure.Reason#UPGRADING} during an
+   * upgrade. It is {@link Failure.Reason#INVALID} in a {@code noindex} domain, with an id, and in a
+   * sequence.
    */
   public PutOptions ifAbsent() {
     return new PutOptions(ack, idempotencyKey, timeout, id, sequence, isKeyUnused, true, metadata);
@@ -93,10 +104,25 @@ public record PutOptions(
 
   public PutOptions withId(EntryId restored) {
     return new PutOptions(
-        ack, idempotencyKey, timeout, Optional.of(restored), sequence, isKeyUnused, isIfAbsent, metadata);
+        ack,
+        idempotencyKey,
+        timeout,
+        Optional.of(restored),
+        sequence,
+        isKeyUnused,
+        isIfAbsent,
+        metadata);
   }
 
   public PutOptions withSequence(PutSequence newSequence) {
-    return new PutOptions(ack, idempotencyKey, timeout, id, Optional.of(newSequence), isKeyUnused, isIfAbsent, metadata);
+    return new PutOptions(
+        ack,
+        idempotencyKey,
+        timeout,
+        id,
+        Optional.of(newSequence),
+        isKeyUnused,
+        isIfAbsent,
+        metadata);
   }
 }

@@ -137,9 +137,9 @@ public interface RingoClient {
   ValueLimits limits();
 
   /**
-   * Starts to receive a value of more than {@link ValueLimits#inline} bytes into a file. Its
-   * blocks are sent to the domain's replicas as they are added, but nothing is stored until the
-   * value is put. The caller has to put or drop it.
+   * Starts to receive a value of more than {@link ValueLimits#inline} bytes into a file. Its blocks
+   * are sent to the domain's replicas as they are added, but nothing is stored until the value is
+   * put. The caller has to put or drop it.
    *
    * @throws IOException if this node has no disk, or cannot write to it
    */

@@ -1,12 +1,13 @@
 package dev.ringo.entity;
 
 import dev.ringo.replica.ReplicaReader.ReadStatus;
+import dev.ringo.replication.PutCondition;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeName;
 import dev.ringo.rpc.DataMessage;
 import java.util.List;
 import java.util.Optional;
-import dev.ringo.replication.PutCondition;
+
 /** A {@link PutBatch} in which some entries have conditions. Earlier releases cannot read it. */
 public record ConditionalPutBatch(PutBatch batch, List<Optional<PutCondition>> conditions)
     implements PutRequest, DataMessage {

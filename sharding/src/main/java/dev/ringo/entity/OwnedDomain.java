@@ -1,6 +1,5 @@
 package dev.ringo.entity;
 
-import dev.ringo.replication.PutCondition;
 import akka.actor.typed.ActorRef;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.Feature;
@@ -22,6 +21,7 @@ import dev.ringo.replication.CommittedPrefix;
 import dev.ringo.replication.DeduplicationWindow;
 import dev.ringo.replication.IdempotencyKeyIndex;
 import dev.ringo.replication.Ownership;
+import dev.ringo.replication.PutCondition;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.NodeId;

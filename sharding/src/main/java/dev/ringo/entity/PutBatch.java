@@ -1,14 +1,14 @@
 package dev.ringo.entity;
 
-import java.util.List;
-import java.util.Optional;
-import dev.ringo.replication.PutCondition;
 import akka.actor.typed.ActorRef;
 import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.Appender.Origin;
+import dev.ringo.replication.PutCondition;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeName;
 import dev.ringo.rpc.DataMessage;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * A request to append entries.

@@ -1,9 +1,10 @@
 package dev.ringo.entity;
 
 import dev.ringo.replica.OwnerMessage;
+import dev.ringo.replication.PutCondition;
 import java.util.List;
 import java.util.Optional;
-import dev.ringo.replication.PutCondition;
+
 /** A request to append entries to a domain's chunk. */
 sealed interface PutRequest extends OwnerMessage.Request permits PutBatch, ConditionalPutBatch {
 

@@ -1,8 +1,5 @@
 package dev.ringo.replica;
 
-import dev.ringo.format.EntryId;
-import java.time.Duration;
-import java.util.LinkedHashMap;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
@@ -15,6 +12,7 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.Routers;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.CodecTag;
+import dev.ringo.format.EntryId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.DataMessage;
@@ -24,8 +22,10 @@ import dev.ringo.storage.blob.OrphanBlobCleaner;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -395,7 +395,12 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
     return recent == null || recent.equals(pull.chunk()) || !pull.alsoIn().isEmpty()
         ? pull
         : new Pull(
-            pull.chunk(), List.of(recent), pull.value(), pull.from(), pull.forPut(), pull.replyTo());
+            pull.chunk(),
+            List.of(recent),
+            pull.value(),
+            pull.from(),
+            pull.forPut(),
+            pull.replyTo());
   }
 
   private void remember(Pull put) {

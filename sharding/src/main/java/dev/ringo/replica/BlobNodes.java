@@ -1,8 +1,8 @@
 package dev.ringo.replica;
 
-import dev.ringo.cluster.Feature;
 import akka.actor.typed.ActorRef;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.Feature;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import java.util.ArrayList;

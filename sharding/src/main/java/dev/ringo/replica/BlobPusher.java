@@ -1,14 +1,17 @@
 package dev.ringo.replica;
 
-import dev.ringo.format.BlobRef;
-import java.util.Collection;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
+import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
+import dev.ringo.replica.BlobHost.BlockPushed;
+import dev.ringo.replica.BlobHost.DiscardUpload;
+import dev.ringo.replica.BlobHost.PushBlock;
 import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.DataTransport;
 import dev.ringo.storage.blob.IncomingBlob;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,14 +19,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import dev.ringo.replica.BlobHost.BlockPushed;
-import dev.ringo.replica.BlobHost.DiscardUpload;
-import dev.ringo.replica.BlobHost.PushBlock;
 
 /**
- * Sends the blocks of uploads to their expected replicas while the bodies arrive. It never waits and
- * never retries: a node that falls behind misses blocks, and pulls them when the blob is complete.
- * Thread-safe.
+ * Sends the blocks of uploads to their expected replicas while the bodies arrive. It never waits
+ * and never retries: a node that falls behind misses blocks, and pulls them when the blob is
+ * complete. Thread-safe.
  */
 public final class BlobPusher {
   /** Maximum number of unanswered blocks per node, for all uploads together. */

@@ -188,8 +188,7 @@ public final class ErasureConflicts implements Extension {
       verifyAgain(erasure.domain());
       hasUnsaved.set(true);
     }
-    suspended.merge(
-        erasure.id(), erasure, (one, other) -> one.upTo() > other.upTo() ? one : other);
+    suspended.merge(erasure.id(), erasure, (one, other) -> one.upTo() > other.upTo() ? one : other);
   }
 
   /** Suspends and resumes erasures as policies change. Blocks; must not overlap with a pass. */

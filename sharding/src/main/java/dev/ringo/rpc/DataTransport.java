@@ -1,6 +1,5 @@
 package dev.ringo.rpc;
 
-import java.util.function.Consumer;
 import akka.Done;
 import akka.actor.Address;
 import akka.actor.ExtendedActorSystem;
@@ -21,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**

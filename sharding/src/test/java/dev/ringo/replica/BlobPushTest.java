@@ -1,31 +1,31 @@
 package dev.ringo.replica;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
+import dev.ringo.replica.BlobHost.Outcome;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.blob.BlobFiles;
 import dev.ringo.storage.blob.IncomingBlob;
 import dev.ringo.storage.blob.SpooledBlob;
+import dev.ringo.storage.blob.StagedBlobs;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.ringo.replica.BlobHost.Outcome;
-import dev.ringo.storage.blob.StagedBlobs;
-import java.util.concurrent.Callable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The work of an upload through node 1 to a replica on node 2. */
 final class BlobPushTest extends NodesWithBlobs {

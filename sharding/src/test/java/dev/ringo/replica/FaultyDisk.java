@@ -1,6 +1,5 @@
 package dev.ringo.replica;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import dev.ringo.format.file.FileAccess;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,6 +13,7 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A disk with faults. An unreadable byte can be read again after it was overwritten. */

@@ -1,25 +1,5 @@
 package dev.ringo.testkit;
 
-import dev.ringo.node.Main;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.PrintStream;
-import java.net.URI;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Map;
-import java.util.Random;
-import java.util.TreeMap;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -36,7 +16,27 @@ import dev.ringo.httpclient.PutResult.Stored;
 import dev.ringo.httpclient.Ringo;
 import dev.ringo.httpclient.ValueResult;
 import dev.ringo.httpclient.Version;
+import dev.ringo.node.Main;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.URI;
 import java.net.URLConnection;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Files, metadata and versions through the command line and the HTTP client, with one node. */
 final class FilesTest {
@@ -194,12 +194,22 @@ final class FilesTest {
   @Test
   void eachFormatKeepsMetadataOrSaysThatItDoesNot() throws IOException {
     Metadata metadata =
-        Metadata.NONE.withType("a/b").withEncoding("br").withDisposition("inline").withUser("by", "Zoë 😀");
+        Metadata.NONE
+            .withType("a/b")
+            .withEncoding("br")
+            .withDisposition("inline")
+            .withUser("by", "Zoë 😀");
     ringo("create", "source");
     for (String value : List.of("small", "x".repeat(300_000))) {
       ringo(
-          "put", "source", "k", value, "--content-type=a/b", "--content-encoding=br",
-          "--content-disposition=inline", "--meta=by=Zoë 😀");
+          "put",
+          "source",
+          "k",
+          value,
+          "--content-type=a/b",
+          "--content-encoding=br",
+          "--content-disposition=inline",
+          "--meta=by=Zoë 😀");
     }
     for (String target : List.of("a.csv", "a.parquet", "a")) {
       ringo("export", "source", directory.resolve(target));
@@ -210,7 +220,8 @@ final class FilesTest {
     ringo("export", "source", directory.resolve("a.jsonl"));
     ringo("create", "copy");
     ringo("import", "copy", directory.resolve("a.jsonl"));
-    assertThat(domain("copy").versions("k").map(Version::metadata)).containsExactly(metadata, metadata);
+    assertThat(domain("copy").versions("k").map(Version::metadata))
+        .containsExactly(metadata, metadata);
   }
 
   @Test
@@ -224,8 +235,10 @@ final class FilesTest {
 
     String listed = ringo("versions", "versions", "k");
     assertThat(listed).hasLineCount(2).endsWith("300 bytes  {\"type\":\"image/png\"}\n");
-    assertThat(ringo("get", "versions", "k", "--version", listed.split(" ", 2)[0])).isEqualTo("first");
-    assertThat(ringo("get", "versions", "k", "--latest")).isEqualTo(Files.readString(file, ISO_8859_1));
+    assertThat(ringo("get", "versions", "k", "--version", listed.split(" ", 2)[0]))
+        .isEqualTo("first");
+    assertThat(ringo("get", "versions", "k", "--latest"))
+        .isEqualTo(Files.readString(file, ISO_8859_1));
     exitsWith(5, "get", "versions", "k", "--version", "1000000000000000");
     assertThat(warnings).contains("no such version");
   }
@@ -237,14 +250,17 @@ final class FilesTest {
     domain.create();
     assertThat(domain.getLatest("a/b")).isEqualTo(new ValueResult.Missing<>());
     String first =
-        ((Stored) domain.put("a/b", "1", PutOptions.DEFAULT.withMetadata(metadata).ifAbsent())).entry();
+        ((Stored) domain.put("a/b", "1", PutOptions.DEFAULT.withMetadata(metadata).ifAbsent()))
+            .entry();
     assertThat(domain.putIfAbsent("a/b", "lost")).asString().contains("NotStored", "key-exists");
     domain.putAll(List.of(new Domain.Item<>("c", "3"), new Domain.Item<>("a/b", "2", metadata)));
 
-    Versioned<String> latest = ((ValueResult.Found<Versioned<String>>) domain.getLatest("a/b")).value();
+    Versioned<String> latest =
+        ((ValueResult.Found<Versioned<String>>) domain.getLatest("a/b")).value();
     assertThat(latest.value()).isEqualTo("2");
     assertThat(latest.version().metadata()).isEqualTo(metadata);
-    assertThat(domain.versions("a/b").map(Version::id)).containsExactly(first, latest.version().id());
+    assertThat(domain.versions("a/b").map(Version::id))
+        .containsExactly(first, latest.version().id());
     assertThat(domain.entries().map(Domain.Entry::metadata))
         .containsExactlyInAnyOrder(metadata, Metadata.NONE, metadata);
     assertThat(domain.openVersion("a/b", first)).hasContent("1");
@@ -252,8 +268,10 @@ final class FilesTest {
         .containsExactly(new KeyOrFolder<>("a/", true), new KeyOrFolder<>("c", false));
     assertThat(domain.list("", "/", "a/")).containsExactly(new KeyOrFolder<>("c", false));
 
-    assertThat(domain.eraseVersion("a/b", latest.version().id())).isInstanceOf(EraseResult.Erased.class);
-    assertThat(domain.getVersion("a/b", latest.version().id())).isEqualTo(new ValueResult.Missing<>());
+    assertThat(domain.eraseVersion("a/b", latest.version().id()))
+        .isInstanceOf(EraseResult.Erased.class);
+    assertThat(domain.getVersion("a/b", latest.version().id()))
+        .isEqualTo(new ValueResult.Missing<>());
     assertThat(domain.openLatest("a/b")).hasContent("1");
     assertThat(domain.erase("a/b")).isInstanceOf(EraseResult.Erased.class);
     assertThat(domain.versions("a/b")).isEmpty();

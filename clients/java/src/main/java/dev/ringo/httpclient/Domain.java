@@ -1,7 +1,5 @@
 package dev.ringo.httpclient;
 
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import dev.ringo.httpclient.CreateResult.AlreadyExists;
 import dev.ringo.httpclient.CreateResult.CreateFailed;
 import dev.ringo.httpclient.CreateResult.Created;
@@ -14,7 +12,9 @@ import dev.ringo.httpclient.PutResult.Unknown;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.http.HttpRequest.BodyPublisher;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
@@ -49,7 +49,8 @@ public final class Domain<K, V> {
   private final Map<String, String> reads;
 
   /** An entry of a domain. {@code next} is the cursor from which to resume after it. */
-  public record Entry<K, V>(K key, V value, String id, Instant time, String next, Metadata metadata) {}
+  public record Entry<K, V>(
+      K key, V value, String id, Instant time, String next, Metadata metadata) {}
 
   /** A value to put, with its key. */
   public record Item<K, V>(K key, V value, Metadata metadata) {
@@ -312,7 +313,11 @@ public final class Domain<K, V> {
         new Batches(gateways, path, settings.writeTimeout()).withUnusedKeys(areKeysUnused);
     for (int i = 0; i < items.size(); i++) {
       Item<K, V> item = items.get(i);
-      batches.addLine(keys.encode(item.key()), values.encode(item.value()), item.metadata(), Optional.of(idempotencyKeys.get(i)));
+      batches.addLine(
+          keys.encode(item.key()),
+          values.encode(item.value()),
+          item.metadata(),
+          Optional.of(idempotencyKeys.get(i)));
     }
     return batches.results();
   }

@@ -21,9 +21,7 @@ final class Json {
   private static final ObjectMapper MAPPER = new ObjectMapper(FACTORY);
 
   private static final ObjectReader READER =
-      MAPPER
-          .readerFor(Object.class)
-          .with(DeserializationFeature.USE_LONG_FOR_INTS);
+      MAPPER.readerFor(Object.class).with(DeserializationFeature.USE_LONG_FOR_INTS);
 
   private Json() {}
 

@@ -130,10 +130,7 @@ final class Driver {
       case "put_many" -> {
         List<Domain.Item<byte[], byte[]>> items =
             ((List<?>) call.get("items"))
-                .stream()
-                    .map(item -> (List<?>) item)
-                    .map(Driver::item)
-                    .toList();
+                .stream().map(item -> (List<?>) item).map(Driver::item).toList();
         List<PutResult> results = domain.putAll(items);
         results.stream()
             .filter(result -> !(result instanceof Stored))

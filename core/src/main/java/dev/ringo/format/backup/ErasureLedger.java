@@ -1,8 +1,7 @@
 package dev.ringo.format.backup;
 
-import dev.ringo.format.EntryId;
-import java.util.stream.Stream;
 import dev.ringo.format.Digests;
+import dev.ringo.format.EntryId;
 import dev.ringo.format.backup.BackupManifest.Dataset;
 import dev.ringo.format.file.Erasure;
 import java.io.ByteArrayInputStream;
@@ -23,6 +22,7 @@ import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The erasures of a target. Each applies to all backups of the domain in which it was made, and
@@ -169,7 +169,8 @@ public record ErasureLedger(
             .filter(other -> !other.equals(source.creation()))
             .filter(isRelated)
             .flatMap(other -> erasuresOf(other, key, entry))
-            .anyMatch(id -> covers(id, source.cluster(), source) || covers(id, ALL_CLUSTERS, source));
+            .anyMatch(
+                id -> covers(id, source.cluster(), source) || covers(id, ALL_CLUSTERS, source));
   }
 
   /**

@@ -1,12 +1,12 @@
 package dev.ringo.format.file;
 
-import dev.ringo.format.EntryId;
-import java.util.Optional;
 import dev.ringo.format.Digests;
+import dev.ringo.format.EntryId;
 import dev.ringo.ring.DomainName;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.HexFormat;
+import java.util.Optional;
 
 /**
  * An erasure of all entries of a key whose ids are not newer than {@code upTo}, or of one entry.
@@ -81,6 +81,14 @@ public record Erasure(DomainName domain, String id, long upTo, long version) {
 
   public String line() {
     String name = HexFormat.of().formatHex(domain.bytes());
-    return version + " " + upTo + " " + id + " " + name + (isOfOneEntry() ? ENTRY_MARKER : "") + "\n";
+    return version
+        + " "
+        + upTo
+        + " "
+        + id
+        + " "
+        + name
+        + (isOfOneEntry() ? ENTRY_MARKER : "")
+        + "\n";
   }
 }

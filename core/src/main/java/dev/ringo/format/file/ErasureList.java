@@ -1,6 +1,5 @@
 package dev.ringo.format.file;
 
-import java.util.List;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.Frame;
 import dev.ringo.replication.ChunkInfo;
@@ -10,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -94,8 +94,8 @@ public class ErasureList {
   }
 
   /**
-   * Returns the epoch second up to which this entry's key is erased, or its own second if only it is
-   * erased; -1 if no erasure can cover the entry.
+   * Returns the epoch second up to which this entry's key is erased, or its own second if only it
+   * is erased; -1 if no erasure can cover the entry.
    */
   public final long upTo(ChunkInfo chunk, Frame entry) {
     DomainErasures domain = domains.get(chunk.domain());

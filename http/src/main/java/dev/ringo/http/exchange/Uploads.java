@@ -1,7 +1,5 @@
 package dev.ringo.http.exchange;
 
-import dev.ringo.client.RingoClient;
-import dev.ringo.ring.DomainName;
 import akka.NotUsed;
 import akka.http.javadsl.model.HttpEntity;
 import akka.http.javadsl.model.HttpProtocols;
@@ -13,7 +11,9 @@ import akka.stream.Attributes;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Sink;
 import akka.util.ByteString;
+import dev.ringo.client.RingoClient;
 import dev.ringo.client.ValueLimits;
+import dev.ringo.ring.DomainName;
 import dev.ringo.storage.blob.SpooledBlob;
 import java.time.Duration;
 import java.util.Optional;
@@ -102,9 +102,7 @@ public final class Uploads {
     } else if (!charge.hold(IncomingBody.chargeOf(expected, limits))) {
       return refuse(request, Refusal.TOO_MANY_PUTS);
     }
-    IncomingBody body =
-        new IncomingBody(
-            declared, limits, context.bodies().drain(), charge, files);
+    IncomingBody body = new IncomingBody(declared, limits, context.bodies().drain(), charge, files);
     if (entity instanceof HttpEntity.Strict strict && expected <= limits.inline()) {
       body.add(strict.getData());
       return body.finish(Optional.empty(), store);

@@ -1,6 +1,5 @@
 package dev.ringo.http.gateway;
 
-import dev.ringo.format.EntryId;
 import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.client.ChunkReplicas;
 import dev.ringo.client.ChunkStatus;
@@ -13,6 +12,7 @@ import dev.ringo.client.NodeReport;
 import dev.ringo.client.NodeStatus;
 import dev.ringo.client.RemovalStatus;
 import dev.ringo.client.internal.AbstractRingoClient;
+import dev.ringo.format.EntryId;
 import dev.ringo.maintenance.repair.Scrubber;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.DomainSize;

@@ -58,7 +58,9 @@ final class MetadataAndVersionsTest {
             "ringo-meta-title", "Gr%C3%B6%C3%9Fe + 100%25%20",
             "ringo-meta-empty", "");
     String[] lines =
-        headers.keySet().stream().map(name -> name + ": " + headers.get(name)).toArray(String[]::new);
+        headers.keySet().stream()
+            .map(name -> name + ": " + headers.get(name))
+            .toArray(String[]::new);
     assertThat(post("png", "bytes", lines).header("ringo-metadata-status")).contains("kept");
 
     assertThat(get("png?latest").headers()).containsAllEntriesOf(headers);
@@ -206,7 +208,8 @@ final class MetadataAndVersionsTest {
   @Test
   void batchesScansAndRestoresCarryMetadata() {
     String metadata = "\"metadata\":{\"type\":\"text/plain;charset=utf-8\",\"user\":{\"a\":\"ü\"}}";
-    String lines = "{\"key\":\"a\",\"text\":\"abc\"," + metadata + "}\n{\"key\":\"b\",\"text\":\"\"}";
+    String lines =
+        "{\"key\":\"a\",\"text\":\"abc\"," + metadata + "}\n{\"key\":\"b\",\"text\":\"\"}";
     node.send("POST", "/mon/data/from?create", "");
     node.send("POST", "/mon/data/to?create", "");
     node.send("POST", "/mon/data/from?batch", lines, "Content-Type: application/json");

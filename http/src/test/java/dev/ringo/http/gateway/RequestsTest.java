@@ -279,7 +279,8 @@ final class RequestsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"POST /mon/data/D?restore", "POST /mon/data/D?batch", "PUT /mon/table/T/K"})
+  @ValueSource(
+      strings = {"POST /mon/data/D?restore", "POST /mon/data/D?batch", "PUT /mon/table/T/K"})
   void anEncodingThatWouldNotBeStoredIsRefused(String write) {
     String[] parts = write.split(" ", 2);
     Reply encoded =
@@ -305,7 +306,8 @@ final class RequestsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"POST /mon/data/D/K", "POST /mon/data/D?batch", "PUT /mon/table/T/K"})
-  void aBodyOfUnknownLengthIsRefused(String write) {    Reply withoutLength =
+  void aBodyOfUnknownLengthIsRefused(String write) {
+    Reply withoutLength =
         gateway.on(
             wire -> {
               wire.send((write + " HTTP/1.0\r\n\r\nvalue").getBytes(StandardCharsets.US_ASCII));

@@ -1,8 +1,5 @@
 package dev.ringo.storage.blob;
 
-import java.util.LinkedHashSet;
-import java.util.Optional;
-import java.util.UUID;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.Digests;
 import dev.ringo.format.EntryId;
@@ -30,9 +27,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 

@@ -4,6 +4,7 @@ import dev.ringo.format.file.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+
 /** Writes the blocks of a blob to its open file. Not thread-safe. */
 final class BlockWriter {
   /** The number of bytes between syncs, which keeps the final sync short. */

@@ -4,6 +4,7 @@ import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.ValueDigest;
 import dev.ringo.format.file.Disk;
+import dev.ringo.format.file.FileAccess;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -12,7 +13,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
-import dev.ringo.format.file.FileAccess;
 
 /**
  * A blob that is spooled to a file as the node receives it. Buffers one block. Not thread-safe; any

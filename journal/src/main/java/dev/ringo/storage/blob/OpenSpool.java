@@ -9,6 +9,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
+
 /** A spooled blob that is opened at most once for all blocks that replicas pull. Thread-safe. */
 final class OpenSpool {
   private final FileAccess access;

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 /** The blocks of one upload that another node has pushed so far, in an open file. Thread-safe. */
 final class StagedBlob {
   private static final Logger LOG = LoggerFactory.getLogger(StagedBlob.class);

@@ -13,9 +13,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+
 /**
- * The uploads whose blocks other nodes push here while they receive them. This is a cache: any block
- * or upload may be dropped, because the pull that adopts the file fetches what is missing.
+ * The uploads whose blocks other nodes push here while they receive them. This is a cache: any
+ * block or upload may be dropped, because the pull that adopts the file fetches what is missing.
  * Thread-safe.
  */
 public final class StagedBlobs {

@@ -1,5 +1,7 @@
 package dev.ringo.storage.blob;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.ringo.format.file.FileAccess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -8,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 final class DirectorySyncsTest {
   private static final int CALLERS = 8;

@@ -1,7 +1,6 @@
 package dev.ringo.node.backup;
 
 import dev.ringo.format.EntryId;
-import dev.ringo.format.Metadata;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.backup.Backup.Piece;
@@ -158,10 +157,11 @@ final class DomainRestore {
   /** Puts the entries up to the next blob in one request. */
   private void sendBatch(BackupEntries entries) {
     hasSentMetadata = false;
-    Request request = gateway
-        .post(path + "?restore")
-        .with("Content-Type", "application/octet-stream")
-        .send(-1, out -> write(entries, out));
+    Request request =
+        gateway
+            .post(path + "?restore")
+            .with("Content-Type", "application/octet-stream")
+            .send(-1, out -> write(entries, out));
     request.text();
     requireMetadataKept(request);
   }

@@ -1,11 +1,11 @@
 package dev.ringo.node.bulk;
 
-import dev.ringo.format.Metadata;
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
 import de.siegmar.fastcsv.reader.CsvRecordHandler;
 import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
+import dev.ringo.format.Metadata;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
 import java.io.IOException;

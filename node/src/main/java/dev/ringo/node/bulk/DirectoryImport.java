@@ -1,11 +1,15 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.format.Metadata;
+import dev.ringo.node.bulk.DirectorySource.KeyFiles;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
+import dev.ringo.node.cli.FileMetadata;
 import dev.ringo.node.cli.Progress;
 import dev.ringo.node.cli.remote.Connections;
 import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
+import java.nio.file.AccessMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -15,10 +19,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
-import java.nio.file.AccessMode;
-import dev.ringo.format.Metadata;
-import dev.ringo.node.bulk.DirectorySource.KeyFiles;
-import dev.ringo.node.cli.FileMetadata;
 
 /**
  * One run that stores the new and changed files of a directory. It keeps no state, as it compares
@@ -58,7 +58,8 @@ final class DirectoryImport {
 
   Result run(Path directory, boolean namesAreEncoded) throws IOException {
     progress.begin(0, progress.isShown() ? totalBytes(directory) : 0);
-    DirectorySource source = new DirectorySource(directory, namesAreEncoded, this::warn, this::fail);
+    DirectorySource source =
+        new DirectorySource(directory, namesAreEncoded, this::warn, this::fail);
     try (Connections<Optional<Item>> workers = new Connections<>(PARALLELISM, this::addToBatch)) {
       for (Optional<KeyFiles> next = source.next(); next.isPresent(); next = source.next()) {
         KeyFiles group = next.get();

@@ -1,5 +1,6 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.client.Codec;
 import dev.ringo.client.CodecException;
 import dev.ringo.node.cli.CommandFailure;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,8 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import dev.ringo.client.Codec;
-import java.nio.file.attribute.BasicFileAttributes;
 
 /** The files below a directory, sorted by their names and grouped by their keys. */
 final class DirectorySource {
@@ -106,7 +106,8 @@ final class DirectorySource {
       return FileNames.key(Codec.utf8().decode(bytes));
     } catch (IllegalArgumentException | CodecException e) {
       throw CommandFailure.failed(
-          file + " is not a name that 'ringo export --all-versions' writes; omit --encoded, or rename it");
+          file
+              + " is not a name that 'ringo export --all-versions' writes; omit --encoded, or rename it");
     }
   }
 

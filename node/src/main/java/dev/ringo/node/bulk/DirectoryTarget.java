@@ -1,14 +1,10 @@
 package dev.ringo.node.bulk;
 
-import dev.ringo.node.cli.Json;
-import java.io.BufferedReader;
-import java.nio.file.StandardCopyOption;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
-import java.util.LinkedHashSet;
-import dev.ringo.node.cli.FileMetadata;
 import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.FileMetadata;
+import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.remote.Connections;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
@@ -17,11 +13,15 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -142,7 +142,8 @@ final class DirectoryTarget implements ExportTarget {
     FileTime put = FileTime.from(entry.id().seconds(), TimeUnit.SECONDS);
     Instant time = FileMetadata.modified(entry.metadata()).orElse(put).toInstant();
     // The JDK sets the epoch instead of an earlier time that has a fraction.
-    return FileTime.from(time.isBefore(Instant.EPOCH) ? time.truncatedTo(ChronoUnit.SECONDS) : time);
+    return FileTime.from(
+        time.isBefore(Instant.EPOCH) ? time.truncatedTo(ChronoUnit.SECONDS) : time);
   }
 
   /** No key has this name in either layout. */
@@ -159,7 +160,9 @@ final class DirectoryTarget implements ExportTarget {
     return name.toLowerCase(Locale.ROOT);
   }
 
-  /** Returns the name for a value. If a staged name may be in its way, lets the file system decide. */
+  /**
+   * Returns the name for a value. If a staged name may be in its way, lets the file system decide.
+   */
   private String reserve(byte[] key) throws IOException {
     String path = folded(allVersions ? FileNames.of(key) : PlainNames.of(key));
     for (int slash = path.indexOf('/'); slash >= 0; slash = path.indexOf('/', slash + 1)) {

@@ -1,11 +1,11 @@
 package dev.ringo.node.bulk;
 
-import dev.ringo.format.Metadata;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.ringo.client.Codec;
 import dev.ringo.client.CodecException;
 import dev.ringo.format.EntryId;
+import dev.ringo.format.Metadata;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.cli.remote.Reply;
 import java.io.IOException;
@@ -43,7 +43,8 @@ public final class EntryLine {
   }
 
   /** Writes an entry of a domain in the human-readable format. Does not hold blobs in memory. */
-  static void write(EntryId id, byte[] key, Metadata metadata, InputStream value, int length, OutputStream out)
+  static void write(
+      EntryId id, byte[] key, Metadata metadata, InputStream value, int length, OutputStream out)
       throws IOException {
     write(
         out,

@@ -57,7 +57,8 @@ public final class EntryStream implements Closeable {
         lastValue =
             length <= MAX_IN_MEMORY ? new ByteArrayInputStream(readValue(frame)) : frame.value();
         head.writeBytes(frame.prefix());
-        return Optional.of(new Entry(head.toByteArray(), frame.id(), frame.key(), length, lastValue));
+        return Optional.of(
+            new Entry(head.toByteArray(), frame.id(), frame.key(), length, lastValue));
       } else if (length > MAX_POSITION_BYTES) {
         throw invalid("position");
       } else if (new Frame(frame.prefix(), 0).has(Frame.VALUE_METADATA)) {

@@ -1,9 +1,9 @@
 package dev.ringo.node.bulk;
 
-import java.util.Set;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The destination of an export. */
 interface ExportTarget extends AutoCloseable {

@@ -2,10 +2,13 @@ package dev.ringo.node.bulk;
 
 import dev.ringo.format.Digests;
 import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.node.bulk.DirectorySource.KeyFiles;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
+import dev.ringo.node.cli.FileMetadata;
 import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.node.cli.remote.Reply;
+import dev.ringo.node.cli.remote.Versions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -20,9 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import dev.ringo.node.cli.remote.Versions;
-import dev.ringo.node.bulk.DirectorySource.KeyFiles;
-import dev.ringo.node.cli.FileMetadata;
 
 /**
  * Compares files with the values of their key, by size and SHA-256. Thread-safe.
@@ -69,7 +69,8 @@ record FileComparison(Destination destination, boolean allVersions, boolean comp
 
   private boolean hasBytesOf(Path file, String path) throws IOException {
     try {
-      return sha256(destination.gateway().get(path).body()).equals(sha256(Files.newInputStream(file)));
+      return sha256(destination.gateway().get(path).body())
+          .equals(sha256(Files.newInputStream(file)));
     } catch (CommandFailure e) {
       if (e.exitCode() == ExitCode.NOT_FOUND) {
         return false;

@@ -8,8 +8,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The file names of an export of all versions. Slashes inside a key separate directories. All
- * bytes but letters, digits and {@code -._~} are percent-encoded, so that no key leads out of the
+ * The file names of an export of all versions. Slashes inside a key separate directories. All bytes
+ * but letters, digits and {@code -._~} are percent-encoded, so that no key leads out of the
  * directory. A part that is too long ends with {@code %}, and continues in the next directory.
  * Several values of a key differ in {@code #} and a number.
  */

@@ -1,6 +1,5 @@
 package dev.ringo.node.bulk;
 
-import java.util.Set;
 import de.siegmar.fastcsv.writer.CsvWriter;
 import de.siegmar.fastcsv.writer.LineDelimiter;
 import dev.ringo.client.Codec;
@@ -21,6 +20,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** A file of JSON lines, or of CSV (RFC 4180) with the columns {@code key} and {@code value}. */
 final class FileTarget implements ExportTarget {

@@ -55,7 +55,8 @@ public final class ImportCommand implements Callable<Integer> {
   @Option(
       names = "--state",
       paramLabel = "FILE",
-      description = "The progress file to use instead of SOURCE.ringo-import; unused for a directory.")
+      description =
+          "The progress file to use instead of SOURCE.ringo-import; unused for a directory.")
   private Path stateFile;
 
   @Option(

@@ -1,7 +1,7 @@
 package dev.ringo.node.bulk;
 
-import dev.ringo.format.Metadata;
 import dev.ringo.format.Digests;
+import dev.ringo.format.Metadata;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,15 +1,16 @@
 package dev.ringo.node.bulk;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import dev.ringo.http.exchange.PercentEncoding;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.regex.MatchResult;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 /**
  * The conversion of keys to the file names that they came from, and back. A key that is a safe

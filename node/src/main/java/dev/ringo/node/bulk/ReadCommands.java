@@ -161,7 +161,8 @@ public final class ReadCommands {
         if (raw) {
           entry.copyTo(out);
         } else {
-          EntryLine.write(entry.id(), entry.key(), entry.metadata(), entry.value(), entry.length(), out);
+          EntryLine.write(
+              entry.id(), entry.key(), entry.metadata(), entry.value(), entry.length(), out);
         }
         if (from.follows()) {
           out.flush();

@@ -1,6 +1,5 @@
 package dev.ringo.node.bulk;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
@@ -14,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Puts of items into a table, several at the same time. The last item with a key wins. */
 public final class TablePuts implements Puts {

@@ -1,5 +1,6 @@
 package dev.ringo.node.cli;
 
+import dev.ringo.format.Metadata;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
@@ -8,7 +9,6 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import dev.ringo.format.Metadata;
 
 /** The metadata that describes a file: its content type and its modification time. */
 public final class FileMetadata {
@@ -29,7 +29,8 @@ public final class FileMetadata {
   public static Metadata of(Path file, FileTime modified) throws IOException {
     Instant time = modified.toInstant();
     BigDecimal seconds =
-        BigDecimal.valueOf(time.getEpochSecond()).add(BigDecimal.valueOf(time.getNano(), NANO_DIGITS));
+        BigDecimal.valueOf(time.getEpochSecond())
+            .add(BigDecimal.valueOf(time.getNano(), NANO_DIGITS));
     Metadata timed = Metadata.NONE.withUser(MTIME, seconds.stripTrailingZeros().toPlainString());
     return typeOf(file).map(timed::withType).orElse(timed);
   }

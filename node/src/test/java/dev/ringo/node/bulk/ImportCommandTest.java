@@ -51,7 +51,8 @@ final class ImportCommandTest {
     CommandRun run = run(directory.resolve("in"));
     assertThat(run.err()).isEmpty();
     assertThat(run.out()).isEqualTo("imported: 3 items, 3 in total\n");
-    assertThat(domain.stored()).containsExactlyInAnyOrder("a%2Fx%20y=1", "b=2", "large.bin=262145 bytes");
+    assertThat(domain.stored())
+        .containsExactlyInAnyOrder("a%2Fx%20y=1", "b=2", "large.bin=262145 bytes");
   }
 
   @Test

@@ -1,6 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.client.KeyOrFolder;
 import akka.NotUsed;
 import akka.japi.Pair;
 import akka.stream.javadsl.Flow;
@@ -12,6 +11,7 @@ import dev.ringo.client.DeleteResult;
 import dev.ringo.client.Domain;
 import dev.ringo.client.DomainEntry;
 import dev.ringo.client.GetOptions;
+import dev.ringo.client.KeyOrFolder;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult;
 import dev.ringo.client.ReadException;

@@ -1,6 +1,8 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.lookup.ValueSearch.Mode;
+import static dev.ringo.client.internal.Erasures.remaining;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.PutOptions;
@@ -8,17 +10,15 @@ import dev.ringo.client.PutResult;
 import dev.ringo.client.PutResult.NotStored;
 import dev.ringo.client.ReadException;
 import dev.ringo.cluster.Feature;
+import dev.ringo.format.file.Erasure;
+import dev.ringo.lookup.ValueSearch.Mode;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.PutCondition;
 import dev.ringo.ring.DomainName;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import dev.ringo.replication.PutCondition;
-import static dev.ringo.client.internal.Erasures.remaining;
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
-import dev.ringo.format.file.Erasure;
 
 /**
  * Puts a value only if its key has none. The client reads the key, and the owner of the open chunk

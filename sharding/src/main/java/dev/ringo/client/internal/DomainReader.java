@@ -1,7 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.replica.KeyPage;
-import dev.ringo.client.KeyOrFolder;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.NotUsed;
@@ -14,6 +12,7 @@ import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.GetOptions;
+import dev.ringo.client.KeyOrFolder;
 import dev.ringo.client.KeysResult;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.Scan;
@@ -28,6 +27,7 @@ import dev.ringo.client.ValuesResult.Failed;
 import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.client.internal.Paged.PageRequest;
 import dev.ringo.format.EntryId;
+import dev.ringo.replica.KeyPage;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -382,7 +382,11 @@ record DomainReader<K, V>(
       throw unreadable("value", entry, failed.failure());
     }
     return new DomainEntry<>(
-        key(entry), ((ValueResult.Found<V>) value).value(), entry.value().entry(), entry.next(), entry.value().metadata());
+        key(entry),
+        ((ValueResult.Found<V>) value).value(),
+        entry.value().entry(),
+        entry.next(),
+        entry.value().metadata());
   }
 
   private static ReadException unreadable(String part, ScanResult.Entry entry, Failure cause) {

@@ -341,7 +341,8 @@ record Erasures(StatusClient client) {
         .thenApply(FailedResult::orThrow)
         // Counting may take long, and a lock or a hold may have been set meanwhile.
         .thenCompose(created -> client.changePolicy(newest.domain(), marks, remaining(deadline)))
-        .thenAccept(policy -> checkLocks((PolicyResult.Found) FailedResult.orThrow(policy), target.key()))
+        .thenAccept(
+            policy -> checkLocks((PolicyResult.Found) FailedResult.orThrow(policy), target.key()))
         .thenCompose(allowed -> prepare(newest, target))
         .thenCompose(
             creations -> {
@@ -350,7 +351,8 @@ record Erasures(StatusClient client) {
                   CompletableFuture.completedFuture(null);
               for (long other : creations) {
                 if (other != newest.creation()) {
-                  last = last.thenCompose(before -> commit(domain, other, target, values, deadline));
+                  last =
+                      last.thenCompose(before -> commit(domain, other, target, values, deadline));
                 }
               }
               return last.thenCompose(
@@ -383,7 +385,9 @@ record Erasures(StatusClient client) {
         .<Eraser.Prepare, Eraser.Prepared>ask(
             node,
             Eraser.NAME,
-            replyTo -> new Eraser.Prepare(newest.domain(), newest.creation(), target.key(), entry, replyTo),
+            replyTo ->
+                new Eraser.Prepare(
+                    newest.domain(), newest.creation(), target.key(), entry, replyTo),
             REPLY_TIMEOUT)
         .thenApply(reply -> reply.map(Eraser.Prepared::creations).orElse(List.of()));
   }
@@ -446,7 +450,8 @@ record Erasures(StatusClient client) {
             .distinct()
             .sorted()
             .toList(),
-        !nodesWhere(reports, node -> node.report().orElseThrow().suspends(erasure.key())).isEmpty());
+        !nodesWhere(reports, node -> node.report().orElseThrow().suspends(erasure.key()))
+            .isEmpty());
   }
 
   /** A node of an earlier release claims to have erased a version without doing so. */

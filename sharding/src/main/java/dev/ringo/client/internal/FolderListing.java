@@ -1,5 +1,8 @@
 package dev.ringo.client.internal;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.ringo.client.KeyOrFolder;
 import dev.ringo.format.Frame;
 import dev.ringo.replica.KeyPage;
 import java.util.ArrayList;
@@ -8,9 +11,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
-import dev.ringo.client.KeyOrFolder;
 
 /**
  * Groups sorted keys into folders with a skip scan: each page starts after the last folder, so the

@@ -74,7 +74,12 @@ record Gets(
 
   /** Returns the first page of a key's values, or only its first or its newest value. */
   CompletionStage<ValuesResult<Value>> get(
-      DomainName domain, byte[] key, Mode mode, long firstChunk, GetOptions options, ReplyBudget budget) {
+      DomainName domain,
+      byte[] key,
+      Mode mode,
+      long firstChunk,
+      GetOptions options,
+      ReplyBudget budget) {
     long end = chunks.of(domain);
     int max = mode == Mode.FIRST ? 1 : Integer.MAX_VALUE;
     Selection selection = Selection.ofKey(key, options.times());

@@ -1,10 +1,10 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.replication.ChunkInfo;
 import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.ScanCursor;
+import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package dev.ringo.client.internal;
 
-import java.util.Optional;
-import dev.ringo.replication.PutCondition;
 import dev.ringo.entity.TableWrite;
 import dev.ringo.format.Arrival;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
+import dev.ringo.replication.PutCondition;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** An entry that a client writes, and whether a chunk may have stored it already. */

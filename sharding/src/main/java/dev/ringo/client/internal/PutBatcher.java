@@ -1,15 +1,15 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.entity.ConditionalPutBatch;
-import dev.ringo.replication.PutCondition;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.PutResult;
 import dev.ringo.client.PutSequence;
+import dev.ringo.entity.ConditionalPutBatch;
 import dev.ringo.entity.PutBatch;
 import dev.ringo.entity.PutReply;
 import dev.ringo.format.EntryId;
 import dev.ringo.replication.Appender.Origin;
+import dev.ringo.replication.PutCondition;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;

@@ -1,9 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.cluster.Membership;
-import dev.ringo.ring.NodeId;
-import java.util.List;
-import dev.ringo.replica.BlobPusher;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Props;
@@ -16,6 +12,7 @@ import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.ValueLimits;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Feature;
+import dev.ringo.cluster.Membership;
 import dev.ringo.entity.BlobTransfer;
 import dev.ringo.entity.Owners;
 import dev.ringo.entity.TableWrite;
@@ -26,15 +23,18 @@ import dev.ringo.format.Frame;
 import dev.ringo.format.IdempotencyKey;
 import dev.ringo.format.Metadata;
 import dev.ringo.replica.BlobNodes;
+import dev.ringo.replica.BlobPusher;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
 import dev.ringo.storage.blob.IncomingBlob;
 import dev.ringo.storage.blob.SpooledBlob;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -233,7 +233,9 @@ final class Puts {
         .whenComplete(
             (outcome, error) -> {
               if (outcome instanceof PutResult.Unknown) {
-                local.blobs().ifPresent(blobs -> blobs.files().retain(spooled, domain, key, put.id()));
+                local
+                    .blobs()
+                    .ifPresent(blobs -> blobs.files().retain(spooled, domain, key, put.id()));
               }
             });
   }
@@ -282,7 +284,9 @@ final class Puts {
   }
 
   private byte[] metadata(PutOptions options) {
-    if (options.id().isEmpty() && options.idempotencyKey().isEmpty() && options.metadata().isEmpty()) {
+    if (options.id().isEmpty()
+        && options.idempotencyKey().isEmpty()
+        && options.metadata().isEmpty()) {
       return EMPTY;
     }
     ByteArrayOutputStream frames = new ByteArrayOutputStream();

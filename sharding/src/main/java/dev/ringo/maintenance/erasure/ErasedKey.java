@@ -3,8 +3,8 @@ package dev.ringo.maintenance.erasure;
 import com.fasterxml.jackson.annotation.JsonProperty;
 
 /**
- * A committed erasure of a key or of one version. The erasure table stores it under its id; the
- * key itself is not stored.
+ * A committed erasure of a key or of one version. The erasure table stores it under its id; the key
+ * itself is not stored.
  *
  * @param domain name of the domain, one character per byte
  * @param upTo latest epoch second in the ids of the entries to erase

@@ -1,7 +1,5 @@
 package dev.ringo.maintenance.erasure;
 
-import dev.ringo.format.EntryId;
-import java.util.Optional;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -24,6 +22,7 @@ import dev.ringo.client.TableChange;
 import dev.ringo.client.TableCursor;
 import dev.ringo.client.TableOptions;
 import dev.ringo.extension.PermanentActor;
+import dev.ringo.format.EntryId;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.replica.BackgroundTask;
 import dev.ringo.replica.ErasedKeys;
@@ -39,6 +38,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

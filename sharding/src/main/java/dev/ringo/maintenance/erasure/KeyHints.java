@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The keys that are about to be erased, by erasure id. They exist only in memory and must never
- * be logged. A missing hint makes an erasure slower, but not less complete. Thread-safe.
+ * The keys that are about to be erased, by erasure id. They exist only in memory and must never be
+ * logged. A missing hint makes an erasure slower, but not less complete. Thread-safe.
  */
 final class KeyHints {
 

@@ -1,10 +1,9 @@
 package dev.ringo.maintenance.erasure;
 
-import java.util.Arrays;
-import java.util.TreeSet;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.replica.SealedKeyIndex;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashSet;
@@ -12,6 +11,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,11 +1,11 @@
 package dev.ringo.rpc.serialization;
 
-import dev.ringo.entity.ConditionalPutBatch;
 import static java.util.stream.Collectors.toUnmodifiableMap;
 
 import akka.actor.ExtendedActorSystem;
 import akka.serialization.ByteBufferSerializer;
 import akka.serialization.SerializerWithStringManifest;
+import dev.ringo.entity.ConditionalPutBatch;
 import dev.ringo.entity.PutBatch;
 import dev.ringo.entity.PutReply;
 import dev.ringo.entity.TableWrite;

@@ -1,5 +1,10 @@
 package dev.ringo.client.internal;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.client.KeyOrFolder;
+import dev.ringo.client.internal.Paged.PageRequest;
 import dev.ringo.format.Frame;
 import dev.ringo.replica.KeyPage;
 import java.util.ArrayList;
@@ -13,11 +18,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.ringo.client.KeyOrFolder;
-import dev.ringo.client.internal.Paged.PageRequest;
 
 final class FolderListingTest {
 

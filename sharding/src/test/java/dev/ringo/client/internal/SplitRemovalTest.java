@@ -182,7 +182,8 @@ final class SplitRemovalTest {
     change(LOCKED, PolicyChange.lock(Instant.now().plus(Duration.ofDays(1))));
     change(HELD, HOLD);
     change(SEALED, HOLD);
-    ValuesResult<Value> only = await(node().getOne(HELD_ALONE, KEY, GetOptions.within(AWAIT_TIMEOUT)));
+    ValuesResult<Value> only =
+        await(node().getOne(HELD_ALONE, KEY, GetOptions.within(AWAIT_TIMEOUT)));
     EntryId version = ((ValuesResult.Found<Value>) only).values().get(0).entry();
     await(node().eraseVersion(HELD_ALONE, KEY, version, AWAIT_TIMEOUT));
     awaitValues(HELD_ALONE);

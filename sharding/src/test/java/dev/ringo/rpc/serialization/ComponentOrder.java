@@ -1,6 +1,5 @@
 package dev.ringo.rpc.serialization;
 
-import dev.ringo.replication.PutCondition;
 import dev.ringo.entity.PutReply;
 import dev.ringo.entity.TableWritten;
 import dev.ringo.format.IdempotencyKey;
@@ -22,6 +21,7 @@ import dev.ringo.replication.ChunkEnd;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.Protocol;
+import dev.ringo.replication.PutCondition;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog;
 import dev.ringo.replication.ReplicaSetAt;

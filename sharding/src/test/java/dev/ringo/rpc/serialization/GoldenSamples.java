@@ -1,8 +1,7 @@
 package dev.ringo.rpc.serialization;
 
-import dev.ringo.entity.ConditionalPutBatch;
-import dev.ringo.replication.PutCondition;
 import akka.actor.typed.ActorRef;
+import dev.ringo.entity.ConditionalPutBatch;
 import dev.ringo.entity.PutBatch;
 import dev.ringo.entity.PutReply;
 import dev.ringo.entity.TableStatus;
@@ -40,6 +39,7 @@ import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.Protocol;
+import dev.ringo.replication.PutCondition;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog;

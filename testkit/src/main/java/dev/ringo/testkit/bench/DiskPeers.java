@@ -1,12 +1,12 @@
 package dev.ringo.testkit.bench;
 
-import java.nio.charset.StandardCharsets;
-import java.nio.file.NoSuchFileException;
 import dev.ringo.testkit.harness.Directories;
 import dev.ringo.testkit.harness.ProcessHarness;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -20,7 +20,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A domain behind gateways, a bucket or a bare HTTP server. Each request in flight has a connection. */
+/**
+ * A domain behind gateways, a bucket or a bare HTTP server. Each request in flight has a
+ * connection.
+ */
 final class HttpPeer {
 
   private static final Duration CREATE_TIMEOUT = Duration.ofMinutes(1);

@@ -1,8 +1,8 @@
 package dev.ringo.testkit.bench;
 
-import java.util.Optional;
 import java.io.IOException;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** The stores that can be compared, each on three nodes, in memory unless noted otherwise. */

@@ -1,6 +1,5 @@
 package dev.ringo.testkit.bench;
 
-import java.util.function.Supplier;
 import dev.ringo.node.cli.CommandFailure;
 import java.io.IOException;
 import java.time.Duration;
@@ -13,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -190,7 +190,8 @@ final class PeersBench implements Callable<Integer> {
                 });
       }
     }
-    measured.forEach((label, all) -> System.out.println(PeersTable.line(label, VALUE_SIZE, median(all))));
+    measured.forEach(
+        (label, all) -> System.out.println(PeersTable.line(label, VALUE_SIZE, median(all))));
   }
 
   private Map<String, Measurement> measure(Load load, int inFlight, int time) {

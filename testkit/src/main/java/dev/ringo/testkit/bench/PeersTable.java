@@ -1,12 +1,12 @@
 package dev.ringo.testkit.bench;
 
-import java.util.function.ToDoubleFunction;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.function.ToDoubleFunction;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
 /** A table that compares the rates and latencies of stores. */
 final class PeersTable {
 
-  private record Result(double rate, int bytes, double micros, double p99, double switches, double failed) {
+  private record Result(
+      double rate, int bytes, double micros, double p99, double switches, double failed) {
 
     @Override
     public String toString() {
@@ -27,7 +28,8 @@ final class PeersTable {
   }
 
   private static final Pattern LINE =
-      Pattern.compile("(.+): rate (\\S+), bytes (\\S+), p50 (\\S+), p99 (\\S+), switches (\\S+), failed (\\S+)");
+      Pattern.compile(
+          "(.+): rate (\\S+), bytes (\\S+), p50 (\\S+), p99 (\\S+), switches (\\S+), failed (\\S+)");
 
   private final Map<PeerKind, Map<String, Result>> rows = new EnumMap<>(PeerKind.class);
 

@@ -7,6 +7,7 @@ import dev.ringo.lookup.UnresolvedTails;
 import dev.ringo.lookup.ValuePage;
 import dev.ringo.replication.CommittedPrefix;
 import dev.ringo.replication.Ownership;
+import dev.ringo.replication.PutCondition;
 import dev.ringo.replication.PutStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -16,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import dev.ringo.replication.PutCondition;
+
 /**
  * Clients that compete for the same sequence of keys, with puts that require a key without a value.
  * Each reads all chunks, and puts to the last one. Exactly one must win each key.

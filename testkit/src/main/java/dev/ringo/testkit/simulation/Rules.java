@@ -1,15 +1,15 @@
 package dev.ringo.testkit.simulation;
 
-import java.util.Optional;
-import dev.ringo.replication.PutCondition;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ConfirmedRead;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.Ownership;
+import dev.ringo.replication.PutCondition;
 import dev.ringo.replication.Quorum;
 import dev.ringo.replication.ReplicaLog;
 import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.replication.Rollover;
+import java.util.Optional;
 
 /** The rules of a simulation. A test breaks one of them to prove that the simulation detects it. */
 public interface Rules {

@@ -1,7 +1,5 @@
 package dev.ringo.testkit.simulation;
 
-import java.util.Optional;
-import dev.ringo.replication.PutCondition;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
@@ -15,6 +13,7 @@ import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.Ownership;
+import dev.ringo.replication.PutCondition;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.replication.ReplicaId;
 import java.util.ArrayList;
@@ -23,6 +22,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;

@@ -1,8 +1,5 @@
 package dev.ringo.testkit.process;
 
-import java.io.OutputStream;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.testkit.harness.NodeSpec;
@@ -10,7 +7,9 @@ import dev.ringo.testkit.harness.ProcessHarness;
 import dev.ringo.testkit.harness.ProcessNode;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -18,6 +17,7 @@ import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -199,8 +199,7 @@ final class LargeValuesIT {
             .ignoreExceptionsInstanceOf(UncheckedIOException.class)
             .until(() -> send(node, "/k" + number + "?timeout=60000", body), Objects::nonNull);
     assertThat(reply.statusCode()).as(node.toString()).isEqualTo(200);
-    String text =
-        new String(reply.body().readAllBytes(), StandardCharsets.US_ASCII);
+    String text = new String(reply.body().readAllBytes(), StandardCharsets.US_ASCII);
     assertThat(text).startsWith("[\"ok\"");
     return null;
   }

@@ -34,7 +34,8 @@ final class ErasedBackupTest {
         if (second == 1) {
           object.writeBytes(Metadata.NONE.withType("text/" + key).frame());
         }
-        object.writeBytes(Frame.encode(new EntryId(second << 32), 0, bytes(key), bytes(key + second)));
+        object.writeBytes(
+            Frame.encode(new EntryId(second << 32), 0, bytes(key), bytes(key + second)));
       }
     }
     object.writeBytes(Frame.encode(new EntryId(0), Frame.SKIP, bytes("end"), bytes("end")));
@@ -47,7 +48,8 @@ final class ErasedBackupTest {
             {"domain":"d","path":"d","creation":"c1","chunks":1}
             {"object":"%s","size":1,"entries":6,"next":"0:7","after":0}
             """
-                .formatted(Erasure.hash(CREATION, bytes("a")), Erasure.hash(CREATION, bytes("b")), name));
+                .formatted(
+                    Erasure.hash(CREATION, bytes("a")), Erasure.hash(CREATION, bytes("b")), name));
     String digest = HexFormat.of().formatHex(Digests.sha256().digest(list));
     write("backups/2026-12-21T00:00:00Z-" + digest, list);
     assertThat(DomainReader.open("d", directory).entries().map(Entry::valueText))

@@ -1,12 +1,13 @@
 package dev.ringo.testkit.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.replication.PutCondition;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import dev.ringo.replication.PutCondition;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Competing conditional puts across seals, takeovers and network partitions. */
 final class ConditionalWritersTest {

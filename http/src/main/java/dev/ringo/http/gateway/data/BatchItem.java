@@ -9,7 +9,11 @@ sealed interface BatchItem {
 
   /** An item to put. A restored item carries its original entry id. */
   record Valid(
-      byte[] key, byte[] value, Metadata metadata, Optional<String> idempotencyKey, Optional<EntryId> restoredId)
+      byte[] key,
+      byte[] value,
+      Metadata metadata,
+      Optional<String> idempotencyKey,
+      Optional<EntryId> restoredId)
       implements BatchItem {
 
     Valid(byte[] key, byte[] value, Metadata metadata, Optional<String> idempotencyKey) {

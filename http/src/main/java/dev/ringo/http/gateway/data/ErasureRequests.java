@@ -1,10 +1,5 @@
 package dev.ringo.http.gateway.data;
 
-import dev.ringo.format.EntryId;
-import dev.ringo.http.exchange.ErrorCode;
-import dev.ringo.http.exchange.Route;
-import java.util.Optional;
-import dev.ringo.http.exchange.Parameters;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCodes;
 import dev.ringo.client.EraseResult;
@@ -13,17 +8,22 @@ import dev.ringo.client.EraseResult.NotErased;
 import dev.ringo.client.ErasureReport;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.RingoClient;
+import dev.ringo.format.EntryId;
 import dev.ringo.http.exchange.Call;
+import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.Operation;
+import dev.ringo.http.exchange.Parameters;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.exchange.Replies;
+import dev.ringo.http.exchange.Route;
 import dev.ringo.http.exchange.Timeouts;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The requests that erase keys and versions of domains, and list the erasures. */
@@ -69,16 +69,17 @@ public record ErasureRequests(RingoClient client) {
   }
 
   private static Map<String, Object> fields(ErasureReport report) {
-    Map<String, Object> fields = Replies.object(
-        "id", report.id(),
-        "domain", report.domain().toString(),
-        "path", PercentEncoding.encode(report.domain().baseName().bytes()),
-        "time", report.time().toString(),
-        "up_to", report.upTo().toString(),
-        "done", report.done(),
-        "working", report.working(),
-        "unreachable", report.unreachable(),
-        "suspended", report.isSuspended());
+    Map<String, Object> fields =
+        Replies.object(
+            "id", report.id(),
+            "domain", report.domain().toString(),
+            "path", PercentEncoding.encode(report.domain().baseName().bytes()),
+            "time", report.time().toString(),
+            "up_to", report.upTo().toString(),
+            "done", report.done(),
+            "working", report.working(),
+            "unreachable", report.unreachable(),
+            "suspended", report.isSuspended());
     report.version().ifPresent(id -> fields.put(VERSION, id.toString()));
     return fields;
   }

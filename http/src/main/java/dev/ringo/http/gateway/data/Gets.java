@@ -144,7 +144,8 @@ final class Gets {
     } else if (!metadata.isEmpty()) {
       // Also on a 304, whose headers replace those in the browser's cache.
       reply = reply.addHeaders(ContentSandbox.headersFor(metadata));
-      reply = reply.status().allowsEntity() ? reply.addHeaders(MetadataHeaders.of(metadata)) : reply;
+      reply =
+          reply.status().allowsEntity() ? reply.addHeaders(MetadataHeaders.of(metadata)) : reply;
     }
     DateTime time = DateTime.create(1000 * value.entry().seconds());
     return EntityTag.addTo(reply, tag).addHeader(LastModified.create(time));

@@ -20,9 +20,11 @@ import java.util.Set;
 
 /**
  * An item as a line of JSON: {@code key} or {@code path}, and {@code value} in base64 or {@code
- * text}, and optionally {@code metadata}. Other fields are ignored, so that the entries of a domain are valid items.
+ * text}, and optionally {@code metadata}. Other fields are ignored, so that the entries of a domain
+ * are valid items.
  */
-public record JsonItem(byte[] key, byte[] value, Optional<String> idempotencyKey, Metadata metadata) {
+public record JsonItem(
+    byte[] key, byte[] value, Optional<String> idempotencyKey, Metadata metadata) {
 
   /** Callers limit the length of a line. */
   private static final JsonFactory JSON =
@@ -73,7 +75,10 @@ public record JsonItem(byte[] key, byte[] value, Optional<String> idempotencyKey
     require(
         key != null && value != null, "expected 'key' or 'path', and 'value' (base64) or 'text'");
     return new JsonItem(
-        key, value, Optional.ofNullable(fields.get("idempotency_key")).map(Codec.utf8()::decode), metadata);
+        key,
+        value,
+        Optional.ofNullable(fields.get("idempotency_key")).map(Codec.utf8()::decode),
+        metadata);
   }
 
   private static void require(boolean isValid, String message) {

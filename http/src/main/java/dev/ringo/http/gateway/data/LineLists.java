@@ -1,12 +1,12 @@
 package dev.ringo.http.gateway.data;
 
-import dev.ringo.client.KeyOrFolder;
 import akka.NotUsed;
 import akka.http.javadsl.model.HttpResponse;
 import akka.japi.pf.PFBuilder;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import dev.ringo.client.Failure;
+import dev.ringo.client.KeyOrFolder;
 import dev.ringo.client.ReadException;
 import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.Failures;

@@ -1,11 +1,11 @@
 package dev.ringo.node.cli.remote;
 
-import dev.ringo.node.cli.Progress;
 import dev.ringo.format.Metadata;
 import dev.ringo.httpclient.GatewayRequest;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.JsonOption;
+import dev.ringo.node.cli.Progress;
 import dev.ringo.node.cli.StandardOutput;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -403,7 +403,9 @@ public final class DomainCommands {
   private static void printKeys(Request request, boolean folders, JsonOption json)
       throws IOException {
     try (OutputStream out = StandardOutput.open()) {
-      request.list("keys", key -> {
+      request.list(
+          "keys",
+          key -> {
             if (folders && !key.containsKey("folder")) {
               throw Versions.gatewayTooOld("it cannot list folders");
             }

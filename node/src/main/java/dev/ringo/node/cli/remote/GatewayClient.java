@@ -1,6 +1,5 @@
 package dev.ringo.node.cli.remote;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import dev.ringo.httpclient.GatewaySelector;
 import dev.ringo.httpclient.GatewayTransport;
 import dev.ringo.node.cli.CommandFailure;
@@ -17,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 

@@ -1,11 +1,11 @@
 package dev.ringo.node.cli.remote;
 
+import dev.ringo.format.Metadata;
 import dev.ringo.node.cli.CommandFailure;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Option;
-import dev.ringo.format.Metadata;
 
 /** The options for the metadata of a put. */
 final class MetadataOptions {
@@ -38,7 +38,9 @@ final class MetadataOptions {
   Metadata toMetadata(Optional<String> defaultType) {
     try {
       Metadata given = new Metadata(type, encoding, disposition, user);
-      return given.isEmpty() ? given : type.or(() -> defaultType).map(given::withType).orElse(given);
+      return given.isEmpty()
+          ? given
+          : type.or(() -> defaultType).map(given::withType).orElse(given);
     } catch (IllegalArgumentException e) {
       throw CommandFailure.usage(e.getMessage());
     }

@@ -1,7 +1,5 @@
 package dev.ringo.node.cli.remote;
 
-import java.io.OutputStream;
-import java.util.function.LongConsumer;
 import dev.ringo.format.Metadata;
 import dev.ringo.httpclient.GatewayRequest;
 import dev.ringo.httpclient.GatewayResponse;
@@ -16,6 +14,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.OutputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 

@@ -1,12 +1,12 @@
 package dev.ringo.node.cli.remote;
 
+import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.FileMetadata;
 import dev.ringo.node.cli.Progress;
 import java.io.IOException;
-import java.util.Optional;
-import dev.ringo.node.cli.FileMetadata;
-import dev.ringo.node.cli.CommandFailure;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The source of a put's value: an argument, a file, or standard input. */

@@ -1,5 +1,6 @@
 package dev.ringo.node.cli.remote;
 
+import dev.ringo.format.Metadata;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.JsonOption;
@@ -12,7 +13,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import dev.ringo.format.Metadata;
 
 /** Lists the versions of a key. */
 public final class Versions {

@@ -270,7 +270,8 @@ final class CheckProofCommandTest {
     String other = HexFormat.of().formatHex(metadata.withType("text/xml").frame());
     for (int index : new int[] {10, 11}) {
       byte[] value = index == 10 ? SHORT : LONG;
-      entries.add(HexFormat.of().parseHex(frame + HexFormat.of().formatHex(entries.get(index - 1))));
+      entries.add(
+          HexFormat.of().parseHex(frame + HexFormat.of().formatHex(entries.get(index - 1))));
       byte[] proof = proofOf(entries.size());
       assertThat(check(proof, value).out()).contains("Its metadata is {\"type\":\"text/csv\"}");
       for (String forgery : List.of(other, "")) {

@@ -1,6 +1,5 @@
 package dev.ringo.node.cli.remote;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.node.CommandRun;
@@ -11,6 +10,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
