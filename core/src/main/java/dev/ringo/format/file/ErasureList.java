@@ -89,7 +89,8 @@ public class ErasureList {
         .flatMap(Collection::stream);
   }
 
-  protected final boolean has(DomainName domain) {
+  /** Whether any erasure of the domain is known. */
+  public final boolean has(DomainName domain) {
     return domains.containsKey(domain);
   }
 

@@ -1,5 +1,7 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.replica.ErasedKeys;
+import dev.ringo.replication.ChunkInfo;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Props;
@@ -59,6 +61,7 @@ final class Puts {
   private final KnownChunks chunks;
   private final ConditionalPuts conditions;
   private final RestoreGuard restores;
+  private final ErasedKeys erased;
   private final ValueLimits limits;
   private final BlobPusher pusher;
   private final Executor disk;
@@ -73,6 +76,7 @@ final class Puts {
     this.conditions = conditions;
     this.pusher = new BlobPusher(system, BlobNodes.of(view));
     this.restores = new RestoreGuard(system);
+    this.erased = ErasedKeys.get(system);
     // Without a disk, each value has to fit into a message.
     this.limits =
         local.blobs().isPresent() ? limits : new ValueLimits(limits.inline(), limits.inline());
@@ -303,9 +307,23 @@ final class Puts {
 
   private CompletionStage<PutResult> send(
       DomainName domain, PutOptions options, PendingWrite<PutResult> put) {
+    if (options.id().isEmpty() && erased.has(domain)) {
+      chunks.newest(domain).ifPresent(chunk -> postdateIfErased(chunk, put));
+    }
     return options.isIfAbsent()
         ? conditions.putIfAbsent(domain, put, options, attempt -> batch(domain, options, attempt))
         : batch(domain, options, put);
+  }
+
+  /**
+   * Gives a new put an id that no known erasure covers. The owner would demand one too, but if its
+   * reply were lost, the put could not be told from one that was stored and then erased.
+   */
+  private void postdateIfErased(ChunkInfo chunk, PendingWrite<PutResult> put) {
+    long upTo = erased.upTo(chunk, put.frame());
+    if (put.second() <= upTo) {
+      put.postdate(upTo + 1);
+    }
   }
 
   private CompletionStage<PutResult> batch(

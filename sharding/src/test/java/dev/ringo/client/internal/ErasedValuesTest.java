@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.client.PutResult;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -314,6 +315,25 @@ final class ErasedValuesTest {
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
           .untilAsserted(() -> assertThat(Files.readString(list)).isEqualTo(intact));
+    }
+  }
+
+  /** The first attempt gets no reply, and the erasure covers ids with the current time. */
+  @Test
+  void aPutOfAnErasedKeyIsStoredAlthoughItsOwnerFails() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(3, 0, Map.of())) {
+      RingoClient client = cluster.client(0);
+      PutOptions options = PutOptions.within(AWAIT_TIMEOUT);
+      EntryId ahead = EntryId.at(Instant.now().getEpochSecond() + 3_600);
+      await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT)));
+      await(client.put(NAME, bytes("k"), bytes("old"), options.withId(ahead)));
+      assertThat(await(client.erase(NAME, bytes("k"), AWAIT_TIMEOUT))).isInstanceOf(Erased.class);
+      PutResult other = await(client.put(NAME, bytes("j"), bytes("v"), options));
+
+      cluster.crash(cluster.indexOf(((Stored) other).owner().id()));
+
+      assertThat(await(cluster.client(0).put(NAME, bytes("k"), bytes("new"), options)))
+          .isInstanceOf(Stored.class);
     }
   }
 
