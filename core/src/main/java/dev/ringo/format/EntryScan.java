@@ -100,9 +100,9 @@ public final class EntryScan {
     return Optional.ofNullable(arrival).map(Arrival::of);
   }
 
-  /** Returns the value's metadata. Fails if it is unreadable. */
-  public Metadata metadata() {
-    return metadata == null ? Metadata.NONE : Metadata.of(metadata);
+  /** Returns the frame with the value's {@link Metadata}, if it has any. */
+  public Optional<Frame> metadataFrame() {
+    return Optional.ofNullable(metadata);
   }
 
   /** Whether the value is a blob, stored in a separate file. */

@@ -2,11 +2,6 @@ package dev.ringo.format;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonParser;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.util.Base64;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -29,7 +24,7 @@ public record Metadata(
     Optional<String> disposition,
     Map<String, String> user) {
 
-  /** Upper bound on the size of the {@link #frame} in bytes, even if all text must be escaped. */
+  /** Upper bound on the size of its frame in bytes, even if all text must be escaped. */
   public static final int MAX_FRAME_BYTES = 24 * 1024;
 
   private static final int MAX_USER_BYTES = 8192;
@@ -126,57 +121,5 @@ public record Metadata(
       fields.put("user", user);
     }
     return fields;
-  }
-
-  /** Returns canonical JSON, like {@code {"type":"image/png","user":{"author":"Ada"}}}. */
-  public String toJson() {
-    return MetadataJson.write(this);
-  }
-
-  public static Metadata fromJson(String json) {
-    return MetadataJson.read(json, true);
-  }
-
-  /** Reads the object at a parser's current token. */
-  public static Metadata fromJson(JsonParser parser) throws IOException {
-    return MetadataJson.read(parser, true);
-  }
-
-  /** Returns the JSON in base64, for the header {@code Ringo-Metadata}. */
-  public String toBase64() {
-    return Base64.getEncoder().encodeToString(toJson().getBytes(UTF_8));
-  }
-
-  public static Metadata fromBase64(String base64) {
-    ByteBuffer json = ByteBuffer.wrap(Base64.getDecoder().decode(base64));
-    try {
-      return fromJson(UTF_8.newDecoder().decode(json).toString());
-    } catch (CharacterCodingException e) {
-      throw new IllegalArgumentException("metadata must be JSON in UTF-8", e);
-    }
-  }
-
-  /**
-   * Returns the frame, or no bytes if this is empty. It must precede a blob's checksums: earlier
-   * releases take it for such checksums, and use only the last ones of an entry.
-   */
-  public byte[] frame() {
-    return isEmpty()
-        ? new byte[0]
-        : Frame.control(
-            Frame.METADATA | Frame.BLOCKS | Frame.VALUE_METADATA, toJson().getBytes(UTF_8));
-  }
-
-  /**
-   * Decodes a frame, and ignores the fields of later releases.
-   *
-   * @throws DamagedEntryException if it is unreadable
-   */
-  public static Metadata of(Frame frame) {
-    try {
-      return MetadataJson.read(new String(frame.value(), UTF_8), false);
-    } catch (IllegalArgumentException e) {
-      throw new DamagedEntryException(0, e.getMessage());
-    }
   }
 }

@@ -1,5 +1,6 @@
 package dev.ringo.journal;
 
+import dev.ringo.format.file.MetadataCodec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.format.BlobRef;
@@ -199,7 +200,7 @@ final class ErasureTest {
     digest.add(ByteBuffer.allocate(1));
     BlobRef blob = digest.describe(EntryId.at(1));
     ByteArrayOutputStream entry = new ByteArrayOutputStream();
-    entry.writeBytes(Metadata.NONE.withUser("note", SECRET).frame());
+    entry.writeBytes(MetadataCodec.toFrame(Metadata.NONE.withUser("note", SECRET)));
     entry.writeBytes(blob.metadataFrame());
     int userFrameAt = entry.size();
     entry.writeBytes(blob.frame(EntryId.at(1), KEY));

@@ -1,5 +1,6 @@
 package dev.ringo.client;
 
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.format.Arrival;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.Digests;
@@ -64,7 +65,7 @@ public final class Value {
         blob.isPresent() ? null : scan.frame().value(),
         blob.orElse(null),
         scan.arrival(),
-        scan.metadata(),
+        MetadataCodec.fromEntry(scan),
         chunkNumber);
   }
 

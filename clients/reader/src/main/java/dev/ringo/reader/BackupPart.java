@@ -1,5 +1,6 @@
 package dev.ringo.reader;
 
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.Metadata;
@@ -184,7 +185,7 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
             !frame.has(Frame.SKIP) || frame.has(Frame.VALUE_METADATA);
             frame = FrameDecoder.read(in.get())) {
           if (frame.has(Frame.VALUE_METADATA)) {
-            metadata = Metadata.of(frame);
+            metadata = MetadataCodec.fromFrame(frame);
             continue;
           }
           read++;

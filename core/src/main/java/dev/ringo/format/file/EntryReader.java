@@ -187,7 +187,7 @@ public final class EntryReader implements AutoCloseable {
     try {
       Optional<StoredBlob> external =
           scan.blobRef().map(value -> new StoredBlob(chunk.directory(), value));
-      entry = new Entry(number, index, frame, external, scan.metadata());
+      entry = new Entry(number, index, frame, external, MetadataCodec.fromEntry(scan));
     } catch (DamagedEntryException e) {
       skip(e.getMessage());
     }

@@ -20,16 +20,16 @@ final class MetadataFrameTest {
     String json = "{\"type\":\"image/png\",\"user\":{\"a\":\"\",\"b\":\"ü😀\"}}";
     int flags = 2 | 16 | 1024 | 131072;
     byte[] frame = Frame.encode(new EntryId(0), flags, new byte[0], json.getBytes(UTF_8));
-    assertThat(METADATA.frame()).isEqualTo(frame);
-    assertThat(Metadata.of(Frame.at(frame, 0))).isEqualTo(METADATA);
-    assertThat(Metadata.NONE.frame()).isEmpty();
+    assertThat(MetadataCodec.toFrame(METADATA)).isEqualTo(frame);
+    assertThat(MetadataCodec.fromFrame(Frame.at(frame, 0))).isEqualTo(METADATA);
+    assertThat(MetadataCodec.toFrame(Metadata.NONE)).isEmpty();
   }
 
   @Test
   void aReaderDoesNotResumeAtAValueWhoseMetadataIsLost() {
     ByteArrayOutputStream two = new ByteArrayOutputStream();
     for (int i = 0; i < 2; i++) {
-      two.writeBytes(METADATA.frame());
+      two.writeBytes(MetadataCodec.toFrame(METADATA));
       two.writeBytes(Frame.encode(new EntryId(1), 0, new byte[1], "{}".getBytes(UTF_8)));
     }
     for (int zeros = 1; zeros <= two.size() / 2; zeros++) {

@@ -1,5 +1,6 @@
 package dev.ringo.http.gateway;
 
+import dev.ringo.format.file.MetadataCodec;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -45,7 +46,7 @@ final class MetadataAndVersionsTest {
   }
 
   private static String exactly(Metadata metadata) {
-    return "Ringo-Metadata: " + metadata.toBase64();
+    return "Ringo-Metadata: " + MetadataCodec.toBase64(metadata);
   }
 
   @Test
@@ -100,12 +101,12 @@ final class MetadataAndVersionsTest {
       largest = largest.withUser("" + i, "\"".repeat(126));
       pairs.add("Ringo-Meta-" + i + "n".repeat(126) + ": ");
     }
-    assertThat(largest.frame()).hasSizeLessThanOrEqualTo(Metadata.MAX_FRAME_BYTES);
+    assertThat(MetadataCodec.toFrame(largest)).hasSizeLessThanOrEqualTo(Metadata.MAX_FRAME_BYTES);
     String key = "k".repeat(Frame.MAX_KEY_BYTES);
     put(key, "v", pairs.toArray(String[]::new));
     put(key, "v".repeat(ValueLimits.MAX_INLINE), exactly(largest));
     assertThat(get(key + "?latest").bytes()).hasSize(ValueLimits.MAX_INLINE);
-    assertThat(get(key + "?versions").text()).contains(largest.toJson());
+    assertThat(get(key + "?versions").text()).contains(MetadataCodec.toJson(largest));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.ringo.node.backup;
 
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.format.EntryId;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.backup.Backup.Part;
@@ -138,7 +139,7 @@ final class DomainRestore {
               .with("Content-Type", "application/octet-stream");
       hasSentMetadata = !entry.metadata().isEmpty();
       if (hasSentMetadata) {
-        request.with("Ringo-Metadata", entry.metadata().toBase64());
+        request.with("Ringo-Metadata", MetadataCodec.toBase64(entry.metadata()));
       }
       Reply.ok(request.send(entry.value(), entry.length()).text());
       requireMetadataKept(request);

@@ -1,5 +1,6 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.Metadata;
@@ -13,7 +14,7 @@ public record Entry(byte[] head, EntryId id, byte[] key, int length, InputStream
   /** Returns the value's metadata, whose frame begins the head if there is any. */
   public Metadata metadata() {
     return head.length > Frame.OVERHEAD && new Frame(head, 0).has(Frame.VALUE_METADATA)
-        ? Metadata.of(Frame.at(head, 0))
+        ? MetadataCodec.fromFrame(Frame.at(head, 0))
         : Metadata.NONE;
   }
 

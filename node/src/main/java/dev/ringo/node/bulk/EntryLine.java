@@ -1,5 +1,6 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.format.file.MetadataCodec;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.ringo.client.Codec;
@@ -101,7 +102,7 @@ public final class EntryLine {
   static void write(Metadata metadata, JsonGenerator json) throws IOException {
     if (!metadata.isEmpty()) {
       json.writeFieldName("metadata");
-      json.writeRawValue(metadata.toJson());
+      json.writeRawValue(MetadataCodec.toJson(metadata));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.format.Digests;
 import dev.ringo.format.Metadata;
 import java.io.IOException;
@@ -36,7 +37,7 @@ record Item(String name, byte[] key, byte[] value, Optional<Path> file, Metadata
     digest.update(key);
     digest.update(value);
     if (!metadata.isEmpty()) {
-      digest.update(metadata.toJson().getBytes(StandardCharsets.UTF_8));
+      digest.update(MetadataCodec.toJson(metadata).getBytes(StandardCharsets.UTF_8));
     }
     if (file.isPresent()) {
       String version = Files.size(file.get()) + " " + Files.getLastModifiedTime(file.get());

@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.replica.ErasedKeys;
 import dev.ringo.replication.ChunkInfo;
 import akka.actor.typed.ActorSystem;
@@ -301,7 +302,7 @@ final class Puts {
         .idempotencyKey()
         .map(text -> IdempotencyKey.of(text.getBytes(StandardCharsets.UTF_8)).metadataFrame())
         .ifPresent(frames::writeBytes);
-    frames.writeBytes(options.metadata().frame());
+    frames.writeBytes(MetadataCodec.toFrame(options.metadata()));
     return frames.toByteArray();
   }
 

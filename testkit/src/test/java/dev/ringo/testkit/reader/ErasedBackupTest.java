@@ -1,5 +1,6 @@
 package dev.ringo.testkit.reader;
 
+import dev.ringo.format.file.MetadataCodec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.format.Digests;
@@ -32,7 +33,7 @@ final class ErasedBackupTest {
     for (String key : new String[] {"a", "b", "c"}) {
       for (long second : new long[] {1, 3}) {
         if (second == 1) {
-          object.writeBytes(Metadata.NONE.withType("text/" + key).frame());
+          object.writeBytes(MetadataCodec.toFrame(Metadata.NONE.withType("text/" + key)));
         }
         object.writeBytes(
             Frame.encode(new EntryId(second << 32), 0, bytes(key), bytes(key + second)));

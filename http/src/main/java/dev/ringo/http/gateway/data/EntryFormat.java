@@ -1,5 +1,6 @@
 package dev.ringo.http.gateway.data;
 
+import dev.ringo.format.file.MetadataCodec;
 import akka.util.ByteString;
 import dev.ringo.client.ScanResult.Entry;
 import dev.ringo.client.Value;
@@ -26,7 +27,7 @@ enum EntryFormat {
     Value value = entry.value();
     if (this == FRAMES) {
       ByteString head =
-          ByteString.fromArrayUnsafe(value.metadata().frame())
+          ByteString.fromArrayUnsafe(MetadataCodec.toFrame(value.metadata()))
               .concat(ByteString.fromArrayUnsafe(entry.beforeValue()));
       return new Item(head, value, FRAME_END);
     }

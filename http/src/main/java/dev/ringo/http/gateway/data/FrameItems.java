@@ -1,5 +1,6 @@
 package dev.ringo.http.gateway.data;
 
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.Frame;
 import dev.ringo.format.Metadata;
@@ -77,7 +78,7 @@ final class FrameItems extends BatchBody {
 
   private Optional<BatchItem> parseMetadata(Frame frame) {
     try {
-      metadata = Metadata.of(frame);
+      metadata = MetadataCodec.fromFrame(frame);
       return Optional.empty();
     } catch (DamagedEntryException e) {
       return Optional.of(invalid("has invalid metadata"));

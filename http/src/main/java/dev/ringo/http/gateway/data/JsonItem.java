@@ -1,5 +1,6 @@
 package dev.ringo.http.gateway.data;
 
+import dev.ringo.format.file.MetadataCodec;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -57,7 +58,7 @@ public record JsonItem(
           require(
               fields.put(field, bytes(field, parser)) == null, "it contains '" + field + "' twice");
         } else if (field.equals("metadata") && parser.currentToken() != JsonToken.VALUE_NULL) {
-          metadata = Metadata.fromJson(parser);
+          metadata = MetadataCodec.fromJson(parser);
         } else {
           parser.skipChildren();
         }

@@ -1,5 +1,6 @@
 package dev.ringo.http.gateway.data;
 
+import dev.ringo.format.file.MetadataCodec;
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.headers.RawHeader;
 import dev.ringo.client.Codec;
@@ -53,7 +54,7 @@ final class MetadataHeaders {
     try {
       Optional<String> exact = put.header(EXACT);
       if (exact.isPresent()) {
-        return Metadata.fromBase64(exact.get());
+        return MetadataCodec.fromBase64(exact.get());
       }
       Optional<String> type = typeOf(put);
       Optional<String> encoding =

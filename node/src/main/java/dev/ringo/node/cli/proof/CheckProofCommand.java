@@ -1,5 +1,7 @@
 package dev.ringo.node.cli.proof;
 
+import dev.ringo.format.Metadata;
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.format.Arrival;
 import dev.ringo.format.EntryScan;
 import dev.ringo.http.exchange.PercentEncoding;
@@ -132,9 +134,10 @@ public final class CheckProofCommand implements Callable<Integer> {
       origin = "It was put at %s.".formatted(arrived);
       fields.put("put", arrived.toString());
     }
-    if (!entry.metadata().isEmpty()) {
-      origin += "\nIts metadata is " + entry.metadata().toJson();
-      fields.put("metadata", entry.metadata().toMap());
+    Metadata metadata = MetadataCodec.fromEntry(entry);
+    if (!metadata.isEmpty()) {
+      origin += "\nIts metadata is " + MetadataCodec.toJson(metadata);
+      fields.put("metadata", metadata.toMap());
     }
     fields.putAll(
         Json.object(

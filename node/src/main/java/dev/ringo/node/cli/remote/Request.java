@@ -1,5 +1,6 @@
 package dev.ringo.node.cli.remote;
 
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.format.Metadata;
 import dev.ringo.httpclient.GatewayRequest;
 import dev.ringo.httpclient.GatewayResponse;
@@ -75,7 +76,7 @@ public final class Request {
 
   /** Sets the metadata of the value that the request puts. */
   public Request with(Metadata metadata) {
-    return metadata.isEmpty() ? this : with("Ringo-Metadata", metadata.toBase64());
+    return metadata.isEmpty() ? this : with("Ringo-Metadata", MetadataCodec.toBase64(metadata));
   }
 
   /** Sets a function that receives the number of bytes in each sent part of a file or stream. */

@@ -1,5 +1,6 @@
 package dev.ringo.node.cli.remote;
 
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.format.Metadata;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
@@ -57,7 +58,7 @@ public final class Versions {
             version.get("id"),
             Instant.ofEpochSecond(Reply.number(version, "time")),
             version.get("size"),
-            metadata.isEmpty() ? "" : "  " + metadata.toJson());
+            metadata.isEmpty() ? "" : "  " + MetadataCodec.toJson(metadata));
   }
 
   /**
@@ -78,7 +79,7 @@ public final class Versions {
 
   public static Metadata metadataIn(Map<?, ?> version) {
     Object fields = version.get("metadata");
-    return fields == null ? Metadata.NONE : Metadata.fromJson(Json.text(fields));
+    return fields == null ? Metadata.NONE : MetadataCodec.fromJson(Json.text(fields));
   }
 
   /** Returns the failure for a gateway of a release without metadata and versions. */

@@ -1,5 +1,6 @@
 package dev.ringo.node.cli.proof;
 
+import dev.ringo.format.file.MetadataCodec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -266,8 +267,8 @@ final class CheckProofCommandTest {
   @Test
   void metadataIsProvenWithTheValue() throws IOException {
     Metadata metadata = Metadata.NONE.withType("text/csv");
-    String frame = HexFormat.of().formatHex(metadata.frame());
-    String other = HexFormat.of().formatHex(metadata.withType("text/xml").frame());
+    String frame = HexFormat.of().formatHex(MetadataCodec.toFrame(metadata));
+    String other = HexFormat.of().formatHex(MetadataCodec.toFrame(metadata.withType("text/xml")));
     for (int index : new int[] {10, 11}) {
       byte[] value = index == 10 ? SHORT : LONG;
       entries.add(

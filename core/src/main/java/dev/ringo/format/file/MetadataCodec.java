@@ -1,5 +1,13 @@
-package dev.ringo.format;
+package dev.ringo.format.file;
 
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.EntryScan;
+import dev.ringo.format.Frame;
+import dev.ringo.format.Metadata;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.util.Base64;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
@@ -12,17 +20,21 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The JSON form of {@link Metadata}, on disk and over HTTP. */
-final class MetadataJson {
+/**
+ * The JSON form of {@link Metadata}, on disk and over HTTP. Invalid text causes an {@link
+ * IllegalArgumentException}.
+ */
+public final class MetadataCodec {
 
   private static final JsonFactory JSON = new JsonFactory();
   private static final String EXPECTED =
       "metadata must be a JSON object with at most the strings type, encoding and disposition,"
           + " and an object of strings, user";
 
-  private MetadataJson() {}
+  private MetadataCodec() {}
 
-  static String write(Metadata metadata) {
+  /** Returns canonical JSON, like {@code {"type":"image/png","user":{"author":"Ada"}}}. */
+  public static String toJson(Metadata metadata) {
     StringWriter text = new StringWriter();
     try (JsonGenerator out = JSON.createGenerator(text)) {
       write(metadata.toMap(), out);
@@ -30,6 +42,58 @@ final class MetadataJson {
       throw new UncheckedIOException(e);
     }
     return text.toString();
+  }
+
+  public static Metadata fromJson(String json) {
+    return read(json, true);
+  }
+
+  /** Reads the object at a parser's current token. */
+  public static Metadata fromJson(JsonParser parser) throws IOException {
+    return read(parser, true);
+  }
+
+  /** Returns the JSON in base64, for the header {@code Ringo-Metadata}. */
+  public static String toBase64(Metadata metadata) {
+    return Base64.getEncoder().encodeToString(toJson(metadata).getBytes(UTF_8));
+  }
+
+  public static Metadata fromBase64(String base64) {
+    ByteBuffer json = ByteBuffer.wrap(Base64.getDecoder().decode(base64));
+    try {
+      return fromJson(UTF_8.newDecoder().decode(json).toString());
+    } catch (CharacterCodingException e) {
+      throw new IllegalArgumentException("metadata must be JSON in UTF-8", e);
+    }
+  }
+
+  /**
+   * Returns the frame, or no bytes for empty metadata. It must precede a blob's checksums: earlier
+   * releases take it for such checksums, and use only the last ones of an entry.
+   */
+  public static byte[] toFrame(Metadata metadata) {
+    return metadata.isEmpty()
+        ? new byte[0]
+        : Frame.control(
+            Frame.METADATA | Frame.BLOCKS | Frame.VALUE_METADATA, toJson(metadata).getBytes(UTF_8));
+  }
+
+  /**
+   * Decodes a frame, and ignores the fields of later releases.
+   *
+   * @throws DamagedEntryException if it is unreadable
+   */
+  public static Metadata fromFrame(Frame frame) {
+    try {
+      return read(new String(frame.value(), UTF_8), false);
+    } catch (IllegalArgumentException e) {
+      throw new DamagedEntryException(0, e.getMessage());
+    }
+  }
+
+  /** Like {@link #fromFrame}, for the current entry of a scan, which may have no metadata. */
+  public static Metadata fromEntry(EntryScan scan) {
+    return scan.metadataFrame().map(MetadataCodec::fromFrame).orElse(Metadata.NONE);
   }
 
   private static void write(Map<?, ?> fields, JsonGenerator out) throws IOException {
@@ -45,7 +109,7 @@ final class MetadataJson {
     out.writeEndObject();
   }
 
-  static Metadata read(String json, boolean rejectsUnknown) {
+  private static Metadata read(String json, boolean rejectsUnknown) {
     try (JsonParser in = JSON.createParser(json)) {
       in.nextToken();
       Metadata metadata = read(in, rejectsUnknown);
@@ -56,7 +120,7 @@ final class MetadataJson {
     }
   }
 
-  static Metadata read(JsonParser in, boolean rejectsUnknown) throws IOException {
+  private static Metadata read(JsonParser in, boolean rejectsUnknown) throws IOException {
     Map<String, String> content = new HashMap<>();
     Map<String, String> user = new HashMap<>();
     require(in.currentToken() == JsonToken.START_OBJECT);
