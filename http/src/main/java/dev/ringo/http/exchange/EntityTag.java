@@ -48,6 +48,7 @@ public final class EntityTag {
   /** Refuses the conditions that a write to a domain would otherwise ignore. */
   public static void checkDomainWrite(Call call, boolean isSinglePut) {
     if (call.header(MATCH).isPresent()
+        || call.header("If-Unmodified-Since").isPresent()
         || (call.header(NONE_MATCH).isPresent() && !(isSinglePut && requiresAbsence(call)))) {
       call.parameters()
           .refuse(

@@ -92,6 +92,7 @@ final class RetentionRoutesTest {
   @Test
   void aConditionIsCheckedOrRefusedButNeverIgnored() {
     String ifAbsent = "If-None-Match: *";
+    String ifUnmodified = "If-Unmodified-Since: Thu, 01 Jan 2015 00:00:00 GMT";
     assertThat(node.send("POST", "/mon/versions/once/k", "a", ifAbsent).header("ringo-result"))
         .contains("no-such-domain");
     post("/mon/data/once?create");
@@ -108,6 +109,8 @@ final class RetentionRoutesTest {
                 node.send("POST", "/mon/data/once/k", "c", "If-None-Match: \"1\""),
                 node.send("POST", "/mon/data/once/k", "c", "If-Match: *"),
                 node.send("POST", "/mon/data/once?batch", "", ifAbsent),
+                node.send("POST", "/mon/data/once/k", "c", ifUnmodified),
+                node.send("DELETE", "/mon/data/once/k", "", ifUnmodified),
                 node.send("DELETE", "/mon/data/once/k", "", "If-Match: \"1\"")))
         .allSatisfy(reply -> assertThat(reply.text()).contains("bad-condition"));
     assertThat(node.send("GET", "/mon/data/once/k", "").text()).isEqualTo("1 ok a");
@@ -129,6 +132,11 @@ final class RetentionRoutesTest {
                 "/mon/data/drafts?version=100000002",
                 "/mon/data/drafts/k?version=100000002",
                 "/mon/data/drafts/k?latest",
+                "/mon/data/drafts/k?single",
+                "/mon/data/drafts/k?versionId=100000002",
+                "/mon/data/drafts/k?versions&until=1",
+                "/mon/data/drafts?keys&prefix=old%2F",
+                newest + "&version=100000001",
                 "/mon/versions/drafts/",
                 "/mon/versions/drafts/k",
                 "/mon/versions/drafts/k?version",

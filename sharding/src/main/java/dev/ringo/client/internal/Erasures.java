@@ -396,8 +396,8 @@ record Erasures(StatusClient client) {
       DomainName internalName, long creation, Target target, Existing values, long deadline) {
     long now = now();
     String domain = internalName.latin1();
-    long upTo = target.version().map(EntryId::seconds).orElse(Math.max(now, values.newestSecond()));
-    ErasedKey fresh = new ErasedKey(domain, upTo, now);
+    // Also for a version, because a retry of its put may have left a later copy of its blob.
+    ErasedKey fresh = new ErasedKey(domain, Math.max(now, values.newestSecond()), now);
     String id = target.id(creation);
     return Eraser.table(client)
         .withWriteTimeout(remaining(deadline))

@@ -207,7 +207,7 @@ final class ErasurePass {
 
   private List<Leftovers.Leftover> eraseOnDisk() throws IOException {
     BlobFiles blobs = local.blobs().orElseThrow().files();
-    blobs.eraseSpools(this::isErased);
+    blobs.eraseSpools(this::mayBeErased);
     blobs.unchecked().addUnrecorded(blobs);
     Set<ChunkId> unchecked = new HashSet<>(blobs.unchecked().chunks());
     unchecked.removeIf(id -> local.replicaOf(id).filter(it -> !isSearched(it.info())).isPresent());
@@ -282,11 +282,17 @@ final class ErasurePass {
         .filter(this::isSearched);
   }
 
-  private boolean isErased(DomainName domain, Frame entry) {
+  /** Whether a put of unknown outcome is erased, or may be an attempt of an erased version. */
+  private boolean mayBeErased(DomainName domain, Frame entry) {
     return Catalog.get(system)
         .find(domain)
-        .filter(it -> erased.isErased(it.firstChunk(), entry))
+        .filter(it -> erased.isErased(it.firstChunk(), entry) || erasesVersionOf(it, entry.key()))
         .isPresent();
+  }
+
+  private boolean erasesVersionOf(CatalogEntry domain, byte[] key) {
+    String hash = Erasure.hash(domain.creation(), key);
+    return unfinished.stream().anyMatch(it -> it.isOfOneEntry() && it.keyHash().equals(hash));
   }
 
   private ErasureFilter filter(ChunkId chunk, ChunkInfo info, Path directory, Leftovers leftovers) {

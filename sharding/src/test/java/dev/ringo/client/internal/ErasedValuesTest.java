@@ -61,6 +61,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 @Order(1)
@@ -406,8 +408,11 @@ final class ErasedValuesTest {
     }
   }
 
-  @Test
-  void anErasureIsNotDoneWhileABlobOfAnUnknownKeyExists(@TempDir Path root) throws Exception {
+  /** The blob may be from a retry of a version's put, which is later and has another id. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anErasureIsNotDoneWhileABlobOfAnUnknownKeyExists(boolean isOfVersion, @TempDir Path root)
+      throws Exception {
     NodeDirectory node = NodeDirectory.create(root, NodeId.random());
     Path replica = node.path().resolve(ChunkId.of(0, NAME).directoryName());
     Path orphan = replica.resolve("value-" + EntryId.at(1_000) + "-00000000");
@@ -417,14 +422,21 @@ final class ErasedValuesTest {
       DomainName other = DomainName.of("other");
       await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
       await(client.create(other, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
-      await(client.put(NAME, bytes("kept"), new byte[300_000], PutOptions.within(AWAIT_TIMEOUT)));
+      EntryId version = EntryId.at(999);
+      PutOptions options = PutOptions.within(AWAIT_TIMEOUT);
+      await(client.put(NAME, bytes("k"), bytes("secret"), options.withId(version)));
+      await(client.put(NAME, bytes("kept"), new byte[300_000], options));
       Files.writeString(orphan, "secret");
       IncomingBlob upload = client.receive(NAME);
       SpooledBlob timedOut = upload.finish();
       BlobFiles blobs = LocalReplicaInventory.get(cluster.system(0)).blobs().orElseThrow().files();
       blobs.retain(timedOut, NAME, bytes("k"), timedOut.id());
 
-      client.erase(NAME, bytes("k"), AWAIT_TIMEOUT);
+      if (isOfVersion) {
+        client.eraseVersion(NAME, bytes("k"), version, AWAIT_TIMEOUT);
+      } else {
+        client.erase(NAME, bytes("k"), AWAIT_TIMEOUT);
+      }
       Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> Files.notExists(timedOut.file()));
       // A later erasure completes although the first does not: versions cannot express that.
       await(client.erase(other, bytes("k"), AWAIT_TIMEOUT));

@@ -1,5 +1,6 @@
 package dev.ringo.http.gateway.data;
 
+import java.util.List;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCodes;
 import dev.ringo.client.EraseResult;
@@ -39,6 +40,8 @@ public record ErasureRequests(RingoClient client) {
           ErrorCode.BAD_PARAMETER,
           "To erase one version, use DELETE " + Route.VERSIONS.path() + "?version=<id>.");
     }
+    parameters.allowOnly(
+        call.route() == Route.VERSIONS ? List.of(VERSION, "timeout") : List.of("timeout"));
   }
 
   Operation erase(Call call, DomainName domain, byte[] key) {
