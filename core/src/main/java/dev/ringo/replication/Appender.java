@@ -1,5 +1,6 @@
 package dev.ringo.replication;
 
+import dev.ringo.format.Arrival;
 import dev.ringo.format.CodecTag;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryId;
@@ -152,6 +153,9 @@ public final class Appender {
 
     final long erasedUpTo;
 
+    /** Whether the entry restores an erased one, which the deduplication window may still know. */
+    final boolean restoresErased;
+
     /** Whether the entry is merged from a divergent log, and so was already acknowledged. */
     final boolean isMerged;
 
@@ -171,6 +175,10 @@ public final class Appender {
       super(scan, scan.contentHash());
       this.erasedUpTo = erasedUpTo;
       this.isMerged = isMerged;
+      restoresErased =
+          !isMerged
+              && id.seconds() <= erasedUpTo
+              && scan.arrival().filter(Arrival::isRestored).isPresent();
       skipsEarlierKeys = isMerged;
       key = scan.idempotencyKey();
       keyCrc = scan.frame().keyCrc();
@@ -331,7 +339,7 @@ public final class Appender {
     long index = entries.indexOf(item.id, item.contentHash);
     if (item.isContentLost) {
       item.status = admission;
-    } else if (index > 0) {
+    } else if (index > 0 && !item.restoresErased) {
       item.index = index;
     } else if (item.id.seconds() <= item.erasedUpTo) {
       if (checksEarlierChunks) {

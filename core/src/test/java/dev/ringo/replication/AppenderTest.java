@@ -2,6 +2,7 @@ package dev.ringo.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.format.Arrival;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
@@ -21,6 +22,8 @@ final class AppenderTest extends OwnershipScript implements Appender.Chunk {
   private final DeduplicationWindow known =
       new DeduplicationWindow(new DeduplicationWindow.Limits(10, 10, 600), 0);
   private final Appender appender = new Appender(ownership, true, 600, this);
+
+  private long erasedUpTo = -1;
 
   @BeforeEach
   void start() {
@@ -68,6 +71,26 @@ final class AppenderTest extends OwnershipScript implements Appender.Chunk {
     assertThat(next.put(entry(2, 'a'), Origin.NEW_WITH_UNUSED_KEYS).statuses())
         .containsExactly(PutStatus.STORED);
     assertThat(next.put(entry(3, 'a'), Origin.NEW).ids()).containsExactly(id(2).value());
+  }
+
+  @Test
+  void restoringAnErasedEntryIsNotAcknowledgedAsARetry() {
+    byte[] arrival = new Arrival(9, true).metadataFrame();
+    byte[] entry = entry(1, 'a');
+    byte[] restored =
+        ByteBuffer.allocate(arrival.length + entry.length).put(arrival).put(entry).array();
+    appender.put(entry, Origin.NEW);
+    assertThat(appender.put(restored, Origin.WRITER).statuses()).containsExactly(PutStatus.STORED);
+
+    erasedUpTo = 1;
+    assertThat(appender.put(entry, Origin.WRITER).statuses()).containsExactly(PutStatus.STORED);
+    assertThat(appender.put(restored, Origin.WRITER).statuses())
+        .containsExactly(PutStatus.FORGOTTEN);
+  }
+
+  @Override
+  public long erasedUpTo(Frame entry) {
+    return erasedUpTo;
   }
 
   @Override

@@ -1,6 +1,5 @@
 package dev.ringo.http.gateway.data;
 
-import java.util.List;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCodes;
 import dev.ringo.client.EraseResult;
@@ -23,6 +22,7 @@ import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
