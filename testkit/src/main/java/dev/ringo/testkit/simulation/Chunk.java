@@ -1,5 +1,6 @@
 package dev.ringo.testkit.simulation;
 
+import dev.ringo.replication.LogPosition;
 import dev.ringo.format.EntryId;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ReplicaSet;
@@ -86,6 +87,14 @@ final class Chunk {
     List<NodeId> nodes =
         world.nodes.stream().filter(node -> !node.isRetired()).map(Node::id).toList();
     targetNodes = world.pick(nodes, Math.min(world.scenario.replicas(), nodes.size()));
+  }
+
+  /** Whether a store that can still return has a replica from before a forced recovery. */
+  boolean hasReplicaBefore(LogPosition recovery) {
+    return world.nodes.stream()
+        .filter(node -> !node.isRetired())
+        .map(node -> node.replicaOf(this).log())
+        .anyMatch(log -> log.exists() && log.replicaSet().forced().compareTo(recovery) < 0);
   }
 
   private Stream<SimulatedReplica> stored(Predicate<Node> nodes) {
