@@ -1,5 +1,6 @@
 package dev.ringo.replication;
 
+import java.util.Optional;
 import dev.ringo.format.BlobRef;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -75,6 +76,9 @@ public final class DivergentLogMerge {
   /** The maximum backoff, as a multiple of the first. */
   private static final int MAX_BACKOFF_FACTOR = 8;
 
+  /** The value of {@code last} while the owner's log is read instead of the replica's. */
+  private static final long READS_BARRIER = -1;
+
   private final ChunkInfo info;
   private final Ownership ownership;
   private final Appender appender;
@@ -96,6 +100,7 @@ public final class DivergentLogMerge {
   private boolean hasSkipped;
 
   private Move move;
+  private int barrierReads;
 
   /** The id of the last request. */
   private long request;
@@ -163,6 +168,11 @@ public final class DivergentLogMerge {
         || !effects.canDeduplicate(returned)) {
       return false;
     }
+    Optional<Long> barrier = ownership.barrierToRead(log);
+    if (barrier.isPresent()) {
+      fetchBarrier(returned, barrier.get());
+      return false;
+    }
     Outcome outcome = outcomes.get(returned);
     if (outcome == null || log.last() > outcome.last()) {
       merge(returned, log);
@@ -178,6 +188,19 @@ public final class DivergentLogMerge {
     }
     backoffs.remove(returned);
     return true;
+  }
+
+  /** Reads a barrier from any current replica. The next report then drops or merges the log. */
+  private void fetchBarrier(ReplicaId returned, long index) {
+    List<ReplicaId> holders = ownership.holding(index);
+    if (!holders.isEmpty()) {
+      ReplicaId holder = holders.get(Math.floorMod(barrierReads++, holders.size()));
+      replica = returned;
+      last = READS_BARRIER;
+      if (!effects.fetch(beginRequest(requestTimeout), holder, index, index)) {
+        pauseFor(0);
+      }
+    }
   }
 
   /** Starts or continues merging a replica. */
@@ -241,6 +264,10 @@ public final class DivergentLogMerge {
   /** Handles a page of the replica's log, and stores the entries that are missing. */
   public void onFetched(long requestId, List<Batch> batches) {
     if (!accepts(requestId)) {
+      return;
+    }
+    if (last == READS_BARRIER) {
+      batches.forEach(ownership::onBarrierRead);
       return;
     }
     for (Batch batch : batches) {

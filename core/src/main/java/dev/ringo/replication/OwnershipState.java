@@ -1,5 +1,6 @@
 package dev.ringo.replication;
 
+import java.util.HashMap;
 import dev.ringo.replication.Ownership.Phase;
 import dev.ringo.replication.Quorum.Source;
 import java.util.ArrayDeque;
@@ -34,6 +35,9 @@ abstract class OwnershipState {
   private final Deque<Batch> uncommitted = new ArrayDeque<>();
 
   private long uncommittedBytes;
+
+  /** For the barriers that were read, by their indexes: the last forced recovery up to there. */
+  private final Map<Long, Long> recoveriesByBarrier = new HashMap<>();
 
   OwnershipState(Epoch epoch, Quorum quorum) {
     this.epoch = epoch;
@@ -297,7 +301,42 @@ abstract class OwnershipState {
     long common = log.commonWith(other);
     // A log without a common entry comes from another creation, which went unnoticed.
     return common == other.last()
-        || (common > 0 && common >= replicaSetAt().forced().index() && log.holds(forced));
+        || (common > 0 && common >= recoveryAfter(other) && log.holds(forced));
+  }
+
+  /**
+   * Returns the index of the last forced recovery that may have dropped committed entries of
+   * another log. Recoveries after the election that ended that log's last epoch do not count.
+   */
+  private long recoveryAfter(EpochRuns other) {
+    return barrierAfter(other).map(recoveriesByBarrier::get).orElse(replicaSetAt().forced().index());
+  }
+
+  /** Returns the index of the first barrier with a later epoch than all entries of another log. */
+  private Optional<Long> barrierAfter(EpochRuns other) {
+    Epoch last = other.lastPosition().epoch();
+    return log.runs().stream()
+        .filter(run -> run.epoch().compareTo(last) > 0)
+        .map(EpochRuns.Run::first)
+        .findFirst();
+  }
+
+  /**
+   * Returns the index of an unread barrier that may prove that the tail of another log was never
+   * committed. Merging that tail would store puts that were refused afterwards.
+   */
+  Optional<Long> barrierToRead(EpochRuns other) {
+    return barrierAfter(other)
+        .filter(index -> index < replicaSetAt().forced().index())
+        .filter(index -> !recoveriesByBarrier.containsKey(index));
+  }
+
+  /** Records the batch of the owner's log that {@link #barrierToRead} asked for. */
+  void onBarrierRead(Batch batch) {
+    if (log.holds(new LogPosition(batch.epoch(), batch.first()))) {
+      ReplicaSetAt then = batch.kind() == Batch.Kind.BARRIER ? batch.replicaSet() : replicaSetAt();
+      recoveriesByBarrier.put(batch.first(), then.forced().index());
+    }
   }
 
   /** Whether the owner serves, and a replica in no replica set has entries that this log lacks. */

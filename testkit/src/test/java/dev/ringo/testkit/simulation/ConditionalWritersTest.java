@@ -1,5 +1,7 @@
 package dev.ringo.testkit.simulation;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.replication.PutCondition;
@@ -34,6 +36,14 @@ final class ConditionalWritersTest {
         .filteredOn(report -> report.counters().of(Counter.CONDITIONAL_PUTS_WON) > 0)
         .filteredOn(report -> report.counters().of(Counter.CONDITIONAL_PUT_CONFLICTS) > 0)
         .hasSizeGreaterThan(50);
+  }
+
+  /** A takeover discards an attempt, and its replica returns only after a forced recovery. */
+  @ParameterizedTest
+  @ValueSource(longs = {81_315, 90_389})
+  void aMergeDoesNotStoreAPutThatHasLost(long seed) {
+    assertThat(Simulation.runConditionalPuts(seed, Rules.PRODUCTION, Trace.off()).failure())
+        .isEmpty();
   }
 
   @Test
