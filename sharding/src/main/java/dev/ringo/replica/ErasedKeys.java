@@ -58,6 +58,9 @@ public final class ErasedKeys extends ErasureList implements Extension {
   /** The complete erasures, by their ids. */
   private final Map<String, Erasure> finished = new ConcurrentHashMap<>();
 
+  /** The erasures of one version that some node may not have completed, by their ids. */
+  private final Map<String, Erasure> unconfirmed = new ConcurrentHashMap<>();
+
   /** The copy that outlives the actor system of a node without a disk. */
   private final Optional<Map<String, Erasure>> memory;
 
@@ -76,6 +79,7 @@ public final class ErasedKeys extends ErasureList implements Extension {
     for (Erasure erasure : node.map(it -> tryLoad(it.resolve(FILE))).orElse(List.of())) {
       finished.put(erasure.id(), erasure);
       unfinished.remove(erasure);
+      unconfirmed.remove(erasure.id());
     }
     node.ifPresent(directory -> tryLoad(directory.resolve(PENDING_FILE)));
     memory.ifPresent(known -> List.copyOf(known.values()).forEach(this::add));
@@ -101,12 +105,30 @@ public final class ErasedKeys extends ErasureList implements Extension {
     boolean isNew = super.add(erasure);
     if (isNew) {
       unfinished.add(erasure);
+      requireConfirmation(erasure);
       memory.ifPresent(known -> known.put(erasure.id(), erasure));
       generation++;
       listeners.forEach(listener -> listener.accept(erasure.domain()));
     }
     newest = Math.max(newest, erasure.version());
     return isNew;
+  }
+
+  /** Adds an erasure to the {@link #unconfirmed} ones, unless it is that of a whole key. */
+  void requireConfirmation(Erasure erasure) {
+    if (erasure.isOfOneEntry()) {
+      unconfirmed.put(erasure.id(), erasure);
+    }
+  }
+
+  /** Returns the erasures of one version that some node may not have completed. */
+  public Stream<Erasure> unconfirmed() {
+    return unconfirmed.values().stream();
+  }
+
+  /** Records that all nodes have completed an erasure. */
+  public void confirm(String id) {
+    unconfirmed.remove(id);
   }
 
   void attach(ErasureConflicts started) {
@@ -132,6 +154,7 @@ public final class ErasedKeys extends ErasureList implements Extension {
   synchronized void withdraw(Erasure erasure) {
     remove(erasure);
     finished.remove(erasure.id());
+    unconfirmed.remove(erasure.id());
     memory.ifPresent(known -> known.remove(erasure.id()));
     unfinished.removeIf(other -> other.id().equals(erasure.id()));
   }

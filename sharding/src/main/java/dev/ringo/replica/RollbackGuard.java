@@ -53,6 +53,7 @@ public final class RollbackGuard implements Extension {
   private static final Duration MINORITY_GRACE = Duration.ofMinutes(1);
 
   private static final String UNRESOLVED_TAIL = "a chunk has an unresolved tail";
+  private static final String VERSION_ERASURE = "the erasure of a version is not done on all nodes";
 
   /** Renews blocks. The receiver replies once it enforces them. */
   record Announce(List<Block> blocks, ActorRef<Enforced> replyTo) implements ControlMessage {}
@@ -72,6 +73,7 @@ public final class RollbackGuard implements Extension {
   private final ClusterClock clock;
   private final LocalReplicaInventory local;
   private final StoreHealth health;
+  private final ErasedKeys erased;
   private final ActorRef<Object> actor;
   private final AtomicBoolean isRequested = new AtomicBoolean();
 
@@ -105,6 +107,11 @@ public final class RollbackGuard implements Extension {
             : Optional.of(new RollbackFiles(FileJournal.directory(system)));
     state = files.map(it -> it.load(self)).orElse(RollbackFiles.State.NONE);
     state.blocks().forEach(block -> blocks.renew(block, System.nanoTime()));
+    erased = ErasedKeys.get(system);
+    if (blocks.of(self).isPresent()) {
+      // Confirmations are not saved, and the saved reason is only the first that applied.
+      erased.all().forEach(erased::requireConfirmation);
+    }
     local.subscribe(this::onReplicaChanged);
     Runnable unregister =
         JoinCompatibilityCheck.refuseEarlierReleases(system.settings().config(), this::joinRefusal);
@@ -150,6 +157,25 @@ public final class RollbackGuard implements Extension {
       actor.tell(Check.INSTANCE);
     }
     return isEnforced;
+  }
+
+  /** Whether a known node was last seen with the previous release, which it may still run. */
+  public boolean knowsEarlierRelease() {
+    return notUpgraded.stream().anyMatch(node -> !view.supports(node, Feature.ROLLBACK_BLOCKS));
+  }
+
+  /**
+   * Blocks a rollback ahead of the erasure of a version, which the previous release would ignore.
+   * Completes once that is saved, or after a second. Never fails.
+   */
+  public CompletionStage<?> blockForVersionErasure() {
+    Block block =
+        state.blocks().stream()
+            .filter(it -> it.node().equals(self))
+            .findAny()
+            .orElse(new Block(self, VERSION_ERASURE));
+    return view.<Announce, Enforced>ask(
+        self, NAME, replyTo -> new Announce(List.of(block), replyTo), INTERVAL);
   }
 
   private void onReplicaChanged(ChunkId chunk) {
@@ -262,6 +288,8 @@ public final class RollbackGuard implements Extension {
       return Optional.of("a deletion was revoked");
     } else if (clock.status().filter(status -> !status.trusted()).isPresent()) {
       return Optional.of("the clocks are not trusted");
+    } else if (erased.unconfirmed().findAny().isPresent()) {
+      return Optional.of(VERSION_ERASURE);
     }
     return before.filter(any -> !isLoaded);
   }

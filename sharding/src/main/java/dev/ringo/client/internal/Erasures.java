@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.replica.RollbackGuard;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ringo.catalog.Catalog;
@@ -118,7 +119,7 @@ record Erasures(StatusClient client) {
   /** Like {@link #erase}, for one version. */
   CompletionStage<EraseResult> eraseVersion(
       DomainName domain, byte[] key, EntryId version, Duration timeout) {
-    if (!client.view.allSupport(Feature.VERSION_ERASURES)) {
+    if (isUpgrading()) {
       return CompletableFuture.completedFuture(new NotErased(UPGRADING));
     }
     long deadline = System.nanoTime() + timeout.toNanos();
@@ -133,6 +134,12 @@ record Erasures(StatusClient client) {
                     .thenApply(count -> new Existing(count, version.seconds(), true))
                     .thenCompose(found -> commitAndAwait(newest, target, found, deadline)))
         .exceptionally(failed -> new NotErased(ReadException.failureOf(failed)));
+  }
+
+  private boolean isUpgrading() {
+    return !client.view.allSupport(Feature.VERSION_ERASURES)
+        || (client.view.self().isPresent()
+            && RollbackGuard.get(client.system).knowsEarlierRelease());
   }
 
   /**
@@ -346,6 +353,10 @@ record Erasures(StatusClient client) {
         .thenCompose(allowed -> prepare(newest, target))
         .thenCompose(
             creations -> {
+              // Nodes refuse the previous release only since they were prepared.
+              if (target.version().isPresent() && isUpgrading()) {
+                throw new ReadException(UPGRADING);
+              }
               DomainName domain = newest.domain();
               CompletionStage<TableItem<String, ErasedKey>> last =
                   CompletableFuture.completedFuture(null);

@@ -1,5 +1,7 @@
 package dev.ringo.maintenance.erasure;
 
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.replica.RollbackGuard;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -136,6 +138,7 @@ public final class Eraser {
   private final ErasedKeys erased;
   private final ErasureConflicts conflicts;
   private final PlaceholderRepair placeholders;
+  private final ErasureConfirmations confirmations;
   private final ActorRef<ReplicaHost.Command> host;
   private final long startNanos = System.nanoTime();
   private final KeyHints hints = new KeyHints();
@@ -163,6 +166,7 @@ public final class Eraser {
     this.erased = ErasedKeys.get(system);
     this.conflicts = ErasureConflicts.get(system);
     this.placeholders = new PlaceholderRepair(system, host);
+    this.confirmations = new ErasureConfirmations(ClusterView.get(system), erased);
   }
 
   /** Starts the eraser of a node that stores replicas. */
@@ -195,7 +199,12 @@ public final class Eraser {
     Optional<EntryId> entry = Optional.ofNullable(request.entry()).map(EntryId::new);
     Stream.concat(creations.stream(), Stream.of(request.creation()))
         .forEach(salt -> hints.add(Erasure.idOf(salt, request.key(), entry), request.key()));
-    request.replyTo().tell(new Prepared(List.copyOf(creations)));
+    Runnable reply = () -> request.replyTo().tell(new Prepared(List.copyOf(creations)));
+    if (entry.isPresent()) {
+      RollbackGuard.get(system).blockForVersionErasure().thenRun(reply);
+    } else {
+      reply.run();
+    }
     // The catalog may not list the table yet.
     follow();
     return Behaviors.same();
@@ -215,6 +224,7 @@ public final class Eraser {
     Catalog catalog = Catalog.get(system);
     hints.removeExpired();
     conflicts.reviewAll();
+    confirmations.poll();
     if (hasCaughtUp && placeholders.step()) {
       wakeUps.release();
     }

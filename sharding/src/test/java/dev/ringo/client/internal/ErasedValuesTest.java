@@ -1,6 +1,10 @@
 package dev.ringo.client.internal;
 
 import dev.ringo.client.PutResult;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.replica.RollbackGuard;
+import java.time.Duration;
+import java.util.ArrayList;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -290,6 +294,41 @@ final class ErasedValuesTest {
       await(client.eraseVersion(NAME, key, ids[0], AWAIT_TIMEOUT));
       await(client.eraseVersion(NAME, key, ids[2], AWAIT_TIMEOUT));
       awaitGone(node, "secret", "report");
+    }
+  }
+
+  @Test
+  @Tag("system")
+  void aRollbackIsBlockedUntilEveryNodeHasErasedAVersion(@TempDir Path root) throws Exception {
+    List<NodeDirectory> nodes = new ArrayList<>();
+    try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
+      for (int i = 0; i < 3; i++) {
+        nodes.add(NodeDirectory.create(root, NodeId.random()));
+        cluster.join(nodes.get(i));
+      }
+      RingoClient client = cluster.client(1);
+      await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT)));
+      PutOptions options = PutOptions.within(AWAIT_TIMEOUT);
+      EntryId id = ((Stored) await(client.put(NAME, bytes("k"), bytes("secret"), options))).entry();
+      await(client.erase(NAME, bytes("other"), AWAIT_TIMEOUT));
+      assertThat(NodeDirectory.blocksRollback(nodes.get(0).path())).isFalse();
+
+      cluster.crash(3);
+      ClusterView view = ClusterView.get(cluster.system(1));
+      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> !view.missing().isEmpty());
+      assertThat(await(client.eraseVersion(NAME, bytes("k"), id, AWAIT_TIMEOUT)))
+          .isInstanceOf(Erased.class);
+      RollbackGuard guard = RollbackGuard.get(cluster.system(1));
+      Awaitility.await("the block outlasts its first lease")
+          .atMost(AWAIT_TIMEOUT)
+          .during(Duration.ofSeconds(12))
+          .until(() -> guard.reason().orElse("").contains("the erasure of a version"));
+      assertThat(NodeDirectory.blocksRollback(nodes.get(0).path())).isTrue();
+
+      cluster.join(nodes.get(2));
+      ErasedKeys erased = ErasedKeys.get(cluster.system(1));
+      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> erased.unconfirmed().count() == 0);
+      assertThat(nodes.get(2).path().resolve("erased")).content().contains("-" + id);
     }
   }
 
