@@ -58,7 +58,7 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
           !ledger.seconds().isEmpty() && ledger.isErased(source, entry.key(), entry.id());
       if (isErased && !ledger.isCertainlyErased(source, entry.key(), entry.id())) {
         throw new IllegalStateException(
-            "A key was erased in another domain named "
+            "A key or version was erased in another domain named "
                 + source.path()
                 + ". Read a newer backup, or restore this one with --other-erasures");
       }

@@ -1,5 +1,7 @@
 package dev.ringo.format.backup;
 
+import java.util.SortedMap;
+import java.util.function.Function;
 import dev.ringo.format.Digests;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.backup.BackupManifest.Dataset;
@@ -20,7 +22,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -36,7 +37,7 @@ import java.util.stream.Stream;
  *     name of the last backup in the scope. Also holds the counters of {@link #setSuspended}
  */
 public record ErasureLedger(
-    Map<String, Long> seconds, Map<String, Set<String>> creations, Map<String, String> scopes)
+    SortedMap<String, Long> seconds, Map<String, Set<String>> creations, Map<String, String> scopes)
     implements Serializable {
 
   /** The folder of a target whose files add up to its ledger. */
@@ -158,27 +159,37 @@ public record ErasureLedger(
     return true;
   }
 
-  /** Whether an entry of a domain was erased, by itself or with its key. */
+  /** Whether an entry of a domain may have been erased, by itself or with its key. */
   public boolean isErased(Source source, byte[] key, EntryId entry) {
-    return isErased(source, key, entry, any -> true);
+    return isErased(
+        source,
+        key,
+        entry,
+        other ->
+            Stream.concat(erasuresOf(other, key, entry), erasuresOfAliases(other, key, entry)));
   }
 
-  private boolean isErased(Source source, byte[] key, EntryId entry, Predicate<String> isRelated) {
+  private boolean isErased(
+      Source source, byte[] key, EntryId entry, Function<String, Stream<String>> inOtherCreation) {
     return isErasedIn(source.creation(), key, entry)
         || creations.getOrDefault(source.path(), Set.of()).stream()
             .filter(other -> !other.equals(source.creation()))
-            .filter(isRelated)
-            .flatMap(other -> erasuresOf(other, key, entry))
+            .flatMap(inOtherCreation)
             .anyMatch(
                 id -> covers(id, source.cluster(), source) || covers(id, ALL_CLUSTERS, source));
   }
 
   /**
    * Like {@link #isErased}, but ignores another domain that lost its name when a deletion was
-   * revoked. That one has not replaced the older domain, whose values may be locked.
+   * revoked. That one has not replaced the older domain, whose values may be locked. Also ignores a
+   * version that was erased under another id, as several entries can match that id.
    */
   public boolean isCertainlyErased(Source source, byte[] key, EntryId entry) {
-    return isErased(source, key, entry, other -> !wasDisplaced(other));
+    return isErased(
+        source,
+        key,
+        entry,
+        other -> wasDisplaced(other) ? Stream.empty() : erasuresOf(other, key, entry));
   }
 
   private boolean wasDisplaced(String creation) {
@@ -204,6 +215,17 @@ public record ErasureLedger(
     String hash = hash(creation, key);
     return Stream.of(hash, Erasure.idOf(hash, entry))
         .filter(id -> entry.seconds() <= seconds.getOrDefault(id, -1L) && !isSuspended(id));
+  }
+
+  /** Returns the ids of the erasures of versions whose id a restore may have given to an entry. */
+  private Stream<String> erasuresOfAliases(String creation, byte[] key, EntryId entry) {
+    if (seconds.isEmpty() || creation.isEmpty()) {
+      return Stream.empty();
+    }
+    String hash = hash(creation, key);
+    return seconds.subMap(hash, hash + Character.MAX_VALUE).keySet().stream()
+        .filter(id -> Erasure.entryIn(id).filter(entry::mayBeAliasOf).isPresent())
+        .filter(id -> !isSuspended(id));
   }
 
   private boolean covers(String hash, String cluster, Source source) {

@@ -89,7 +89,8 @@ record ErasedEntries(
 
   private static CommandFailure undecided(Entry entry) {
     return CommandFailure.failed(
-        ("the key of entry %s was erased in another domain of this name. To continue, add"
+        ("entry %s or its key was erased in another domain of this name, where a restore may have"
+                + " changed its id. To continue, add"
                 + " --other-erasures apply if both hold the same data, or else --other-erasures"
                 + " ignore")
             .formatted(entry.id()));

@@ -33,6 +33,7 @@ final class Pruner {
   private final Backup newest;
   private final Map<String, Part> newestParts;
   private final Map<String, Set<Integer>> partlyRead;
+  private final ErasureLedger erased = new ErasureLedger();
 
   /** Prepares to prune after a backup whose objects have been checked. */
   Pruner(
@@ -47,6 +48,7 @@ final class Pruner {
     this.newest = newest;
     this.newestParts = byIdentity(newest);
     this.partlyRead = partlyRead;
+    erased.addErasures(newest.erased());
   }
 
   private static Map<String, Part> byIdentity(Backup backup) {
@@ -149,7 +151,6 @@ final class Pruner {
       NavigableMap<Long, List<Piece>> before = byChunk(old);
       NavigableMap<Long, List<Piece>> after = byChunk(now);
       Expiry expiry = listing.expiryOf(now);
-      ErasureLedger erased = new ErasureLedger(newest.erased(), Map.of(), Map.of());
       return old.pieces().stream()
           .filter(piece -> names.contains(piece.object()))
           .filter(piece -> !piece.chunks().allMatch(expiry::has))
@@ -157,7 +158,7 @@ final class Pruner {
           .collect(Collectors.groupingBy(Piece::lastChunk))
           .values()
           .stream()
-          .allMatch(pieces -> haveAll(around(pieces.get(0), after), pieces, now, erased));
+          .allMatch(pieces -> haveAll(around(pieces.get(0), after), pieces, now));
     }
 
     /** Whether the newest backup has read the partitions of all entries of a piece. */
@@ -178,8 +179,7 @@ final class Pruner {
     }
 
     /** Compares the entry ids in the pieces of about one chunk. */
-    private boolean haveAll(
-        List<Piece> newer, List<Piece> older, Part domain, ErasureLedger erased) {
+    private boolean haveAll(List<Piece> newer, List<Piece> older, Part domain) {
       LongHashSet missing = new LongHashSet();
       try {
         BackupEntries.forEach(

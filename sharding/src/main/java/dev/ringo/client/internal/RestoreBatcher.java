@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import akka.cluster.ddata.Key;
 import dev.ringo.client.PutResult;
 import dev.ringo.client.PutSequence;
 import dev.ringo.client.ReadException;
@@ -85,6 +86,17 @@ final class RestoreBatcher extends PutBatcher {
     return super.onIdRejected(put);
   }
 
+  /** New ids are derived from the old ones, so that erasures find the entries in their backups. */
+  @Override
+  protected EntryId idAfterCollision(EntryId taken) {
+    return taken.afterCollision();
+  }
+
+  @Override
+  protected void postdate(PendingWrite<PutResult> put, long second) {
+    put.reassignId(put.id().movedTo(second));
+  }
+
   @Override
   protected long chunkOf(PendingWrite<PutResult> put) {
     return put.isUncertain() ? put.uncertainIn() : used.chunk();
@@ -108,7 +120,7 @@ final class RestoreBatcher extends PutBatcher {
   /** A refusal would make some backups unusable: random ids can collide across a rollover. */
   private void avoidUsedId(PendingWrite<PutResult> put) {
     while (!put.isUncertain() && used.contains(put.id())) {
-      put.reassignId(EntryId.at(put.second()));
+      put.reassignId(idAfterCollision(put.id()));
     }
   }
 }

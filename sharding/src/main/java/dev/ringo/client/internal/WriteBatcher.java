@@ -127,8 +127,13 @@ abstract class WriteBatcher<T> extends Batcher<T, PendingWrite<T>> {
   protected final boolean onIdTaken(PendingWrite<T> write) {
     // No earlier attempt has stored it: the owner would have recognised its contents.
     write.markNotStored();
-    write.reassignId(EntryId.at(write.second()));
+    write.reassignId(idAfterCollision(write.id()));
     return false;
+  }
+
+  /** Returns another id in the same second. */
+  protected EntryId idAfterCollision(EntryId taken) {
+    return EntryId.at(taken.seconds());
   }
 
   /** Handles a write whose id is older than the owner's deduplication window. */

@@ -212,7 +212,7 @@ final class ProofAndErasureCostTest {
       assertThat(arrival.isRestored()).isTrue();
       assertThat(arrival.second()).isBetween(start, Instant.now().getEpochSecond());
     }
-    assertThat(ids).startsWith(id).doesNotHaveDuplicates();
+    assertThat(ids).startsWith(id).doesNotHaveDuplicates().allMatch(id::mayBeAliasOf);
     EntryId unused = EntryId.at(id.seconds());
     assertThat(await(client.put(domain, bytes("k"), new byte[1], restore.withId(unused))))
         .isInstanceOfSatisfying(Stored.class, it -> assertThat(it.entry()).isEqualTo(unused));
