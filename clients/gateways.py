@@ -137,6 +137,8 @@ class Gateway(GatewayStub):
             return self.forward(request) if "partial" in request.target else unresolved(request)
         if fault == "old":
             return self.old(request)
+        if fault == "mixed":
+            return (part.replace(b"Metadata-Status: kept", b"Metadata-Status: unknown") for part in self.forward(request))
         if fault == "redirect":
             location = f"Location: http://{self.scenario.address(other)}{request.target}"
             return response(b"", "307 Temporary Redirect", location)

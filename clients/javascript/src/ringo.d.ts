@@ -66,7 +66,8 @@ export interface StoredValue {
   value: Uint8Array;
   id: string;
   time: Date;
-  metadata: Metadata;
+  /** Null if it is unknown, because a node runs an earlier release. */
+  metadata: Metadata | null;
 }
 
 /** Describes one value of a key. */

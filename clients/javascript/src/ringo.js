@@ -1,7 +1,7 @@
 import { fromBase64, quote, segment, splitStream, toBase64, toBytes, unquote } from './bytes.js';
 import { RingoError, hadNoEffect, errorOf, gatewayTooOld, undefinedIfMissing } from './errors.js';
 import { Gateways } from './gateways.js';
-import { lines, parse } from './replies.js';
+import { lines, parse, withDefaultMetadata } from './replies.js';
 import { Table } from './table.js';
 import { describe, metadataToSend, rawValueQuery, requireVersion, versionId } from './versions.js';
 
@@ -134,7 +134,7 @@ export class Ringo {
     const query = { ...selection, read: anyReplica ? 'any' : undefined, partial };
     const headers = { Accept: 'application/json' };
     const read = async (reply) => {
-      const line = parse(await requireVersion(reply).text());
+      const line = withDefaultMetadata(parse(await requireVersion(reply).text()), reply);
       return { value: fromBase64(line.value), ...describe(line) };
     };
     return this.call('GET', path, query, { timeout, headers }, read).catch(undefinedIfMissing);

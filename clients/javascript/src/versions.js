@@ -12,7 +12,7 @@ export function metadataToSend(metadata = {}) {
 }
 
 /** Returns the fields that all JSON forms of a value have. */
-export function describe({ id, time, metadata = {} }) {
+export function describe({ id, time, metadata = null }) {
   return { id, time: new Date(time * 1000), metadata };
 }
 

@@ -31,11 +31,11 @@ export async function files(): Promise<string | undefined> {
   await ringo.putMany('files', [['a/b', 'text', { by: 'Ada' }]]);
   for await (const { name } of ringo.list('files', { prefix: 'a/' })) {
     for await (const { id, metadata } of ringo.versions('files', name, { limit: 1 })) {
-      await ringo.put('copy', name, ringo.getStream('files', name, { version: id }), { metadata });
+      await ringo.put('copy', name, ringo.getStream('files', name, { version: id }), { metadata: metadata ?? {} });
       await ringo.eraseVersion('files', name, id);
     }
   }
-  return (await ringo.getLatest('files', 'a/b'))?.metadata.user?.by;
+  return (await ringo.getLatest('files', 'a/b'))?.metadata?.user?.by;
 }
 
 export async function tables(): Promise<Change | undefined> {

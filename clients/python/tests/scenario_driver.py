@@ -113,7 +113,7 @@ class Driver:
     def list(self, domain: bytes, **options: Any) -> List[Any]:
         return [*self.ringo.list(domain, **options)]
 
-    def entry_metadata(self, domain: bytes) -> List[Metadata]:
+    def entry_metadata(self, domain: bytes) -> List[Optional[Metadata]]:
         return [entry.metadata for entry in self.ringo.entries(domain)]
 
     def keys(self, domain: bytes, **options: Any) -> List[bytes]:

@@ -42,8 +42,21 @@ def encode_metadata(metadata: Optional[Metadata]) -> Dict[str, Any]:
     return {name: value for name, value in fields.items() if value is not None}
 
 
-def metadata_in(line: Dict[str, Any]) -> Metadata:
-    fields = line.get("metadata", {})
+def has_all_metadata(headers: Any) -> bool:
+    """Whether a value without metadata in a response really has none."""
+    return bool(headers.get("Ringo-Metadata-Status") == "kept")
+
+
+def default_fields(reply: Reply) -> Dict[str, Any]:
+    """Returns the fields that the lines of a response omit if they are empty."""
+    return {"metadata": {}} if has_all_metadata(reply.headers) else {}
+
+
+def metadata_in(line: Dict[str, Any]) -> Optional[Metadata]:
+    return decode_metadata(line["metadata"]) if "metadata" in line else None
+
+
+def decode_metadata(fields: Dict[str, Any]) -> Metadata:
     return Metadata(fields.get("type"), fields.get("encoding"), fields.get("disposition"), fields.get("user", {}))
 
 
@@ -82,6 +95,7 @@ def decode_values(reply: Reply) -> Iterator[bytes]:
 def decode_lines(reply: Reply, what: str) -> Iterator[Dict[str, Any]]:
     """Decodes NDJSON and verifies the end marker, which carries the item count or an error."""
     count = 0
+    defaults = default_fields(reply)
     while True:
         text = reply.read_until(b"\n", _MAX_LINE_BYTES)
         if text is None:
@@ -89,7 +103,7 @@ def decode_lines(reply: Reply, what: str) -> Iterator[Dict[str, Any]]:
         line = parse_json(text)
         if "end" not in line:
             count += "path" in line or "id" in line
-            yield line
+            yield {**defaults, **line}
             continue
         if line["end"] is not True:
             error = error_from_code(str(line.get("code", "error")), str(line.get("message", "")))

@@ -29,6 +29,7 @@ from ._codec import (
     decode_entries,
     decode_lines,
     decode_values,
+    default_fields,
     encode_batch,
     encode_json,
     encode_metadata,
@@ -672,7 +673,7 @@ class Ringo:
             target = with_query(path, *flags, read="any" if any_replica else None, timeout=deadline.server_timeout_ms())
             with self._transport.open("GET", target, deadline.socket_timeout, {"Accept": "application/json"}) as reply:
                 require_version(reply)
-                line = parse_json(reply.read())
+                line = {**default_fields(reply), **parse_json(reply.read())}
             return StoredValue(value_in(line), line["id"], line["time"], metadata_in(line))
 
         return self._transport.retry(deadline, attempt)

@@ -28,6 +28,8 @@ Value = Union[bytes, bytearray, memoryview, Readable, Iterable[bytes]]
 class Metadata:
     """The metadata of a value. A put with invalid metadata fails with the code ``bad-metadata``.
 
+    Reads return None in its place if it is unknown, because a node runs an earlier release.
+
     :ivar type: the ``Content-Type``
     :ivar encoding: the ``Content-Encoding``; the client never compresses or decompresses
     :ivar disposition: the ``Content-Disposition``
@@ -54,7 +56,7 @@ class Version(NamedTuple):
     time: int
     size: int
     sha256: Optional[str]
-    metadata: Metadata
+    metadata: Optional[Metadata]
 
 
 class StoredValue(NamedTuple):
@@ -63,7 +65,7 @@ class StoredValue(NamedTuple):
     value: bytes
     id: str
     time: int
-    metadata: Metadata
+    metadata: Optional[Metadata]
 
 
 class KeyOrFolder(NamedTuple):
@@ -155,4 +157,4 @@ class StreamedEntry(NamedTuple):
     id: str
     time: int
     next: str
-    metadata: Metadata = Metadata()
+    metadata: Optional[Metadata] = None

@@ -218,7 +218,7 @@ paths:
           description: Each value as `<decimal length> ok <bytes>`, the raw bytes with `single` or `latest`, or JSON
           headers:
             Ringo-Metadata-Status:
-              description: '`unknown` if a node of an earlier release may have omitted metadata'
+              description: '`unknown` if a node of an earlier release may have omitted metadata; otherwise `kept` for JSON'
               schema:
                 type: string
             Ringo-Incomplete:

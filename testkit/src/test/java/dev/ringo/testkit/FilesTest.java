@@ -220,7 +220,7 @@ final class FilesTest {
     ringo("export", "source", directory.resolve("a.jsonl"));
     ringo("create", "copy");
     ringo("import", "copy", directory.resolve("a.jsonl"));
-    assertThat(domain("copy").versions("k").map(Version::metadata))
+    assertThat(domain("copy").versions("k").map(it -> it.metadata().orElseThrow()))
         .containsExactly(metadata, metadata);
   }
 
@@ -258,10 +258,10 @@ final class FilesTest {
     Versioned<String> latest =
         ((ValueResult.Found<Versioned<String>>) domain.getLatest("a/b")).value();
     assertThat(latest.value()).isEqualTo("2");
-    assertThat(latest.version().metadata()).isEqualTo(metadata);
+    assertThat(latest.version().metadata()).contains(metadata);
     assertThat(domain.versions("a/b").map(Version::id))
         .containsExactly(first, latest.version().id());
-    assertThat(domain.entries().map(Domain.Entry::metadata))
+    assertThat(domain.entries().map(it -> it.metadata().orElseThrow()))
         .containsExactlyInAnyOrder(metadata, Metadata.NONE, metadata);
     assertThat(domain.openVersion("a/b", first)).hasContent("1");
     assertThat(domain.list("", "/"))

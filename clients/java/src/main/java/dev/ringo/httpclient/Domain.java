@@ -48,9 +48,14 @@ public final class Domain<K, V> {
   /** Parameters of all reads of values. */
   private final Map<String, String> reads;
 
-  /** An entry of a domain. {@code next} is the cursor from which to resume after it. */
+  /**
+   * An entry of a domain.
+   *
+   * @param next the cursor from which to resume after it
+   * @param metadata empty if it is unknown, as in a {@link Version}
+   */
   public record Entry<K, V>(
-      K key, V value, String id, Instant time, String next, Metadata metadata) {}
+      K key, V value, String id, Instant time, String next, Optional<Metadata> metadata) {}
 
   /** A value to put, with its key. */
   public record Item<K, V>(K key, V value, Metadata metadata) {
@@ -275,7 +280,7 @@ public final class Domain<K, V> {
     boolean isPlain = options.metadata().isEmpty() && !options.isIfAbsent();
     GatewayRequest request = GatewayRequest.of("POST", isPlain ? pathOf(key) : versionsPathOf(key));
     if (!options.metadata().isEmpty()) {
-      byte[] json = Json.text(options.metadata().toMap()).getBytes(StandardCharsets.UTF_8);
+      byte[] json = options.metadata().toJson().getBytes(StandardCharsets.UTF_8);
       request = request.withHeader("Ringo-Metadata", Base64.getEncoder().encodeToString(json));
     }
     return options.isIfAbsent() ? request.withHeader("If-None-Match", "*") : request;
@@ -368,7 +373,8 @@ public final class Domain<K, V> {
   }
 
   private ValueResult<Versioned<V>> versionedIn(GatewayResponse reply) throws IOException {
-    Map<?, ?> fields = Json.object(ValueStream.requireOneValue(reply).readAllBytes());
+    Map<?, ?> fields =
+        Metadata.withDefault(Json.object(ValueStream.requireOneValue(reply).readAllBytes()), reply);
     return new ValueResult.Found<>(new Versioned<>(valueOf(fields, values), Version.of(fields)), 0);
   }
 

@@ -129,7 +129,7 @@ final class Listing extends Spliterators.AbstractSpliterator<Map<?, ?>> {
     }
     Map<?, ?> line = Json.object(text);
     if (!line.containsKey("end")) {
-      return line;
+      return Metadata.withDefault(line, reply);
     } else if (Boolean.TRUE.equals(line.get("end"))) {
       reply.readAllBytes();
       return Map.of();

@@ -1,5 +1,7 @@
 package dev.ringo.httpclient;
 
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -49,11 +51,58 @@ public record Metadata(
     return equals(NONE);
   }
 
-  /** Reads the optional field {@code metadata} of a JSON object. */
-  static Metadata in(Map<?, ?> line) {
-    if (!(line.get("metadata") instanceof Map<?, ?> fields)) {
-      return NONE;
+  /** Gives a line of a reply empty metadata, if it has none and the gateway omitted none. */
+  static Map<?, ?> withDefault(Map<?, ?> line, GatewayResponse reply) {
+    if (!reply.header("Ringo-Metadata-Status").equals(Optional.of("kept"))) {
+      return line;
     }
+    Map<Object, Object> completed = new HashMap<>(line);
+    completed.putIfAbsent("metadata", Map.of());
+    return completed;
+  }
+
+  /** Reads the optional field {@code metadata} of a JSON object. */
+  static Optional<Metadata> in(Map<?, ?> line) {
+    return Optional.ofNullable((Map<?, ?>) line.get("metadata")).map(Metadata::fromMap);
+  }
+
+  /**
+   * Parses the form that {@link #toJson} writes.
+   *
+   * @throws IllegalArgumentException if it is malformed or has other fields
+   */
+  public static Metadata fromJson(String json) {
+    String expected =
+        "metadata must be a JSON object with at most the strings type, encoding and disposition,"
+            + " and an object of strings, user: ";
+    try {
+      Map<?, ?> fields = Json.object(json.getBytes(StandardCharsets.UTF_8));
+      if (fields.entrySet().stream().allMatch(Metadata::isValidField)) {
+        return fromMap(fields);
+      }
+    } catch (IOException e) {
+      throw new IllegalArgumentException(expected + json, e);
+    }
+    throw new IllegalArgumentException(expected + json);
+  }
+
+  private static boolean isValidField(Map.Entry<?, ?> field) {
+    return switch (field.getKey().toString()) {
+      case "type", "encoding", "disposition" -> field.getValue() instanceof String;
+      case "user" ->
+          field.getValue() instanceof Map<?, ?> pairs
+              && pairs.values().stream().allMatch(String.class::isInstance);
+      default -> false;
+    };
+  }
+
+  /** Returns JSON with sorted fields, like {@code {"type":"image/png","user":{"by":"Ada"}}}. */
+  public String toJson() {
+    return isEmpty() ? "{}" : Json.text(toMap());
+  }
+
+  /** Reads the fields of {@link #toMap}, and ignores all others. */
+  public static Metadata fromMap(Map<?, ?> fields) {
     Map<String, String> user = new HashMap<>();
     if (fields.get("user") instanceof Map<?, ?> pairs) {
       pairs.forEach((name, value) -> user.put((String) name, (String) value));
@@ -65,12 +114,15 @@ public record Metadata(
         user);
   }
 
-  Map<String, Object> toMap() {
+  /** Returns the fields of the JSON form. Empty ones are omitted. */
+  public Map<String, Object> toMap() {
     Map<String, Object> fields = new TreeMap<>();
     type.ifPresent(value -> fields.put("type", value));
     encoding.ifPresent(value -> fields.put("encoding", value));
     disposition.ifPresent(value -> fields.put("disposition", value));
-    fields.put("user", new TreeMap<>(user));
+    if (!user.isEmpty()) {
+      fields.put("user", new TreeMap<>(user));
+    }
     return fields;
   }
 }

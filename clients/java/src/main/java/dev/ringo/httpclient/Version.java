@@ -12,9 +12,11 @@ import java.util.Optional;
  * @param size its length in bytes
  * @param sha256 its digest in hex; only in listings, and absent for some large values of early
  *     releases
+ * @param metadata {@link Metadata#NONE} if it has none; empty if that is unknown, because a node
+ *     runs an earlier release
  */
 public record Version(
-    String id, Instant time, long size, Optional<String> sha256, Metadata metadata) {
+    String id, Instant time, long size, Optional<String> sha256, Optional<Metadata> metadata) {
 
   static Version of(Map<?, ?> line) {
     return new Version(

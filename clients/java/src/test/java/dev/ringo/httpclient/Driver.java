@@ -1,5 +1,6 @@
 package dev.ringo.httpclient;
 
+import java.util.Optional;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
@@ -224,7 +225,7 @@ final class Driver {
   }
 
   private PutOptions putOptions() {
-    PutOptions options = PutOptions.DEFAULT.withMetadata(Metadata.in(call));
+    PutOptions options = PutOptions.DEFAULT.withMetadata(Metadata.in(call).orElse(Metadata.NONE));
     options = call.containsKey("if_absent") ? options.ifAbsent() : options;
     return call.get("idempotency_key") instanceof String once
         ? options.withIdempotencyKey(once)
@@ -233,7 +234,7 @@ final class Driver {
 
   private static Domain.Item<byte[], byte[]> item(List<?> item) {
     Metadata metadata =
-        item.size() > 2 ? Metadata.in(Map.of("metadata", item.get(2))) : Metadata.NONE;
+        item.size() > 2 ? Metadata.fromMap((Map<?, ?>) item.get(2)) : Metadata.NONE;
     return new Domain.Item<>((byte[]) item.get(0), (byte[]) item.get(1), metadata);
   }
 
@@ -360,9 +361,9 @@ final class Driver {
       write(
           generator, Collections.singletonMap("bytes", Base64.getEncoder().encodeToString(bytes)));
     } else if (value instanceof Metadata metadata) {
-      Map<String, Object> fields = metadata.toMap();
-      fields.remove("user", Map.of());
-      write(generator, fields);
+      write(generator, metadata.toMap());
+    } else if (value instanceof Optional<?> optional) {
+      write(generator, optional.orElse(null));
     } else if (value instanceof Map<?, ?> map) {
       generator.writeStartObject();
       for (Map.Entry<?, ?> entry : map.entrySet()) {

@@ -1,5 +1,6 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.node.cli.remote.Versions;
 import dev.ringo.format.EntryId;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.GatewayClient;
@@ -37,6 +38,7 @@ public final class DomainEntries implements EntrySource {
   private final Queue<EntryId> toSkip = new ArrayDeque<>();
 
   private String cursor;
+  private boolean mayLackMetadata;
   private Optional<EntryStream> stream = Optional.empty();
 
   /**
@@ -192,8 +194,15 @@ public final class DomainEntries implements EntrySource {
     if (follow) {
       request.within(IDLE_TIMEOUT);
     }
+    InputStream body = request.body();
     gateway.warnOfUnknownMetadata(request);
-    return new EntryStream(new BufferedInputStream(request.body(), 1 << 16));
+    mayLackMetadata |= !Versions.hasAllMetadata(request);
+    return new EntryStream(new BufferedInputStream(body, 1 << 16));
+  }
+
+  @Override
+  public boolean mayLackMetadata() {
+    return mayLackMetadata;
   }
 
   private void takeCursorOf(EntryStream read) {

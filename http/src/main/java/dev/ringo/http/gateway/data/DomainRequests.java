@@ -1,5 +1,6 @@
 package dev.ringo.http.gateway.data;
 
+import dev.ringo.client.ReadException;
 import akka.NotUsed;
 import akka.actor.typed.javadsl.Adapter;
 import akka.http.javadsl.model.HttpMethods;
@@ -157,7 +158,10 @@ public final class DomainRequests {
     if (call.is(HttpMethods.DELETE)) {
       return erasures.erase(call, domain, key);
     }
-    return call.is(HttpMethods.POST) ? put(call, domain, key) : withCaveat(get(call, domain, key));
+    return call.is(HttpMethods.POST)
+        ? put(call, domain, key)
+        : withMetadataStatus(
+            get(call, domain, key), call.wantsJson() || call.parameters().flag("versions"));
   }
 
   /** The requests that the Erlang gateway knew keep its reply to a path with further parts. */
@@ -287,10 +291,22 @@ public final class DomainRequests {
     return () -> batches.put(call.request(), domain, options, key, summaryOnly);
   }
 
-  private Operation withCaveat(Operation read) {
-    return client.supportsMetadata()
-        ? read
-        : () -> read.execute().thenApply(reply -> reply.addHeader(MetadataHeaders.UNKNOWN));
+  /**
+   * Tells a reader whether a value without metadata really has none.
+   *
+   * @param confirms whether to say so also if it does, which an earlier gateway never does
+   */
+  private Operation withMetadataStatus(Operation read, boolean confirms) {
+    boolean wasSupported = client.supportsMetadata();
+    return () ->
+        read.execute()
+            .thenApply(
+                reply -> {
+                  if (!wasSupported || !client.supportsMetadata()) {
+                    return reply.addHeader(MetadataHeaders.UNKNOWN);
+                  }
+                  return confirms ? reply.addHeader(MetadataHeaders.KEPT) : reply;
+                });
   }
 
   private Operation get(Call call, DomainName domain, byte[] key) {
@@ -325,7 +341,16 @@ public final class DomainRequests {
   }
 
   private CompletionStage<HttpResponse> list(Source<Version, NotUsed> versions) {
-    return lists.reply(versions.map(it -> Replies.line(EntryFormat.fieldsOf(it))), "versions");
+    boolean wasSupported = client.supportsMetadata();
+    return lists.reply(
+        versions.map(
+            version -> {
+              if (wasSupported && !client.supportsMetadata()) {
+                throw new ReadException(MetadataHeaders.NO_LONGER_KEPT);
+              }
+              return Replies.line(EntryFormat.fieldsOf(version));
+            }),
+        "versions");
   }
 
   private CompletionStage<HttpResponse> list(Domain<byte[], byte[]> domain, KeyQuery keys) {
@@ -353,6 +378,6 @@ public final class DomainRequests {
     }
     DomainRead.Query requested =
         new DomainRead.Query(domain, format, scan, limit, follow, call.getOptions());
-    return withCaveat(() -> new DomainRead(requested, context).respond());
+    return withMetadataStatus(() -> new DomainRead(requested, context).respond(), true);
   }
 }

@@ -1,6 +1,7 @@
 package dev.ringo.http.gateway.data;
 
 import dev.ringo.format.file.MetadataCodec;
+import dev.ringo.client.Failure;
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.headers.RawHeader;
 import dev.ringo.client.Codec;
@@ -24,11 +25,17 @@ final class MetadataHeaders {
 
   private static final String STATUS = "Ringo-Metadata-Status";
 
-  /** Tells a writer that its metadata was not ignored, as it is by earlier releases. */
+  /** Tells a client that metadata was not dropped, as it is by earlier releases. */
   static final HttpHeader KEPT = RawHeader.create(STATUS, "kept");
 
   /** Tells a reader that a node of an earlier release may have omitted metadata. */
   static final HttpHeader UNKNOWN = RawHeader.create(STATUS, "unknown");
+
+  /** Ends a stream that began with {@link #KEPT}, so that the client resumes with a new status. */
+  static final Failure NO_LONGER_KEPT =
+      new Failure(
+          Failure.Reason.UNAVAILABLE,
+          "a node of an earlier release has joined, and omits metadata: resume the read");
 
   private static final String EXACT = "Ringo-Metadata";
   private static final String TYPE = "Content-Type";

@@ -279,6 +279,8 @@ public final class DomainCommands {
         throw Reply.failure(missing, missing, false);
       } else if (single && !format.single && request.header("ETag") == null) {
         throw Versions.gatewayTooOld("it cannot read a version");
+      } else if (json.isEnabled()) {
+        gateway.warnOfUnknownMetadata(request);
       }
       progress.begin(
           0, Optional.ofNullable(request.header("Content-Length")).map(Long::parseLong).orElse(0L));

@@ -81,7 +81,7 @@ public final class GatewayClient {
 
   /** Warns once if the response to a read may lack metadata. */
   public void warnOfUnknownMetadata(Request read) {
-    if ("unknown".equals(read.header(Versions.METADATA_STATUS)) && !hasWarned.getAndSet(true)) {
+    if (!Versions.hasAllMetadata(read) && !hasWarned.getAndSet(true)) {
       System.err.println("ringo: metadata may be missing while a node runs an earlier release");
     }
   }

@@ -73,8 +73,14 @@ public final class Versions {
       request.body().close();
       throw gatewayTooOld("it cannot list versions");
     }
+    long count = Reply.number(request.list("versions", each), "versions");
     gateway.warnOfUnknownMetadata(request);
-    return Reply.number(request.list("versions", each), "versions");
+    return count;
+  }
+
+  /** Whether a value without metadata in a scan or JSON response really has none. */
+  public static boolean hasAllMetadata(Request read) {
+    return "kept".equals(read.header(METADATA_STATUS));
   }
 
   public static Metadata metadataIn(Map<?, ?> version) {
