@@ -31,7 +31,8 @@ import java.util.stream.Stream;
  * @param keyFile the file with the key that decrypts it; empty if there is none
  * @param erased the keys that were erased, and may still be in the object
  */
-record BackupPart(String file, long count, String keyFile, Erased erased) implements Part {
+record BackupPart(String file, long count, String keyFile, Erased erased, boolean mayLackMetadata)
+    implements Part {
 
   private static final String BACKUPS = "backups";
 
@@ -99,7 +100,7 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
     List<Part> parts = new ArrayList<>();
     for (StoredObject object : dataset.objects()) {
       String file = directory.resolve("objects").resolve(object.name()).toString();
-      parts.add(new BackupPart(file, object.entries(), keyFile, erased));
+      parts.add(new BackupPart(file, object.entries(), keyFile, erased, object.metadata().mayBeMissing()));
     }
     if (manifest.incomplete().contains(source.path())) {
       parts.add(new MissingEntries(newest + " is missing entries of " + domain));
@@ -190,7 +191,8 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
           }
           read++;
           if (!erased.has(frame)) {
-            return Optional.of(new BackedUpEntry(frame, metadata.toMap()));
+            boolean isKnown = !mayLackMetadata || !metadata.isEmpty();
+            return Optional.of(new BackedUpEntry(frame, metadata.toMap(), isKnown));
           }
           metadata = Metadata.NONE;
         }
@@ -210,7 +212,8 @@ record BackupPart(String file, long count, String keyFile, Erased erased) implem
     }
   }
 
-  private record BackedUpEntry(Frame frame, Map<String, Object> metadata) implements Entry {
+  private record BackedUpEntry(Frame frame, Map<String, Object> metadata, boolean isMetadataKnown)
+      implements Entry {
 
     private EntryId entryId() {
       return frame.id();

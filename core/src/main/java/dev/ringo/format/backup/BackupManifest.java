@@ -1,5 +1,6 @@
 package dev.ringo.format.backup;
 
+import dev.ringo.format.file.Erasure;
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,6 +33,10 @@ public record BackupManifest(
     List<Dataset> datasets) {
 
   private static final long FORMAT = 1;
+
+  /** The same syntax, for contents that earlier releases would misread and must refuse. */
+  private static final long FORMAT_WITH_VERSIONS = 2;
+
   private static final Pattern SHA_256 = Pattern.compile("\\p{XDigit}{64}");
   private static final JSON MAPPER =
       JSON.builder()
@@ -62,7 +67,33 @@ public record BackupManifest(
       String cursor,
       long skip,
       Optional<String> from,
-      Optional<String> lastEntry) {}
+      Optional<String> lastEntry,
+      ValueMetadata metadata) {}
+
+  /** What an object has of the metadata of its values. */
+  public enum ValueMetadata {
+    NONE,
+    PRESENT,
+    /** A node of an earlier release may have omitted it. */
+    UNKNOWN,
+    /** Like {@link #UNKNOWN}, but some is present. */
+    PARTIAL;
+
+    public static ValueMetadata of(boolean isPresent, boolean mayBeMissing) {
+      if (mayBeMissing) {
+        return isPresent ? PARTIAL : UNKNOWN;
+      }
+      return isPresent ? PRESENT : NONE;
+    }
+
+    public boolean isPresent() {
+      return this == PRESENT || this == PARTIAL;
+    }
+
+    public boolean mayBeMissing() {
+      return this == UNKNOWN || this == PARTIAL;
+    }
+  }
 
   /** Thrown if a manifest is malformed or has an unsupported format version. */
   public static final class InvalidManifestException extends IOException {
@@ -98,10 +129,10 @@ public record BackupManifest(
   }
 
   private static void checkFormat(long format) throws IOException {
-    if (format != FORMAT) {
+    if (format != FORMAT && format != FORMAT_WITH_VERSIONS) {
       throw new IOException(
-          "it has format %d, and this release of Ringo supports only format %d"
-              .formatted(format, FORMAT));
+          "it has format %d, and this release of Ringo supports only formats %d and %d"
+              .formatted(format, FORMAT, FORMAT_WITH_VERSIONS));
     }
   }
 
@@ -148,7 +179,8 @@ public record BackupManifest(
         field(fields, "next", String.class),
         number(fields, "after"),
         Optional.ofNullable(fields.get("from")).map(Object::toString),
-        Optional.ofNullable(fields.get("last")).map(Object::toString));
+        Optional.ofNullable(fields.get("last")).map(Object::toString),
+        ValueMetadata.of(fields.containsKey("metadata"), fields.containsKey("metadata_unknown")));
   }
 
   private static Map<?, ?> parseLine(String line) throws IOException {
@@ -173,7 +205,7 @@ public record BackupManifest(
   /** Writes the manifest, and leaves the stream open. */
   public void writeTo(OutputStream out) throws IOException {
     Map<String, Object> header = new LinkedHashMap<>();
-    header.put("format", FORMAT);
+    header.put("format", format());
     header.put("begin", begin.toString());
     header.put("erased", erased);
     header.put("incomplete", incomplete);
@@ -189,6 +221,16 @@ public record BackupManifest(
     }
   }
 
+  private long format() {
+    boolean hasMetadata =
+        datasets.stream()
+            .flatMap(dataset -> dataset.objects().stream())
+            .anyMatch(object -> object.metadata().isPresent());
+    return hasMetadata || erased.keySet().stream().anyMatch(id -> Erasure.entryIn(id).isPresent())
+        ? FORMAT_WITH_VERSIONS
+        : FORMAT;
+  }
+
   private static Map<String, Object> fieldsOf(StoredObject object) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("object", object.name());
@@ -198,6 +240,12 @@ public record BackupManifest(
     fields.put("after", object.skip());
     object.from().ifPresent(from -> fields.put("from", from));
     object.lastEntry().ifPresent(id -> fields.put("last", id));
+    if (object.metadata().isPresent()) {
+      fields.put("metadata", true);
+    }
+    if (object.metadata().mayBeMissing()) {
+      fields.put("metadata_unknown", true);
+    }
     return fields;
   }
 

@@ -1,5 +1,6 @@
 package dev.ringo.format.backup;
 
+import dev.ringo.format.backup.BackupManifest.ValueMetadata;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -33,7 +34,7 @@ final class BackupManifestTest {
     assertThat(manifest.datasets().get(0).objects())
         .containsExactly(
             new BackupManifest.StoredObject(
-                OBJECT, 5_000_000_000L, 4, "0:5", 1, Optional.empty(), Optional.empty()));
+                OBJECT, 5_000_000_000L, 4, "0:5", 1, Optional.empty(), Optional.empty(), ValueMetadata.NONE));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     manifest.writeTo(out);
     assertThat(out.toString(UTF_8)).isEqualTo(MANIFEST);
@@ -44,7 +45,7 @@ final class BackupManifestTest {
       delimiter = '|',
       textBlock =
           """
-          "format":1 | "format":2 | it has format 2
+          "format":1 | "format":3 | it has format 3
           "format":1 | "other":1  | field 'format' is missing
           {"f0":2}   | []         | field 'erased' is missing or has the wrong type
           2026-12-21 | yesterday  | could not be parsed
@@ -55,5 +56,12 @@ final class BackupManifestTest {
     assertThatThrownBy(() -> read(MANIFEST.replace(original, replacement)))
         .isInstanceOf(BackupManifest.InvalidManifestException.class)
         .hasMessageContainingAll("backups/x", reason);
+  }
+
+  @Test
+  void earlierReleasesMustRefuseTheErasureOfAVersion() throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    read(MANIFEST.replace("f0", "f0-200000001")).writeTo(out);
+    assertThat(out.toString(UTF_8)).startsWith("{\"format\":2,");
   }
 }

@@ -1,5 +1,6 @@
 package dev.ringo.node.backup;
 
+import dev.ringo.format.backup.BackupManifest.ValueMetadata;
 import dev.ringo.format.EntryId;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.backup.Backup.Piece;
@@ -399,7 +400,7 @@ final class Archiver {
     }
     Archive.Added object = archive.addObject(compresses, out -> copy(old, selected, out));
     Piece piece =
-        new Piece(object.name(), object.size(), count, old.from(), old.next(), Optional.empty());
+        new Piece(object.name(), object.size(), count, old.from(), old.next());
     checkpoint(part, piece.from(), piece);
     return Optional.of(piece);
   }
@@ -527,6 +528,7 @@ final class Archiver {
     private Optional<CommandFailure> failure = Optional.empty();
     private Optional<EntryId> lastEntry = Optional.empty();
     private boolean isAtEnd;
+    private boolean hasMetadata;
     private long length;
     private long count;
 
@@ -562,12 +564,14 @@ final class Archiver {
     Piece next(DomainPosition start) throws IOException {
       length = 0;
       count = 0;
+      hasMetadata = false;
       Archive.Added object = archive.addObject(compresses, this::writeTo);
       entries.addAndGet(count);
       DomainPosition next =
           entry.isPresent() ? DomainPosition.at(from.position().cursor()) : from.position();
       return new Piece(
-          object.name(), object.size(), count, start, next, lastEntry.map(EntryId::toString));
+          object.name(), object.size(), count, start, next, lastEntry.map(EntryId::toString),
+          ValueMetadata.of(hasMetadata, from.mayLackMetadata()));
     }
 
     private void writeTo(OutputStream out) throws IOException {
@@ -580,6 +584,7 @@ final class Archiver {
         }
         long added = (long) current.head().length + current.length();
         lastEntry = Optional.of(current.id());
+        hasMetadata = hasMetadata || !current.metadata().isEmpty();
         count++;
         length += added;
         reportBytes(added);

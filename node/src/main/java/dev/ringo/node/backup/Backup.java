@@ -1,5 +1,6 @@
 package dev.ringo.node.backup;
 
+import dev.ringo.format.backup.BackupManifest.ValueMetadata;
 import dev.ringo.format.Frame;
 import dev.ringo.format.backup.BackupManifest;
 import dev.ringo.format.backup.BackupManifest.Dataset;
@@ -76,13 +77,23 @@ record Backup(
       long entries,
       DomainPosition from,
       DomainPosition next,
-      Optional<String> lastEntry) {
+      Optional<String> lastEntry,
+      ValueMetadata metadata) {
+
+    /** Creates a piece without a recorded last entry, whose values have no metadata. */
+    Piece(String object, long size, long entries, DomainPosition from, DomainPosition next) {
+      this(object, size, entries, from, next, Optional.empty(), ValueMetadata.NONE);
+    }
+
+    boolean mayLackMetadata() {
+      return metadata.mayBeMissing();
+    }
 
     private static Piece of(StoredObject stored, DomainPosition previous) {
       DomainPosition from = stored.from().map(DomainPosition::at).orElse(previous);
       DomainPosition next = new DomainPosition(stored.cursor(), stored.skip());
       return new Piece(
-          stored.name(), stored.size(), stored.entries(), from, next, stored.lastEntry());
+          stored.name(), stored.size(), stored.entries(), from, next, stored.lastEntry(), stored.metadata());
     }
 
     private StoredObject toStored(DomainPosition previous) {
@@ -91,11 +102,11 @@ record Backup(
               ? Optional.empty()
               : Optional.of(DomainPosition.at(from.chunk(), from.index() + from.after()).cursor());
       return new StoredObject(
-          object, size, entries, next.cursor(), next.after(), afterGap, lastEntry);
+          object, size, entries, next.cursor(), next.after(), afterGap, lastEntry, metadata);
     }
 
     Piece spanning(DomainPosition start, DomainPosition end) {
-      return new Piece(object, size, entries, start, end, lastEntry);
+      return new Piece(object, size, entries, start, end, lastEntry, metadata);
     }
 
     long lastChunk() {

@@ -218,6 +218,11 @@ final class BackupRun {
       notices.accept(
           check.rejected() + " objects are missing or damaged: reading their entries again");
     }
+    if (base.filter(it -> it.backup().generation().cluster().isEmpty()).isPresent()) {
+      notices.accept(
+          "continuing a backup of an earlier release, which has no metadata: if that release ran"
+              + " after a rollback, make a backup with --full");
+    }
     return found;
   }
 

@@ -35,7 +35,7 @@ final class ReadPlan {
           !ahead.isEmpty() && !position.isBefore(ahead.peek().from())
               ? Optional.of(ahead.remove())
               : Optional.ofNullable(checkpoints.get(position))
-                  .filter(it -> it.chunks().noneMatch(expiry::has))
+                  .filter(it -> it.chunks().noneMatch(expiry::has) && !it.mayLackMetadata())
                   .filter(it -> ahead.isEmpty() || !ahead.peek().from().isBefore(it.next()));
       if (piece.isPresent()) {
         reused.add(piece.get());
@@ -60,7 +60,7 @@ final class ReadPlan {
   private static List<Piece> anchored(List<Piece> known, Expiry expiry) {
     List<Piece> anchored = new ArrayList<>();
     for (Piece piece : known) {
-      if (piece.chunks().anyMatch(expiry::has)) {
+      if (piece.chunks().anyMatch(expiry::has) || piece.mayLackMetadata()) {
         continue;
       }
       if (piece.from().equals(Part.endOf(anchored))) {

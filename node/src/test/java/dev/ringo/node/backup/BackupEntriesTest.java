@@ -58,8 +58,7 @@ final class BackupEntriesTest {
             object.size(),
             keys.length,
             DomainPosition.FIRST,
-            DomainPosition.FIRST,
-            Optional.empty()));
+            DomainPosition.FIRST));
   }
 
   /** Reads the keys and values after some entries. */
@@ -112,7 +111,7 @@ final class BackupEntriesTest {
   void aManifestCannotReferToAFileOutsideTheObjects() throws IOException {
     Path victim = Files.createFile(directory.resolve("victim"));
     Piece forged =
-        new Piece("../victim", 0, 0, DomainPosition.FIRST, DomainPosition.FIRST, Optional.empty());
+        new Piece("../victim", 0, 0, DomainPosition.FIRST, DomainPosition.FIRST);
     archive.checkpoint(
         Generation.since(Instant.EPOCH), new Backup.Part(Map.of("path", "d"), List.of(forged)));
     assertThatThrownBy(archive::removeLoose).hasMessageContaining("../victim");

@@ -52,13 +52,12 @@ final class IncrementalBackupTest {
                     1,
                     1,
                     i == 0 ? DomainPosition.FIRST : DomainPosition.at(i - 1, 3),
-                    DomainPosition.at(i, 3),
-                    Optional.empty()))
+                    DomainPosition.at(i, 3)))
         .toList();
   }
 
   private static Backup backup(Instant begin, List<Part> parts) {
-    return new Backup(Generation.since(begin), parts);
+    return new Backup(new Generation("cluster", Generation.since(begin).start()), parts);
   }
 
   /** Lists the domains. The logs of the first two have grown by one record. */

@@ -130,6 +130,44 @@ final class RestoreCommandTest {
     return directory.resolve("backups").toFile().list().length;
   }
 
+  private String newestManifest() throws IOException {
+    try (Stream<Path> all = Files.list(directory.resolve("backups"))) {
+      return Files.readString(all.max(Path::compareTo).orElseThrow());
+    }
+  }
+
+  @Test
+  void onlyABackupWithMetadataHasAFormatThatEarlierReleasesRefuse() throws IOException {
+    assertThat(newestManifest()).startsWith("{\"format\":1,");
+    read("e?from=0:2", new Entries().end("0:2"));
+    read("d?from=0:2", new Entries().type("a/b").entry("a", "1").entry("b", "2").end("0:4"));
+    read("d?from=0:4", new Entries().end("0:4"));
+    for (int backup = 0; backup < 2; backup++) {
+      assertThat(run("backup").code()).isZero();
+      assertThat(newestManifest()).startsWith("{\"format\":2,");
+    }
+  }
+
+  @Test
+  void entriesThatMayLackMetadataReplaceNoBackupAndAreReadAgain() throws IOException {
+    Entries typed = new Entries().type("a/b").entry("old", "value").end("0:2");
+    read("d?from=0:1", typed);
+    assertThat(keptAfterBackup("--full")).isEqualTo(1);
+    gateway.on(
+        "GET /mon/data/d?from=0:1",
+        get -> {
+          get.getResponseHeaders().remove("Ringo-Metadata-Status");
+          FakeGateway.answer(get, 200, new Entries().entry("old", "value").end("0:2").bytes());
+        });
+    assertThat(keptAfterBackup("--full")).isEqualTo(2);
+    assertThat(run("restore").err()).contains("d may lack metadata");
+
+    read("d?from=0:1", typed);
+    read("e?from=0:2", new Entries().end("0:2"));
+    assertThat(keptAfterBackup()).isEqualTo(1);
+    assertThat(newestManifest()).contains("\"metadata\":true").doesNotContain("metadata_unknown");
+  }
+
   @Test
   void aValueThatAProgramSetMeanwhileStays() {
     table.put("a", "new");

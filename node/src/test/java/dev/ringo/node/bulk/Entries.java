@@ -1,5 +1,6 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.format.Metadata;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import java.io.ByteArrayOutputStream;
@@ -36,6 +37,12 @@ public final class Entries {
 
   Entries entry(EntryId id, byte[] key, byte[] value) {
     bytes.writeBytes(Frame.encode(id, 0, key, value));
+    return this;
+  }
+
+  /** Gives the next entry a content type. */
+  public Entries type(String type) {
+    bytes.writeBytes(Metadata.NONE.withType(type).frame());
     return this;
   }
 
