@@ -14,6 +14,10 @@ def frame(key: bytes, value: bytes, flags: int = 0, time: int = 0x6B01286C, rand
     return begin + head + key + value + struct.pack("<I", 0xACC50F5D)
 
 
+TYPED = frame(b"", b'{"type":"a/b"}', SKIP | 16 | 1024 | 131072, 0, 0)
+"""The metadata of the next entry."""
+
+
 def position(text: bytes) -> bytes:
     """A cursor frame of an HTTP stream of entries."""
     return frame(b"ringo-position", text, SKIP, 0, 0)

@@ -11,8 +11,8 @@ import uuid
 import zlib
 from typing import List, Tuple
 
-from frames import event, frame, journal
-from ringo import Damaged, Ringo, ringo_reader
+from frames import TYPED, event, frame, journal
+from ringo import Damaged, Metadata, Ringo, ringo_reader
 
 
 class FileTest(unittest.TestCase):
@@ -37,6 +37,19 @@ class FileTest(unittest.TestCase):
         self.assertEqual(list(ringo_reader(self.data)), entries)
         self.assertEqual((b"a", b"1", "6B01286C0186C71C", 0x6B01286C), entries[0])
         self.assertEqual((b"b", b"", "6B01286C00000007", 0x6B01286C), entries[1])
+
+    def test_metadata_belongs_to_one_entry_and_is_unknown_if_damaged(self) -> None:
+        checksums = frame(b"", b"crcs", 2 | 16 | 1024)
+        content = event(journal(), TYPED, checksums, frame(b"a", b"1"), frame(b"b", b"2"))
+        self.write(content)
+        self.assertEqual([Metadata("a/b"), Metadata()], [entry.metadata for entry in ringo_reader(self.data)])
+        for place in range(len(TYPED)):
+            wrong = bytearray(content)
+            wrong[content.index(TYPED) + place] ^= 0x01
+            self.write(wrong)
+            told: List[str] = []
+            self.assertEqual([None, Metadata()], [e.metadata for e in ringo_reader(self.data, damaged=told.append)])
+            self.assertEqual(1, len(told))
 
     def test_each_damaged_byte_takes_its_entry_and_no_other(self) -> None:
         files = {
@@ -132,11 +145,15 @@ class NodeFilesTest(unittest.TestCase):
         node = os.environ["RINGO_NODE_DIRECTORY"]
         domain = "files" + uuid.uuid4().hex
         put: List[Tuple[bytes, bytes, str]] = []
+        metadata = [Metadata(f"a/{i}") if i % 2 else Metadata() for i in range(50)]
         with Ringo(os.environ["RINGO_HOST"], timeout=60) as ringo:
             created = ringo.create(domain)
             for i in range(50):
                 key, value = b"key%d" % i, os.urandom(400_000 if i == 7 else i)
-                put.append((key, value, ringo.put(domain, key, value).id))
+                put.append((key, value, ringo.put(domain, key, value, metadata=metadata[i]).id))
+            with ringo.open_entries(domain) as stream:
+                self.assertEqual(metadata, [entry.metadata for entry in ringo_reader(stream)])
+        self.assertEqual(metadata, [entry.metadata for entry in ringo_reader(node, domain=domain)])
         self.assertEqual(put, [(e.key, e.value, e.id) for e in ringo_reader(node, domain=domain)])
         replica = os.path.join(node, "rdomain-" + created.chunk)
         self.assertEqual(put, [(e.key, e.value, e.id) for e in ringo_reader(replica)])

@@ -105,13 +105,20 @@ class Domain(NamedTuple):
     table: bool = False
 
 
-class Entry(NamedTuple):
-    """A stored key-value pair. ``time`` is Unix time in seconds, by the writer's clock."""
-
+class _EntryFields(NamedTuple):
     key: bytes
     value: bytes
     id: str
     time: int
+
+
+class Entry(_EntryFields):
+    """A tuple of ``key``, ``value``, ``id`` and ``time``, which is Unix time in seconds by the writer's clock.
+
+    :ivar metadata: not part of the tuple. None if it may be lost to damage, or omitted by an earlier release.
+    """
+
+    metadata: Optional[Metadata] = None
 
 
 class Versioned(NamedTuple):

@@ -11,16 +11,17 @@ import struct
 import zlib
 from typing import Any, Callable, Dict, Iterator, List, NamedTuple, Optional, Tuple, Union
 
-from ._codec import parse_json
+from ._codec import decode_metadata, has_all_metadata, parse_json
 from ._connection import BLOCK_SIZE
 from ._request import name_bytes
 from .errors import CutOff, Damaged, RingoError, error_from_code
-from .models import Entry, Name, Readable
+from .models import Entry, Metadata, Name, Readable
 
 _MAGIC = struct.pack("<I", 0x47DA66B5)
 _END = struct.pack("<I", 0xACC50F5D)
 _HEADER = struct.Struct("<9I")
 _BLOB, _SKIP, _TRAILER, _DELETION, _FIRST = 1, 2, 32, 64, 128
+_CONTINUED, _METADATA = 16, 131072
 _BLOB_FILE = re.compile(rb"value-[0-9A-F]{1,16}-([0-9A-F]{1,8})")
 _POSITION = b"ringo-position"
 _MAX_CHUNKS = 100_000
@@ -53,6 +54,11 @@ class _Header(NamedTuple):
     @property
     def id(self) -> str:
         return f"{self.time << 32 | self.random:X}"
+
+    def entry(self, key: bytes, value: bytes, metadata: Optional[Metadata]) -> Entry:
+        entry = Entry(key, value, self.id, self.time)
+        entry.metadata = metadata
+        return entry
 
     def split(self, body: bytes) -> Tuple[bytes, bytes]:
         return body[: self.key_length], body[self.key_length : -len(_END)]
@@ -93,6 +99,7 @@ class _DataFile:
         """Yields the user entries, and stops before a partially written last frame."""
         offset = 0
         size = self._size()
+        metadata: Optional[Metadata] = Metadata()
         while True:
             raw = self._read(offset, _HEADER.size)
             if len(raw) < _HEADER.size:
@@ -100,24 +107,28 @@ class _DataFile:
             header = _Header.parse(raw)
             if header is None:
                 offset = self._skip_corruption(offset)
+                metadata = None
                 continue
             end = offset + _HEADER.size + header.body_size
             if end > size:
                 size = self._size()
                 if end > size:
                     return
-            if header.flags & _SKIP:
-                offset = end
-                continue
-            body = self._read(offset + _HEADER.size, header.body_size)
-            problem = header.check(body)
-            if problem:
-                self._report_at(offset, problem)
-            else:
+            if header.flags & _METADATA or not header.flags & _SKIP:
+                body = self._read(offset + _HEADER.size, header.body_size)
+                problem = header.check(body)
                 key, value = header.split(body)
-                content = self._read_blob(offset, value) if header.flags & _BLOB else value
-                if content is not None:
-                    yield Entry(key, content, header.id, header.time)
+                if problem:
+                    self._report_at(offset, problem)
+                    metadata = None
+                elif header.flags & _METADATA:
+                    metadata = decode_metadata(parse_json(value))
+                else:
+                    content = self._read_blob(offset, value) if header.flags & _BLOB else value
+                    if content is not None:
+                        yield header.entry(key, content, metadata)
+            if not header.flags & _CONTINUED:
+                metadata = Metadata()
             offset = end
 
     def _report_at(self, offset: int, what: str) -> None:
@@ -266,6 +277,8 @@ def ringo_reader(
 def _read_stream(source: Readable) -> Iterator[Entry]:
     count = 0
     position: Dict[str, Any] = {}
+    is_complete = has_all_metadata(getattr(source, "headers", {}))
+    metadata: Optional[Metadata] = None
 
     def cut_off(code: str, message: str) -> RingoError:
         error = error_from_code(code, message) if code in ("expired", "incomplete") else CutOff(code, message)
@@ -298,7 +311,10 @@ def _read_stream(source: Readable) -> Iterator[Entry]:
         key, value = header.split(body)
         if not header.flags & _SKIP:
             count += 1
-            yield Entry(key, value, header.id, header.time)
+            yield header.entry(key, value, metadata or (Metadata() if is_complete else None))
+            metadata = None
+        elif header.flags & _METADATA:
+            metadata = decode_metadata(parse_json(value))
         elif key == _POSITION:
             position = {**position, **parse_json(value)}
     if position["end"] is not True:

@@ -211,17 +211,18 @@ final class FilesTest {
           "--content-disposition=inline",
           "--meta=by=Zoë 😀");
     }
-    for (String target : List.of("a.csv", "a.parquet", "a")) {
-      ringo("export", "source", directory.resolve(target));
-      assertThat(warnings).contains("some metadata does not fit");
-    }
+    ringo("export", "source", directory.resolve("a"));
+    assertThat(warnings).contains("some metadata does not fit");
     assertThat(ringo("cat", "source", "--limit=1")).contains("\"type\":\"a/b\"");
 
-    ringo("export", "source", directory.resolve("a.jsonl"));
-    ringo("create", "copy");
-    ringo("import", "copy", directory.resolve("a.jsonl"));
-    assertThat(domain("copy").versions("k").map(it -> it.metadata().orElseThrow()))
-        .containsExactly(metadata, metadata);
+    for (String format : List.of("jsonl", "csv", "tsv")) {
+      ringo("export", "source", directory.resolve("a." + format));
+      assertThat(warnings).doesNotContain("metadata");
+      ringo("create", format);
+      ringo("import", format, directory.resolve("a." + format));
+      assertThat(domain(format).versions("k").map(it -> it.metadata().orElseThrow()))
+          .containsExactly(metadata, metadata);
+    }
   }
 
   @Test

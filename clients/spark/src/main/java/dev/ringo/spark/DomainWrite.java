@@ -1,5 +1,6 @@
 package dev.ringo.spark;
 
+import java.util.List;
 import java.time.Instant;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -25,17 +26,17 @@ import org.apache.spark.sql.types.StructType;
 record DomainWrite(LogicalWriteInfo query, Gateways gateways, Instant runStarted)
     implements RequiresDistributionAndOrdering, BatchWrite, StreamingWrite {
 
-  private static final Set<String> NAMES = Set.of("key", "value");
+  private static final Set<List<String>> SORTED_NAMES =
+      Set.of(List.of("key", "value"), List.of("key", "metadata", "value"));
 
   static DomainWrite of(Gateways gateways, LogicalWriteInfo info, Instant runStarted) {
     StructType columns = info.schema();
     boolean isValid =
-        columns.length() == NAMES.size()
-            && Set.of(columns.fieldNames()).equals(NAMES)
+        SORTED_NAMES.contains(Stream.of(columns.fieldNames()).sorted().toList())
             && Stream.of(columns.fields()).allMatch(field -> isText(field.dataType()));
     if (!isValid) {
       throw new IllegalArgumentException(
-          "a domain takes the columns key and value, of text or bytes, not "
+          "a domain takes the columns key and value, and optionally metadata, of text or bytes, not "
               + columns.toDDL()
               + ": choose them with select");
     }

@@ -1,5 +1,7 @@
 package dev.ringo.spark;
 
+import java.util.Map;
+import dev.ringo.httpclient.Metadata;
 import dev.ringo.httpclient.Domain;
 import dev.ringo.httpclient.ReadException;
 import dev.ringo.reader.Entry;
@@ -45,6 +47,16 @@ record EntriesBetween(Gateways gateways, AllowedGaps gaps, Position from, Positi
     @Override
     public byte[] value() {
       return read.value();
+    }
+
+    @Override
+    public Map<String, Object> metadata() {
+      return read.metadata().orElse(Metadata.NONE).toMap();
+    }
+
+    @Override
+    public boolean isMetadataKnown() {
+      return read.metadata().isPresent();
     }
   }
 }

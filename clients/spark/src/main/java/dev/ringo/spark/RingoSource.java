@@ -34,7 +34,8 @@ public final class RingoSource implements TableProvider, DataSourceRegister {
           .add("key", DataTypes.BinaryType, false)
           .add("value", DataTypes.BinaryType, false)
           .add("id", DataTypes.StringType, false)
-          .add("time", DataTypes.TimestampType, false);
+          .add("time", DataTypes.TimestampType, false)
+          .add("metadata", DataTypes.StringType, true);
 
   /** Instantiated by Spark. */
   public RingoSource() {}
@@ -73,7 +74,7 @@ public final class RingoSource implements TableProvider, DataSourceRegister {
           TableCapability.MICRO_BATCH_READ,
           TableCapability.BATCH_WRITE,
           TableCapability.STREAMING_WRITE,
-          // A write takes the columns key and value only, which DomainWrite checks.
+          // A write takes only key, value and metadata, which DomainWrite checks.
           TableCapability.ACCEPT_ANY_SCHEMA);
     }
 

@@ -1,5 +1,7 @@
 package dev.ringo.spark;
 
+import java.util.Map;
+import dev.ringo.httpclient.Metadata;
 import dev.ringo.reader.Entry;
 import dev.ringo.reader.Part;
 import dev.ringo.spark.DomainScan.PartOfDomain;
@@ -33,8 +35,13 @@ record RowReaders(String[] columns, boolean ignoresMissing) implements Partition
       case "value" -> Entry::value;
       case "id" -> entry -> UTF8String.fromString(entry.id());
       case "time" -> entry -> entry.time().getEpochSecond() * MICROS;
+      case "metadata" -> entry -> entry.isMetadataKnown() ? jsonOf(entry.metadata()) : null;
       default -> throw new IllegalArgumentException("no column " + name);
     };
+  }
+
+  private static UTF8String jsonOf(Map<String, Object> metadata) {
+    return UTF8String.fromString(Metadata.fromMap(metadata).toJson());
   }
 
   private final class RowReader implements PartitionReader<InternalRow> {

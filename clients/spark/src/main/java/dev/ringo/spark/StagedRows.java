@@ -1,5 +1,7 @@
 package dev.ringo.spark;
 
+import dev.ringo.httpclient.PutOptions;
+import dev.ringo.httpclient.Metadata;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.ringo.httpclient.Domain;
@@ -70,8 +72,11 @@ final class StagedRows implements DataWriter<InternalRow> {
   private final StructType columns;
   private final TaskWriters write;
   private final byte[] scope;
-  private final int key;
-  private final int value;
+  private final boolean hasMetadata;
+
+  /** The indexes of the columns, in the order in which the file has them. */
+  private final int[] staged;
+
   private final Path file;
   private final DataOutputStream out;
   private final Map<String, Integer> equalRows = new HashMap<>();
@@ -91,8 +96,13 @@ final class StagedRows implements DataWriter<InternalRow> {
     this.domain = write.gateways().open();
     this.columns = write.columns();
     this.scope = scope.getBytes(UTF_8);
-    this.key = columns.fieldIndex("key");
-    this.value = columns.fieldIndex("value");
+    List<String> names = List.of(columns.fieldNames());
+    this.hasMetadata = names.contains("metadata");
+    this.staged =
+        Stream.of("key", "value", "metadata")
+            .filter(names::contains)
+            .mapToInt(names::indexOf)
+            .toArray();
     try {
       file = Files.createTempFile("ringo-spark", null);
       out = new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(file)));
@@ -103,7 +113,7 @@ final class StagedRows implements DataWriter<InternalRow> {
 
   @Override
   public void write(InternalRow row) throws IOException {
-    for (int column : new int[] {key, value}) {
+    for (int column : staged) {
       if (row.isNullAt(column)) {
         throw new IOException("the column " + columns.fieldNames()[column] + " must not be null");
       }
@@ -124,14 +134,14 @@ final class StagedRows implements DataWriter<InternalRow> {
       List<Row> batch = new ArrayList<>();
       long bytes = 0;
       for (long row = 0; row < rows; row++) {
-        Item<byte[], byte[]> item = new Item<>(read(in), read(in));
+        Item<byte[], byte[]> item = readItem(in);
         bytes += item.value().length;
         if (batch.size() == BATCH_ROWS || bytes > BATCH_BYTES) {
           put(batch);
           batch.clear();
           bytes = item.value().length;
         }
-        String digest = digest(item.key(), item.value());
+        String digest = digest(item);
         batch.add(new Row(item, digest, equalRows.merge(digest, 1, Integer::sum)));
       }
       put(batch);
@@ -165,16 +175,29 @@ final class StagedRows implements DataWriter<InternalRow> {
   private void countStoredRows() throws IOException {
     try (DataInputStream in = openFile()) {
       for (long row = 0; row < rows; row++) {
-        storedRows.put(digest(read(in), read(in)), 0);
+        storedRows.put(digest(readItem(in)), 0);
       }
     }
     Instant since = write.first().time().minus(MAX_CLOCK_SKEW);
     try (Stream<Domain.Entry<byte[], byte[]>> entries = domain.since(since).entries()) {
       entries.forEach(
-          entry ->
-              storedRows.computeIfPresent(
-                  digest(entry.key(), entry.value()), (row, count) -> count + 1));
+          entry -> storedRows.computeIfPresent(digest(itemOf(entry)), (row, count) -> count + 1));
     }
+  }
+
+  private Item<byte[], byte[]> itemOf(Domain.Entry<byte[], byte[]> entry) {
+    if (hasMetadata && entry.metadata().isEmpty()) {
+      throw new IllegalStateException(
+          "cannot compare metadata while a node runs an earlier release: finish the upgrade");
+    }
+    return new Item<>(entry.key(), entry.value(), entry.metadata().orElse(Metadata.NONE));
+  }
+
+  private Item<byte[], byte[]> readItem(DataInputStream in) throws IOException {
+    return new Item<>(
+        read(in),
+        read(in),
+        hasMetadata ? Metadata.fromJson(new String(read(in), UTF_8)) : Metadata.NONE);
   }
 
   private static byte[] read(DataInputStream in) throws IOException {
@@ -183,12 +206,15 @@ final class StagedRows implements DataWriter<InternalRow> {
     return bytes;
   }
 
-  private String digest(byte[] rowKey, byte[] rowValue) {
+  private String digest(Item<byte[], byte[]> item) {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      for (byte[] part : List.of(scope, rowKey, rowValue)) {
+      for (byte[] part : List.of(scope, item.key(), item.value())) {
         digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(part.length).flip());
         digest.update(part);
+      }
+      if (!item.metadata().isEmpty()) {
+        digest.update(item.metadata().toJson().getBytes(UTF_8));
       }
       byte[] begin = Arrays.copyOf(digest.digest(), DIGEST_BYTES);
       return Base64.getEncoder().encodeToString(begin);
@@ -229,7 +255,11 @@ final class StagedRows implements DataWriter<InternalRow> {
     // A value that is too large for a batch is put on its own.
     if (left.size() == 1) {
       Row row = left.get(0);
-      return List.of(domain.put(row.item().key(), row.item().value(), row.idempotencyKey()));
+      PutOptions options =
+          PutOptions.DEFAULT
+              .withMetadata(row.item().metadata())
+              .withIdempotencyKey(row.idempotencyKey());
+      return List.of(domain.put(row.item().key(), row.item().value(), options));
     }
     return domain.putAll(
         left.stream().map(Row::item).toList(), left.stream().map(Row::idempotencyKey).toList());

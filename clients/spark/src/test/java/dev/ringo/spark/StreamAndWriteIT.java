@@ -202,6 +202,9 @@ final class StreamAndWriteIT {
     assertThatThrownBy(() -> write(spark.range(1).toDF(), "written"))
         .hasMessageContaining("a domain takes the columns key and value");
     assertThatThrownBy(
+            () -> write(rows(1).selectExpr("*", "'{\"by\":\"Ada\"}' as metadata"), "written"))
+        .hasStackTraceContaining("metadata must be a JSON object");
+    assertThatThrownBy(
             () -> rows(1).write().format("ringo").option("domain", "d").mode("append").save())
         .hasMessageContaining("the option url is missing");
   }
@@ -266,7 +269,9 @@ final class StreamAndWriteIT {
             .selectExpr("id % 500 as n", "unhex(sha2(cast(id % 500 as string), 256)) as bytes")
             .selectExpr(
                 "cast(substr(bytes, 1, 1 + n % 3) as " + type + ") as key",
-                "cast(substr(bytes, 4, n % 20) as " + type + ") as value");
+                "cast(substr(bytes, 4, n % 20) as " + type + ") as value",
+                "if(n % 2 = 0, '{}', to_json(named_struct('type', 'a/b', 'user', map('n', 'é' ||"
+                    + " n)))) as metadata");
     write(rows, type);
     spark
         .readStream()
@@ -280,8 +285,12 @@ final class StreamAndWriteIT {
         .trigger(Trigger.AvailableNow())
         .start()
         .awaitTermination(LocalNodes.GENEROUS.toMillis());
-    String[] hex = {"hex(key)", "hex(value)"};
+    String[] hex = {"hex(key)", "hex(value)", "metadata"};
     assertThat(spark.table("read_" + type).selectExpr(hex).collectAsList())
+        .containsExactlyInAnyOrderElementsOf(rows.selectExpr(hex).collectAsList());
+    Dataset<Row> inFiles =
+        spark.read().format("ringo").option("domain", type).load(work.resolve("data").toString());
+    assertThat(inFiles.selectExpr(hex).collectAsList())
         .containsExactlyInAnyOrderElementsOf(rows.selectExpr(hex).collectAsList());
   }
 }

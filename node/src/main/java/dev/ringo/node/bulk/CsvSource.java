@@ -1,5 +1,6 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.node.bulk.parquet.ParquetFile;
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
@@ -26,8 +27,11 @@ import java.util.regex.Pattern;
 /** Rows of CSV (RFC 4180). The value of a row is one column, or the whole row as a JSON object. */
 final class CsvSource extends TextSource {
 
-  /** The column names that an export writes. */
+  /** The column names that the export of a table writes. */
   static final List<String> EXPORT_COLUMNS = List.of("key", "value");
+
+  /** The same for a domain. The last column is JSON, or empty. */
+  static final List<String> COLUMNS_WITH_METADATA = List.of("key", "value", ParquetFile.METADATA);
 
   private static final int MAX_ROW_CHARS = 100 << 20;
 
@@ -66,7 +70,10 @@ final class CsvSource extends TextSource {
     records = parser(input, this.delimiter).iterator();
     columns = row();
     keyColumn = key.map(name -> column("--key-column", name)).orElse(0);
-    boolean isOfExport = columns.equals(EXPORT_COLUMNS) && key.isEmpty() && value.isEmpty();
+    boolean isOfExport =
+        (columns.equals(EXPORT_COLUMNS) || columns.equals(COLUMNS_WITH_METADATA))
+            && key.isEmpty()
+            && value.isEmpty();
     valueColumn = isOfExport ? Optional.of(1) : value.map(name -> column("--value-column", name));
     requireNames();
   }
@@ -155,7 +162,18 @@ final class CsvSource extends TextSource {
         item(
             fields.get(keyColumn).getBytes(StandardCharsets.UTF_8),
             value.getBytes(StandardCharsets.UTF_8),
-            Metadata.NONE));
+            metadata(fields)));
+  }
+
+  private Metadata metadata(List<String> fields) {
+    int column = valueColumn.isPresent() ? columns.indexOf(ParquetFile.METADATA) : -1;
+    try {
+      return column < 0 || fields.get(column).isEmpty()
+          ? Metadata.NONE
+          : Metadata.fromJson(fields.get(column));
+    } catch (IllegalArgumentException e) {
+      throw invalid(e.getMessage());
+    }
   }
 
   private String object(List<String> fields) {

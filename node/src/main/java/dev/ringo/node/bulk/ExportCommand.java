@@ -33,8 +33,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Writes the entries of a domain or table to a directory, or a file of JSON lines, CSV or"
           + " Parquet. A directory gets the newest value of each key, JSON has all values in"
-          + " base64 with their metadata, and CSV"
-          + " holds text only. 'ringo import' reads all of them but Parquet.",
+          + " base64, and CSV holds text only. Files keep all metadata."
+          + " 'ringo import' reads all of them but Parquet.",
       "Running the same command again resumes the export of a domain, or exports a"
           + " table from scratch. A Parquet file must not exist yet. Progress is saved in"
           + " TARGET.ringo-export."
@@ -201,19 +201,15 @@ public final class ExportCommand implements Callable<Integer> {
       Files.deleteIfExists(unfinished);
       ParquetFile file = new ParquetFile(unfinished, chosen, isBinary, tableSize.isPresent());
       long done = 0;
-      boolean omittedMetadata = false;
       try (file) {
         for (; entry.isPresent(); entry = entries.next()) {
-          omittedMetadata |= !entry.get().metadata().isEmpty();
-          file.write(entry.get().id(), entry.get().key(), entry.get().value().readAllBytes());
+          Entry next = entry.get();
+          file.write(next.id(), next.key(), next.value().readAllBytes(), next.metadata());
           progress.update(++done);
         }
       }
       Files.move(unfinished, path);
       progress.clear();
-      if (omittedMetadata) {
-        System.err.println("ringo export: " + ExportTarget.METADATA_OMITTED);
-      }
       if (file.typeMismatches() > 0) {
         System.err.printf(
             "ringo export: columns are null in %d places, where a value is not a JSON object"

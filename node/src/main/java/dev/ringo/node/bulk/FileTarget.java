@@ -1,5 +1,7 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.format.Metadata;
+import java.util.ArrayList;
 import de.siegmar.fastcsv.writer.CsvWriter;
 import de.siegmar.fastcsv.writer.LineDelimiter;
 import dev.ringo.client.Codec;
@@ -22,8 +24,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** A file of JSON lines, or of CSV (RFC 4180) with the columns {@code key} and {@code value}. */
+/** A file of JSON lines, or of CSV (RFC 4180) with columns for key, value and metadata. */
 final class FileTarget implements ExportTarget {
+
+  /** The field of the state that the CSV files of earlier releases lack. */
+  private static final String METADATA_COLUMN = "metadata_column";
 
   private final Path file;
 
@@ -31,6 +36,7 @@ final class FileTarget implements ExportTarget {
   private final Optional<String> delimiter;
 
   private final boolean isTable;
+  private boolean hasMetadataColumn;
   private boolean omittedMetadata;
   private FileChannel channel;
   private OutputStream out = OutputStream.nullOutputStream();
@@ -57,8 +63,11 @@ final class FileTarget implements ExportTarget {
     channel.truncate(bytes);
     channel.position(bytes);
     out = new BufferedOutputStream(Channels.newOutputStream(channel), 1 << 16);
+    hasMetadataColumn = state.containsKey(METADATA_COLUMN);
     if (bytes == 0 && delimiter.isPresent()) {
-      writeRow(CsvSource.EXPORT_COLUMNS, delimiter.get());
+      hasMetadataColumn = !isTable;
+      writeRow(
+          isTable ? CsvSource.EXPORT_COLUMNS : CsvSource.COLUMNS_WITH_METADATA, delimiter.get());
     }
   }
 
@@ -68,9 +77,14 @@ final class FileTarget implements ExportTarget {
       EntryLine.writeExport(entry, isTable, out);
       return;
     }
-    omittedMetadata |= !entry.metadata().isEmpty();
+    Metadata metadata = entry.metadata();
+    omittedMetadata |= !hasMetadataColumn && !metadata.isEmpty();
     try {
-      List<String> row = List.of(text(entry.key()), text(entry.value().readAllBytes()));
+      List<String> row =
+          new ArrayList<>(List.of(text(entry.key()), text(entry.value().readAllBytes())));
+      if (hasMetadataColumn) {
+        row.add(metadata.isEmpty() ? "" : metadata.toJson());
+      }
       writeRow(row, delimiter.get());
     } catch (CodecException e) {
       throw CommandFailure.failed(
@@ -111,7 +125,9 @@ final class FileTarget implements ExportTarget {
   public Map<String, Object> sync() throws IOException {
     out.flush();
     channel.force(false);
-    return Map.of("bytes", channel.position());
+    return hasMetadataColumn
+        ? Map.of("bytes", channel.position(), METADATA_COLUMN, true)
+        : Map.of("bytes", channel.position());
   }
 
   @Override

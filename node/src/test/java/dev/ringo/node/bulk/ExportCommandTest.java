@@ -323,7 +323,7 @@ final class ExportCommandTest {
     stream("0:1", new Entries().entry("b", "2").entry("c", "3").end("0:5"));
     stream("0:3", new Entries().entry("c", "3").end("0:5"));
     assertThat(export(file).code()).isZero();
-    assertThat(Files.readString(file)).matches("key,value\n(a,1\n)?b,2\nc,3\n");
+    assertThat(Files.readString(file)).matches("key,value,ringo_metadata\n(a,1,\n)?b,2,\nc,3,\n");
   }
 
   @ParameterizedTest
@@ -463,5 +463,16 @@ final class ExportCommandTest {
       }
     }
     assertThat(out).isEmptyDirectory();
+  }
+
+  @Test
+  void aCsvFileOfAnEarlierReleaseKeepsItsColumnsAndWarns() throws IOException {
+    Path file = Files.writeString(directory.resolve("d.csv"), "key,value\n");
+    Files.writeString(
+        ExportCommand.stateBeside(file),
+        "{\"domain\":\"d\",\"from\":\"0:1\",\"after\":0,\"entries\":0,\"bytes\":10}\n");
+    stream("0:1", new Entries().type("a/b").entry("a", "1").end("0:2"));
+    assertThat(export(file).err()).contains("some metadata does not fit");
+    assertThat(file).hasContent("key,value\na,1\n");
   }
 }

@@ -141,4 +141,15 @@ final class ParquetExportTest {
     assertThat(row("select num_rows, num_row_groups from parquet_file_metadata(FILE)", "d.parquet"))
         .containsExactly("60", "2");
   }
+
+  @Test
+  void metadataIsAColumn() throws Exception {
+    Entries entries = new Entries().type("a/b").entry("a", "{}").entry("b", "{}").end("0:3");
+    export(entries, "whole.parquet");
+    export(entries, "fields.parquet", "--columns", "metadata");
+    for (String file : List.of("whole.parquet", "fields.parquet")) {
+      assertThat(row("select string_agg(ringo_metadata, ' ' order by key) from FILE", file))
+          .containsExactly("{\"type\":\"a/b\"} {}");
+    }
+  }
 }

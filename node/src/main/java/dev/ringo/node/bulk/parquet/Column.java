@@ -39,13 +39,15 @@ public record Column(String name, Type type) {
     long names = parsed.stream().map(Column::name).distinct().count();
     if (names < parsed.size() || parsed.stream().anyMatch(Column::isReserved)) {
       throw CommandFailure.usage(
-          "--columns " + columns + ": names must be unique, and key, id and time are reserved");
+          "--columns %s: names must be unique, and key, id, time and %s are reserved"
+              .formatted(columns, ParquetFile.METADATA));
     }
     return parsed;
   }
 
   private boolean isReserved() {
-    return List.of(ParquetFile.KEY, ParquetFile.ID, ParquetFile.TIME).contains(name);
+    return List.of(ParquetFile.KEY, ParquetFile.ID, ParquetFile.TIME, ParquetFile.METADATA)
+        .contains(name);
   }
 
   private static Column parseOne(String column) {

@@ -1,5 +1,6 @@
 package dev.ringo.node.bulk.parquet;
 
+import dev.ringo.format.Metadata;
 import static org.apache.parquet.schema.LogicalTypeAnnotation.stringType;
 import static org.apache.parquet.schema.LogicalTypeAnnotation.timestampType;
 
@@ -28,8 +29,11 @@ import org.apache.parquet.schema.Type.Repetition;
 import org.apache.parquet.schema.Types;
 import org.apache.parquet.schema.Types.MessageTypeBuilder;
 
-/** A file of entries with the columns key, id and time, and the value or columns from the value. */
+/** A file of entries with key, id, time, the value or columns from it, and the metadata. */
 public final class ParquetFile implements Closeable {
+
+  /** The column with a value's metadata as JSON. Its name avoids those of users' fields. */
+  public static final String METADATA = "ringo_metadata";
 
   static final String KEY = "key";
   static final String ID = "id";
@@ -45,7 +49,7 @@ public final class ParquetFile implements Closeable {
    *
    * @param json the parsed value if columns come from it, or else null
    */
-  private record Row(EntryId id, byte[] key, byte[] value, JsonValue json) {}
+  private record Row(EntryId id, byte[] key, byte[] value, Metadata metadata, JsonValue json) {}
 
   private final List<Column> columns;
   private final boolean isBinary;
@@ -114,6 +118,9 @@ public final class ParquetFile implements Closeable {
         case BOOLEAN -> schema.optional(PrimitiveTypeName.BOOLEAN).named(column.name());
       }
     }
+    if (!isTable) {
+      schema.required(PrimitiveTypeName.BINARY).as(stringType()).named(METADATA);
+    }
     return schema.named("entry");
   }
 
@@ -125,14 +132,14 @@ public final class ParquetFile implements Closeable {
     }
   }
 
-  public void write(EntryId id, byte[] key, byte[] value) throws IOException {
+  public void write(EntryId id, byte[] key, byte[] value, Metadata metadata) throws IOException {
     if (!isBinary && !(isText(key) && (isText(value) || !columns.isEmpty()))) {
       throw CommandFailure.failed(
           "the key or value of the entry "
               + id
               + " is not valid UTF-8; use --binary to write bytes");
     }
-    writer.write(new Row(id, key, value, columns.isEmpty() ? null : parse(value)));
+    writer.write(new Row(id, key, value, metadata, columns.isEmpty() ? null : parse(value)));
   }
 
   private static boolean isText(byte[] bytes) {
@@ -189,7 +196,7 @@ public final class ParquetFile implements Closeable {
       }
       int index = 3;
       if (columns.isEmpty()) {
-        field(VALUE, index, () -> out.addBinary(Binary.fromConstantByteArray(row.value())));
+        field(VALUE, index++, () -> out.addBinary(Binary.fromConstantByteArray(row.value())));
       }
       for (Column column : columns) {
         JsonValue found = column.in(row.json());
@@ -200,6 +207,9 @@ public final class ParquetFile implements Closeable {
           typeMismatches++;
         }
         index++;
+      }
+      if (!isTable) {
+        field(METADATA, index, () -> out.addBinary(Binary.fromString(row.metadata().toJson())));
       }
       out.endMessage();
     }
