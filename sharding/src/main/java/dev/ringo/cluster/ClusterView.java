@@ -315,7 +315,8 @@ public final class ClusterView implements Extension {
 
   /** Whether all nodes that are members understand the messages of a feature. */
   public boolean allSupport(Feature feature) {
-    return membership.addresses().keySet().stream().allMatch(node -> supports(node, feature));
+    // A member that is just being removed has no level, and must not look like an earlier release.
+    return lacking(feature).isEmpty();
   }
 
   /** Returns the members that certainly lack a feature, even while the membership changes. */

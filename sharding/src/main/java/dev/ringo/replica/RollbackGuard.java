@@ -174,8 +174,8 @@ public final class RollbackGuard implements Extension {
             .filter(it -> it.node().equals(self))
             .findAny()
             .orElse(new Block(self, VERSION_ERASURE));
-    return view.<Announce, Enforced>ask(
-        self, NAME, replyTo -> new Announce(List.of(block), replyTo), INTERVAL);
+    return view.<Announce, Enforced>askLocal(
+        NAME, replyTo -> new Announce(List.of(block), replyTo), INTERVAL);
   }
 
   private void onReplicaChanged(ChunkId chunk) {

@@ -1,5 +1,9 @@
 package dev.ringo.http.gateway;
 
+import com.fasterxml.jackson.jr.ob.JSON;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URLConnection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -267,6 +271,19 @@ final class DomainReadsTest {
     assertThatThrownBy(() -> gateway.on(wire -> wire.request("GET", TARGET, accept)))
         .isInstanceOf(RuntimeException.class);
     gateway.awaitBudgetsReleased();
+  }
+
+  @Test
+  void aScanThatPromisedMetadataEndsWhenAnEarlierReleaseJoins() throws Exception {
+    put("k", "v");
+    URLConnection scan = URI.create("http://127.0.0.1:" + gateway.port() + TARGET + "?follow").toURL().openConnection();
+    scan.setReadTimeout(60_000);
+    assertThat(scan.getHeaderField("Ringo-Metadata-Status")).isEqualTo("kept");
+    gateway.ringo.supportsMetadata = false;
+    try (InputStream body = scan.getInputStream()) {
+      assertThat(latin1(body.readNBytes(1000))).contains("unavailable", "earlier release");
+    }
+    assertThat(getJson("").header("ringo-metadata-status")).contains("unknown");
   }
 
   @Test

@@ -1,6 +1,5 @@
 package dev.ringo.client.internal;
 
-import akka.cluster.ddata.Key;
 import dev.ringo.client.PutResult;
 import dev.ringo.client.PutSequence;
 import dev.ringo.client.ReadException;

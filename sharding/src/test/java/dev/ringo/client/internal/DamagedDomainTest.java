@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import dev.ringo.format.Metadata;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -42,7 +43,9 @@ final class DamagedDomainTest {
   private static final int BLOCK = 4096;
   private static final DomainName NAME = DomainName.of("archive");
   private static final ChunkId CHUNK = ChunkId.of(0, NAME);
-  private static final Pattern VALUE = Pattern.compile("value \\d+-{600}");
+
+  /** A value, and the metadata before it. */
+  private static final Pattern VALUE = Pattern.compile("(?s)text/\\d+.{1,60}value \\d+-{600}");
 
   private LocalCluster cluster;
   private int member;
@@ -64,7 +67,8 @@ final class DamagedDomainTest {
         .isInstanceOf(Stored.class);
     for (int i = 0; i < 40; i++) {
       byte[] value = bytes("value " + i + "-".repeat(600));
-      assertThat(await(cluster.client(0).put(NAME, bytes("k"), value, options)))
+      PutOptions typed = options.withMetadata(Metadata.NONE.withType("text/" + i));
+      assertThat(await(cluster.client(0).put(NAME, bytes("k"), value, typed)))
           .isInstanceOf(Stored.class);
     }
     data = ChunkFile.of(node.path(), NAME, 0).resolve("data");
