@@ -1,6 +1,5 @@
 package dev.ringo.http.gateway;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.URLConnection;
@@ -276,7 +275,7 @@ final class DomainReadsTest {
   @Test
   void aScanThatPromisedMetadataEndsWhenAnEarlierReleaseJoins() throws Exception {
     put("k", "v");
-    URLConnection scan = URI.create("http://127.0.0.1:" + gateway.port() + TARGET + "?follow").toURL().openConnection();
+    URLConnection scan = URI.create("http://127.0.0.1:" + gateway.address().getPort() + TARGET + "?follow").toURL().openConnection();
     scan.setReadTimeout(60_000);
     assertThat(scan.getHeaderField("Ringo-Metadata-Status")).isEqualTo("kept");
     gateway.ringo.supportsMetadata = false;

@@ -71,11 +71,6 @@ final class DomainRestore {
 
   /** Restores the domain, and returns the number of entries that were missing. */
   long run() throws IOException {
-    if (part.pieces().stream().anyMatch(Piece::mayLackMetadata)) {
-      System.err.printf(
-          "ringo restore: %s may lack metadata, as a node ran an earlier release during the backup%n",
-          name);
-    }
     boolean isNew = retries.retry(this::create);
     long begin = isNew ? 0 : stored();
     if (begin > 0 && entriesIn(replicas()) < begin) {

@@ -256,6 +256,9 @@ public final class RestoreCommand implements Callable<Integer> {
           && !shouldRestoreTokens(TokenRestore.missing(gateway, archive, part))) {
         return;
       }
+      if (part.pieces().stream().anyMatch(Backup.Piece::mayLackMetadata)) {
+        printNotice(path + " may lack metadata: a node ran an earlier release during the backup");
+      }
       long entries =
           part.isTable()
               ? new TableRestore(gateway, archive, part, Paths.TABLES + path)

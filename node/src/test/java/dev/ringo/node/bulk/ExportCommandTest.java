@@ -472,7 +472,7 @@ final class ExportCommandTest {
         ExportCommand.stateBeside(file),
         "{\"domain\":\"d\",\"from\":\"0:1\",\"after\":0,\"entries\":0,\"bytes\":10}\n");
     stream("0:1", new Entries().type("a/b").entry("a", "1").end("0:2"));
-    assertThat(export(file).err()).contains("some metadata does not fit");
+    assertThat(export(file).warnings()).contains("some metadata does not fit");
     assertThat(file).hasContent("key,value\na,1\n");
   }
 }

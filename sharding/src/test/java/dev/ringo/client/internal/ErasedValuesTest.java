@@ -311,7 +311,7 @@ final class ErasedValuesTest {
       PutOptions options = PutOptions.within(AWAIT_TIMEOUT);
       EntryId id = ((Stored) await(client.put(NAME, bytes("k"), bytes("secret"), options))).entry();
       await(client.erase(NAME, bytes("other"), AWAIT_TIMEOUT));
-      assertThat(NodeDirectory.blocksRollback(nodes.get(0).path())).isFalse();
+      assertThat(nodes.get(0).path().resolve("node")).content().contains("\"format\":1");
 
       cluster.crash(3);
       ClusterView view = ClusterView.get(cluster.system(1));
@@ -323,7 +323,7 @@ final class ErasedValuesTest {
           .atMost(AWAIT_TIMEOUT)
           .during(Duration.ofSeconds(12))
           .until(() -> guard.reason().orElse("").contains("the erasure of a version"));
-      assertThat(NodeDirectory.blocksRollback(nodes.get(0).path())).isTrue();
+      assertThat(nodes.get(0).path().resolve("node")).content().contains("\"format\":2");
 
       cluster.join(nodes.get(2));
       ErasedKeys erased = ErasedKeys.get(cluster.system(1));
