@@ -1,5 +1,6 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.node.bulk.parquet.ParquetFile;
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
@@ -170,7 +171,7 @@ final class CsvSource extends TextSource {
     try {
       return column < 0 || fields.get(column).isEmpty()
           ? Metadata.NONE
-          : Metadata.fromJson(fields.get(column));
+          : MetadataCodec.fromJson(fields.get(column));
     } catch (IllegalArgumentException e) {
       throw invalid(e.getMessage());
     }

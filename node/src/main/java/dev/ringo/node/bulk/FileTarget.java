@@ -1,5 +1,6 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.format.Metadata;
 import java.util.ArrayList;
 import de.siegmar.fastcsv.writer.CsvWriter;
@@ -83,7 +84,7 @@ final class FileTarget implements ExportTarget {
       List<String> row =
           new ArrayList<>(List.of(text(entry.key()), text(entry.value().readAllBytes())));
       if (hasMetadataColumn) {
-        row.add(metadata.isEmpty() ? "" : metadata.toJson());
+        row.add(metadata.isEmpty() ? "" : MetadataCodec.toJson(metadata));
       }
       writeRow(row, delimiter.get());
     } catch (CodecException e) {

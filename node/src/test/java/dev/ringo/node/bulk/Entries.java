@@ -1,6 +1,7 @@
 package dev.ringo.node.bulk;
 
 import dev.ringo.format.Metadata;
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import java.io.ByteArrayOutputStream;
@@ -42,7 +43,7 @@ public final class Entries {
 
   /** Gives the next entry a content type. */
   public Entries type(String type) {
-    bytes.writeBytes(Metadata.NONE.withType(type).frame());
+    bytes.writeBytes(MetadataCodec.toFrame(Metadata.NONE.withType(type)));
     return this;
   }
 

@@ -1,5 +1,6 @@
 package dev.ringo.node.bulk.parquet;
 
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.format.Metadata;
 import static org.apache.parquet.schema.LogicalTypeAnnotation.stringType;
 import static org.apache.parquet.schema.LogicalTypeAnnotation.timestampType;
@@ -209,7 +210,7 @@ public final class ParquetFile implements Closeable {
         index++;
       }
       if (!isTable) {
-        field(METADATA, index, () -> out.addBinary(Binary.fromString(row.metadata().toJson())));
+        field(METADATA, index, () -> out.addBinary(Binary.fromString(MetadataCodec.toJson(row.metadata()))));
       }
       out.endMessage();
     }
