@@ -182,6 +182,34 @@ public record KnownNodes(Map<Voter, KnownNode> byStore) {
     return sum;
   }
 
+  /** Marks the voters of two rosters that have {@linkplain Roster#hasDivergedFrom diverged}. */
+  public KnownNodes markSplit(Roster one, Roster other) {
+    return merge(
+        Stream.concat(one.voters().stream(), other.voters().stream())
+            .flatMap(store -> find(store).stream())
+            .map(node -> node.withSplit(Math.max(one.number(), other.number()), 0))
+            .toList());
+  }
+
+  /** Returns the stores that are {@linkplain KnownNode#isUnmerged unmerged}. */
+  public List<KnownNode> unmerged() {
+    return byStore.values().stream().filter(KnownNode::isUnmerged).toList();
+  }
+
+  /** Ends the splits in some earlier records. A split that was marked since then remains. */
+  public KnownNodes markMerged(Collection<KnownNode> compared) {
+    return merge(compared.stream().map(it -> it.withSplit(it.splitAt(), it.splitAt())).toList());
+  }
+
+  /** Returns a number that changes whenever a store is forgotten or a split is marked; 0 before. */
+  public long divergenceVersion() {
+    long sum = 0;
+    for (KnownNode node : byStore.values()) {
+      sum += node.forgottenAt() + node.splitAt();
+    }
+    return sum;
+  }
+
   /** Returns the Lamport time at which a store was last forgotten; 0 if none is known. */
   public long lastForgottenAt() {
     return byStore.values().stream().mapToLong(KnownNode::forgottenAt).max().orElse(0);

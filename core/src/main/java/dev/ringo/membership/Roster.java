@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -59,6 +60,20 @@ public record Roster(
         || (counted > 0 && 2 * counted == voters.size() && votes.contains(voters.first()))
         || (counted > 0
             && voters.stream().allMatch(one -> votes.contains(one) || lost.contains(one)));
+  }
+
+  /**
+   * Whether each of two rosters has removed a process that the other has not, so that two parts of
+   * the cluster have decided separately. A roster that is merely outdated has no such removal.
+   */
+  public boolean hasDivergedFrom(Roster other) {
+    return hasRemovalUnknownTo(other) && other.hasRemovalUnknownTo(this);
+  }
+
+  private boolean hasRemovalUnknownTo(Roster other) {
+    // A successor may have dropped the oldest removals.
+    int from = Math.max(0, removed.size() - MAX_REMOVED / 2);
+    return !Set.copyOf(other.removed).containsAll(removed.subList(from, removed.size()));
   }
 
   /**

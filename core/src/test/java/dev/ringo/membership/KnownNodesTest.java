@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ringo.membership.KnownNode.State;
 import dev.ringo.ring.NodeId;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -42,6 +44,55 @@ final class KnownNodesTest {
     assertThat(back.forgetVersion()).isEqualTo(ALONE.forgetVersion()).isPositive();
     assertThat(back.mark(node -> node.store().equals(B.store()), State.FORGOTTEN).forgetVersion())
         .isGreaterThan(back.forgetVersion());
+  }
+
+  private static Roster remove(Roster before, long process, KnownNode remaining) {
+    return before.after(new Change(new TreeSet<>(Set.of(remaining.store())), Set.of(process)));
+  }
+
+  @Test
+  void aSplitIsMarkedOnceAndSurvivesOtherChanges() {
+    Roster left = remove(remove(Roster.NONE, 2, A), 9, A);
+    Roster right = remove(remove(Roster.NONE, 1, B), 9, B);
+    assertThat(left.hasDivergedFrom(right)).isTrue();
+
+    KnownNodes split = ALL.markSplit(left, right);
+    assertThat(split.markSplit(right, left).merge(ALL.all())).isEqualTo(split);
+    assertThat(split.merge(ALL.mark(B::equals, State.DEAD).all()).confirm(B).all())
+        .extracting(KnownNode::isUnmerged)
+        .containsExactly(true, true, false);
+    assertThat(split.forgetVersion()).isZero();
+    assertThat(split.divergenceVersion())
+        .isPositive()
+        .isLessThan(split.markSplit(remove(left, 3, A), remove(left, 4, B)).divergenceVersion());
+  }
+
+  @Test
+  void aSplitEndsWithItsOwnMergeOrWhenItsStoresAreForgotten() {
+    Roster left = remove(Roster.NONE, 2, A);
+    Roster right = remove(Roster.NONE, 1, B);
+    KnownNodes split = ALL.markSplit(left, right);
+    List<KnownNode> compared = split.unmerged();
+
+    assertThat(split.markMerged(compared).merge(compared).markSplit(left, right).unmerged())
+        .isEmpty();
+    assertThat(split.markSplit(remove(left, 3, A), right).markMerged(compared).unmerged())
+        .hasSize(2);
+    assertThat(split.mark(node -> true, State.DEAD).unmerged()).hasSize(2);
+    assertThat(split.mark(node -> true, State.FORGOTTEN).unmerged()).isEmpty();
+  }
+
+  @Test
+  void aStoreThatWaitedOrRestartedHasNotDiverged() {
+    Roster old = Roster.NONE;
+    for (long process = 1; process < 1_100; process++) {
+      Roster next = remove(old, process, A);
+      assertThat(old.hasDivergedFrom(next)).isFalse();
+      assertThat(next.hasDivergedFrom(old)).isFalse();
+      old = next;
+    }
+    Roster restarted = old.after(new Change(new TreeSet<>(Set.of(B.store())), Set.of()));
+    assertThat(restarted.hasDivergedFrom(remove(old, 0, A))).isFalse();
   }
 
   @Test

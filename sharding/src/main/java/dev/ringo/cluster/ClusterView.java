@@ -26,6 +26,7 @@ import dev.ringo.extension.PermanentActor;
 import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.KnownNode.State;
 import dev.ringo.membership.KnownNodes;
+import dev.ringo.membership.Roster;
 import dev.ringo.membership.Voter;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
@@ -104,6 +105,7 @@ public final class ClusterView implements Extension {
   private final ActorRef<Object> listener;
   private final Absences absences = new Absences();
   private final LastNodes lastNodes = new LastNodes();
+  private final FirstReports firstReports = new FirstReports(Duration.ofSeconds(1));
   private final UnseenMembers unseen = new UnseenMembers();
   private final Map<String, Long> missingSince = new ConcurrentHashMap<>();
   private final Logger log = LoggerFactory.getLogger(ClusterView.class);
@@ -210,6 +212,7 @@ public final class ClusterView implements Extension {
     List<Long> sameProcesses = now.storesNotRestartedSince(membership);
     featureLevels = readFeatureLevels();
     updateLastNodes(now);
+    updateFirstReports(now);
     membership = now;
     absences.update(membership, exits::isProvenDead);
     leaving.retainAll(sameProcesses);
@@ -229,6 +232,20 @@ public final class ClusterView implements Extension {
       }
     }
     lastNodes.update(known(), now);
+  }
+
+  private void updateFirstReports(Membership now) {
+    if (isUp(now)) {
+      Map<UniqueAddress, Boolean> up = new HashMap<>();
+      now.addresses()
+          .forEach(
+              (node, process) -> {
+                if (!now.joining().contains(node)) {
+                  up.put(process, hasReported(node, process) || !now.reachable().contains(node));
+                }
+              });
+      firstReports.update(up);
+    }
   }
 
   private boolean hasReported(NodeId node, UniqueAddress process) {
@@ -401,6 +418,21 @@ public final class ClusterView implements Extension {
                 node + " is forgotten, but this node has not saved that yet: check its disk");
           }
         });
+  }
+
+  /** See {@link NodeRegistry#markSplit}. */
+  void markSplit(Roster one, Roster other) {
+    registry.markSplit(one, other);
+  }
+
+  /** See {@link KnownNodes#markMerged}. */
+  public void markMerged(List<KnownNode> compared) {
+    registry.update(known -> known.markMerged(compared));
+  }
+
+  /** Completes when {@link #known} has what new members know, or soon after they are up. */
+  public CompletableFuture<Void> firstReports() {
+    return firstReports.all();
   }
 
   private void markForgotten(String name) {

@@ -177,8 +177,16 @@ final class MembershipVoter extends AbstractBehavior<Object> {
 
   private Behavior<Object> onMessage(Message message) {
     Roster known = vote.roster();
-    send(vote.receive(message));
+    handle(message);
     return vote.roster().equals(known) ? this : check();
+  }
+
+  private void handle(Message message) {
+    if (self.isPresent() && vote.roster().hasDivergedFrom(message.roster())) {
+      // Adopting the other roster destroys the evidence, so the split is saved first.
+      ClusterView.get(getContext().getSystem()).markSplit(vote.roster(), message.roster());
+    }
+    send(vote.receive(message));
   }
 
   /** Persists the votes before sending them. */
@@ -209,7 +217,7 @@ final class MembershipVoter extends AbstractBehavior<Object> {
       return this;
     }
     others.greetedBy(from, greeting.from().address());
-    send(vote.receive(greeting.announcement()));
+    handle(greeting.announcement());
     boolean isOutdated = vote.roster().isNewerThan(greeting.announcement().roster());
     if (!isOutdated && !hasMajority(Set.of())) {
       storage.setNewerCluster(greeting.from().address());

@@ -1,5 +1,8 @@
 package dev.ringo.cluster;
 
+import dev.ringo.membership.Roster;
+import java.util.Objects;
+import java.util.stream.Stream;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -47,8 +50,14 @@ final class NodeRegistry {
   /** A member's set. The receiver merges and saves it, and replies with its own. */
   record Exchange(List<KnownNode> nodes, ActorRef<Exchanged> replyTo) implements ControlMessage {}
 
-  /** The reply of the process with the Akka {@code uid}. */
-  record Exchanged(List<KnownNode> nodes, boolean saved, long uid) implements ControlMessage {}
+  /** The reply of the process with the Akka {@code uid}, and the last roster that it saved. */
+  record Exchanged(List<KnownNode> nodes, boolean saved, long uid, Roster roster)
+      implements ControlMessage {
+
+    Exchanged {
+      roster = Objects.requireNonNullElse(roster, Roster.NONE);
+    }
+  }
 
   private record Peers(Map<UniqueAddress, ActorRef<Object>> reachable) {}
 
@@ -71,11 +80,16 @@ final class NodeRegistry {
   /** The uids of the peers whose sets have been merged. */
   private final Set<Long> heard = ConcurrentHashMap.newKeySet();
 
-  // Only the actor uses these.
+  /** Guards the file and the fields below. Held during I/O. */
+  private final Object saving = new Object();
+
   private Map<UniqueAddress, ActorRef<Object>> peers = Map.of();
   private KnownNodes saved;
   private StoreHistory.Run run;
   private boolean isStampDue = true;
+
+  /** The current peers' reply with the newest roster. */
+  private Optional<Exchanged> newest = Optional.empty();
 
   /** Reads the saved set. {@code onLearned} is called when another member has changed it. */
   NodeRegistry(ActorSystem<?> system, Optional<Voter> storeOnDisk, Runnable onLearned) {
@@ -114,6 +128,26 @@ final class NodeRegistry {
     return !known.equals(before);
   }
 
+  /** Applies {@link KnownNodes#markSplit}, and blocks while it is saved. */
+  void markSplit(Roster one, Roster other) {
+    update(current -> current.markSplit(one, other));
+    synchronized (saving) {
+      save(known);
+    }
+  }
+
+  /** Detects the split of a store that has joined without hearing from the other side's voters. */
+  private void compareRoster(Exchanged reply) {
+    // A client member has no roster of its own.
+    Roster ofPeers = newest.map(Exchanged::roster).orElse(Roster.NONE);
+    Stream.of(storage.roster(system), ofPeers)
+        .filter(reply.roster()::hasDivergedFrom)
+        .forEach(other -> markSplit(other, reply.roster()));
+    if (reply.roster().isNewerThan(ofPeers)) {
+      newest = Optional.of(reply);
+    }
+  }
+
   /** Whether a reachable process has reported its own record. */
   boolean hasHeardFrom(UniqueAddress process) {
     return heard.contains(process.longUid());
@@ -145,7 +179,9 @@ final class NodeRegistry {
           timers.startTimerWithFixedDelay(Signal.STAMP, STAMP_INTERVAL);
           return Behaviors.receive(
               (context, message) -> {
-                handle(message, context.getSelf().narrow());
+                synchronized (saving) {
+                  handle(message, context.getSelf().narrow());
+                }
                 return Behaviors.same();
               });
         });
@@ -156,9 +192,12 @@ final class NodeRegistry {
     if (message instanceof Exchange request) {
       boolean isSaved = learn(request.nodes());
       stampIfDue(self);
-      request.replyTo().tell(new Exchanged(known.all(), isSaved, uid));
+      // In this order, the reply has either a diverged roster or the mark of its split.
+      Roster roster = storage.roster(system);
+      request.replyTo().tell(new Exchanged(known.all(), isSaved, uid, roster));
     } else if (message instanceof Exchanged reply) {
       learn(reply.nodes());
+      compareRoster(reply);
       if (heard.add(reply.uid())) {
         onLearned.run();
       }
@@ -166,6 +205,7 @@ final class NodeRegistry {
       peers = now.reachable();
       targets.addAll(peers.values());
       heard.retainAll(peers.keySet().stream().map(UniqueAddress::longUid).toList());
+      newest = newest.filter(reply -> heard.contains(reply.uid()));
       isStampDue = true;
     } else if (message == Signal.ASK_UNHEARD) {
       peers.keySet().stream()

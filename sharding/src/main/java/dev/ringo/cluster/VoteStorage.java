@@ -136,11 +136,21 @@ public final class VoteStorage extends Setup {
   /** Reads the last state. If the file is damaged, other stores will send the last roster. */
   State read(ActorSystem system) {
     file(system, FORMER_VOTERS).filter(Files::exists).ifPresent(this::readFormerVoters);
+    state = readVotes(system);
+    return state;
+  }
+
+  /** Returns the last saved roster. Unlike {@link #read}, it is safe while the voter runs. */
+  Roster roster(ActorSystem system) {
+    return (state.equals(State.NEW) ? readVotes(system) : state).roster();
+  }
+
+  private State readVotes(ActorSystem system) {
     Optional<Path> file = file(system, VOTES).filter(Files::exists);
     if (file.isPresent()) {
       try {
         byte[] bytes = Files.readAllBytes(file.get());
-        state = SerializationExtension.get(system).deserialize(bytes, State.class).get();
+        return SerializationExtension.get(system).deserialize(bytes, State.class).get();
       } catch (IOException | RuntimeException e) {
         LOG.warn("{} cannot be read and will be rewritten: {}", file.get(), e.toString());
       }
@@ -203,7 +213,7 @@ public final class VoteStorage extends Setup {
   }
 
   private static Stream<KnownNode> parse(String line) {
-    String[] parts = line.split("\t", 2);
+    String[] parts = line.split("\t", 4);
     String[] fields = parts[0].split("[ /]", 7);
     try {
       return Stream.of(
@@ -214,6 +224,8 @@ public final class VoteStorage extends Setup {
               KnownNode.State.valueOf(fields[2]),
               Long.parseLong(fields[3]),
               Long.parseLong(fields[4]),
+              parts.length < 3 ? 0 : Long.parseLong(parts[2]),
+              parts.length < 4 ? 0 : Long.parseLong(parts[3]),
               parts.length == 1 ? StoreHistory.NONE : parseHistory(parts[1])));
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       LOG.warn("Ignoring a damaged line in the file {}: {}", KNOWN_NODES, e.toString());
@@ -244,6 +256,7 @@ public final class VoteStorage extends Setup {
   }
 
   private static String format(KnownNode node) {
+    String split = node.splitAt() == 0 ? "" : "\t" + node.splitAt() + "\t" + node.mergedAt();
     return Stream.<Object>of(
             node.store(),
             node.state(),
@@ -252,7 +265,7 @@ public final class VoteStorage extends Setup {
             node.address(),
             node.name())
         .map(Object::toString)
-        .collect(Collectors.joining(" ", "", "\t" + format(node.history()) + "\n"));
+        .collect(Collectors.joining(" ", "", "\t" + format(node.history()) + split + "\n"));
   }
 
   /** Writes the known nodes, durably if the node has a disk. Throws an UncheckedIOException. */

@@ -1,5 +1,6 @@
 package dev.ringo.embedded;
 
+import dev.ringo.client.internal.RejoinCheck;
 import static dev.ringo.format.BlobRef.BLOCK_BYTES;
 
 import akka.actor.typed.ActorRef;
@@ -68,6 +69,7 @@ public final class RingoStore {
     Owners.get(system);
     Eraser.start(system, host);
     TableSalvage.start(system, host);
+    RejoinCheck.start(system);
     RootRecorder.start(system);
     PermanentActor.start(system, HealthHost.create(), HealthHost.NAME, Props.empty());
     HealthLog.start(system);

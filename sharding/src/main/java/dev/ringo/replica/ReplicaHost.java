@@ -122,6 +122,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
      *
      * @param list the newest replica set that it knows
      * @param open whether the chunk accepts more entries
+     * @param closing whether it has the seal, but does not know yet that the next chunk exists
      * @param counts whether the replica is in that set. If not, it is catching up or about to be
      *     dropped
      * @param owner whether the chunk's owner is on this node, and serves requests
@@ -136,6 +137,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
     public record ReplicaStatus(
         ChunkInfo info,
         boolean open,
+        boolean closing,
         ReplicaSetAt list,
         boolean counts,
         boolean owner,
@@ -184,7 +186,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
   public record RetireReplica(ChunkId chunk, LosingReplica losing, EpochRuns saved)
       implements Command {}
 
-  /** Asks whether all replicas that existed at startup are loaded. For local senders only. */
+  /** Asks whether all replicas that existed at startup are loaded. */
   public record AreAllLoaded(ActorRef<Boolean> replyTo) implements Command {}
 
   public record GetStats(ActorRef<NodeStats> replyTo) implements Command {}

@@ -54,6 +54,7 @@ record ReplicaReport(NodeResources node, Set<ChunkId> owned, StoreHealth health)
     return new ReplicaList.ReplicaStatus(
         replica.info(),
         !replica.isSealed(),
+        replica.isSealed() && !replica.isClosed(),
         replica.replicaSetAt(),
         replica.replicas().contains(replica.replica()),
         owned.contains(replica.info().id()),

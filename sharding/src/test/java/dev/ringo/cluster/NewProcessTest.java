@@ -157,6 +157,44 @@ final class NewProcessTest {
   }
 
   @Test
+  void aStoreThatLeavesAfterBothSidesContinuedRemembersTheSplit() {
+    Address other = new Address("akka", "ringo", "127.0.0.2", 1);
+    firstMemory.join(List.of(other));
+    ActorSystem<Void> alone = start(1, "127.0.0.1");
+    ClusterView view = ClusterView.get(alone);
+    Awaitility.await().atMost(LIMIT).until(view::reachesMajorityOfKnownNodes);
+    UniqueAddress from = new UniqueAddress(other, 1L);
+    Roster own = new Roster(50, new TreeSet<>(Set.of(stores.get(1))), List.of(from.longUid()));
+    Awaitility.await()
+        .atMost(LIMIT)
+        .until(
+            () -> {
+              greet(alone, 0, from, own);
+              return firstMemory.read(alone.classicSystem()).roster().equals(own);
+            });
+    List<Long> removed = List.of(addressOf(alone).longUid());
+    greet(alone, 0, from, new Roster(100, new TreeSet<>(Set.of(stores.get(0))), removed));
+    Awaitility.await()
+        .atMost(LIMIT)
+        .until(() -> firstMemory.readKnownNodes(alone.classicSystem()).divergenceVersion() == 100);
+  }
+
+  @Test
+  void gossipRevealsASplitBeforeTheVotersMeet() {
+    ActorSystem<Void> alone = start(1, "127.0.0.1");
+    ClusterView view = ClusterView.get(alone);
+    Awaitility.await().atMost(LIMIT).until(view::reachesMajorityOfKnownNodes);
+    for (long uid = 1; uid <= 2; uid++) {
+      Roster roster = new Roster(50, new TreeSet<>(stores), List.of(3 - uid));
+      view.tell(
+          stores.get(1).node(),
+          NodeRegistry.NAME,
+          new NodeRegistry.Exchanged(List.of(), true, uid, roster));
+    }
+    Awaitility.await().atMost(LIMIT).until(() -> !view.known().unmerged().isEmpty());
+  }
+
+  @Test
   void aLostProcessIsRemovedOnceTheDiskTakesVotesAgain(@TempDir Path directory) throws IOException {
     Map<String, String> onDisk =
         Map.of(

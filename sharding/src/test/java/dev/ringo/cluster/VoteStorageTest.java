@@ -7,6 +7,8 @@ import akka.actor.Address;
 import akka.testkit.javadsl.TestKit;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.membership.Change;
+import dev.ringo.membership.KnownNode;
+import dev.ringo.membership.KnownNodes;
 import dev.ringo.membership.MembershipVote.Ballot;
 import dev.ringo.membership.MembershipVote.State;
 import dev.ringo.membership.MembershipVote.Vote;
@@ -81,6 +83,19 @@ final class VoteStorageTest {
     assertThat(new VoteStorage().read(system))
         .isEqualTo(
             new State(new Roster(7, voters, List.of(8L)), Optional.of(ballot), Optional.of(vote)));
+  }
+
+  @Test
+  void aSplitOutlivesTheProcess() {
+    KnownNodes known =
+        KnownNodes.NONE
+            .confirm(KnownNode.joined(VOTER, "a", "a:1"))
+            .confirm(KnownNode.joined(STRANGER, "b", "b:1"))
+            .markSplit(STATE.roster(), Roster.NONE);
+    for (KnownNodes saved : List.of(known, known.markMerged(known.unmerged()))) {
+      new VoteStorage().writeKnownNodes(system, saved);
+      assertThat(new VoteStorage().readKnownNodes(system)).isEqualTo(saved);
+    }
   }
 
   @Test

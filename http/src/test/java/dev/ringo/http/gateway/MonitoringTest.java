@@ -79,6 +79,7 @@ final class MonitoringTest {
         new ReplicaList.ReplicaStatus(
             new ChunkInfo(name, 0, 2, false, false, 0),
             open,
+            false,
             ReplicaSetAt.first(epoch, new ReplicaSet(members)),
             true,
             false,

@@ -283,6 +283,7 @@ final class DataSerializerTest {
                 new ReplicaList.ReplicaStatus(
                     info,
                     true,
+                    false,
                     replicas,
                     true,
                     false,
