@@ -66,7 +66,8 @@ public record KnownNode(
   }
 
   KnownNode with(StoreHistory other) {
-    return new KnownNode(store, name, address, state, version, forgottenAt, splitAt, mergedAt, other);
+    return new KnownNode(
+        store, name, address, state, version, forgottenAt, splitAt, mergedAt, other);
   }
 
   KnownNode merge(KnownNode other) {
@@ -76,6 +77,14 @@ public record KnownNode(
     long merged = Math.max(mergedAt, other.mergedAt);
     StoreHistory both = history.merge(other.history);
     return new KnownNode(
-        store, newer.name, newer.address, newer.state, newer.version, forgotten, split, merged, both);
+        store,
+        newer.name,
+        newer.address,
+        newer.state,
+        newer.version,
+        forgotten,
+        split,
+        merged,
+        both);
   }
 }

@@ -1,11 +1,11 @@
 package dev.ringo.replication;
 
-import java.util.Optional;
 import dev.ringo.format.BlobRef;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**

@@ -1,6 +1,5 @@
 package dev.ringo.replication;
 
-import java.util.HashMap;
 import dev.ringo.replication.Ownership.Phase;
 import dev.ringo.replication.Quorum.Source;
 import java.util.ArrayDeque;
@@ -8,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -309,7 +309,9 @@ abstract class OwnershipState {
    * another log. Recoveries after the election that ended that log's last epoch do not count.
    */
   private long recoveryAfter(EpochRuns other) {
-    return barrierAfter(other).map(recoveriesByBarrier::get).orElse(replicaSetAt().forced().index());
+    return barrierAfter(other)
+        .map(recoveriesByBarrier::get)
+        .orElse(replicaSetAt().forced().index());
   }
 
   /** Returns the index of the first barrier with a later epoch than all entries of another log. */

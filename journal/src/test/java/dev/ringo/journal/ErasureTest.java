@@ -1,6 +1,5 @@
 package dev.ringo.journal;
 
-import dev.ringo.format.file.MetadataCodec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.format.BlobRef;
@@ -9,6 +8,7 @@ import dev.ringo.format.Frame;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.ValueDigest;
 import dev.ringo.format.file.EventReader;
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.format.file.Serialized;
 import dev.ringo.format.file.Trailer;
 import dev.ringo.journal.JournalSettings.Fsync;

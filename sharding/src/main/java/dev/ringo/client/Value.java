@@ -1,12 +1,12 @@
 package dev.ringo.client;
 
-import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.format.Arrival;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.Digests;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Metadata;
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.util.HexFormat;

@@ -1,8 +1,5 @@
 package dev.ringo.cluster;
 
-import dev.ringo.membership.Roster;
-import java.util.Objects;
-import java.util.stream.Stream;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -13,6 +10,7 @@ import akka.cluster.typed.Cluster;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.KnownNodes;
+import dev.ringo.membership.Roster;
 import dev.ringo.membership.StoreHistory;
 import dev.ringo.membership.Voter;
 import dev.ringo.rpc.ControlMessage;
@@ -22,10 +20,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,6 +1,5 @@
 package dev.ringo.embedded;
 
-import dev.ringo.client.internal.RejoinCheck;
 import static dev.ringo.format.BlobRef.BLOCK_BYTES;
 
 import akka.actor.typed.ActorRef;
@@ -11,6 +10,7 @@ import akka.cluster.sharding.ClusterShardingHealthCheck;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import dev.ringo.client.ValueLimits;
+import dev.ringo.client.internal.RejoinCheck;
 import dev.ringo.cluster.Connectivity;
 import dev.ringo.cluster.LeaveRequests;
 import dev.ringo.cluster.RemovedSettings;

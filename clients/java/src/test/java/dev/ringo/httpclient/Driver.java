@@ -1,6 +1,5 @@
 package dev.ringo.httpclient;
 
-import java.util.Optional;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
@@ -32,6 +31,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A program that makes the calls of the scenarios, each a line of JSON, and prints the replies. */
@@ -233,8 +233,7 @@ final class Driver {
   }
 
   private static Domain.Item<byte[], byte[]> item(List<?> item) {
-    Metadata metadata =
-        item.size() > 2 ? Metadata.fromMap((Map<?, ?>) item.get(2)) : Metadata.NONE;
+    Metadata metadata = item.size() > 2 ? Metadata.fromMap((Map<?, ?>) item.get(2)) : Metadata.NONE;
     return new Domain.Item<>((byte[]) item.get(0), (byte[]) item.get(1), metadata);
   }
 

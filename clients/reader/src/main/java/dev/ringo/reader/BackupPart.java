@@ -1,6 +1,5 @@
 package dev.ringo.reader;
 
-import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.Metadata;
@@ -10,6 +9,7 @@ import dev.ringo.format.backup.BackupManifest.StoredObject;
 import dev.ringo.format.backup.Encryption;
 import dev.ringo.format.backup.ErasureLedger;
 import dev.ringo.format.codec.FrameDecoder;
+import dev.ringo.format.file.MetadataCodec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Serializable;
@@ -100,7 +100,9 @@ record BackupPart(String file, long count, String keyFile, Erased erased, boolea
     List<Part> parts = new ArrayList<>();
     for (StoredObject object : dataset.objects()) {
       String file = directory.resolve("objects").resolve(object.name()).toString();
-      parts.add(new BackupPart(file, object.entries(), keyFile, erased, object.metadata().mayBeMissing()));
+      parts.add(
+          new BackupPart(
+              file, object.entries(), keyFile, erased, object.metadata().mayBeMissing()));
     }
     if (manifest.incomplete().contains(source.path())) {
       parts.add(new MissingEntries(newest + " is missing entries of " + domain));

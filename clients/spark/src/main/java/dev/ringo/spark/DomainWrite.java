@@ -1,7 +1,7 @@
 package dev.ringo.spark;
 
-import java.util.List;
 import java.time.Instant;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.spark.sql.connector.distributions.Distribution;

@@ -1,13 +1,13 @@
 package dev.ringo.spark;
 
-import java.util.Map;
-import dev.ringo.httpclient.Metadata;
 import dev.ringo.httpclient.Domain;
+import dev.ringo.httpclient.Metadata;
 import dev.ringo.httpclient.ReadException;
 import dev.ringo.reader.Entry;
 import dev.ringo.reader.Part;
 import java.io.UncheckedIOException;
 import java.time.Instant;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 

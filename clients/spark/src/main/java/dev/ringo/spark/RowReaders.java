@@ -1,12 +1,12 @@
 package dev.ringo.spark;
 
-import java.util.Map;
 import dev.ringo.httpclient.Metadata;
 import dev.ringo.reader.Entry;
 import dev.ringo.reader.Part;
 import dev.ringo.spark.DomainScan.PartOfDomain;
 import java.io.UncheckedIOException;
 import java.util.Iterator;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.InternalRow;

@@ -1,12 +1,12 @@
 package dev.ringo.spark;
 
-import dev.ringo.httpclient.PutOptions;
-import dev.ringo.httpclient.Metadata;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.ringo.httpclient.Domain;
 import dev.ringo.httpclient.Domain.Item;
 import dev.ringo.httpclient.Failure;
+import dev.ringo.httpclient.Metadata;
+import dev.ringo.httpclient.PutOptions;
 import dev.ringo.httpclient.PutResult;
 import dev.ringo.httpclient.PutResult.NotStored;
 import dev.ringo.httpclient.PutResult.Unknown;

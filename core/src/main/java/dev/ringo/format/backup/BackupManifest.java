@@ -1,7 +1,7 @@
 package dev.ringo.format.backup;
 
-import dev.ringo.format.file.Erasure;
 import com.fasterxml.jackson.jr.ob.JSON;
+import dev.ringo.format.file.Erasure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

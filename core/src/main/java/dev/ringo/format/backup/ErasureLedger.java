@@ -1,7 +1,5 @@
 package dev.ringo.format.backup;
 
-import java.util.SortedMap;
-import java.util.function.Function;
 import dev.ringo.format.Digests;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.backup.BackupManifest.Dataset;
@@ -19,9 +17,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 

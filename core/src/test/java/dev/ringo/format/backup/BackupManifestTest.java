@@ -1,10 +1,10 @@
 package dev.ringo.format.backup;
 
-import dev.ringo.format.backup.BackupManifest.ValueMetadata;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ringo.format.backup.BackupManifest.ValueMetadata;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -34,7 +34,14 @@ final class BackupManifestTest {
     assertThat(manifest.datasets().get(0).objects())
         .containsExactly(
             new BackupManifest.StoredObject(
-                OBJECT, 5_000_000_000L, 4, "0:5", 1, Optional.empty(), Optional.empty(), ValueMetadata.NONE));
+                OBJECT,
+                5_000_000_000L,
+                4,
+                "0:5",
+                1,
+                Optional.empty(),
+                Optional.empty(),
+                ValueMetadata.NONE));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     manifest.writeTo(out);
     assertThat(out.toString(UTF_8)).isEqualTo(MANIFEST);

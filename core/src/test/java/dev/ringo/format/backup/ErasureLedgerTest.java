@@ -1,19 +1,18 @@
 package dev.ringo.format.backup;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.ringo.format.EntryId;
+import dev.ringo.format.file.Erasure;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.ringo.format.file.Erasure;
 
 final class ErasureLedgerTest {
 
   private static final byte[] KEY = {1};
   private static final EntryId ORIGINAL = new EntryId(0x6B01286C_00000001L);
-  private static final EntryId RESTORED =
-      ORIGINAL.afterCollision().movedTo(ORIGINAL.seconds() + 1);
+  private static final EntryId RESTORED = ORIGINAL.afterCollision().movedTo(ORIGINAL.seconds() + 1);
 
   @Test
   void derivedIdsAreStable() {

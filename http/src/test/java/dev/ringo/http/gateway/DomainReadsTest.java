@@ -1,8 +1,5 @@
 package dev.ringo.http.gateway;
 
-import java.io.InputStream;
-import java.net.URI;
-import java.net.URLConnection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,7 +16,10 @@ import dev.ringo.format.Frame;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.storage.blob.BlobFiles;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -275,7 +275,10 @@ final class DomainReadsTest {
   @Test
   void aScanThatPromisedMetadataEndsWhenAnEarlierReleaseJoins() throws Exception {
     put("k", "v");
-    URLConnection scan = URI.create("http://127.0.0.1:" + gateway.address().getPort() + TARGET + "?follow").toURL().openConnection();
+    URLConnection scan =
+        URI.create("http://127.0.0.1:" + gateway.address().getPort() + TARGET + "?follow")
+            .toURL()
+            .openConnection();
     scan.setReadTimeout(60_000);
     assertThat(scan.getHeaderField("Ringo-Metadata-Status")).isEqualTo("kept");
     gateway.ringo.supportsMetadata = false;

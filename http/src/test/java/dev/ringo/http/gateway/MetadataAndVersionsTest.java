@@ -1,6 +1,5 @@
 package dev.ringo.http.gateway;
 
-import dev.ringo.format.file.MetadataCodec;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +7,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import dev.ringo.client.ValueLimits;
 import dev.ringo.format.Frame;
 import dev.ringo.format.Metadata;
+import dev.ringo.format.file.MetadataCodec;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.ringo.node.backup;
 
-import dev.ringo.format.backup.BackupManifest.ValueMetadata;
 import dev.ringo.format.EntryId;
+import dev.ringo.format.backup.BackupManifest.ValueMetadata;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.backup.Backup.Piece;
 import dev.ringo.node.backup.Listing.Expiry;
@@ -399,8 +399,7 @@ final class Archiver {
       return Optional.of(old);
     }
     Archive.Added object = archive.addObject(compresses, out -> copy(old, selected, out));
-    Piece piece =
-        new Piece(object.name(), object.size(), count, old.from(), old.next());
+    Piece piece = new Piece(object.name(), object.size(), count, old.from(), old.next());
     checkpoint(part, piece.from(), piece);
     return Optional.of(piece);
   }
@@ -570,7 +569,12 @@ final class Archiver {
       DomainPosition next =
           entry.isPresent() ? DomainPosition.at(from.position().cursor()) : from.position();
       return new Piece(
-          object.name(), object.size(), count, start, next, lastEntry.map(EntryId::toString),
+          object.name(),
+          object.size(),
+          count,
+          start,
+          next,
+          lastEntry.map(EntryId::toString),
           ValueMetadata.of(hasMetadata, from.mayLackMetadata()));
     }
 

@@ -1,11 +1,11 @@
 package dev.ringo.node.backup;
 
-import dev.ringo.format.backup.BackupManifest.ValueMetadata;
 import dev.ringo.format.Frame;
 import dev.ringo.format.backup.BackupManifest;
 import dev.ringo.format.backup.BackupManifest.Dataset;
 import dev.ringo.format.backup.BackupManifest.InvalidManifestException;
 import dev.ringo.format.backup.BackupManifest.StoredObject;
+import dev.ringo.format.backup.BackupManifest.ValueMetadata;
 import dev.ringo.node.bulk.DomainPosition;
 import dev.ringo.node.bulk.Entry;
 import dev.ringo.node.cli.CommandFailure;
@@ -93,7 +93,13 @@ record Backup(
       DomainPosition from = stored.from().map(DomainPosition::at).orElse(previous);
       DomainPosition next = new DomainPosition(stored.cursor(), stored.skip());
       return new Piece(
-          stored.name(), stored.size(), stored.entries(), from, next, stored.lastEntry(), stored.metadata());
+          stored.name(),
+          stored.size(),
+          stored.entries(),
+          from,
+          next,
+          stored.lastEntry(),
+          stored.metadata());
     }
 
     private StoredObject toStored(DomainPosition previous) {

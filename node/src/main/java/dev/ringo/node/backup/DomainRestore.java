@@ -1,7 +1,7 @@
 package dev.ringo.node.backup;
 
-import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.format.EntryId;
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.backup.Backup.Piece;

@@ -1,13 +1,13 @@
 package dev.ringo.node.bulk;
 
-import dev.ringo.format.file.MetadataCodec;
-import dev.ringo.node.bulk.parquet.ParquetFile;
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
 import de.siegmar.fastcsv.reader.CsvRecordHandler;
 import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 import dev.ringo.format.Metadata;
+import dev.ringo.format.file.MetadataCodec;
+import dev.ringo.node.bulk.parquet.ParquetFile;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
 import java.io.IOException;

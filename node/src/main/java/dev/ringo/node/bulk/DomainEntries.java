@@ -1,11 +1,11 @@
 package dev.ringo.node.bulk;
 
-import dev.ringo.node.cli.remote.Versions;
 import dev.ringo.format.EntryId;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Request;
 import dev.ringo.node.cli.remote.Retries;
+import dev.ringo.node.cli.remote.Versions;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

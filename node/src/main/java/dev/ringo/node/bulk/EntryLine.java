@@ -1,12 +1,12 @@
 package dev.ringo.node.bulk;
 
-import dev.ringo.format.file.MetadataCodec;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.ringo.client.Codec;
 import dev.ringo.client.CodecException;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.cli.remote.Reply;
 import java.io.IOException;

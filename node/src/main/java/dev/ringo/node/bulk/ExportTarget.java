@@ -8,7 +8,8 @@ import java.util.Set;
 /** The destination of an export. */
 interface ExportTarget extends AutoCloseable {
 
-  String METADATA_OMITTED = "some metadata does not fit this target; a new .jsonl file keeps it all";
+  String METADATA_OMITTED =
+      "some metadata does not fit this target; a new .jsonl file keeps it all";
 
   /** Whether the target exists. An empty directory does not count. */
   boolean exists();

@@ -1,12 +1,11 @@
 package dev.ringo.node.bulk;
 
-import dev.ringo.format.file.MetadataCodec;
-import dev.ringo.format.Metadata;
-import java.util.ArrayList;
 import de.siegmar.fastcsv.writer.CsvWriter;
 import de.siegmar.fastcsv.writer.LineDelimiter;
 import dev.ringo.client.Codec;
 import dev.ringo.client.CodecException;
+import dev.ringo.format.Metadata;
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.Reply;
@@ -20,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

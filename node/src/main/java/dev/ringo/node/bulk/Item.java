@@ -1,8 +1,8 @@
 package dev.ringo.node.bulk;
 
-import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.format.Digests;
 import dev.ringo.format.Metadata;
+import dev.ringo.format.file.MetadataCodec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -103,10 +103,8 @@ final class ArchiverTest {
   @Test
   void objectsThatEndAtNoCursorAreReadAgain() throws IOException {
     Backup.Piece exact =
-        new Backup.Piece(
-            "a", 1, 1, DomainPosition.FIRST, DomainPosition.at("0:2"));
-    Backup.Piece inexact =
-        new Backup.Piece("b", 1, 1, exact.next(), new DomainPosition("0:2", 1));
+        new Backup.Piece("a", 1, 1, DomainPosition.FIRST, DomainPosition.at("0:2"));
+    Backup.Piece inexact = new Backup.Piece("b", 1, 1, exact.next(), new DomainPosition("0:2", 1));
     Map<String, Object> noted = Json.object("from", "0:2", "after", 0L);
     noted.putAll(DOMAIN);
     List<Backup.Part> last = List.of(new Backup.Part(DOMAIN, List.of(exact, inexact)));

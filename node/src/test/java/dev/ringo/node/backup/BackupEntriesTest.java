@@ -54,11 +54,7 @@ final class BackupEntriesTest {
             });
     pieces.add(
         new Piece(
-            object.name(),
-            object.size(),
-            keys.length,
-            DomainPosition.FIRST,
-            DomainPosition.FIRST));
+            object.name(), object.size(), keys.length, DomainPosition.FIRST, DomainPosition.FIRST));
   }
 
   /** Reads the keys and values after some entries. */
@@ -110,8 +106,7 @@ final class BackupEntriesTest {
   @Test
   void aManifestCannotReferToAFileOutsideTheObjects() throws IOException {
     Path victim = Files.createFile(directory.resolve("victim"));
-    Piece forged =
-        new Piece("../victim", 0, 0, DomainPosition.FIRST, DomainPosition.FIRST);
+    Piece forged = new Piece("../victim", 0, 0, DomainPosition.FIRST, DomainPosition.FIRST);
     archive.checkpoint(
         Generation.since(Instant.EPOCH), new Backup.Part(Map.of("path", "d"), List.of(forged)));
     assertThatThrownBy(archive::removeLoose).hasMessageContaining("../victim");

@@ -1,9 +1,9 @@
 package dev.ringo.node.bulk;
 
-import dev.ringo.format.Metadata;
-import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
+import dev.ringo.format.Metadata;
+import dev.ringo.format.file.MetadataCodec;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 

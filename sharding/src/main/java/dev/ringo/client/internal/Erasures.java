@@ -1,6 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.replica.RollbackGuard;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ringo.catalog.Catalog;
@@ -29,6 +28,7 @@ import dev.ringo.format.EntryId;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.maintenance.erasure.ErasedKey;
 import dev.ringo.maintenance.erasure.Eraser;
+import dev.ringo.replica.RollbackGuard;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.PolicyChange;

@@ -1,8 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.format.file.MetadataCodec;
-import dev.ringo.replica.ErasedKeys;
-import dev.ringo.replication.ChunkInfo;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Props;
@@ -25,9 +22,12 @@ import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.IdempotencyKey;
 import dev.ringo.format.Metadata;
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.replica.BlobNodes;
 import dev.ringo.replica.BlobPusher;
+import dev.ringo.replica.ErasedKeys;
 import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;

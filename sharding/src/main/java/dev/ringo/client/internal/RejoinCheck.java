@@ -1,29 +1,27 @@
 package dev.ringo.client.internal;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import akka.actor.typed.ActorSystem;
-import dev.ringo.cluster.Feature;
-import dev.ringo.membership.KnownNode;
-import dev.ringo.replica.BackgroundTask;
-import dev.ringo.ring.NodeName;
-import java.util.Comparator;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.stream.Collectors.toSet;
 
+import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.Feature;
 import dev.ringo.cluster.Membership;
+import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.KnownNodes;
 import dev.ringo.membership.Voter;
+import dev.ringo.replica.BackgroundTask;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.ReplicaHost.ReplicaList;
 import dev.ringo.replica.ReplicaHost.ReplicaList.ReplicaStatus;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
+import dev.ringo.ring.NodeName;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +30,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds the unmerged logs of a domain once a forgotten node has returned, or two sides that both

@@ -1,7 +1,5 @@
 package dev.ringo.maintenance.erasure;
 
-import dev.ringo.cluster.ClusterView;
-import dev.ringo.replica.RollbackGuard;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -23,6 +21,7 @@ import dev.ringo.client.Table;
 import dev.ringo.client.TableChange;
 import dev.ringo.client.TableCursor;
 import dev.ringo.client.TableOptions;
+import dev.ringo.cluster.ClusterView;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.file.Erasure;
@@ -31,6 +30,7 @@ import dev.ringo.replica.ErasedKeys;
 import dev.ringo.replica.ErasureConflicts;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.ReplicaHost;
+import dev.ringo.replica.RollbackGuard;
 import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.DomainName;
 import dev.ringo.rpc.ControlMessage;

@@ -1,6 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.format.Metadata;
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -13,6 +12,7 @@ import dev.ringo.client.CreateOptions;
 import dev.ringo.client.EraseResult;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
+import dev.ringo.format.Metadata;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;

@@ -1,5 +1,7 @@
 package dev.ringo.client.internal;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.ringo.replica.ReplicaHost.ReplicaList.ReplicaStatus;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
@@ -12,7 +14,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 final class DivergentReplicasTest {
 

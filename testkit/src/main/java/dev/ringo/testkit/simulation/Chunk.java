@@ -1,8 +1,8 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.replication.LogPosition;
 import dev.ringo.format.EntryId;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.ReplicaSet;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;

@@ -174,7 +174,10 @@ final class ConditionalWriters {
                             reply.accept(
                                 () ->
                                     onRead(
-                                        plus(before, chunk, ids, isUnmerged), chunk, upTo, isClosed)));
+                                        plus(before, chunk, ids, isUnmerged),
+                                        chunk,
+                                        upTo,
+                                        isClosed)));
                   });
             }
           });

@@ -1,6 +1,5 @@
 package dev.ringo.testkit.reader;
 
-import dev.ringo.format.file.MetadataCodec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.format.Digests;
@@ -8,6 +7,7 @@ import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.file.Erasure;
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.reader.DomainReader;
 import dev.ringo.reader.Entry;
 import java.io.ByteArrayOutputStream;

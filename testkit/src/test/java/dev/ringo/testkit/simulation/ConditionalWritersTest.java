@@ -1,7 +1,5 @@
 package dev.ringo.testkit.simulation;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.replication.PutCondition;
@@ -10,6 +8,8 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Competing conditional puts across seals, takeovers and network partitions. */
 final class ConditionalWritersTest {

@@ -1,6 +1,5 @@
 package dev.ringo.http.gateway.data;
 
-import dev.ringo.client.ReadException;
 import akka.NotUsed;
 import akka.actor.typed.javadsl.Adapter;
 import akka.http.javadsl.model.HttpMethods;
@@ -24,6 +23,7 @@ import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult;
 import dev.ringo.client.PutResult.NotStored;
 import dev.ringo.client.PutResult.Stored;
+import dev.ringo.client.ReadException;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Scan;
 import dev.ringo.client.Value;

@@ -1,12 +1,12 @@
 package dev.ringo.http.gateway.data;
 
-import dev.ringo.format.file.MetadataCodec;
 import akka.util.ByteString;
 import dev.ringo.client.ScanResult.Entry;
 import dev.ringo.client.Value;
 import dev.ringo.client.Version;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.gateway.data.ValueWriter.Item;
 import java.nio.charset.StandardCharsets;

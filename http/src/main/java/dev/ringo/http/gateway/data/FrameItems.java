@@ -1,6 +1,5 @@
 package dev.ringo.http.gateway.data;
 
-import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.Frame;
 import dev.ringo.format.Metadata;
@@ -8,6 +7,7 @@ import dev.ringo.format.codec.FrameDecoder;
 import dev.ringo.format.codec.FrameDecoder.Corrupt;
 import dev.ringo.format.codec.FrameDecoder.Incomplete;
 import dev.ringo.format.codec.FrameDecoder.Intact;
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.gateway.data.BatchItem.Valid;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package dev.ringo.http.gateway.data;
 
-import dev.ringo.format.file.MetadataCodec;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -10,6 +9,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import dev.ringo.client.Codec;
 import dev.ringo.client.CodecException;
 import dev.ringo.format.Metadata;
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.http.exchange.PercentEncoding;
 import java.io.IOException;
 import java.util.Arrays;

@@ -1,12 +1,12 @@
 package dev.ringo.http.gateway.data;
 
-import dev.ringo.format.file.MetadataCodec;
-import dev.ringo.client.Failure;
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.headers.RawHeader;
 import dev.ringo.client.Codec;
 import dev.ringo.client.CodecException;
+import dev.ringo.client.Failure;
 import dev.ringo.format.Metadata;
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.PercentEncoding;

@@ -1,13 +1,13 @@
 package dev.ringo.node.bulk.parquet;
 
-import dev.ringo.format.file.MetadataCodec;
-import dev.ringo.format.Metadata;
 import static org.apache.parquet.schema.LogicalTypeAnnotation.stringType;
 import static org.apache.parquet.schema.LogicalTypeAnnotation.timestampType;
 
 import dev.ringo.client.Codec;
 import dev.ringo.client.CodecException;
 import dev.ringo.format.EntryId;
+import dev.ringo.format.Metadata;
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.node.cli.CommandFailure;
 import java.io.Closeable;
 import java.io.IOException;
@@ -210,7 +210,10 @@ public final class ParquetFile implements Closeable {
         index++;
       }
       if (!isTable) {
-        field(METADATA, index, () -> out.addBinary(Binary.fromString(MetadataCodec.toJson(row.metadata()))));
+        field(
+            METADATA,
+            index,
+            () -> out.addBinary(Binary.fromString(MetadataCodec.toJson(row.metadata()))));
       }
       out.endMessage();
     }

@@ -1,9 +1,9 @@
 package dev.ringo.node.cli.proof;
 
-import dev.ringo.format.Metadata;
-import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.format.Arrival;
 import dev.ringo.format.EntryScan;
+import dev.ringo.format.Metadata;
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;

@@ -1,7 +1,7 @@
 package dev.ringo.node.cli.remote;
 
-import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.format.Metadata;
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.httpclient.GatewayRequest;
 import dev.ringo.httpclient.GatewayResponse;
 import dev.ringo.httpclient.GatewayTransport;

@@ -1,7 +1,7 @@
 package dev.ringo.node.cli.remote;
 
-import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.format.Metadata;
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.JsonOption;

@@ -1,6 +1,5 @@
 package dev.ringo.node.cli.proof;
 
-import dev.ringo.format.file.MetadataCodec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -12,6 +11,7 @@ import dev.ringo.format.ErasedEntry;
 import dev.ringo.format.Frame;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.ValueDigest;
+import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.node.CommandRun;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.server.tls.OwnCertificates;
