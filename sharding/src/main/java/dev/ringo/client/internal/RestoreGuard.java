@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import java.util.Objects;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.Done;
@@ -15,7 +16,6 @@ import dev.ringo.client.GetOptions;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.Scan;
 import dev.ringo.client.ScanCursor;
-import dev.ringo.client.ScanResult;
 import dev.ringo.client.ScanResult.Page;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.cluster.ClusterView;
@@ -37,7 +37,7 @@ import org.agrona.collections.LongHashSet;
 
 /**
  * Checks what a chunk's owner cannot know about restored entries: whether their domain is locked
- * and in use, and whether an earlier chunk has their ids. Both checks are scans by time, which skip
+ * and in use, and whether an earlier chunk has their ids. The second check is a scan by time, which skips
  * nearly all chunks of a domain that is restored in order. Thread-safe.
  */
 final class RestoreGuard {
@@ -69,9 +69,6 @@ final class RestoreGuard {
   /** The timeout of each read. */
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** Seconds by which the id of a put can predate an entry that is before it in the log. */
-  private static final long MAX_PUT_SECONDS = 60;
-
   private static final int PAGE_SIZE = 10_000;
 
   /** The number of pages after which a scan for ids narrows its time span. */
@@ -81,6 +78,7 @@ final class RestoreGuard {
   private static final int MAX_CACHED_SPANS = 4;
   private static final int MAX_CACHED_DOMAINS = 1000;
   private static final Duration CACHE_TIME = Duration.ofMinutes(1);
+  private static final Duration PROGRESS_TIME = Duration.ofDays(7);
 
   /** The ids that a domain has within a time span, in the sealed chunks before {@code chunk}. */
   record UsedIds(DomainName domain, long chunk, TimeSpan span, LongHashSet ids) {
@@ -99,26 +97,24 @@ final class RestoreGuard {
     }
   }
 
-  /**
-   * The beginning of a domain that has only restored entries.
-   *
-   * @param rest the scan of the entries after it
-   * @param since an epoch second that the id of any ordinary put has reached; 0 if not known yet
-   */
-  private record RestoredPrefix(Scan rest, long since) {}
-
   private record SpanKey(DomainName domain, long chunk, long since) {}
 
   private final ActorSystem<?> system;
-  private final Cache<SpanKey, UsedIds> spans = cache(MAX_CACHED_SPANS);
-  private final Cache<DomainName, RestoredPrefix> prefixes = cache(MAX_CACHED_DOMAINS);
+  private final Cache<SpanKey, UsedIds> spans = cache(MAX_CACHED_SPANS, CACHE_TIME);
+
+  /** For each domain, the scan that follows the entries which are known to be restored ones. */
+  private final Cache<DomainName, Scan> unchecked = cache(MAX_CACHED_DOMAINS, PROGRESS_TIME);
+
+  /** The last check of each domain. A retry waits for it instead of reading the same entries. */
+  private final Cache<DomainName, CompletionStage<Void>> checks =
+      cache(MAX_CACHED_DOMAINS, PROGRESS_TIME);
 
   RestoreGuard(ActorSystem<?> system) {
     this.system = system;
   }
 
-  private static <K, V> Cache<K, V> cache(int size) {
-    return Caffeine.newBuilder().maximumSize(size).expireAfterWrite(CACHE_TIME).build();
+  private static <K, V> Cache<K, V> cache(int size, Duration time) {
+    return Caffeine.newBuilder().maximumSize(size).expireAfterWrite(time).build();
   }
 
   /**
@@ -138,7 +134,7 @@ final class RestoreGuard {
               if (!current.equals(internalName)) {
                 throw new ReadException(Failure.NO_SUCH_DOMAIN);
               }
-              return checkLock(internalName, chunk);
+              return checkLock(internalName);
             },
             system.executionContext())
         .thenCompose(allowed -> requireNotErased(internalName, rejected))
@@ -181,7 +177,7 @@ final class RestoreGuard {
             });
   }
 
-  private CompletionStage<Void> checkLock(DomainName domain, long chunk) {
+  private CompletionStage<Void> checkLock(DomainName domain) {
     Instant now = ClusterClock.get(system).reached().orElse(Instant.EPOCH);
     if (!now.isBefore(Catalog.get(system).policy(domain).lockEnd())) {
       return completedFuture(null);
@@ -189,44 +185,36 @@ final class RestoreGuard {
       // Nodes of an earlier release make restored entries look like ordinary ones.
       throw new ReadException(NOT_UPGRADED);
     }
-    return requireOnlyRestored(
-        domain,
-        prefixes.get(domain, any -> new RestoredPrefix(Scan.of(ScanCursor.START), 0)),
-        new ScanCursor(Math.max(0, chunk - 1), 1));
+    return checks.asMap().compute(domain, this::checkAfter);
   }
 
-  /**
-   * Scans by time before {@code tail}, and reads every entry from there on. That finds a put
-   * whatever the clocks said, unless a whole chunk was restored after it.
-   */
-  private CompletionStage<Void> requireOnlyRestored(
-      DomainName domain, RestoredPrefix prefix, ScanCursor tail) {
-    Scan rest = prefix.rest();
-    boolean isInTail = rest.from().compareTo(tail) >= 0;
-    Scan scan =
-        isInTail ? rest : new Scan(rest.from(), Optional.of(tail), rest.domain(), rest.atStart());
-    // An arrival by a clock that was ahead says nothing about the ids of later puts.
-    boolean isAhead = prefix.since() > ClusterClock.get(system).now().getEpochSecond();
-    return read(domain, scan, from(isInTail || isAhead ? 0 : prefix.since()))
+  private CompletionStage<Void> checkAfter(DomainName domain, CompletionStage<Void> previous) {
+    return Objects.requireNonNullElse(previous, completedFuture(null))
+        .handle((done, failure) -> unchecked.get(domain, any -> Scan.of(ScanCursor.START)))
+        .thenComposeAsync(rest -> requireOnlyRestored(domain, rest), system.executionContext())
+        .whenComplete(
+            (done, failure) -> {
+              // A merge can invalidate the cursor.
+              if (failure != null
+                  && ReadException.failureOf(failure).reason() == Failure.Reason.INVALID) {
+                unchecked.invalidate(domain);
+              }
+            });
+  }
+
+  /** Reads every entry once, because a scan by time would miss a put if a clock was wrong. */
+  private CompletionStage<Void> requireOnlyRestored(DomainName domain, Scan scan) {
+    return read(domain, scan, from(0))
         .thenCompose(
             page -> {
-              long since = prefix.since();
-              for (ScanResult.Entry entry : page.entries()) {
-                Arrival arrival =
-                    entry
-                        .value()
-                        .arrival()
-                        .filter(Arrival::isRestored)
-                        .orElseThrow(() -> new ReadException(IN_USE));
-                since = arrival.second() - MAX_PUT_SECONDS;
+              if (page.entries().stream()
+                  .anyMatch(it -> it.value().arrival().filter(Arrival::isRestored).isEmpty())) {
+                throw new ReadException(IN_USE);
               }
-              if (!isInTail && (page.more().isEmpty() || page.next().compareTo(tail) >= 0)) {
-                return requireOnlyRestored(domain, new RestoredPrefix(Scan.of(tail), since), tail);
-              }
-              prefixes.put(domain, new RestoredPrefix(page.later(), since));
+              unchecked.put(domain, page.later());
               return page.more().isEmpty()
                   ? completedFuture(null)
-                  : requireOnlyRestored(domain, new RestoredPrefix(page.more().get(), since), tail);
+                  : requireOnlyRestored(domain, page.more().get());
             });
   }
 

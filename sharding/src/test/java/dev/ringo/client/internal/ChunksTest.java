@@ -133,21 +133,43 @@ final class ChunksTest {
     DomainName domain = cluster.create("fast-restore", CREATE);
     List<PolicyChange> lock = List.of(PolicyChange.lock(Instant.now().plusSeconds(3_600)));
     await(cluster.client(0).changePolicy(domain, lock, AWAIT_TIMEOUT));
-    for (int i = 0; i < 10; i++) {
-      PutOptions old = PUT.withId(EntryId.at(1_577_836_800));
-      await(cluster.client(0).put(domain, bytes("k"), value(i, 7_000), old));
-    }
+    restoreChunks(domain);
     assertThat(restore(1, domain)).isInstanceOf(Stored.class);
     ChunkId newest = ((Stored) restore(0, domain)).chunk();
     assertThat(newest).isNotIn(ChunkId.of(0, domain), ChunkId.of(1, domain));
+    putWithOldId(newest);
+    for (int member = 0; member < MEMBERS; member++) {
+      assertThat(restore(member, domain)).asString().contains("locked and in use");
+    }
+  }
+
+  @Test
+  void restoredChunksDoNotHideAnEarlierPutWithAnOldId() throws Exception {
+    DomainName domain = cluster.create("buried-put", CREATE);
+    restoreChunks(domain);
+    ChunkId newest = ((Stored) restore(0, domain)).chunk();
+    putWithOldId(newest);
+    restoreChunks(domain);
+
+    List<PolicyChange> lock = List.of(PolicyChange.lock(Instant.now().plusSeconds(3_600)));
+    await(cluster.client(0).changePolicy(domain, lock, AWAIT_TIMEOUT));
+
+    assertThat(restore(0, domain)).asString().contains("locked and in use");
+  }
+
+  private static void putWithOldId(ChunkId newest) {
     EntryId earlier = EntryId.at(Instant.now().getEpochSecond() - 200);
     byte[] entry = Frame.encode(earlier, 0, bytes("k"), value(0, 10));
     TestProbe<PutReply> probe = TestProbe.create(cluster.system(0));
     Owners.get(cluster.system(0))
         .tell(new PutBatch(1, newest, false, Origin.WRITER, entry, probe.ref()));
     assertThat(probe.receiveMessage(AWAIT_TIMEOUT).statuses()).containsExactly(PutStatus.STORED);
-    for (int member = 0; member < MEMBERS; member++) {
-      assertThat(restore(member, domain)).asString().contains("locked and in use");
+  }
+
+  private static void restoreChunks(DomainName domain) throws Exception {
+    for (int i = 0; i < 10; i++) {
+      PutOptions old = PUT.withId(EntryId.at(1_577_836_800));
+      await(cluster.client(0).put(domain, bytes("k"), value(i, 7_000), old));
     }
   }
 
