@@ -1,6 +1,5 @@
 package dev.ringo.client.internal;
 
-import java.util.Objects;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.Done;
@@ -31,14 +30,15 @@ import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.agrona.collections.LongHashSet;
 
 /**
  * Checks what a chunk's owner cannot know about restored entries: whether their domain is locked
- * and in use, and whether an earlier chunk has their ids. The second check is a scan by time, which skips
- * nearly all chunks of a domain that is restored in order. Thread-safe.
+ * and in use, and whether an earlier chunk has their ids. The second check is a scan by time, which
+ * skips nearly all chunks of a domain that is restored in order. Thread-safe.
  */
 final class RestoreGuard {
 
