@@ -31,7 +31,7 @@ final class ConditionCheckTest {
 
     assertThat(IntStream.rangeClosed(11, last).mapToObj(i -> afterReadUpTo(i - 1, i).status()))
         .allMatch(PutStatus.CONFLICT::equals);
-    long horizon = last - ConditionCheck.GENERATION_KEYS;
+    long horizon = (long) last - ConditionCheck.GENERATION_KEYS;
     assertThat(afterReadUpTo(horizon - 1, 0).status()).isEqualTo(PutStatus.CONFLICT);
     assertThat(afterReadUpTo(horizon, 0).status()).isEqualTo(PutStatus.STORED);
   }
