@@ -226,7 +226,7 @@ public final class ClusterView implements Extension {
   private void updateLastNodes(Membership now) {
     // A member that is shutting down sees all others as removed.
     if (isUp(now) && CoordinatedShutdown.get(system).getShutdownReason().isEmpty()) {
-      lastNodes.observe(known(), now, node -> hasReported(node, now.addresses().get(node)));
+      lastNodes.observe(known(), now, it -> registry.hasRecordFrom(it) || neverReports(it));
       if (self().isPresent()) {
         registry.update(known -> lastNodes.witness(known, now));
       }
@@ -241,17 +241,17 @@ public final class ClusterView implements Extension {
           .forEach(
               (node, process) -> {
                 if (!now.joining().contains(node)) {
-                  up.put(process, hasReported(node, process) || !now.reachable().contains(node));
+                  boolean isDone = registry.hasHeardFrom(process) || neverReports(process);
+                  up.put(process, isDone || !now.reachable().contains(node));
                 }
               });
       firstReports.update(up);
     }
   }
 
-  private boolean hasReported(NodeId node, UniqueAddress process) {
+  private boolean neverReports(UniqueAddress process) {
     int level = Feature.KNOWN_NODES.level();
-    return isSelf(node)
-        || registry.hasHeardFrom(process)
+    return process.equals(cluster.selfMember().uniqueAddress())
         || featureLevels.getOrDefault(process, level) < level;
   }
 
@@ -406,7 +406,7 @@ public final class ClusterView implements Extension {
     markForgotten(node);
     tellAll(new Forget(node));
     listener.tell(Refresh.INSTANCE);
-    Function<ActorRef<Exchanged>, Exchange> save = to -> new Exchange(registry.get().all(), to);
+    Function<ActorRef<Exchanged>, Exchange> save = registry::exchange;
     CompletionStage<Optional<Exchanged>> local = askLocal(NodeRegistry.NAME, save, timeout);
     for (NodeId other : otherRegistries(membership).toList()) {
       local = local.thenCombine(ask(other, NodeRegistry.NAME, save, timeout), (own, theirs) -> own);

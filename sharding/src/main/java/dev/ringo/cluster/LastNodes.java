@@ -6,8 +6,10 @@ import dev.ringo.membership.KnownNodes;
 import dev.ringo.membership.Voter;
 import dev.ringo.ring.NodeId;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -17,7 +19,10 @@ import java.util.function.Predicate;
  */
 final class LastNodes {
 
-  /** The stores that have been up together with this member. */
+  /** The last process of each store whose departure counts, provided that it has reported. */
+  private final Map<Voter, UniqueAddress> watched = new HashMap<>();
+
+  /** The watched stores that have reported. */
   private final Set<Voter> seen = new HashSet<>();
 
   private volatile List<String> names = List.of();
@@ -26,11 +31,12 @@ final class LastNodes {
   private List<UniqueAddress> processes = List.of();
 
   /**
-   * Notes which stores are up. Call it only while this member is up.
+   * Notes which stores are members. Call it only while this member is up.
    *
-   * @param hasReported whether a node has said if it is ahead, or need not
+   * @param hasReported whether a process has said if it is ahead, or need not. Its report may be
+   *     handled after its departure
    */
-  void observe(KnownNodes known, Membership now, Predicate<NodeId> hasReported) {
+  void observe(KnownNodes known, Membership now, Predicate<UniqueAddress> hasReported) {
     List<NodeId> up =
         now.stores().keySet().stream().filter(node -> !now.joining().contains(node)).toList();
     List<UniqueAddress> before = processes;
@@ -38,11 +44,19 @@ final class LastNodes {
     if (Collections.disjoint(before, processes)) {
       // A client member has outlived all stores, and holds none of their fences.
       seen.clear();
+      watched.clear();
     }
     seen.retainAll(known.byStore().keySet());
-    up.stream()
-        .filter(hasReported)
-        .forEach(node -> seen.add(new Voter(node, now.stores().get(node))));
+    watched.keySet().retainAll(known.byStore().keySet());
+    for (Map.Entry<NodeId, Long> member : now.stores().entrySet()) {
+      Voter store = new Voter(member.getKey(), member.getValue());
+      // A failed attempt to join neither starts nor ends the wait for a store.
+      if (up.contains(store.node())
+          || known.notOutlived().map(KnownNode::store).noneMatch(store::equals)) {
+        watched.put(store, now.addresses().get(store.node()));
+      }
+    }
+    watched.keySet().stream().filter(it -> hasReported.test(watched.get(it))).forEach(seen::add);
   }
 
   /** Records the departures that this member has seen. For stores only. */

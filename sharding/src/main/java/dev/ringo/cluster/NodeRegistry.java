@@ -18,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,8 +48,15 @@ final class NodeRegistry {
   /** The interval of stamps while the members do not change. Older snapshots are detected. */
   private static final Duration STAMP_INTERVAL = Duration.ofMinutes(10);
 
-  /** A member's set. The receiver merges and saves it, and replies with its own. */
-  record Exchange(List<KnownNode> nodes, ActorRef<Exchanged> replyTo) implements ControlMessage {}
+  private static final int MAX_REPORTERS = 10_000;
+
+  /**
+   * A member's set. The receiver merges and saves it, and replies with its own.
+   *
+   * @param uid the Akka uid of the sender; 0 from an earlier release
+   */
+  record Exchange(List<KnownNode> nodes, long uid, ActorRef<Exchanged> replyTo)
+      implements ControlMessage {}
 
   /** The reply of the process with the Akka {@code uid}, and the last roster that it saved. */
   record Exchanged(List<KnownNode> nodes, boolean saved, long uid, Roster roster)
@@ -77,7 +85,10 @@ final class NodeRegistry {
   private volatile KnownNodes known;
   private volatile boolean isAhead;
 
-  /** The uids of the peers whose sets have been merged. */
+  /** The uids of the processes whose sets have been merged, oldest first. Guarded by this. */
+  private final Set<Long> reporters = new LinkedHashSet<>();
+
+  /** The uids of the peers that have replied. */
   private final Set<Long> heard = ConcurrentHashMap.newKeySet();
 
   /** Guards the file and the fields below. Held during I/O. */
@@ -148,7 +159,25 @@ final class NodeRegistry {
     }
   }
 
-  /** Whether a reachable process has reported its own record. */
+  /** Returns a request with this member's set. */
+  Exchange exchange(ActorRef<Exchanged> replyTo) {
+    return new Exchange(known.all(), uid, replyTo);
+  }
+
+  /** Whether a process has sent its own record, in a request or a reply. It may have departed. */
+  synchronized boolean hasRecordFrom(UniqueAddress process) {
+    return reporters.contains(process.longUid());
+  }
+
+  private synchronized boolean addReporter(long sender) {
+    boolean isNew = reporters.add(sender);
+    if (reporters.size() > MAX_REPORTERS) {
+      reporters.remove(reporters.iterator().next());
+    }
+    return isNew;
+  }
+
+  /** Whether a reachable process has replied, so that its roster has been compared. */
   boolean hasHeardFrom(UniqueAddress process) {
     return heard.contains(process.longUid());
   }
@@ -190,13 +219,13 @@ final class NodeRegistry {
   private void handle(Object message, ActorRef<Exchanged> self) {
     List<ActorRef<Object>> targets = new ArrayList<>();
     if (message instanceof Exchange request) {
-      boolean isSaved = learn(request.nodes());
+      boolean isSaved = learn(request.nodes(), request.uid());
       stampIfDue(self);
       // In this order, the reply has either a diverged roster or the mark of its split.
       Roster roster = storage.roster(system);
       request.replyTo().tell(new Exchanged(known.all(), isSaved, uid, roster));
     } else if (message instanceof Exchanged reply) {
-      learn(reply.nodes());
+      learn(reply.nodes(), reply.uid());
       compareRoster(reply);
       if (heard.add(reply.uid())) {
         onLearned.run();
@@ -210,7 +239,7 @@ final class NodeRegistry {
     } else if (message == Signal.ASK_UNHEARD) {
       peers.keySet().stream()
           .filter(process -> !hasHeardFrom(process))
-          .forEach(process -> peers.get(process).tell(new Exchange(known.all(), self)));
+          .forEach(process -> peers.get(process).tell(exchange(self)));
       return;
     } else if (message == Signal.STAMP) {
       isStampDue = true;
@@ -224,7 +253,7 @@ final class NodeRegistry {
     }
     targets.stream()
         .limit(message == Signal.GOSSIP ? 1 : targets.size())
-        .forEach(peer -> peer.tell(new Exchange(known.all(), self)));
+        .forEach(peer -> peer.tell(exchange(self)));
   }
 
   /**
@@ -243,13 +272,14 @@ final class NodeRegistry {
     isStampDue = false;
     run = stamped.get().history().run();
     apply(current -> current.merge(List.of(stamped.get())));
-    peers.values().forEach(peer -> peer.tell(new Exchange(known.all(), self)));
+    peers.values().forEach(peer -> peer.tell(exchange(self)));
     return true;
   }
 
   /** Merges another member's set, and returns whether the result is saved. */
-  private boolean learn(List<KnownNode> nodes) {
-    if (apply(current -> current.merge(nodes))) {
+  private boolean learn(List<KnownNode> nodes, long sender) {
+    boolean hasChanged = apply(current -> current.merge(nodes));
+    if (addReporter(sender) || hasChanged) {
       onLearned.run();
     }
     return save(known);

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 final class LastNodesTest {
@@ -22,6 +23,7 @@ final class LastNodesTest {
   private static final Voter B = new Voter(NodeId.random(), 2);
 
   private final LastNodes last = new LastNodes();
+  private Predicate<UniqueAddress> hasReported = any -> true;
   private KnownNodes known =
       KnownNodes.NONE.merge(
           List.of(KnownNode.joined(A, "a", "a:1"), KnownNode.joined(B, "b", "b:1")));
@@ -32,24 +34,29 @@ final class LastNodesTest {
   }
 
   private static Membership members(long uid, Voter... up) {
+    return members(uid, Set.of(), up);
+  }
+
+  private static Membership members(long uid, Set<NodeId> joining, Voter... all) {
     Map<NodeId, UniqueAddress> addresses = new HashMap<>();
     Map<NodeId, Long> stores = new HashMap<>();
-    for (Voter store : up) {
+    for (Voter store : all) {
       Address address = new Address("akka", "ringo", "host", (int) store.store());
       addresses.put(store.node(), new UniqueAddress(address, uid));
       stores.put(store.node(), store.store());
     }
     return new Membership(
-        Ring.of(Map.of(), 1), addresses, Map.of(), stores, Set.of(), stores.keySet(), true);
+        Ring.of(Map.of(), 1), addresses, Map.of(), stores, joining, stores.keySet(), true);
   }
 
   private List<String> onClient(Membership now) {
-    last.observe(known, now, any -> true);
+    last.observe(known, now, hasReported);
     last.update(known, now);
     return last.names();
   }
 
   private List<String> onStore(Membership now) {
+    last.observe(known, now, hasReported);
     known = last.witness(known, now);
     return onClient(now);
   }
@@ -65,9 +72,32 @@ final class LastNodesTest {
   }
 
   @Test
-  void aStoreThatDepartsBeforeItHasReportedIsAwaited() {
+  void aStoreThatDepartsIsAwaitedUntilItsReportIsHandled() {
     stampB(false);
-    last.observe(known, members(1, A, B), A.node()::equals);
+    hasReported = members(1, A).addresses()::containsValue;
+    onStore(members(1, A, B));
+    assertThat(onStore(members(1, A))).containsExactly("b");
+
+    hasReported = any -> true;
+    assertThat(onStore(members(1, A))).isEmpty();
+    assertThat(known.notOutlived()).isEmpty();
+  }
+
+  @Test
+  void aCrashWhileJoiningStartsNoWait() {
+    stampB(false);
+    known = known.markOutlived(B::equals);
+    onStore(members(1, Set.of(B.node()), A, B));
+    stampB(false);
+
+    assertThat(onStore(members(1, A))).isEmpty();
+  }
+
+  @Test
+  void aCrashWhileJoiningEndsNoWait() {
+    stampB(false);
+    onStore(members(1, Set.of(B.node()), A, B));
+    stampB(false);
     assertThat(onStore(members(1, A))).containsExactly("b");
   }
 

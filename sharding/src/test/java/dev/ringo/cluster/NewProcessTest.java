@@ -1,5 +1,7 @@
 package dev.ringo.cluster;
 
+import dev.ringo.membership.KnownNode;
+import dev.ringo.membership.StoreHistory;
 import akka.actor.Address;
 import akka.actor.BootstrapSetup;
 import akka.actor.setup.ActorSystemSetup;
@@ -192,6 +194,31 @@ final class NewProcessTest {
           new NodeRegistry.Exchanged(List.of(), true, uid, roster));
     }
     Awaitility.await().atMost(LIMIT).until(() -> !view.known().unmerged().isEmpty());
+  }
+
+  @Test
+  void aStoreThatSendsItsStampAndCrashesBeforeItRepliesIsNotAwaited() {
+    ActorSystem<Void> survivor =
+        start(0, "127.0.0.1", Map.of("ringo.failure-detection.detect-process-exit", "on"));
+    ClusterView view = ClusterView.get(survivor);
+    // Without a view, it never replies.
+    ActorSystem<Void> silent = start(1, "127.0.0.2");
+    UniqueAddress process = addressOf(silent);
+    Voter store = stores.get(1);
+    Awaitility.await().atMost(LIMIT).until(() -> view.known().find(store).isPresent());
+    List<KnownNode> stamped = List.of(view.known().stamp(store, StoreHistory.NONE.run(), 1));
+    view.tell(
+        stores.get(0).node(),
+        NodeRegistry.NAME,
+        new NodeRegistry.Exchange(stamped, process.longUid(), survivor.ignoreRef()));
+    Awaitility.await().atMost(LIMIT).until(() -> view.known().all().containsAll(stamped));
+
+    silent.terminate();
+
+    Awaitility.await("its departure to count")
+        .atMost(LIMIT)
+        .until(() -> view.known().find(store).orElseThrow().history().outlived() == 1);
+    Awaitility.await().atMost(LIMIT).until(() -> view.lastNodes().isEmpty());
   }
 
   @Test

@@ -152,6 +152,8 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   private void join(ActorSystem<Void> system) {
+    // As on a real node, the view starts first. Otherwise it would miss the first gossip.
+    ClusterView.get(system);
     Cluster cluster = Cluster.get(system);
     cluster.manager().tell(Join.create(Cluster.get(systems.get(0)).selfMember().address()));
   }
