@@ -1,7 +1,5 @@
 package dev.ringo.cluster;
 
-import dev.ringo.membership.KnownNode;
-import dev.ringo.membership.StoreHistory;
 import akka.actor.Address;
 import akka.actor.BootstrapSetup;
 import akka.actor.setup.ActorSystemSetup;
@@ -17,8 +15,10 @@ import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.client.internal.LocalCluster;
+import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.MembershipVote.Decided;
 import dev.ringo.membership.Roster;
+import dev.ringo.membership.StoreHistory;
 import dev.ringo.membership.Voter;
 import dev.ringo.ring.NodeId;
 import java.io.IOException;
