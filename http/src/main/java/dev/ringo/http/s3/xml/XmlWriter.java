@@ -1,0 +1,104 @@
+package dev.ringo.http.s3.xml;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Builds a response body. The JDK's stream writer is not used because it leaves carriage returns
+ * unescaped, so that a client would read a different key.
+ */
+public final class XmlWriter {
+
+  private static final String NAMESPACE = "http://s3.amazonaws.com/doc/2006-03-01/";
+  private static final DateTimeFormatter TIMESTAMP =
+      new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
+
+  private final StringBuilder xml =
+      new StringBuilder("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
+  private final Deque<String> open = new ArrayDeque<>();
+
+  private XmlWriter() {}
+
+  /** Starts a document whose root is in S3's namespace. */
+  public static XmlWriter document(String root) {
+    return new XmlWriter().start(root, "xmlns=\"" + NAMESPACE + "\"");
+  }
+
+  /** Starts an error document, which has no namespace. */
+  public static XmlWriter error() {
+    return new XmlWriter().start("Error");
+  }
+
+  /** Opens an element. */
+  public XmlWriter start(String name) {
+    xml.append('<').append(name).append('>');
+    open.push(name);
+    return this;
+  }
+
+  /** Opens an element with constant attributes, which are not escaped. */
+  public XmlWriter start(String name, String attributes) {
+    xml.append('<').append(name).append(' ').append(attributes).append('>');
+    open.push(name);
+    return this;
+  }
+
+  /** Closes the innermost open element. */
+  public XmlWriter end() {
+    xml.append("</").append(open.pop()).append('>');
+    return this;
+  }
+
+  /** Adds an element with the string form of a value. */
+  public XmlWriter add(String name, Object value) {
+    return start(name).text(value.toString()).end();
+  }
+
+  /** Adds an element with an ISO 8601 timestamp in milliseconds. */
+  public XmlWriter add(String name, Instant time) {
+    return add(name, TIMESTAMP.format(time));
+  }
+
+  /** Adds an element if the value is present. */
+  public XmlWriter add(String name, Optional<?> value) {
+    return value.isPresent() ? add(name, value.get()) : this;
+  }
+
+  /**
+   * Adds text to the open element. Control characters become character references, as in S3. XML
+   * 1.0 parsers refuse most of those, which clients avoid with {@code encoding-type=url}.
+   */
+  public XmlWriter text(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      switch (c) {
+        case '<' -> xml.append("&lt;");
+        case '>' -> xml.append("&gt;");
+        case '&' -> xml.append("&amp;");
+        default -> {
+          if (Character.isISOControl(c)) {
+            xml.append("&#").append((int) c).append(';');
+          } else {
+            xml.append(c);
+          }
+        }
+      }
+    }
+    return this;
+  }
+
+  /** Closes all open elements, and returns the document in UTF-8. */
+  public byte[] toBytes() {
+    while (!open.isEmpty()) {
+      end();
+    }
+    return xml.toString().getBytes(UTF_8);
+  }
+}
