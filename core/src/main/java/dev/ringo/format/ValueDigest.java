@@ -7,10 +7,7 @@ import java.util.zip.CRC32;
 
 /** Computes a blob's checksums incrementally. Not thread-safe. */
 public final class ValueDigest {
-  /** The polynomial of CRC-32. The highest bit is the coefficient of x^0. */
-  private static final int POLYNOMIAL = 0xedb88320;
-
-  private static final int X_TO_THE_8 = Integer.MIN_VALUE >>> Byte.SIZE;
+  private static final CrcPolynomial CRC_32 = new CrcPolynomial(0xedb88320L, Integer.SIZE);
 
   private final MessageDigest md5 = Digests.md5();
   private final MessageDigest sha256 = Digests.sha256();
@@ -43,35 +40,9 @@ public final class ValueDigest {
       crcs = Arrays.copyOf(crcs, 2 * blocks);
     }
     crcs[blocks++] = (int) block.getValue();
-    valueCrc = shift(valueCrc, inBlock) ^ (int) block.getValue();
+    valueCrc = (int) CRC_32.combine(Integer.toUnsignedLong(valueCrc), block.getValue(), inBlock);
     block.reset();
     inBlock = 0;
-  }
-
-  /**
-   * Multiplies a CRC by x^(8 * bytes). The CRC of A followed by B is that of A, shifted by the
-   * length of B, plus that of B (Kadatch and Jenkins, "Everything we know about CRC but afraid to
-   * forget", 2010).
-   */
-  private static int shift(int crc, int bytes) {
-    int shifted = crc;
-    int power = X_TO_THE_8;
-    for (int exponent = bytes; exponent > 0; exponent /= 2) {
-      if (exponent % 2 == 1) {
-        shifted = multiply(shifted, power);
-      }
-      power = multiply(power, power);
-    }
-    return shifted;
-  }
-
-  /** Multiplies modulo the polynomial, by Horner's rule. */
-  private static int multiply(int a, int b) {
-    int product = 0;
-    for (int bit = 0; bit < Integer.SIZE; bit++) {
-      product = (product >>> 1) ^ ((product & 1) * POLYNOMIAL) ^ (((a >>> bit) & 1) * b);
-    }
-    return product;
   }
 
   public long length() {

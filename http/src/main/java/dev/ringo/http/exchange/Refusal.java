@@ -1,11 +1,16 @@
 package dev.ringo.http.exchange;
 
+import akka.http.javadsl.model.AttributeKey;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCodes;
 import java.util.Map;
 
 /** An error for a request or for an item of a batch. */
 public record Refusal(ErrorCode code, String message) {
+
+  /** The refusal that a reply stands for, so that another protocol can render it. */
+  public static final AttributeKey<Refusal> ATTRIBUTE =
+      AttributeKey.create("refusal", Refusal.class);
 
   public static final Refusal TOO_SLOW =
       new Refusal(ErrorCode.BODY_TOO_SLOW, "The body took too long to arrive.");
@@ -26,7 +31,7 @@ public record Refusal(ErrorCode code, String message) {
               + " another node, or try again later.");
 
   public HttpResponse reply() {
-    return code.reply(message);
+    return code.reply(message).addAttribute(ATTRIBUTE, this);
   }
 
   /** Whether a batch with both errors gets the status of this one. */

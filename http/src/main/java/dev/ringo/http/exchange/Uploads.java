@@ -21,6 +21,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 
 /**
  * Receives complete request bodies, within time limits and a budget. Reads a refused body up to a
@@ -38,6 +39,18 @@ public final class Uploads {
 
   public interface Store {
     CompletionStage<HttpResponse> store(Upload upload);
+  }
+
+  /**
+   * A content coding that is removed while a body arrives.
+   *
+   * @param length of the decoded body, if known
+   * @param decoder gets each part in order, and must not throw
+   */
+  public record Coding(OptionalLong length, UnaryOperator<ByteString> decoder) {
+    static Coding identity(HttpRequest request) {
+      return new Coding(request.entity().getContentLengthOption(), UnaryOperator.identity());
+    }
   }
 
   private final GatewayContext context;
@@ -77,24 +90,40 @@ public final class Uploads {
 
   /** Receives a body of at most {@code maxBytes} into memory. */
   public CompletionStage<HttpResponse> receive(HttpRequest request, int maxBytes, Store store) {
+    return receive(request, Coding.identity(request), maxBytes, store);
+  }
+
+  /** Decodes a body to at most {@code maxBytes} in memory. */
+  public CompletionStage<HttpResponse> receive(
+      HttpRequest request, Coding coding, int maxBytes, Store store) {
     IncomingBody.Files none =
         () -> {
           throw new IllegalStateException("an inline value needs no file");
         };
-    return receive(request, new ValueLimits(maxBytes, maxBytes), none, store);
+    return receive(request, coding, new ValueLimits(maxBytes, maxBytes), none, store);
   }
 
   /** Receives a value for a domain. A large one is spooled, and replicated as it arrives. */
   public CompletionStage<HttpResponse> receive(
       HttpRequest request, DomainName domain, Store store) {
+    return receive(request, Coding.identity(request), domain, store);
+  }
+
+  /** Decodes a body to a value for a domain. */
+  public CompletionStage<HttpResponse> receive(
+      HttpRequest request, Coding coding, DomainName domain, Store store) {
     RingoClient client = context.client();
-    return receive(request, client.limits(), () -> client.receive(domain), store);
+    return receive(request, coding, client.limits(), () -> client.receive(domain), store);
   }
 
   private CompletionStage<HttpResponse> receive(
-      HttpRequest request, ValueLimits limits, IncomingBody.Files files, Store store) {
+      HttpRequest request,
+      Coding coding,
+      ValueLimits limits,
+      IncomingBody.Files files,
+      Store store) {
     RequestEntity entity = request.entity();
-    OptionalLong declared = entity.getContentLengthOption();
+    OptionalLong declared = coding.length();
     long expected = declared.orElse(0);
     Charge charge = Charge.to(context.budgets().uploads());
     if (expected > limits.max()) {
@@ -104,16 +133,18 @@ public final class Uploads {
     }
     IncomingBody body = new IncomingBody(declared, limits, context.bodies().drain(), charge, files);
     if (entity instanceof HttpEntity.Strict strict && expected <= limits.inline()) {
-      body.add(strict.getData());
+      body.add(coding.decoder().apply(strict.getData()));
       return body.finish(Optional.empty(), store);
     }
-    return receive(new StreamedBody(request), declared.orElse(limits.max()), limits, body, store);
+    return receive(new StreamedBody(request), coding, limits, body, store);
   }
 
   private CompletionStage<HttpResponse> receive(
-      StreamedBody parts, long max, ValueLimits limits, IncomingBody body, Store store) {
+      StreamedBody parts, Coding coding, ValueLimits limits, IncomingBody body, Store store) {
+    long max = coding.length().orElse(limits.max());
     boolean mayBeBlob = max > limits.inline();
-    Flow<ByteString, ByteString, NotUsed> consume = Flow.<ByteString>create().takeWhile(body::add);
+    Flow<ByteString, ByteString, NotUsed> consume =
+        Flow.<ByteString>create().takeWhile(part -> body.add(coding.decoder().apply(part)));
     Duration extraTime = mayBeBlob ? context.bodies().extraTime(max) : Duration.ZERO;
     return parts
         .parts()

@@ -1,0 +1,79 @@
+package dev.ringo.http.s3.exchange;
+
+import java.util.List;
+
+/** The error codes of S3, with their HTTP statuses. */
+public enum S3Error {
+  ACCESS_DENIED(403, "AccessDenied"),
+  AUTHORIZATION_HEADER_MALFORMED(400, "AuthorizationHeaderMalformed"),
+  AUTHORIZATION_QUERY_PARAMETERS_ERROR(400, "AuthorizationQueryParametersError"),
+  BAD_DIGEST(400, "BadDigest"),
+  BUCKET_ALREADY_EXISTS(409, "BucketAlreadyExists"),
+  BUCKET_ALREADY_OWNED_BY_YOU(409, "BucketAlreadyOwnedByYou"),
+  BUCKET_NOT_EMPTY(409, "BucketNotEmpty"),
+  CONDITIONAL_REQUEST_CONFLICT(409, "ConditionalRequestConflict"),
+  CONTENT_SHA256_MISMATCH(400, "XAmzContentSHA256Mismatch"),
+  ENTITY_TOO_LARGE(400, "EntityTooLarge"),
+  ENTITY_TOO_SMALL(400, "EntityTooSmall"),
+  EXPIRED_TOKEN(400, "ExpiredToken"),
+  ILLEGAL_VERSIONING_CONFIGURATION(400, "IllegalVersioningConfigurationException"),
+  INCOMPLETE_BODY(400, "IncompleteBody"),
+  INSUFFICIENT_STORAGE(507, "InsufficientStorage"),
+  INTERNAL_ERROR(500, "InternalError"),
+  INVALID_ACCESS_KEY_ID(403, "InvalidAccessKeyId"),
+  INVALID_ARGUMENT(400, "InvalidArgument"),
+  INVALID_BUCKET_NAME(400, "InvalidBucketName"),
+  INVALID_BUCKET_STATE(409, "InvalidBucketState"),
+  INVALID_DIGEST(400, "InvalidDigest"),
+  INVALID_PART(400, "InvalidPart"),
+  INVALID_PART_NUMBER(416, "InvalidPartNumber"),
+  INVALID_PART_ORDER(400, "InvalidPartOrder"),
+  INVALID_RANGE(416, "InvalidRange"),
+  INVALID_REQUEST(400, "InvalidRequest"),
+  INVALID_RETENTION_PERIOD(400, "InvalidRetentionPeriod"),
+  INVALID_TAG(400, "InvalidTag"),
+  INVALID_TOKEN(400, "InvalidToken"),
+  INVALID_URI(400, "InvalidURI"),
+  KEY_TOO_LONG(400, "KeyTooLongError"),
+  MALFORMED_TRAILER(400, "MalformedTrailerError"),
+  MALFORMED_XML(400, "MalformedXML"),
+  METADATA_TOO_LARGE(400, "MetadataTooLarge"),
+  METHOD_NOT_ALLOWED(405, "MethodNotAllowed"),
+  MISSING_CONTENT_LENGTH(411, "MissingContentLength"),
+  NO_SUCH_BUCKET(404, "NoSuchBucket"),
+  NO_SUCH_KEY(404, "NoSuchKey"),
+  NO_SUCH_OBJECT_LOCK_CONFIGURATION(404, "NoSuchObjectLockConfiguration"),
+  NO_SUCH_TAG_SET(404, "NoSuchTagSet"),
+  NO_SUCH_UPLOAD(404, "NoSuchUpload"),
+  NO_SUCH_VERSION(404, "NoSuchVersion"),
+  NOT_IMPLEMENTED(501, "NotImplemented"),
+  OBJECT_LOCK_CONFIGURATION_NOT_FOUND(404, "ObjectLockConfigurationNotFoundError"),
+  OPERATION_ABORTED(409, "OperationAborted"),
+  PRECONDITION_FAILED(412, "PreconditionFailed"),
+  REQUEST_TIME_TOO_SKEWED(403, "RequestTimeTooSkewed"),
+  REQUEST_TIMEOUT(400, "RequestTimeout"),
+  SERVICE_UNAVAILABLE(503, "ServiceUnavailable"),
+  SIGNATURE_DOES_NOT_MATCH(403, "SignatureDoesNotMatch"),
+  SLOW_DOWN(503, "SlowDown");
+
+  private final int status;
+  private final String code;
+
+  S3Error(int status, String code) {
+    this.status = status;
+    this.code = code;
+  }
+
+  public int status() {
+    return status;
+  }
+
+  public String code() {
+    return code;
+  }
+
+  /** Returns an exception that ends a request with this error. */
+  public S3Exception exception(String message) {
+    return new S3Exception(this, message, List.of());
+  }
+}

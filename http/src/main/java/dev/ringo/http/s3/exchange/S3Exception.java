@@ -1,0 +1,109 @@
+package dev.ringo.http.s3.exchange;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import akka.http.javadsl.model.ContentType;
+import akka.http.javadsl.model.ContentTypes;
+import akka.http.javadsl.model.HttpHeader;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.headers.RawHeader;
+import dev.ringo.client.Failure;
+import dev.ringo.http.exchange.Failures;
+import dev.ringo.http.exchange.Refusal;
+import java.io.StringWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.regex.Pattern;
+import javax.xml.stream.XMLOutputFactory;
+import javax.xml.stream.XMLStreamException;
+import javax.xml.stream.XMLStreamWriter;
+
+/** Ends a request with an S3 error, whether it is thrown or fails a stage. Has no stack trace. */
+public final class S3Exception extends RuntimeException {
+
+  private static final long serialVersionUID = 1;
+  private static final ContentType XML = ContentTypes.parse("application/xml");
+  private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cs}\\x{FFFE}\\x{FFFF}]");
+
+  private final S3Error error;
+  private final transient List<HttpHeader> headers;
+
+  S3Exception(S3Error error, String message, List<HttpHeader> headers) {
+    super(message, null, false, false);
+    this.error = error;
+    this.headers = headers;
+  }
+
+  /** Translates a failure of the store. */
+  public static S3Exception of(Failure failure) {
+    return of(new Refusal(Failures.code(failure), failure.message()));
+  }
+
+  /** Translates an error of the gateway. */
+  public static S3Exception of(Refusal refusal) {
+    S3Error error =
+        switch (refusal.code()) {
+          case NO_SUCH_DOMAIN, IS_A_TABLE -> S3Error.NO_SUCH_BUCKET;
+          case NO_SUCH_KEY -> S3Error.NO_SUCH_VERSION;
+          case KEY_EXISTS -> S3Error.PRECONDITION_FAILED;
+          case LOCKED, FORBIDDEN -> S3Error.ACCESS_DENIED;
+          case BUSY, TOO_MANY_REQUESTS -> S3Error.SLOW_DOWN;
+          case FULL -> S3Error.INSUFFICIENT_STORAGE;
+          case INVALID -> S3Error.INVALID_REQUEST;
+          case BODY_CUT_OFF -> S3Error.INCOMPLETE_BODY;
+          case BODY_TOO_SLOW -> S3Error.REQUEST_TIMEOUT;
+          case VALUE_TOO_LARGE -> S3Error.ENTITY_TOO_LARGE;
+          case TIMEOUT, UNAVAILABLE, DAMAGED, EXPIRED, INCOMPLETE, NO_NODES, UPGRADING ->
+              S3Error.SERVICE_UNAVAILABLE;
+          default -> S3Error.INTERNAL_ERROR;
+        };
+    return error.exception(refusal.message());
+  }
+
+  /** Returns the S3 error that failed a stage; empty if it was another exception. */
+  public static Optional<S3Exception> causing(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return cause instanceof S3Exception known ? Optional.of(known) : Optional.empty();
+  }
+
+  public S3Error error() {
+    return error;
+  }
+
+  /** Returns a copy whose reply has another header. */
+  public S3Exception withHeader(String name, String value) {
+    List<HttpHeader> more = new ArrayList<>(headers);
+    more.add(RawHeader.create(name, value));
+    return new S3Exception(error, getMessage(), more);
+  }
+
+  /** Returns the reply, with S3's {@code Error} document. */
+  public HttpResponse reply(String requestId) {
+    StringWriter text = new StringWriter();
+    try {
+      XMLStreamWriter xml = XMLOutputFactory.newDefaultFactory().createXMLStreamWriter(text);
+      xml.writeStartDocument("UTF-8", "1.0");
+      xml.writeStartElement("Error");
+      element(xml, "Code", error.code());
+      element(xml, "Message", UNPRINTABLE.matcher(getMessage()).replaceAll("?"));
+      element(xml, "RequestId", requestId);
+      xml.writeEndDocument();
+      xml.close();
+    } catch (XMLStreamException e) {
+      throw new IllegalStateException("cannot write XML to memory", e);
+    }
+    return HttpResponse.create()
+        .withStatus(error.status())
+        .addHeaders(headers)
+        .withEntity(XML, text.toString().getBytes(UTF_8));
+  }
+
+  private static void element(XMLStreamWriter xml, String name, String text)
+      throws XMLStreamException {
+    xml.writeStartElement(name);
+    xml.writeCharacters(text);
+    xml.writeEndElement();
+  }
+}

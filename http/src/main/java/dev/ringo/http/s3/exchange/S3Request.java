@@ -1,0 +1,82 @@
+package dev.ringo.http.s3.exchange;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.ringo.http.exchange.Caller;
+import dev.ringo.http.exchange.Permission;
+import dev.ringo.http.exchange.Route;
+import dev.ringo.ring.DomainName;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * An authenticated request, in either addressing style. Headers and parameters that only sign or
+ * frame it have been removed, and so has {@code aws-chunked} from Content-Encoding.
+ *
+ * @param method such as {@code PUT}
+ * @param bucket empty for a request to the service
+ * @param key decoded, never normalized; empty for a request to a bucket or the service
+ * @param parameters decoded; one without a value has the empty string
+ * @param headers by lower-case name, repeated ones joined by commas. Includes {@code x-amz-*} query
+ *     parameters, which stand for headers in presigned URLs
+ */
+public record S3Request(
+    String method,
+    String bucket,
+    String key,
+    Map<String, String> parameters,
+    Map<String, String> headers,
+    Caller caller,
+    S3Body body) {
+
+  public Optional<String> header(String lowerCaseName) {
+    return Optional.ofNullable(headers.get(lowerCaseName));
+  }
+
+  public Optional<String> parameter(String name) {
+    return Optional.ofNullable(parameters.get(name));
+  }
+
+  public byte[] keyBytes() {
+    return key.getBytes(UTF_8);
+  }
+
+  /** Returns the domain of the request's bucket. */
+  public DomainName domain() {
+    return domainOf(bucket);
+  }
+
+  /**
+   * Returns the domain of a bucket.
+   *
+   * @throws S3Exception if no domain can have the name, or it is internal
+   */
+  public static DomainName domainOf(String bucket) {
+    byte[] name = bucket.getBytes(UTF_8);
+    if (name.length == 0 || name.length > DomainName.MAX_BYTES || bucket.indexOf(0) >= 0) {
+      throw S3Error.INVALID_BUCKET_NAME.exception("No bucket can have this name.");
+    }
+    DomainName domain = DomainName.of(name);
+    if (Route.systemTablePath(domain).isPresent()) {
+      throw S3Error.INVALID_BUCKET_NAME.exception("This name is reserved for a system table.");
+    }
+    return domain;
+  }
+
+  /** Whether the caller has a permission for the request's bucket. */
+  public boolean may(Permission permission) {
+    return caller.may(permission, Optional.of(domain()));
+  }
+
+  /** Throws AccessDenied unless the caller has a permission for a bucket. */
+  public void require(Permission permission, DomainName name) {
+    if (!caller.may(permission, Optional.of(name))) {
+      throw S3Error.ACCESS_DENIED.exception(
+          "The access key does not have the permission "
+              + permission.word()
+              + " for '"
+              + name
+              + "'.");
+    }
+  }
+}
