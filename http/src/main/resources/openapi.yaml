@@ -41,10 +41,15 @@ paths:
         - $ref: '#/components/parameters/expires'
         - $ref: '#/components/parameters/requests'
         - $ref: '#/components/parameters/bytes'
+        - name: s3
+          in: query
+          description: Fails unless the node can derive an S3 access key
+          allowEmptyValue: true
+          schema: {type: string}
         - $ref: '#/components/parameters/timeout'
       responses:
         '201':
-          description: The token with its secret
+          description: The token with its secret, and `access_key_id` and `secret_access_key` if the node has a master key
           content:
             text/plain: {}
         default:

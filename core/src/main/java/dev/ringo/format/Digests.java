@@ -1,7 +1,11 @@
 package dev.ringo.format;
 
+import java.nio.charset.StandardCharsets;
+import java.security.InvalidKeyException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Standard message digests. They are cloned from prototypes because an algorithm lookup is slow.
@@ -11,6 +15,9 @@ public final class Digests {
   private static final MessageDigest SHA_256 = of("SHA-256");
   private static final MessageDigest MD5 = of("MD5");
 
+  private static final String HMAC = "HmacSHA256";
+  private static final ThreadLocal<Mac> MACS = ThreadLocal.withInitial(Digests::newMac);
+
   private Digests() {}
 
   public static MessageDigest sha256() {
@@ -19,6 +26,25 @@ public final class Digests {
 
   public static MessageDigest md5() {
     return cloneOf(MD5);
+  }
+
+  /** Returns the HMAC-SHA256 (RFC 2104) of a text in UTF-8. The key must not be empty. */
+  public static byte[] hmacSha256(byte[] key, String text) {
+    Mac mac = MACS.get();
+    try {
+      mac.init(new SecretKeySpec(key, HMAC));
+    } catch (InvalidKeyException e) {
+      throw new AssertionError(e);
+    }
+    return mac.doFinal(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static Mac newMac() {
+    try {
+      return Mac.getInstance(HMAC);
+    } catch (NoSuchAlgorithmException e) {
+      throw new AssertionError(e);
+    }
   }
 
   private static MessageDigest cloneOf(MessageDigest prototype) {

@@ -5,6 +5,7 @@ import akka.http.javadsl.model.HttpEntities;
 import akka.http.javadsl.model.HttpEntity;
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpMethods;
+import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
 import akka.http.javadsl.model.headers.RawRequestURI;
@@ -41,7 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 public record Access(Tokens tokens) {
 
-  private static final Logger AUDIT = LoggerFactory.getLogger("ringo.audit");
+  static final Logger AUDIT = LoggerFactory.getLogger("ringo.audit");
 
   private static final Pattern BEARER = Pattern.compile("Bearer +(\\S+)", Pattern.CASE_INSENSITIVE);
 
@@ -132,15 +133,16 @@ public record Access(Tokens tokens) {
     if (!isUnbounded && call.request().entity() instanceof HttpEntity.Strict) {
       return dispatch.apply(call);
     }
-    LongConsumer check =
-        size -> {
-          if (tokens.areEnabled()) {
-            throw new IllegalStateException("tokens are on now, and this request has none");
-          }
-        };
+    LongConsumer check = size -> requireTokensOff();
     return mapReply(
         dispatch.apply(call.withCaller(Caller.UNRESTRICTED, check)),
         reply -> metered(reply, check));
+  }
+
+  void requireTokensOff() {
+    if (tokens.areEnabled()) {
+      throw new IllegalStateException("tokens are on now, and this request has none");
+    }
   }
 
   /** Whether the call backs up the tokens, or restores a token that is missing. */
@@ -181,8 +183,7 @@ public record Access(Tokens tokens) {
           ErrorCode.FORBIDDEN.reply(
               "The token '" + holder.name() + "' does not have the permission " + required + "."));
     }
-    long now = System.nanoTime();
-    long retryAfter = Math.max(holder.requests().waitSeconds(now), holder.bytes().waitSeconds(now));
+    long retryAfter = holder.waitSeconds();
     if (retryAfter > 0) {
       return refuse(
           call,
@@ -190,15 +191,20 @@ public record Access(Tokens tokens) {
               .reply("The token '" + holder.name() + "' has exceeded its rate limit.")
               .addHeader(RawHeader.create("Retry-After", Long.toString(retryAfter))));
     }
+    Operation operation = dispatch.apply(call.withCaller(holder, charge(holder, call.request())));
+    return mapReply(operation, reply -> onReply(call, required, holder, reply));
+  }
+
+  /** Counts a request towards its token's rate limits, and returns the meter for its body. */
+  LongConsumer charge(TokenHolder holder, HttpRequest request) {
+    long now = System.nanoTime();
     holder.requests().consume(1, now);
     // A streamed body is metered as it arrives, because it may be rejected.
-    boolean isStrict = call.request().entity() instanceof HttpEntity.Strict;
+    boolean isStrict = request.entity() instanceof HttpEntity.Strict;
     if (isStrict) {
-      holder.bytes().consume(call.request().entity().getContentLengthOption().orElse(0), now);
+      holder.bytes().consume(request.entity().getContentLengthOption().orElse(0), now);
     }
-    Operation operation =
-        dispatch.apply(call.withCaller(holder, size -> meter(holder, isStrict ? 0 : size)));
-    return mapReply(operation, reply -> onReply(call, required, holder, reply));
+    return size -> meter(holder, isStrict ? 0 : size);
   }
 
   private static Operation mapReply(Operation operation, UnaryOperator<HttpResponse> change) {
@@ -248,10 +254,13 @@ public record Access(Tokens tokens) {
     if (required.permission().filter(Permission.ADMIN::equals).isPresent() && !call.isGet()) {
       audit(holder.name(), call, reply);
     }
+    return call.is(HttpMethods.HEAD) ? reply : chargeReply(holder, reply);
+  }
+
+  /** Counts a reply towards its token's rate limit. Its body ends if the token is revoked. */
+  HttpResponse chargeReply(TokenHolder holder, HttpResponse reply) {
     OptionalLong length = reply.entity().getContentLengthOption();
-    if (call.is(HttpMethods.HEAD)) {
-      return reply;
-    } else if (length.isPresent()) {
+    if (length.isPresent()) {
       holder.bytes().consume(length.getAsLong(), System.nanoTime());
     }
     if (reply.entity() instanceof HttpEntity.Default body) {

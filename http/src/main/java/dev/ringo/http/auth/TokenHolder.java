@@ -62,6 +62,12 @@ record TokenHolder(
     return MessageDigest.isEqual(hash, hashOfSecret);
   }
 
+  /** Returns the time until the rate limits allow another request; 0 if they do now. */
+  long waitSeconds() {
+    long now = System.nanoTime();
+    return Math.max(requests.waitSeconds(now), bytes.waitSeconds(now));
+  }
+
   boolean isExpired() {
     return token.expires() > 0 && Instant.now().getEpochSecond() >= token.expires();
   }

@@ -88,6 +88,9 @@ public record TokenRequests(Tokens tokens) {
         parameters.read("expires", Age::parse, Age.FORMAT).map(Duration::toSeconds).orElse(0L);
     long requests = number(parameters, "requests");
     long bytes = number(parameters, "bytes");
+    if (parameters.flag("s3") && !tokens.hasMasterKey()) {
+      return Operation.reply(ErrorCode.INVALID.reply(MasterKey.MISSING));
+    }
     String secret = Secret.of(name);
     Token token =
         new Token(Tokens.hash(secret), permissions, now, age == 0 ? 0 : now + age, requests, bytes);
@@ -117,13 +120,17 @@ public record TokenRequests(Tokens tokens) {
         : Optional.empty();
   }
 
-  private static HttpResponse created(String name, Token token, String secret, WriteResult result) {
+  private HttpResponse created(String name, Token token, String secret, WriteResult result) {
     if (result instanceof Conflict) {
       return ErrorCode.TOKEN_EXISTS.reply(
           "A token named '" + name + "' already exists. Revoke it or choose another name.");
     }
     Map<String, Object> fields = new LinkedHashMap<>(Map.of("token", secret));
     fields.putAll(fields(name, token));
+    tokens
+        .secretAccessKey(token)
+        .ifPresent(
+            key -> fields.putAll(Replies.object("access_key_id", name, "secret_access_key", key)));
     return failure(name, result)
         .orElseGet(() -> Replies.json(StatusCodes.CREATED, fields).addHeader(Replies.NO_STORE));
   }

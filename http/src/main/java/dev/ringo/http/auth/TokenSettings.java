@@ -20,7 +20,7 @@ public record TokenSettings(
 
   private static final String ON = "ringo.http.tokens";
   private static final String ADMIN = "ringo.http.admin-token-file";
-  private static final String TLS = "ringo.tls.directory";
+  static final String TLS = "ringo.tls.directory";
 
   /** Printable ASCII without spaces, which a header can carry. */
   private static final Pattern SECRET = Pattern.compile("[!-~]{32,}");
@@ -36,8 +36,7 @@ public record TokenSettings(
           default ->
               throw new IllegalArgumentException(ON + " = " + mode + ": must be on, off or auto");
         };
-    String file = config.getString(ADMIN);
-    Optional<String> secret = file.isEmpty() ? Optional.empty() : Optional.of(read(file));
+    Optional<String> secret = secretIn(config, ADMIN);
     Optional<Path> directory =
         config.getBoolean("ringo.store.on-disk")
             ? Optional.of(Path.of(config.getString("ringo.journal.directory")))
@@ -45,18 +44,24 @@ public record TokenSettings(
     return new TokenSettings(isOn, !isOn && mode.equals("auto"), secret, directory);
   }
 
-  private static String read(String file) {
+  /** Reads the secret in the file that a setting names, if any. */
+  static Optional<String> secretIn(Config config, String key) {
+    String file = config.getString(key);
+    return file.isEmpty() ? Optional.empty() : Optional.of(read(key, file));
+  }
+
+  private static String read(String key, String file) {
     try {
       String secret = Files.readString(Path.of(file)).strip();
       if (SECRET.matcher(secret).matches()) {
         return secret;
       }
     } catch (IOException e) {
-      throw new IllegalArgumentException(ADMIN + " = " + file + ": cannot be read: " + e, e);
+      throw new IllegalArgumentException(key + " = " + file + ": cannot be read: " + e, e);
     }
     throw new IllegalArgumentException(
         ("%s = %s: the file must contain at least 32 printable ASCII characters without"
                 + " spaces, such as the output of 'openssl rand -hex 32'")
-            .formatted(ADMIN, file));
+            .formatted(key, file));
   }
 }

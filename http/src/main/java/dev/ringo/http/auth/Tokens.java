@@ -51,6 +51,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,6 +90,7 @@ public final class Tokens implements Extension {
 
   private final TokenSettings settings;
   private final Optional<TokenHolder> administrator;
+  private final Optional<MasterKey> masterKey;
   private final FirstToken first;
   private final AtomicInteger lookups = new AtomicInteger();
 
@@ -118,6 +120,7 @@ public final class Tokens implements Extension {
     this.system = system;
     settings = TokenSettings.of(system.settings().config());
     administrator = settings.adminSecret().map(Tokens::administrator);
+    masterKey = MasterKey.of(system.settings().config(), settings);
     first = new FirstToken(settings.directory());
     table =
         settings.isOn() || settings.followsOthers()
@@ -313,8 +316,39 @@ public final class Tokens implements Extension {
     }
     Optional<FetchResult<TokenHolder>> stale =
         allowStale && !loadedOnce.isDone() ? findLocally(name, hash) : Optional.empty();
-    return lookUp(name, hash, stale.isPresent() ? STALE_AFTER : LOOKUP_TIMEOUT)
+    return lookUp(
+            name, found -> found.matches(hash), stale.isPresent() ? STALE_AFTER : LOOKUP_TIMEOUT)
         .thenApply(found -> found instanceof NotFetched ? stale.orElse(found) : found);
+  }
+
+  /** Finds a token by its name. Reads the table unless a known token passes the test. */
+  CompletionStage<FetchResult<TokenHolder>> findByName(
+      String name, Predicate<TokenHolder> matches) {
+    Optional<TokenHolder> holder =
+        administrator
+            .filter(admin -> admin.name().equals(name))
+            .filter(matches)
+            .or(() -> Optional.ofNullable(known.get(name)).filter(matches));
+    if (holder.isPresent()) {
+      return done(new Present<>(0, holder.get()));
+    }
+    return isName(name) ? lookUp(name, matches, LOOKUP_TIMEOUT) : done(new Absent<>());
+  }
+
+  boolean isKnown(String name) {
+    return known.containsKey(name)
+        || administrator.filter(admin -> admin.name().equals(name)).isPresent();
+  }
+
+  /** Returns the secret access key of a token; empty if this node has no master key. */
+  Optional<String> secretAccessKey(Token token) {
+    return administrator.filter(admin -> admin.token().equals(token)).isPresent()
+        ? settings.adminSecret()
+        : masterKey.map(key -> key.secretAccessKey(token));
+  }
+
+  boolean hasMasterKey() {
+    return masterKey.isPresent();
   }
 
   private Optional<FetchResult<TokenHolder>> findLocally(String name, byte[] hash) {
@@ -333,7 +367,7 @@ public final class Tokens implements Extension {
   }
 
   private CompletionStage<FetchResult<TokenHolder>> lookUp(
-      String name, byte[] hash, Duration timeout) {
+      String name, Predicate<TokenHolder> matches, Duration timeout) {
     if (lookups.incrementAndGet() > MAX_LOOKUPS) {
       lookups.decrementAndGet();
       return done(new NotFetched<>(TOO_MANY_LOOKUPS));
@@ -342,16 +376,16 @@ public final class Tokens implements Extension {
         .withGets(GetOptions.within(timeout))
         .fetch(name)
         .whenComplete((found, bug) -> lookups.decrementAndGet())
-        .thenApply(found -> holder(name, hash, found));
+        .thenApply(found -> holder(name, matches, found));
   }
 
   private static FetchResult<TokenHolder> holder(
-      String name, byte[] hash, FetchResult<Token> found) {
+      String name, Predicate<TokenHolder> matches, FetchResult<Token> found) {
     if (found instanceof NotFetched<Token> failed) {
       return new NotFetched<>(failed.failure());
     } else if (found instanceof Present<Token> present) {
       TokenHolder holder = TokenHolder.of(name, present.value());
-      return holder.matches(hash) ? new Present<>(present.version(), holder) : new Absent<>();
+      return matches.test(holder) ? new Present<>(present.version(), holder) : new Absent<>();
     }
     return new Absent<>();
   }

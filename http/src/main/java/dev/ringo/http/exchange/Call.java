@@ -109,9 +109,14 @@ public record Call(
    * Origin}; other programs send neither.
    */
   public boolean isCrossSite() {
-    Optional<String> site = request.getHeader("Sec-Fetch-Site").map(HttpHeader::value);
-    Optional<String> origin = request.getHeader("Origin").map(HttpHeader::value);
-    Optional<String> host = request.getHeader("Host").map(HttpHeader::value);
+    return isCrossSite(name -> request.getHeader(name).map(HttpHeader::value));
+  }
+
+  /** Like {@link #isCrossSite()}, for headers by their lower-case names. */
+  public static boolean isCrossSite(Function<String, Optional<String>> headers) {
+    Optional<String> site = headers.apply("sec-fetch-site");
+    Optional<String> origin = headers.apply("origin");
+    Optional<String> host = headers.apply("host");
     return site.isPresent()
         ? !SAME_SITE.contains(site.get())
         : origin.isPresent() && host.filter(name -> origin.get().endsWith("://" + name)).isEmpty();

@@ -36,7 +36,8 @@ public record HostNames(Set<String> allowed) {
                         + ". Use its IP address, or add the name to ringo.http.allowed-hosts."));
   }
 
-  private boolean isKnown(String address) {
+  /** Whether a name, without a port, is one of the gateway's. */
+  public boolean isKnown(String address) {
     // A trailing dot bypasses the DNS search list, which saves queries in Kubernetes.
     String lower = address.toLowerCase(Locale.ROOT);
     String name = lower.endsWith(".") ? lower.substring(0, lower.length() - 1) : lower;

@@ -6,6 +6,7 @@ import akka.http.javadsl.model.headers.RawHeader;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,19 +21,19 @@ public record RequestId(String text) {
 
   /** Returns the sender's id for the request or else for its trace, or a random id. */
   public static RequestId of(HttpRequest request) {
+    return of(name -> request.getHeader(name).map(HttpHeader::value));
+  }
+
+  /** Returns the id of a request, from its headers by their lower-case names. */
+  public static RequestId of(Function<String, Optional<String>> headers) {
     return new RequestId(
-        fromHeader(request, HEADER, SAFE_ID)
-            .or(() -> fromHeader(request, "traceparent", TRACE))
+        fromHeader(headers.apply("x-request-id"), SAFE_ID)
+            .or(() -> fromHeader(headers.apply("traceparent"), TRACE))
             .orElseGet(() -> HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong())));
   }
 
-  private static Optional<String> fromHeader(HttpRequest request, String header, Pattern pattern) {
-    return request
-        .getHeader(header)
-        .map(HttpHeader::value)
-        .map(pattern::matcher)
-        .filter(Matcher::matches)
-        .map(value -> value.group(1));
+  private static Optional<String> fromHeader(Optional<String> header, Pattern pattern) {
+    return header.map(pattern::matcher).filter(Matcher::matches).map(value -> value.group(1));
   }
 
   public HttpHeader header() {

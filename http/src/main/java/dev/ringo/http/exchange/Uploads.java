@@ -157,6 +157,11 @@ public final class Uploads {
         .thenCompose(answer -> answer);
   }
 
+  /** Deletes a received blob that will not be stored. Does not block. */
+  public void discard(SpooledBlob file) {
+    disk.execute(file::delete);
+  }
+
   private CompletionStage<HttpResponse> refuse(HttpRequest request, Refusal refusal) {
     return drain(request).thenApply(done -> Replies.notStored(refusal.reply()));
   }

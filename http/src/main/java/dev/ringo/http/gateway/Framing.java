@@ -63,6 +63,12 @@ final class Framing {
     TRAILERS
   }
 
+  /** An observer of valid heads. */
+  interface HeadListener {
+    /** Gets the range of a head in the bytes being read. It is negative for earlier bytes. */
+    void onHead(int from, int to);
+  }
+
   private static final int MAX_HEAD_BYTES = 128 * 1024;
 
   private static final Set<String> VERSIONS = Set.of(" HTTP/1.0", " HTTP/1.1");
@@ -120,6 +126,10 @@ final class Framing {
    * complete head, or of the last complete line or piece of data in a body.
    */
   int read(byte[] bytes) {
+    return read(bytes, (from, to) -> {});
+  }
+
+  int read(byte[] bytes, HeadListener listener) {
     int passed = 0;
     int offset = 0;
     while (offset < bytes.length && fault == null) {
@@ -129,9 +139,13 @@ final class Framing {
         offset += part;
         passed = offset;
       } else {
+        boolean wasInHead = next == Line.HEADERS;
         offset = readLine(bytes, offset);
         if (fault == null && partialLine.size() == 0 && next != Line.HEADERS) {
           passed = offset;
+          if (wasInHead) {
+            listener.onHead(offset - head, offset);
+          }
         }
       }
     }

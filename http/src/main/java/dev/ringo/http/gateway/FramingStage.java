@@ -22,13 +22,16 @@ final class FramingStage extends FlowStage<ByteString, SslTlsInbound> {
   private static final int MAX_PIECES = 16;
 
   private final ByteBudget heads;
+  private final Optional<RawHeads> rawHeads;
 
   /**
    * Creates the stage for one connection.
    *
    * @param heads the shared budget for large request heads, which unauthenticated clients can send
+   * @param rawHeads takes the heads if the parser must not see them
    */
-  FramingStage(ByteBudget heads) {
+  FramingStage(ByteBudget heads, Optional<RawHeads> rawHeads) {
+    this.rawHeads = rawHeads;
     this.heads = heads;
   }
 
@@ -59,11 +62,19 @@ final class FramingStage extends FlowStage<ByteString, SslTlsInbound> {
         pull(in);
         return;
       }
-      int passed = framing.read(bytes.toArrayUnsafe());
+      int passed =
+          rawHeads.isEmpty()
+              ? framing.read(bytes.toArrayUnsafe())
+              : framing.read(
+                  bytes.toArrayUnsafe(),
+                  (from, to) -> rawHeads.get().mark(held.size() + from, held.size() + to));
       ByteString all = held.concat(bytes);
       ByteString checked =
           passed == 0 ? ByteString.emptyByteString() : all.dropRight(bytes.size() - passed);
       hold(all.drop(checked.size()), passed > 0);
+      if (rawHeads.isPresent()) {
+        checked = rawHeads.get().replaceMarked(checked);
+      }
       Optional<Framing.Fault> fault = framing.fault().or(this::chargeHead);
       if (fault.isPresent()) {
         refuse(checked, fault.get());

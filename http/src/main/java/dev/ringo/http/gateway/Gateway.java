@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
@@ -35,13 +36,19 @@ public final class Gateway {
   private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
 
   private final HttpPort port;
+  private final Optional<HttpPort> s3Port;
   private final Connections connections;
 
   /** Completes when the gateway stops, which terminates unbounded replies. */
   private final CompletableFuture<Done> stopping;
 
-  private Gateway(HttpPort port, Connections connections, CompletableFuture<Done> stopping) {
+  private Gateway(
+      HttpPort port,
+      Optional<HttpPort> s3Port,
+      Connections connections,
+      CompletableFuture<Done> stopping) {
     this.port = port;
+    this.s3Port = s3Port;
     this.connections = connections;
     this.stopping = stopping;
   }
@@ -82,16 +89,42 @@ public final class Gateway {
     ConnectionStage stage =
         new ConnectionStage(settings.maxConnections(), connections, handler::handle);
     return HttpPort.bind(system, settings, tls, Flow.fromGraph(stage))
+        .thenCompose(
+            port ->
+                bindS3(system, settings, tls, handler, connections)
+                    .exceptionallyCompose(
+                        failure ->
+                            port.unbind()
+                                .thenCompose(unbound -> CompletableFuture.failedFuture(failure)))
+                    .thenApply(s3Port -> new Gateway(port, s3Port, connections, stopping)))
         .thenApply(
-            port -> {
-              Gateway gateway = new Gateway(port, connections, stopping);
+            gateway -> {
               gateway.stopWith(system, settings.timeouts().max());
               LOG.info(
                   "Gateway listening on {} with a limit of {} connections",
                   gateway.address(),
                   settings.maxConnections());
+              gateway.s3Address().ifPresent(address -> LOG.info("S3 API listening on {}", address));
               return gateway;
             });
+  }
+
+  /** Opens the S3 port, if any. It shares the connection limit, the budgets and the metrics. */
+  private static CompletionStage<Optional<HttpPort>> bindS3(
+      ActorSystem<?> system,
+      GatewaySettings settings,
+      Optional<Supplier<SSLEngine>> tls,
+      RequestHandler shared,
+      Connections connections) {
+    Optional<Integer> port = settings.s3().port();
+    if (port.isEmpty()) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    S3RequestHandler handler = shared.forS3(settings.s3());
+    ConnectionStage stage =
+        new ConnectionStage(settings.maxConnections(), connections, handler::handle);
+    return HttpPort.bindWithRawHeads(system, settings, port.get(), tls, Flow.fromGraph(stage))
+        .thenApply(Optional::of);
   }
 
   static RequestHandler handler(
@@ -132,11 +165,21 @@ public final class Gateway {
     return port.address();
   }
 
+  /** Returns the address of the S3 API; empty if it is off. */
+  public Optional<InetSocketAddress> s3Address() {
+    return s3Port.map(HttpPort::address);
+  }
+
   /** Refuses new connections, closes idle ones, and waits for replies until the deadline. */
   public CompletionStage<Done> stop(Duration deadline) {
     stopping.complete(Done.getInstance());
-    return port.unbind()
+    return onAllPorts(HttpPort::unbind)
         .thenCompose(unbound -> connections.drain(deadline))
-        .thenCompose(allEnded -> port.close(GRACE_PERIOD));
+        .thenCompose(allEnded -> onAllPorts(each -> each.close(GRACE_PERIOD)));
+  }
+
+  private CompletionStage<Done> onAllPorts(Function<HttpPort, CompletionStage<Done>> step) {
+    CompletionStage<Done> first = step.apply(port);
+    return s3Port.map(step).map(second -> second.thenCompose(done -> first)).orElse(first);
   }
 }

@@ -38,6 +38,7 @@ public record GatewaySettings(
     BodyLimits bodies,
     Timeouts timeouts,
     Duration heartbeatInterval,
+    S3Settings s3,
     ServerSettings server) {
 
   /** Number of connections beyond the limit that are accepted, to answer them with an error. */
@@ -109,6 +110,7 @@ public record GatewaySettings(
         new BodyLimits(drain, body, minUploadRate),
         timeouts,
         heartbeat,
+        S3Settings.of(config),
         server);
   }
 

@@ -53,7 +53,7 @@ final class HttpPort {
 
   private final ServerSettings server;
   private final Optional<Supplier<SSLEngine>> tls;
-  private final Flow<ByteString, ByteString, NotUsed> http;
+  private final Supplier<Flow<ByteString, ByteString, NotUsed>> http;
   private final Materializer materializer;
   private final EventLoopGroup threads;
   private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
@@ -63,14 +63,10 @@ final class HttpPort {
       ActorSystem<?> system,
       GatewaySettings settings,
       Optional<Supplier<SSLEngine>> tls,
-      Flow<HttpRequest, HttpResponse, NotUsed> handler) {
+      Supplier<Flow<ByteString, ByteString, NotUsed>> http) {
     this.server = settings.server();
     this.tls = tls;
-    ByteBudget heads = new ByteBudget((long) settings.maxConnections() * HEAD_BYTES_PER_CONNECTION);
-    this.http =
-        Flow.fromGraph(new FramingStage(heads))
-            .via(handler.join(Http.get(system).serverLayer(server)))
-            .map(output -> SingleChunkReplies.rewriteHead(((SendBytes) output).bytes()));
+    this.http = http;
     this.materializer = SystemMaterializer.get(system).materializer();
     this.threads = EventLoops.of(system);
   }
@@ -80,13 +76,43 @@ final class HttpPort {
       GatewaySettings settings,
       Optional<Supplier<SSLEngine>> tls,
       Flow<HttpRequest, HttpResponse, NotUsed> handler) {
-    HttpPort port = new HttpPort(system, settings, tls, handler);
+    Flow<ByteString, ByteString, NotUsed> http =
+        Flow.fromGraph(new FramingStage(headBudget(settings), Optional.empty()))
+            .via(handler.join(Http.get(system).serverLayer(settings.server())))
+            .map(output -> SingleChunkReplies.rewriteHead(((SendBytes) output).bytes()));
+    return new HttpPort(system, settings, tls, () -> http).open(settings.host(), settings.port());
+  }
+
+  /** Opens a port whose requests have their heads only in an attribute: see {@link RawHeads}. */
+  static CompletionStage<HttpPort> bindWithRawHeads(
+      ActorSystem<?> system,
+      GatewaySettings settings,
+      int port,
+      Optional<Supplier<SSLEngine>> tls,
+      Flow<HttpRequest, HttpResponse, NotUsed> handler) {
+    ByteBudget budget = headBudget(settings);
+    var serverLayer = Http.get(system).serverLayer(settings.server());
+    Supplier<Flow<ByteString, ByteString, NotUsed>> http =
+        () -> {
+          RawHeads heads = new RawHeads();
+          return Flow.fromGraph(new FramingStage(budget, Optional.of(heads)))
+              .via(Flow.of(HttpRequest.class).map(heads::attach).via(handler).join(serverLayer))
+              .map(output -> ((SendBytes) output).bytes());
+        };
+    return new HttpPort(system, settings, tls, http).open(settings.host(), port);
+  }
+
+  private static ByteBudget headBudget(GatewaySettings settings) {
+    return new ByteBudget((long) settings.maxConnections() * HEAD_BYTES_PER_CONNECTION);
+  }
+
+  private CompletionStage<HttpPort> open(String host, int port) {
     CompletableFuture<HttpPort> bound = new CompletableFuture<>();
-    port.listen(settings.host(), settings.port())
+    listen(host, port)
         .addListener(
             (ChannelFuture done) -> {
               if (done.isSuccess()) {
-                bound.complete(port);
+                bound.complete(this);
               } else {
                 bound.completeExceptionally(done.cause());
               }
@@ -134,7 +160,7 @@ final class HttpPort {
             new FlushConsolidationHandler(
                 FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true))
         .addLast(new IdleStateHandler(true, 0, 0, idle, TimeUnit.NANOSECONDS));
-    http.join(Flow.fromGraph(new ChannelStage(connection))).run(materializer);
+    http.get().join(Flow.fromGraph(new ChannelStage(connection))).run(materializer);
   }
 
   private synchronized void acceptUpToLimit(Channel port) {

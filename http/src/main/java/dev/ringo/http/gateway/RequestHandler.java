@@ -7,6 +7,7 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.http.auth.Access;
+import dev.ringo.http.auth.AccessKeys;
 import dev.ringo.http.auth.TokenRequests;
 import dev.ringo.http.auth.Tokens;
 import dev.ringo.http.exchange.Call;
@@ -80,6 +81,18 @@ final class RequestHandler {
     this.metrics = metrics;
     this.monitoring =
         new Monitoring(context.client(), metrics, known.areEnabled(), system.settings().config());
+  }
+
+  /** Returns the handler for the S3 port of the same gateway. */
+  S3RequestHandler forS3(S3Settings settings) {
+    return new S3RequestHandler(
+        context,
+        settings,
+        new AccessKeys(access),
+        metrics,
+        request -> {
+          throw dev.ringo.http.s3.exchange.S3Error.NOT_IMPLEMENTED.exception("Not implemented.");
+        });
   }
 
   /** Handles a request. Never throws, and the returned stage never fails. */

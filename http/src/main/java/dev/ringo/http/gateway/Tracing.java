@@ -4,6 +4,7 @@ import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import dev.ringo.http.exchange.Call;
+import dev.ringo.http.s3.exchange.S3Request;
 import io.opentelemetry.api.GlobalOpenTelemetry;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.trace.Span;
@@ -11,6 +12,7 @@ import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.context.propagation.TextMapGetter;
+import java.util.Locale;
 import java.util.stream.StreamSupport;
 
 /**
@@ -36,27 +38,44 @@ final class Tracing {
         }
       };
 
+  private static final TextMapGetter<S3Request> S3_HEADERS =
+      new TextMapGetter<>() {
+        @Override
+        public Iterable<String> keys(S3Request request) {
+          return request.headers().keySet();
+        }
+
+        @Override
+        public String get(S3Request request, String name) {
+          return request.headers().get(name.toLowerCase(Locale.ROOT));
+        }
+      };
+
   private Tracing() {}
 
   /** Begins the span of a call. It has the route but no names and keys, which may be secret. */
   static Span begin(Call call) {
+    return begin(call.request().method().value(), call.route().path(), call.request(), HEADERS);
+  }
+
+  static Span begin(S3Request request, String route) {
+    return begin(request.method(), route, request, S3_HEADERS);
+  }
+
+  private static <C> Span begin(String method, String route, C carrier, TextMapGetter<C> getter) {
     if (!GlobalOpenTelemetry.isSet()) {
       return Span.getInvalid();
     }
     OpenTelemetry telemetry = GlobalOpenTelemetry.getOrNoop();
-    String method = call.request().method().value();
     Context sender =
-        telemetry
-            .getPropagators()
-            .getTextMapPropagator()
-            .extract(Context.root(), call.request(), HEADERS);
+        telemetry.getPropagators().getTextMapPropagator().extract(Context.root(), carrier, getter);
     return telemetry
         .getTracer("dev.ringo.http")
-        .spanBuilder(method + " " + call.route().path())
+        .spanBuilder(method + " " + route)
         .setParent(sender)
         .setSpanKind(SpanKind.SERVER)
         .setAttribute("http.request.method", method)
-        .setAttribute("http.route", call.route().path())
+        .setAttribute("http.route", route)
         .startSpan();
   }
 

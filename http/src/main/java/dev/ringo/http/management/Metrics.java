@@ -219,11 +219,15 @@ public final class Metrics {
 
   /** Counts a request whose reply begins now. */
   public void count(Call call, HttpResponse reply, long nanos) {
-    String method = call.request().method().value();
+    count(call.request().method().value(), call.route().path(), reply, nanos);
+  }
+
+  /** Counts a request. The route must be one of a fixed set. */
+  public void count(String method, String route, HttpResponse reply, long nanos) {
     requests
         .labelValues(
             METHODS.contains(method) ? method : "other",
-            call.route().path(),
+            route,
             Integer.toString(reply.status().intValue()))
         .observe(Unit.nanosToSeconds(nanos));
   }

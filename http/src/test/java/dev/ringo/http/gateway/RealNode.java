@@ -16,6 +16,7 @@ import dev.ringo.http.auth.Tokens;
 import dev.ringo.http.exchange.Budgets;
 import dev.ringo.http.exchange.Route;
 import dev.ringo.ring.NodeId;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -111,6 +112,10 @@ final class RealNode implements AutoCloseable {
   /** Returns the secret of the first administrator's token, which this node created. */
   String firstToken() {
     return Tokens.get(system).first().toCompletableFuture().join();
+  }
+
+  InetSocketAddress s3Address() {
+    return gateway.s3Address().orElseThrow();
   }
 
   Wire connect() {

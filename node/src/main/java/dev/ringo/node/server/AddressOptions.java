@@ -33,6 +33,13 @@ public final class AddressOptions {
   private Optional<Integer> httpPort = Optional.empty();
 
   @Option(
+      names = "--s3-port",
+      paramLabel = "N",
+      converter = Endpoint.PortConverter.class,
+      description = "The port of the S3 API, which is off in any start without it.")
+  private Optional<Integer> s3Port = Optional.empty();
+
+  @Option(
       names = "--config",
       paramLabel = "FILE",
       description = "A file of settings, in HOCON or JSON, such as ringo.domain.replicas = 5.")
@@ -61,7 +68,8 @@ public final class AddressOptions {
     return NodeConfig.given(configFile, settings())
         .with("--host", UserSettings.HOST, host)
         .with("--port", UserSettings.PORT, port)
-        .with("--http-port", UserSettings.HTTP_PORT, httpPort);
+        .with("--http-port", UserSettings.HTTP_PORT, httpPort)
+        .with("--s3-port", UserSettings.S3_PORT, s3Port);
   }
 
   /** Returns the node's address. Parts that are not given come from the last address. */
@@ -73,7 +81,8 @@ public final class AddressOptions {
     return new NodeAddress(
         given.text(UserSettings.HOST).orElse(fallback.host()),
         given.port(UserSettings.PORT).orElse(fallback.port()),
-        given.port(UserSettings.HTTP_PORT).orElse(fallback.httpPort()));
+        given.port(UserSettings.HTTP_PORT).orElse(fallback.httpPort()),
+        given.port(UserSettings.S3_PORT));
   }
 
   public Optional<Path> configFile() {

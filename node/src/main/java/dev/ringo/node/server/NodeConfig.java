@@ -50,6 +50,10 @@ public final class NodeConfig {
                 List.copyOf(roles),
                 "akka.cluster.app-version",
                 Version.ofRingo()));
+    Optional<Integer> s3Port = options.address().s3Port();
+    if (s3Port.isPresent()) {
+      byOptions = byOptions.withValue(UserSettings.S3_PORT, fromAnyRef(s3Port.get()));
+    }
     if (options.joinsOthers()) {
       // Interval at which Akka asks the other nodes. A node that may form a new cluster waits
       // longer.

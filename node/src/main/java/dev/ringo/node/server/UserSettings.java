@@ -22,6 +22,7 @@ record UserSettings(Config all) {
   static final String HOST = "ringo.node.host";
   static final String PORT = "ringo.node.port";
   static final String HTTP_PORT = "ringo.http.port";
+  static final String S3_PORT = "ringo.http.s3.port";
   static final String JOIN = "ringo.node.join";
   static final String INVITATION = "ringo.node.invitation";
 

@@ -18,6 +18,7 @@ public interface S3Body {
    * The content of an object or a part.
    *
    * @param upload its file, if any, must be passed to a put or deleted, unless the consumer fails
+   *     with a 4xx error
    * @param length in bytes
    * @param checksum the one that the client sent
    */

@@ -109,15 +109,26 @@ public final class TokenCommand {
               paramLabel = "N",
               description = "Maximum bytes per second on each node.")
           Long bytes,
+      @Option(
+              names = "--s3",
+              description = "Prints the token and its S3 access key as shell variables.")
+          boolean s3,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json) {
     String query =
         permissions.query()
             + parameter("expires", expires)
             + parameter("requests", requests)
-            + parameter("bytes", bytes);
+            + parameter("bytes", bytes)
+            + (s3 ? "&s3" : "");
     Map<?, ?> created = gateway.post(path(name) + "?" + query).map();
-    json.report(String.valueOf(created.get("token")), created);
+    json.report(s3 ? exports(created) : String.valueOf(created.get("token")), created);
+  }
+
+  private static String exports(Map<?, ?> created) {
+    return "export RINGO_TOKEN=%s%nexport AWS_ACCESS_KEY_ID=%s%nexport AWS_SECRET_ACCESS_KEY=%s"
+        .formatted(
+            created.get("token"), created.get("access_key_id"), created.get("secret_access_key"));
   }
 
   private static String parameter(String name, Object value) {

@@ -1,0 +1,125 @@
+package dev.ringo.http.auth;
+
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import dev.ringo.client.FetchResult;
+import dev.ringo.client.FetchResult.NotFetched;
+import dev.ringo.client.FetchResult.Present;
+import dev.ringo.http.exchange.Caller;
+import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.http.s3.exchange.S3Error;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/**
+ * Admits S3 requests by the tokens that their access keys belong to. A key's id is its token's
+ * name.
+ */
+public record AccessKeys(Access access) {
+
+  /**
+   * An admitted request.
+   *
+   * @param name of the token, or {@code -} while tokens are off
+   * @param secret the secret access key; empty while tokens are off
+   * @param bodyMeter see {@link dev.ringo.http.exchange.StreamedBody#METER}
+   * @param replyMeter counts a reply's body, and ends it if the token is revoked
+   */
+  public record Grant(
+      String name,
+      Caller caller,
+      Optional<String> secret,
+      LongConsumer bodyMeter,
+      UnaryOperator<HttpResponse> replyMeter) {
+
+    /** Writes a line of the audit log. It has no key, which would outlive an erasure. */
+    public void audit(String operation, String bucket, HttpResponse reply) {
+      Access.AUDIT.info(
+          "{} {} /{}: {}",
+          name,
+          operation,
+          PercentEncoding.encode(bucket),
+          reply.status().intValue());
+    }
+
+    @Override
+    public String toString() {
+      return name;
+    }
+  }
+
+  /**
+   * Admits a request, or fails with an S3 error.
+   *
+   * @param isSignedWith tests a secret access key
+   * @param timeout for a starting node to find out whether tokens are on
+   */
+  public CompletionStage<Grant> admit(
+      HttpRequest request, String keyId, Predicate<String> isSignedWith, Duration timeout) {
+    Tokens tokens = access.tokens();
+    if (!tokens.isDecided()) {
+      return tokens
+          .awaitDecision(timeout)
+          .thenCompose(
+              isDecided ->
+                  isDecided
+                      ? admit(request, keyId, isSignedWith, timeout)
+                      : CompletableFuture.failedFuture(
+                          S3Error.SERVICE_UNAVAILABLE.exception(
+                              "This node does not know yet whether tokens are enabled.")));
+    } else if (!tokens.areEnabled()) {
+      return CompletableFuture.completedFuture(
+          new Grant(
+              "-",
+              Caller.UNRESTRICTED,
+              Optional.empty(),
+              size -> access.requireTokensOff(),
+              reply -> reply));
+    } else if (!tokens.hasMasterKey()) {
+      return CompletableFuture.failedFuture(
+          S3Error.INVALID_ACCESS_KEY_ID.exception(MasterKey.MISSING));
+    }
+    return tokens
+        .findByName(
+            keyId,
+            holder -> tokens.secretAccessKey(holder.token()).filter(isSignedWith).isPresent())
+        .thenApply(found -> grant(request, holder(keyId, found)));
+  }
+
+  private TokenHolder holder(String keyId, FetchResult<TokenHolder> found) {
+    if (found instanceof Present<TokenHolder> present) {
+      return present.value();
+    } else if (found instanceof NotFetched<TokenHolder> failed) {
+      throw S3Error.SERVICE_UNAVAILABLE.exception(
+          "This node cannot look up the access key now: " + failed.failure().message() + ".");
+    }
+    throw access.tokens().isKnown(keyId)
+        ? S3Error.SIGNATURE_DOES_NOT_MATCH.exception(
+            "The signature is wrong. Check the secret access key.")
+        : S3Error.INVALID_ACCESS_KEY_ID.exception(
+            "This access key is unknown or has been revoked.");
+  }
+
+  private Grant grant(HttpRequest request, TokenHolder holder) {
+    if (holder.isExpired()) {
+      throw S3Error.INVALID_ACCESS_KEY_ID.exception("This access key has expired.");
+    }
+    long retryAfter = holder.waitSeconds();
+    if (retryAfter > 0) {
+      throw S3Error.SLOW_DOWN
+          .exception("This access key has exceeded its rate limit.")
+          .withHeader("Retry-After", Long.toString(retryAfter));
+    }
+    return new Grant(
+        holder.name(),
+        holder,
+        access.tokens().secretAccessKey(holder.token()),
+        access.charge(holder, request),
+        reply -> access.chargeReply(holder, reply));
+  }
+}

@@ -1,0 +1,93 @@
+package dev.ringo.http.gateway;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import akka.http.javadsl.model.AttributeKey;
+import akka.http.javadsl.model.HttpRequest;
+import akka.util.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Carries the request heads of one connection past Akka HTTP's parser, which normalizes targets and
+ * headers that a signature covers. The parser gets a substitute with only the headers for framing.
+ * Heads and requests stay in step, because a request that the parser rejects ends the connection.
+ */
+final class RawHeads {
+
+  /** The head as it was sent, with one character for each byte. */
+  static final AttributeKey<String> ATTRIBUTE = AttributeKey.create("raw-head", String.class);
+
+  private static final List<String> FRAMING =
+      List.of("content-length:", "transfer-encoding:", "connection:", "expect:");
+  private static final Pattern EMPTY_BODY =
+      Pattern.compile("(?i)\ncontent-length:[ \t]*0+[ \t]*\r\n");
+  private static final String VERSION = " HTTP/1.1\r\n";
+
+  private record Range(int from, int to) {}
+
+  private final List<Range> marked = new ArrayList<>();
+
+  /** Holds the heads of at most one network read, as the parser asks for no more until then. */
+  private final Queue<String> heads = new ConcurrentLinkedQueue<>();
+
+  /** Notes where a head is in the next bytes. */
+  void mark(int from, int to) {
+    marked.add(new Range(from, to));
+  }
+
+  /** Takes the marked heads out of bytes, and inserts their substitutes. */
+  ByteString replaceMarked(ByteString bytes) {
+    ByteString replaced = ByteString.emptyByteString();
+    int offset = 0;
+    for (Range range : marked) {
+      String head = bytes.slice(range.from(), range.to()).decodeString(ISO_8859_1);
+      heads.add(head);
+      replaced =
+          replaced
+              .concat(bytes.slice(offset, range.from()))
+              .concat(ByteString.fromString(substitute(head), ISO_8859_1));
+      offset = range.to();
+    }
+    marked.clear();
+    return replaced.concat(bytes.drop(offset));
+  }
+
+  /** Gives the next request its head. */
+  HttpRequest attach(HttpRequest request) {
+    return request.addAttribute(ATTRIBUTE, heads.remove());
+  }
+
+  private static String substitute(String head) {
+    int line = head.indexOf('\n') + 1;
+    String version = head.substring(line - VERSION.length(), line);
+    // Only HEAD affects how a reply is rendered.
+    String method = head.startsWith("HEAD ") ? "HEAD" : "PUT";
+    StringBuilder kept =
+        new StringBuilder(method).append(" /").append(version).append("Host: s3\r\n");
+    boolean expects = false;
+    while (line < head.length()) {
+      int next = head.indexOf('\n', line) + 1;
+      for (String name : FRAMING) {
+        if (head.regionMatches(true, line, name, 0, name.length())) {
+          kept.append(head, line, next);
+          expects |= name.equals("expect:");
+        }
+      }
+      line = next;
+    }
+    if (expects && method.equals("PUT") && version.equals(VERSION)) {
+      // Akka HTTP sends "100 Continue" for an empty body only if it is chunked. Without it, boto3
+      // misreads the next reply on the connection.
+      Matcher empty = EMPTY_BODY.matcher(kept);
+      if (empty.find()) {
+        return empty.replaceFirst("\nTransfer-Encoding: chunked\r\n") + "\r\n0\r\n\r\n";
+      }
+    }
+    return kept.append("\r\n").toString();
+  }
+}

@@ -1,0 +1,218 @@
+package dev.ringo.http.s3.signing;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.ringo.http.exchange.Caller;
+import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.http.s3.exchange.S3Body;
+import dev.ringo.http.s3.exchange.S3Error;
+import dev.ringo.http.s3.exchange.S3Exception;
+import dev.ringo.http.s3.exchange.S3Request;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The request line and headers of an S3 request, without normalization.
+ *
+ * @param rawPath as it was sent
+ * @param path decoded
+ * @param parameters decoded
+ * @param headers by lower-case name, repeated ones joined by commas
+ */
+public record RequestHead(
+    String method,
+    String rawPath,
+    String path,
+    Map<String, String> parameters,
+    Map<String, String> headers) {
+
+  static final String AMZ = "x-amz-";
+
+  /** Maximum number of headers, and of parameters. */
+  private static final int MAX_FIELDS = 256;
+
+  /** The headers that only sign or frame a request. */
+  private static final List<String> TRANSPORT =
+      List.of(
+          "authorization",
+          "x-amz-algorithm",
+          "x-amz-content-sha256",
+          "x-amz-credential",
+          "x-amz-date",
+          "x-amz-decoded-content-length",
+          "x-amz-expires",
+          "x-amz-security-token",
+          "x-amz-signature",
+          "x-amz-signedheaders",
+          "x-amz-trailer",
+          "x-amz-user-agent");
+
+  /**
+   * Parses a head whose lines are valid HTTP/1.1, or throws an S3 error.
+   *
+   * @param latin1 has one character for each byte
+   */
+  public static RequestHead parse(String latin1) {
+    Iterator<String> lines =
+        utf8(latin1.getBytes(ISO_8859_1))
+            .orElseThrow(() -> S3Error.INVALID_ARGUMENT.exception("Headers must be valid UTF-8."))
+            .lines()
+            .iterator();
+    String[] words = lines.next().split(" ", -1);
+    Map<String, String> headers = new LinkedHashMap<>();
+    int count = 0;
+    for (String line = lines.next(); !line.isEmpty(); line = lines.next()) {
+      requireFew(++count);
+      int colon = line.indexOf(':');
+      headers.merge(
+          line.substring(0, colon).toLowerCase(Locale.ROOT),
+          line.substring(colon + 1).trim(),
+          (first, next) -> first + "," + next);
+    }
+    // The target of a request to a proxy begins with a scheme and an authority.
+    String target =
+        words[1].startsWith("/") ? words[1] : words[1].replaceFirst("^https?://[^/?]*/?", "/");
+    if (!target.startsWith("/")) {
+      throw invalidUri();
+    }
+    String[] parts = target.split("\\?", 2);
+    return new RequestHead(
+        words[0],
+        parts[0],
+        decode(parts[0]),
+        parts.length == 1 ? Map.of() : parseQuery(parts[1]),
+        headers);
+  }
+
+  private static Map<String, String> parseQuery(String query) {
+    Map<String, String> parameters = new LinkedHashMap<>();
+    String[] pairs = query.replace('+', ' ').split("&", MAX_FIELDS + 1);
+    requireFew(pairs.length);
+    for (String pair : pairs) {
+      String[] parts = pair.split("=", 2);
+      // A signature does not cover the order of parameters, so none of several could be preferred.
+      if (!pair.isEmpty()
+          && parameters.put(decode(parts[0]), parts.length == 1 ? "" : decode(parts[1])) != null) {
+        throw S3Error.INVALID_ARGUMENT.exception("A query parameter must not be repeated.");
+      }
+    }
+    return parameters;
+  }
+
+  private static void requireFew(int fields) {
+    if (fields > MAX_FIELDS) {
+      throw S3Error.INVALID_REQUEST.exception(
+          "A request can have at most " + MAX_FIELDS + " headers, and as many parameters.");
+    }
+  }
+
+  private static String decode(String text) {
+    return PercentEncoding.decode(text)
+        .flatMap(RequestHead::utf8)
+        .orElseThrow(RequestHead::invalidUri);
+  }
+
+  private static Optional<String> utf8(byte[] bytes) {
+    String text = new String(bytes, UTF_8);
+    return Arrays.equals(bytes, text.getBytes(UTF_8)) ? Optional.of(text) : Optional.empty();
+  }
+
+  private static S3Exception invalidUri() {
+    return S3Error.INVALID_URI.exception("The target must be a path in percent-encoded UTF-8.");
+  }
+
+  public Optional<String> header(String lowerCaseName) {
+    return Optional.ofNullable(headers.get(lowerCaseName));
+  }
+
+  public boolean isRead() {
+    return method.equals("GET") || method.equals("HEAD");
+  }
+
+  /** Returns the Host header in lower case, without a port or a trailing dot. */
+  public String hostName() {
+    String host = headers.getOrDefault("host", "").toLowerCase(Locale.ROOT);
+    int colon = host.lastIndexOf(':');
+    String name = colon > host.lastIndexOf(']') ? host.substring(0, colon) : host;
+    return name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
+  }
+
+  /** Returns the longest of the names that the host equals or is a subdomain of. */
+  public Optional<String> endpoint(List<String> names) {
+    String host = hostName();
+    return names.stream()
+        .filter(name -> host.equals(name) || host.endsWith("." + name))
+        .max(Comparator.comparingInt(String::length));
+  }
+
+  /**
+   * Returns a new map of the headers, and of the {@code x-amz-*} parameters that stand for headers.
+   */
+  public Map<String, String> effectiveHeaders() {
+    Map<String, String> all = new LinkedHashMap<>(headers);
+    parameters.forEach(
+        (name, value) -> {
+          if (standsForHeader(name)) {
+            String other = all.put(name.toLowerCase(Locale.ROOT), value);
+            if ((other != null && !other.equals(value))
+                || name.chars().anyMatch(c -> c <= ' ' || c == ':' || c > '~')
+                || value.chars().anyMatch(Character::isISOControl)) {
+              throw S3Error.INVALID_ARGUMENT.exception(
+                  "An x-amz- parameter must be valid as a header, and not contradict one.");
+            }
+          }
+        });
+    return all;
+  }
+
+  private static boolean standsForHeader(String parameter) {
+    return parameter.regionMatches(true, 0, AMZ, 0, AMZ.length());
+  }
+
+  /**
+   * Returns the request as operations see it.
+   *
+   * @param endpoints the host names whose subdomains are buckets
+   */
+  public S3Request toRequest(List<String> endpoints, Caller caller, S3Body body) {
+    String host = hostName();
+    int bucketEnd = endpoint(endpoints).map(name -> host.length() - name.length() - 1).orElse(0);
+    String[] names =
+        bucketEnd > 0
+            ? new String[] {host.substring(0, bucketEnd), path.substring(1)}
+            : path.substring(1).split("/", 2);
+    String key = names.length == 1 ? "" : names[1];
+    if (names[0].isEmpty() && !key.isEmpty()) {
+      throw S3Error.INVALID_BUCKET_NAME.exception("The path must begin with the name of a bucket.");
+    }
+    Map<String, String> query = new LinkedHashMap<>(parameters);
+    query.keySet().removeIf(RequestHead::standsForHeader);
+    Map<String, String> fields = effectiveHeaders();
+    TRANSPORT.forEach(fields::remove);
+    fields.computeIfPresent("content-encoding", (name, codings) -> withoutAwsChunked(codings));
+    fields.remove("content-encoding", "");
+    return new S3Request(method, names[0], key, query, fields, caller, body);
+  }
+
+  private static String withoutAwsChunked(String codings) {
+    return Stream.of(codings.split(",", -1))
+        .filter(coding -> !coding.trim().equalsIgnoreCase("aws-chunked"))
+        .collect(Collectors.joining(","))
+        .trim();
+  }
+
+  /** Omits the target and the headers, which may contain a signature. */
+  @Override
+  public String toString() {
+    return method;
+  }
+}

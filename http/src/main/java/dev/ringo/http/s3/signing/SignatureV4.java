@@ -1,0 +1,229 @@
+package dev.ringo.http.s3.signing;
+
+import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.http.s3.exchange.S3Error;
+import dev.ringo.http.s3.exchange.S3Exception;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.time.format.ResolverStyle;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * The signature of a request, from its Authorization header or its presigned URL. Specified in
+ * "Authenticating Requests (AWS Signature Version 4)" of the S3 API reference. Any region is
+ * accepted.
+ */
+public final class SignatureV4 {
+
+  static final String ALGORITHM = "AWS4-HMAC-SHA256";
+  static final String PAYLOAD_HASH = "x-amz-content-sha256";
+  static final String UNSIGNED_PAYLOAD = "UNSIGNED-PAYLOAD";
+
+  private static final String SIGNATURE = "X-Amz-Signature";
+  private static final Duration MAX_SKEW = Duration.ofMinutes(15);
+  private static final Duration MAX_VALIDITY = Duration.ofDays(7);
+  private static final Pattern BLANKS = Pattern.compile("[ \t]+");
+  private static final String SCOPE_END = "/s3/aws4_request";
+  private static final DateTimeFormatter TIMESTAMP =
+      DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT)
+          .withResolverStyle(ResolverStyle.STRICT)
+          .withZone(ZoneOffset.UTC);
+
+  private final RequestHead head;
+  private final boolean isPresigned;
+  private final String keyId;
+  private final String scope;
+  private final String signedHeaders;
+  private final String signature;
+  private final String payloadHash;
+  private final Instant time;
+  private final String timestamp;
+
+  /** Takes the fields by the names that they have in a presigned URL. */
+  private SignatureV4(RequestHead head, boolean isPresigned, Map<String, String> fields) {
+    this.head = head;
+    this.isPresigned = isPresigned;
+    signedHeaders = required(fields, "X-Amz-SignedHeaders");
+    signature = required(fields, SIGNATURE);
+    payloadHash =
+        isPresigned
+            ? head.effectiveHeaders().getOrDefault(PAYLOAD_HASH, UNSIGNED_PAYLOAD)
+            : head.header(PAYLOAD_HASH)
+                .orElseThrow(
+                    () ->
+                        S3Error.INVALID_REQUEST.exception(
+                            "The header " + PAYLOAD_HASH + " is required."));
+    time =
+        parseTime(
+            isPresigned ? Optional.of(required(fields, "X-Amz-Date")) : head.header("x-amz-date"));
+    timestamp = TIMESTAMP.format(time);
+    String credential = required(fields, "X-Amz-Credential");
+    int region = credential.lastIndexOf('/', credential.length() - SCOPE_END.length() - 1);
+    int day = credential.lastIndexOf('/', region - 1);
+    if (!credential.endsWith(SCOPE_END)
+        || day < 0
+        || !timestamp.startsWith(credential.substring(day + 1, region) + "T")) {
+      throw malformed(
+          "The credential must be KEY/DAY/REGION" + SCOPE_END + ", with the day of the request.");
+    }
+    keyId = credential.substring(0, day);
+    scope = credential.substring(day + 1);
+    checkSignedHeaders();
+  }
+
+  /**
+   * Reads the signature of a request, without verifying it.
+   *
+   * @throws S3Exception if it is missing or malformed, or omits a header that it has to cover
+   */
+  public static SignatureV4 of(RequestHead head) {
+    String header = head.header("authorization").orElse("");
+    String algorithm = head.parameters().getOrDefault("X-Amz-Algorithm", "");
+    if (!header.isEmpty() && (!algorithm.isEmpty() || head.parameters().containsKey(SIGNATURE))) {
+      throw S3Error.INVALID_ARGUMENT.exception(
+          "A presigned request must not have an Authorization header.");
+    } else if (algorithm.equals(ALGORITHM)) {
+      return new SignatureV4(head, true, head.parameters());
+    } else if (header.startsWith(ALGORITHM + " ")) {
+      Map<String, String> fields = new HashMap<>();
+      for (String field : header.substring(ALGORITHM.length()).split(",", 3)) {
+        String[] parts = field.trim().split("=", 2);
+        fields.put("X-Amz-" + parts[0], parts.length == 1 ? "" : parts[1]);
+      }
+      return new SignatureV4(head, false, fields);
+    } else if (header.isEmpty()
+        && algorithm.isEmpty()
+        && !head.parameters().containsKey("AWSAccessKeyId")) {
+      throw S3Error.ACCESS_DENIED.exception("Requests must be signed with an access key.");
+    }
+    throw S3Error.INVALID_REQUEST.exception(
+        "Only " + ALGORITHM + " is supported. In boto3, set signature_version to s3v4.");
+  }
+
+  private String required(Map<String, String> fields, String name) {
+    String value = fields.getOrDefault(name, "");
+    if (value.isEmpty()) {
+      throw malformed(
+          "The signature lacks its field " + name.substring(RequestHead.AMZ.length()) + ".");
+    }
+    return value;
+  }
+
+  private S3Exception malformed(String message) {
+    return (isPresigned
+            ? S3Error.AUTHORIZATION_QUERY_PARAMETERS_ERROR
+            : S3Error.AUTHORIZATION_HEADER_MALFORMED)
+        .exception(message);
+  }
+
+  private Instant parseTime(Optional<String> amzDate) {
+    try {
+      return amzDate.isPresent()
+          ? TIMESTAMP.parse(amzDate.get(), Instant::from)
+          : DateTimeFormatter.RFC_1123_DATE_TIME.parse(
+              head.header("date").orElse(""), Instant::from);
+    } catch (DateTimeParseException e) {
+      throw S3Error.ACCESS_DENIED.exception("A signed request needs a valid X-Amz-Date or Date.");
+    }
+  }
+
+  /** Keeps the holder of a presigned URL from adding a header, such as the source of a copy. */
+  private void checkSignedHeaders() {
+    List<String> names = Arrays.asList(signedHeaders.split(";", -1));
+    Set<String> signed = new HashSet<>(names);
+    // Repeated names could inflate the canonical request to gigabytes.
+    if (!signed.contains("host") || signed.size() < names.size()) {
+      throw malformed("The signed headers must include host, and must be distinct.");
+    }
+    for (String name : head.headers().keySet()) {
+      // The payload hash is always part of the canonical request.
+      if (name.startsWith(RequestHead.AMZ)
+          && !signed.contains(name)
+          && !name.equals(PAYLOAD_HASH)) {
+        throw S3Error.ACCESS_DENIED.exception("The header " + name + " must be signed.");
+      }
+    }
+  }
+
+  public String keyId() {
+    return keyId;
+  }
+
+  /** Throws an S3 error unless the signature is valid at a time. */
+  public void checkTime(Instant now) {
+    Duration age = Duration.ofSeconds(now.getEpochSecond() - time.getEpochSecond());
+    if (!isPresigned && age.abs().compareTo(MAX_SKEW) > 0) {
+      throw S3Error.REQUEST_TIME_TOO_SKEWED.exception(
+          "The clocks of the client and the node differ by more than 15 minutes.");
+    } else if (isPresigned && (age.compareTo(validity()) >= 0 || age.plus(MAX_SKEW).isNegative())) {
+      throw S3Error.ACCESS_DENIED.exception("The presigned URL has expired or is not valid yet.");
+    }
+  }
+
+  private Duration validity() {
+    try {
+      long seconds = Long.parseLong(required(head.parameters(), "X-Amz-Expires"));
+      if (seconds < 1 || seconds > MAX_VALIDITY.toSeconds()) {
+        throw S3Error.ACCESS_DENIED.exception(
+            "A presigned URL can be valid for 1 second to 7 days.");
+      }
+      return Duration.ofSeconds(seconds);
+    } catch (NumberFormatException e) {
+      throw malformed("X-Amz-Expires must be a number of seconds.");
+    }
+  }
+
+  /** Whether the request was signed with a secret access key. */
+  public boolean isMadeWith(String secret) {
+    SigningKey key = new SigningKey(secret, timestamp, scope);
+    if (key.verifies(signature, ALGORITHM, canonicalHash(head.rawPath()))) {
+      return true;
+    }
+    // Browsers and proxies may escape other characters than the signer did.
+    String path = encode(head.path()).replace("%2F", "/");
+    return !path.equals(head.rawPath()) && key.verifies(signature, ALGORITHM, canonicalHash(path));
+  }
+
+  /** Returns the verifier for the chunks of the request's body. */
+  public SignatureChain chain(String secret) {
+    return new SignatureChain(new SigningKey(secret, timestamp, scope), signature);
+  }
+
+  private String canonicalHash(String path) {
+    Map<String, String> sorted = new TreeMap<>();
+    head.parameters().forEach((name, value) -> sorted.put(encode(name), encode(value)));
+    sorted.remove(SIGNATURE);
+    StringJoiner query = new StringJoiner("&");
+    sorted.forEach((name, value) -> query.add(name + "=" + value));
+    StringBuilder headers = new StringBuilder();
+    for (String name : signedHeaders.split(";", -1)) {
+      String value = head.headers().getOrDefault(name, "");
+      boolean isCanonical = !value.contains("  ") && value.indexOf('\t') < 0;
+      headers
+          .append(name)
+          .append(':')
+          .append(isCanonical ? value : BLANKS.matcher(value).replaceAll(" "))
+          .append('\n');
+    }
+    return SigningKey.hash(
+        String.join(
+            "\n", head.method(), path, query.toString(), headers, signedHeaders, payloadHash));
+  }
+
+  private static String encode(String text) {
+    return PercentEncoding.encode(text).replace("%2E", ".");
+  }
+}
