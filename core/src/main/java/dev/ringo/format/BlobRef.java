@@ -129,6 +129,10 @@ public final class BlobRef {
     return BLOCK_CRCS_OFFSET + Integer.BYTES * blockCount();
   }
 
+  public byte[] md5() {
+    return Arrays.copyOf(link, MD5_BYTES);
+  }
+
   /** Returns the SHA-256 of the value; empty if an early release wrote the entry. */
   public Optional<byte[]> sha256() {
     return blocks.length == sha256Offset()

@@ -17,12 +17,15 @@ import java.util.regex.Pattern;
  *     header (RFC 9110, RFC 6266) of 1 to 1,024 printable ASCII characters
  * @param user at most 64 pairs and 8,192 bytes of UTF-8. Names are lower-case HTTP tokens of up to
  *     128 characters, and values have no control characters
+ * @param attributes the entry's role in a bucket. Only the S3 API and restores can write them, and
+ *     only raw reads return them
  */
 public record Metadata(
     Optional<String> type,
     Optional<String> encoding,
     Optional<String> disposition,
-    Map<String, String> user) {
+    Map<String, String> user,
+    Map<String, String> attributes) {
 
   /** Upper bound on the size of its frame in bytes, even if all text must be escaped. */
   public static final int MAX_FRAME_BYTES = 24 * 1024;
@@ -51,6 +54,17 @@ public record Metadata(
               .formatted(MAX_USER_PAIRS, MAX_USER_BYTES, user.size(), sizeOf(user)));
     }
     user.forEach(Metadata::checkPair);
+    attributes =
+        attributes.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(attributes));
+  }
+
+  /** Creates metadata without attributes. */
+  public Metadata(
+      Optional<String> type,
+      Optional<String> encoding,
+      Optional<String> disposition,
+      Map<String, String> user) {
+    this(type, encoding, disposition, user, Map.of());
   }
 
   private static void checkHeader(String name, Optional<String> value) {
@@ -79,26 +93,37 @@ public record Metadata(
   }
 
   public Metadata withType(String newType) {
-    return new Metadata(Optional.of(newType), encoding, disposition, user);
+    return new Metadata(Optional.of(newType), encoding, disposition, user, attributes);
   }
 
   public Metadata withEncoding(String newEncoding) {
-    return new Metadata(type, Optional.of(newEncoding), disposition, user);
+    return new Metadata(type, Optional.of(newEncoding), disposition, user, attributes);
   }
 
   public Metadata withDisposition(String newDisposition) {
-    return new Metadata(type, encoding, Optional.of(newDisposition), user);
+    return new Metadata(type, encoding, Optional.of(newDisposition), user, attributes);
   }
 
   /** Adds or replaces a pair of user metadata. */
   public Metadata withUser(String name, String value) {
     Map<String, String> pairs = new TreeMap<>(user);
     pairs.put(name, value);
-    return new Metadata(type, encoding, disposition, pairs);
+    return new Metadata(type, encoding, disposition, pairs, attributes);
+  }
+
+  /** Replaces all attributes. */
+  public Metadata withAttributes(Map<String, String> newAttributes) {
+    return attributes.equals(newAttributes)
+        ? this
+        : new Metadata(type, encoding, disposition, user, newAttributes);
   }
 
   public boolean isEmpty() {
-    return type.isEmpty() && encoding.isEmpty() && disposition.isEmpty() && user.isEmpty();
+    return type.isEmpty()
+        && encoding.isEmpty()
+        && disposition.isEmpty()
+        && user.isEmpty()
+        && attributes.isEmpty();
   }
 
   /** Returns the size of all names and values in bytes. */
@@ -108,7 +133,8 @@ public record Metadata(
         : type.orElse("").length()
             + encoding.orElse("").length()
             + disposition.orElse("").length()
-            + sizeOf(user);
+            + sizeOf(user)
+            + sizeOf(attributes);
   }
 
   /** Returns the fields of the JSON form. Empty ones are omitted. */
@@ -119,6 +145,9 @@ public record Metadata(
     disposition.ifPresent(value -> fields.put("disposition", value));
     if (!user.isEmpty()) {
       fields.put("user", user);
+    }
+    if (!attributes.isEmpty()) {
+      fields.put("object", attributes);
     }
     return fields;
   }

@@ -20,6 +20,15 @@ public record PolicyChange(String rule, long value) {
   static final String FIRST = "first";
   static final String CHUNK = "chunk ";
 
+  /** Prefix of the rules that describe a domain as a bucket. */
+  public static final String BUCKET = "bucket ";
+
+  /** Prefix of a bucket's encoded tags. Only the register with the highest value is kept. */
+  public static final String BUCKET_TAGS = BUCKET + "tags ";
+
+  /** Marks a domain that the S3 API has created or changed. */
+  public static final PolicyChange MARK_BUCKET = new PolicyChange(BUCKET + "used", 1);
+
   /** The rules for which 0 means unlimited. */
   static final List<String> LIMITS = List.of(KEEP, KEEP_SIZE);
 
@@ -103,6 +112,8 @@ public record PolicyChange(String rule, long value) {
   /** Whether no change can lower the value of the rule. */
   boolean onlyGrows() {
     return List.of(COMPLIANCE, FIRST, SEEN_SECOND, SEEN_BEFORE, EXPIRED_END).contains(rule)
+        || rule.startsWith(BUCKET_TAGS)
+        || equals(MARK_BUCKET)
         || rule.startsWith(CHUNK)
         || rule.startsWith(DIVERGED)
         || rule.startsWith(WITHOUT)

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -69,14 +70,20 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
     return registers.getOrDefault(rule, Register.UNSET);
   }
 
-  long value(String rule) {
+  /** Whether the S3 API has created or changed the domain. */
+  public boolean marksBucket() {
+    return registers.containsKey(PolicyChange.MARK_BUCKET.rule());
+  }
+
+  /** Returns the value of a rule; 0 if it was never set. */
+  public long value(String rule) {
     Register last = register(rule);
     return last.version() > 0 && PolicyChange.canWeaken(rule)
         ? conflicts().strictest(rule, last)
         : last.value();
   }
 
-  SortedMap<String, Register> startingWith(String prefix) {
+  public SortedMap<String, Register> startingWith(String prefix) {
     return registers.subMap(prefix, prefix + Character.MAX_VALUE);
   }
 
@@ -150,6 +157,13 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
   public RetentionPolicy merge(RetentionPolicy other) {
     SortedMap<String, Register> all = new TreeMap<>(registers);
     other.registers.forEach((rule, register) -> all.merge(rule, register, Register::merge));
+    SortedMap<String, Register> tags =
+        all.subMap(PolicyChange.BUCKET_TAGS, PolicyChange.BUCKET_TAGS + Character.MAX_VALUE);
+    if (tags.size() > 1) {
+      String newest =
+          Collections.max(tags.keySet(), Comparator.comparingLong(rule -> tags.get(rule).value()));
+      tags.keySet().retainAll(List.of(newest));
+    }
     return new RetentionPolicy(all);
   }
 

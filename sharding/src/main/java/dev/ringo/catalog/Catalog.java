@@ -61,6 +61,9 @@ public final class Catalog extends CatalogView implements Extension {
   /** Timeout of the majority reads and writes of a deletion or policy change. */
   static final Duration DECISION_TIMEOUT = Duration.ofSeconds(5);
 
+  /** How long a member may use a bucket's policy, from the start of the majority read. */
+  public static final Duration BUCKET_LEASE = Duration.ofMillis(400);
+
   /** Timeout of a request to one node; longer than a deletion takes. */
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(15);
 
@@ -481,6 +484,25 @@ public final class Catalog extends CatalogView implements Extension {
                   new CatalogHost.ChangePolicy(internalName, isExact, changes, basedOn, replyTo);
             },
             timeout);
+  }
+
+  /**
+   * Waits until no member uses a bucket's policy from before a completed change. Also makes the
+   * reachable nodes read it, because native requests take no lease. Returns at once for other
+   * domains. Never fails.
+   */
+  public CompletionStage<Void> awaitLeases(DomainName name) {
+    if (!policy(current(name)).marksBucket()) {
+      return completedFuture(null);
+    }
+    CompletionStage<Void> announced = announcePolicy(name);
+    // The margin covers clocks that run at different rates.
+    return nodes.after(BUCKET_LEASE.plus(BUCKET_LEASE.dividedBy(10)), () -> announced);
+  }
+
+  /** Makes the reachable nodes read a domain's policy now, ahead of the gossip. Never fails. */
+  public CompletionStage<Void> announcePolicy(DomainName name) {
+    return CatalogHost.broadcastRefresh(nodes, name);
   }
 
   /**

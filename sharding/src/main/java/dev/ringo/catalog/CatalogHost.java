@@ -203,6 +203,16 @@ final class CatalogHost {
       ClusterView nodes, DomainName deleted, RetentionPolicy policy) {
     Function<ActorRef<Reply<Decision>>, Command> notification =
         replyTo -> new LearnDeletion(deleted, Optional.of(policy), replyTo);
+    return broadcast(nodes, notification);
+  }
+
+  /** Makes all reachable nodes read a domain's policy from a majority. */
+  static CompletionStage<Void> broadcastRefresh(ClusterView nodes, DomainName name) {
+    return CatalogHost.<ResolvedName>broadcast(nodes, replyTo -> new ResolveName(name, replyTo));
+  }
+
+  private static <T> CompletionStage<Void> broadcast(
+      ClusterView nodes, Function<ActorRef<Reply<T>>, Command> notification) {
     return CompletableFuture.allOf(
         nodes.membership().reachable().stream()
             .map(

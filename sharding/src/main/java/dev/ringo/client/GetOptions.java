@@ -11,9 +11,15 @@ import java.time.Instant;
  * @param times selects values by the time when a node received them, on that node's clock
  * @param skipsExpired see {@link #skippingExpired}
  * @param allowsPartial see {@link #allowingPartial}
+ * @param isRaw see {@link #raw}
  */
 public record GetOptions(
-    Read read, Duration timeout, TimeSpan times, boolean skipsExpired, boolean allowsPartial) {
+    Read read,
+    Duration timeout,
+    TimeSpan times,
+    boolean skipsExpired,
+    boolean allowsPartial,
+    boolean isRaw) {
 
   /** The consistency level of a read. */
   public enum Read {
@@ -24,27 +30,37 @@ public record GetOptions(
   }
 
   public static GetOptions within(Duration timeout) {
-    return new GetOptions(Read.CONFIRMED, timeout, TimeSpan.ALWAYS, false, false);
+    return new GetOptions(Read.CONFIRMED, timeout, TimeSpan.ALWAYS, false, false, false);
   }
 
   public GetOptions withTimeout(Duration newTimeout) {
-    return new GetOptions(read, newTimeout, times, skipsExpired, allowsPartial);
+    return new GetOptions(read, newTimeout, times, skipsExpired, allowsPartial, isRaw);
   }
 
   public GetOptions withRead(Read newRead) {
-    return new GetOptions(newRead, timeout, times, skipsExpired, allowsPartial);
+    return new GetOptions(newRead, timeout, times, skipsExpired, allowsPartial, isRaw);
   }
 
   /** Returns options that select values put at or after this time, rounded up to whole seconds. */
   public GetOptions since(Instant time) {
     return new GetOptions(
-        read, timeout, new TimeSpan(secondOf(time), times.until()), skipsExpired, allowsPartial);
+        read,
+        timeout,
+        new TimeSpan(secondOf(time), times.until()),
+        skipsExpired,
+        allowsPartial,
+        isRaw);
   }
 
   /** Returns options that select values put before this time, rounded up to whole seconds. */
   public GetOptions until(Instant time) {
     return new GetOptions(
-        read, timeout, new TimeSpan(times.since(), secondOf(time)), skipsExpired, allowsPartial);
+        read,
+        timeout,
+        new TimeSpan(times.since(), secondOf(time)),
+        skipsExpired,
+        allowsPartial,
+        isRaw);
   }
 
   /**
@@ -52,7 +68,7 @@ public record GetOptions(
    * they were read, instead of failing with {@link Failure.Reason#EXPIRED}.
    */
   public GetOptions skippingExpired() {
-    return new GetOptions(read, timeout, times, true, allowsPartial);
+    return new GetOptions(read, timeout, times, true, allowsPartial, isRaw);
   }
 
   /**
@@ -60,7 +76,15 @@ public record GetOptions(
    * value may then be wrong, and a scan passes such entries for good.
    */
   public GetOptions allowingPartial() {
-    return new GetOptions(read, timeout, times, skipsExpired, true);
+    return new GetOptions(read, timeout, times, skipsExpired, true, isRaw);
+  }
+
+  /**
+   * Returns options that read a bucket's log as it is stored: with deleted versions, delete
+   * markers, parts, and the attributes of all entries. Makes no difference in other domains.
+   */
+  public GetOptions raw() {
+    return new GetOptions(read, timeout, times, skipsExpired, allowsPartial, true);
   }
 
   /** Rounds an instant up to whole seconds. */

@@ -124,16 +124,13 @@ public final class MetadataCodec {
   private static Metadata read(JsonParser in, boolean rejectsUnknown) throws IOException {
     Map<String, String> content = new HashMap<>();
     Map<String, String> user = new HashMap<>();
+    Map<String, String> attributes = new HashMap<>();
     require(in.currentToken() == JsonToken.START_OBJECT);
     while (in.nextValue() != JsonToken.END_OBJECT) {
       switch (in.currentName()) {
         case "type", "encoding", "disposition" -> readString(in, content);
-        case "user" -> {
-          require(in.currentToken() == JsonToken.START_OBJECT);
-          while (in.nextValue() != JsonToken.END_OBJECT) {
-            readString(in, user);
-          }
-        }
+        case "user" -> readStrings(in, user);
+        case "object" -> readStrings(in, attributes);
         default -> {
           require(!rejectsUnknown);
           in.skipChildren();
@@ -144,7 +141,15 @@ public final class MetadataCodec {
         Optional.ofNullable(content.get("type")),
         Optional.ofNullable(content.get("encoding")),
         Optional.ofNullable(content.get("disposition")),
-        user);
+        user,
+        attributes);
+  }
+
+  private static void readStrings(JsonParser in, Map<String, String> fields) throws IOException {
+    require(in.currentToken() == JsonToken.START_OBJECT);
+    while (in.nextValue() != JsonToken.END_OBJECT) {
+      readString(in, fields);
+    }
   }
 
   private static void readString(JsonParser in, Map<String, String> fields) throws IOException {

@@ -219,7 +219,7 @@ final class ClusterClient extends StatusClient implements Extension {
         domain,
         options.timeout(),
         PutResult.NotStored::new,
-        internalName -> puts.put(internalName, key, value, options));
+        internalName -> puts.put(internalName, key, value, options, Optional.empty()));
   }
 
   @Override
@@ -230,7 +230,7 @@ final class ClusterClient extends StatusClient implements Extension {
             domain,
             options.timeout(),
             PutResult.NotStored::new,
-            internalName -> puts.put(internalName, key, value, options)),
+            internalName -> puts.put(internalName, key, value, options, Optional.empty())),
         value);
   }
 
@@ -343,6 +343,10 @@ final class ClusterClient extends StatusClient implements Extension {
         options.timeout(),
         ValuesResult.Failed::new,
         internalName -> get(internalName, key, mode, firstChunk, options));
+  }
+
+  Puts puts() {
+    return puts;
   }
 
   SealedReads sealedReads() {

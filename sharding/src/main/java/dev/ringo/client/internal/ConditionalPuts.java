@@ -21,9 +21,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Puts a value only if its key has none. The client reads the key, and the owner of the open chunk
- * appends the entry unless the key was written after that read. After a conflict, the client reads
- * again, until its deadline. Thread-safe.
+ * Puts a value only if its key has none, or if a {@link Precondition} holds. The client reads the
+ * key, and the owner of the open chunk appends the entry unless the key was written after that
+ * read. After a conflict, the client reads again, until its deadline. Thread-safe.
  */
 record ConditionalPuts(ClusterClient client) {
 
@@ -63,13 +63,14 @@ record ConditionalPuts(ClusterClient client) {
    *
    * @param send sends one attempt to the owner
    */
-  CompletionStage<PutResult> putIfAbsent(
+  CompletionStage<PutResult> put(
       DomainName domain,
       PendingWrite<PutResult> put,
       PutOptions options,
+      Optional<Precondition> precondition,
       Function<PendingWrite<PutResult>, CompletionStage<PutResult>> send) {
     boolean mayBeRetry = options.idempotencyKey().isPresent() && !options.isKeyUnused();
-    Attempts attempts = new Attempts(put, mayBeRetry, send);
+    Attempts attempts = new Attempts(put, mayBeRetry, precondition, send);
     client
         .infoOf(domain, remaining(put.deadlineNanos()))
         .thenCompose(attempts::next)
@@ -88,6 +89,7 @@ record ConditionalPuts(ClusterClient client) {
     private final byte[] key;
     private final long deadline;
     private final boolean mayBeRetry;
+    private final Optional<Precondition> precondition;
     private final Function<PendingWrite<PutResult>, CompletionStage<PutResult>> send;
     private PendingWrite<PutResult> last;
 
@@ -97,10 +99,12 @@ record ConditionalPuts(ClusterClient client) {
     Attempts(
         PendingWrite<PutResult> put,
         boolean mayBeRetry,
+        Optional<Precondition> precondition,
         Function<PendingWrite<PutResult>, CompletionStage<PutResult>> send) {
       this.key = put.key();
       this.deadline = put.deadlineNanos();
       this.mayBeRetry = mayBeRetry;
+      this.precondition = precondition;
       this.send = send;
       this.last = put;
     }
@@ -116,14 +120,21 @@ record ConditionalPuts(ClusterClient client) {
           .probe(domain.domain(), key, remaining(deadline))
           .thenCompose(
               read ->
-                  read.page().values().isEmpty()
-                      ? onAbsent(domain, read, missing)
-                      : onPresent(read));
+                  isMet(read)
+                      .thenCompose(isMet -> isMet ? onMet(domain, read, missing) : onUnmet(read)));
     }
 
-    private CompletionStage<PutResult> onPresent(Gets.Probe read) {
+    /** A precondition reads after the probe, so it sees all that the owner does not check. */
+    private CompletionStage<Boolean> isMet(Gets.Probe read) {
+      return precondition.isPresent()
+          ? precondition.get().isMet()
+          : completedFuture(read.page().values().isEmpty());
+    }
+
+    private CompletionStage<PutResult> onUnmet(Gets.Probe read) {
       if (mayReturn
-          && (read.page().mayBeIncomplete(Mode.ALL)
+          && (precondition.isPresent()
+              || read.page().mayBeIncomplete(Mode.ALL)
               || read.page().values().get(0).entry().equals(last.id()))) {
         return completedFuture(last.unknown("a returning replica may have stored this put"));
       }
@@ -133,10 +144,10 @@ record ConditionalPuts(ClusterClient client) {
           : completedFuture(KEY_EXISTS);
     }
 
-    private CompletionStage<PutResult> onAbsent(
+    private CompletionStage<PutResult> onMet(
         ChunkInfo domain, Gets.Probe read, List<String> missingBefore) {
       List<String> missing = missingBefore.isEmpty() ? client.view.missing() : missingBefore;
-      if (read.page().isAbsenceUncertain() && !missing.isEmpty()) {
+      if (read.page().mayBeIncomplete(Mode.ALL) && !missing.isEmpty()) {
         // A get can ignore the unacknowledged entries that such a node may bring back.
         return completedFuture(failed(UnmergedNodes.MAY_BE_INCOMPLETE.withMissing(missing)));
       } else if (!client.view.reachesMajorityOfKnownNodes()) {

@@ -110,6 +110,11 @@ record DomainChanges(StatusClient client, Catalog catalog) {
         remaining ->
             catalog
                 .changePolicy(domain, changes, remaining)
+                .thenCompose(
+                    outcome ->
+                        outcome == Decision.DONE && !changes.isEmpty()
+                            ? catalog.awaitLeases(domain).thenApply(any -> outcome)
+                            : CompletableFuture.completedFuture(outcome))
                 .thenCompose(outcome -> policyAfter(outcome, catalog.current(domain), deadline)),
         PolicyResult.NotFound::new);
   }

@@ -344,7 +344,7 @@ record DomainReader<K, V>(
     return retry(request, System.nanoTime() + options.timeout().toNanos());
   }
 
-  private static <R> CompletionStage<R> retry(
+  static <R> CompletionStage<R> retry(
       Function<Duration, CompletionStage<R>> request, long deadlineNanos) {
     return request
         .apply(Duration.ofNanos(deadlineNanos - System.nanoTime()))

@@ -111,7 +111,12 @@ final class Puts {
     return options.id().orElseGet(requests::newId);
   }
 
-  CompletionStage<PutResult> put(DomainName domain, byte[] key, byte[] value, PutOptions options) {
+  CompletionStage<PutResult> put(
+      DomainName domain,
+      byte[] key,
+      byte[] value,
+      PutOptions options,
+      Optional<Precondition> precondition) {
     Optional<Failure> rejection = check(domain, key, options).or(() -> check(value));
     if (rejection.isEmpty() && value.length > limits.inline()) {
       long deadline = System.nanoTime() + options.timeout().toNanos();
@@ -122,7 +127,7 @@ final class Puts {
           NotStored::new,
           () ->
               CompletableFuture.supplyAsync(
-                      () -> spool(domain, key, value, options, deadline), disk)
+                      () -> spool(domain, key, value, options, precondition, deadline), disk)
                   .thenCompose(put -> put),
           requests.putRecorder(Stored.class, (long) key.length + value.length));
     }
@@ -135,12 +140,18 @@ final class Puts {
             send(
                 domain,
                 options,
+                precondition,
                 write(idOf(options), 0, metadata(options), key, value, 0, options)),
         requests.putRecorder(Stored.class, bytes));
   }
 
   private CompletionStage<PutResult> spool(
-      DomainName domain, byte[] key, byte[] value, PutOptions options, long deadlineNanos) {
+      DomainName domain,
+      byte[] key,
+      byte[] value,
+      PutOptions options,
+      Optional<Precondition> precondition,
+      long deadlineNanos) {
     if (deadlineNanos - System.nanoTime() <= 0) {
       return CompletableFuture.completedFuture(
           new NotStored(
@@ -152,7 +163,7 @@ final class Puts {
         incoming.add(ByteBuffer.wrap(value));
         SpooledBlob spooled = incoming.finish();
         PutOptions remainingOptions = options.withTimeout(Erasures.remaining(deadlineNanos));
-        return deleteAfter(putBlob(domain, key, spooled, remainingOptions), spooled);
+        return deleteAfter(putBlob(domain, key, spooled, remainingOptions, precondition), spooled);
       } catch (IOException e) {
         incoming.drop();
         throw e;
@@ -162,6 +173,10 @@ final class Puts {
       return CompletableFuture.completedFuture(
           new NotStored(new Failure(Reason.FULL, "this node cannot write the value to its disk")));
     }
+  }
+
+  void discard(SpooledBlob spooled) {
+    disk.execute(spooled::delete);
   }
 
   /** Deletes a spooled value after its put, unless the outcome is unknown. */
@@ -181,18 +196,26 @@ final class Puts {
   }
 
   CompletionStage<PutResult> put(
-      DomainName domain, byte[] key, SpooledBlob value, PutOptions options) {
+      DomainName domain,
+      byte[] key,
+      SpooledBlob value,
+      PutOptions options,
+      Optional<Precondition> precondition) {
     return requests.admit(
         0,
         check(domain, key, options),
         NotStored::new,
-        () -> putBlob(domain, key, value, options),
+        () -> putBlob(domain, key, value, options, precondition),
         requests.putRecorder(Stored.class, key.length + value.value().length()));
   }
 
   /** Transfers a value to the nodes of its replicas, and then puts its entry. */
   private CompletionStage<PutResult> putBlob(
-      DomainName domain, byte[] key, SpooledBlob spooled, PutOptions options) {
+      DomainName domain,
+      byte[] key,
+      SpooledBlob spooled,
+      PutOptions options,
+      Optional<Precondition> precondition) {
     BlobRef value = spooled.value();
     ByteArrayOutputStream metadata = new ByteArrayOutputStream();
     metadata.writeBytes(metadata(options));
@@ -227,7 +250,7 @@ final class Puts {
                 // After a restart, the id dates the idempotency key, so it must not predate a long
                 // upload.
                 put.reassignId(idOf(options));
-                send(domain, options, put);
+                send(domain, options, precondition, put);
               } else {
                 put.result().complete(new NotStored(failureOf(outcome)));
               }
@@ -307,12 +330,16 @@ final class Puts {
   }
 
   private CompletionStage<PutResult> send(
-      DomainName domain, PutOptions options, PendingWrite<PutResult> put) {
+      DomainName domain,
+      PutOptions options,
+      Optional<Precondition> precondition,
+      PendingWrite<PutResult> put) {
     if (options.id().isEmpty() && erased.has(domain)) {
       chunks.newest(domain).ifPresent(chunk -> postdateIfErased(chunk, put));
     }
-    return options.isIfAbsent()
-        ? conditions.putIfAbsent(domain, put, options, attempt -> batch(domain, options, attempt))
+    return options.isIfAbsent() || precondition.isPresent()
+        ? conditions.put(
+            domain, put, options, precondition, attempt -> batch(domain, options, attempt))
         : batch(domain, options, put);
   }
 

@@ -1,0 +1,93 @@
+package dev.ringo.objects;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.ringo.retention.PolicyChange;
+import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.ring.DomainName;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+
+/**
+ * A domain as the S3 API sees it. Its configuration is in the registers of the policy.
+ *
+ * @param name the internal name, which a later bucket of the same name does not share
+ */
+public record Bucket(DomainName name, RetentionPolicy policy) {
+
+  /** The epoch second at which the S3 API created the domain. */
+  private static final String CREATED = PolicyChange.BUCKET + "created";
+
+  /** Of two concurrent changes the higher value wins, which keeps more data. */
+  private static final String VERSIONING = PolicyChange.BUCKET + "versioning";
+
+  private static final long SUSPENDED = 1;
+  private static final long ENABLED = 2;
+
+  /** Every node keeps the tags of all buckets in memory. */
+  private static final int MAX_TAG_BYTES = 4096;
+
+  /** Returns the rules of a new bucket. They must never be applied to an existing domain. */
+  public static List<PolicyChange> creation(Instant now) {
+    return List.of(PolicyChange.MARK_BUCKET, new PolicyChange(CREATED, now.getEpochSecond()));
+  }
+
+  /** Returns the time of the creation; 1970 for a domain of the native API. */
+  public Instant created() {
+    return Instant.ofEpochSecond(policy.value(CREATED));
+  }
+
+  public Versioning versioning() {
+    long configured = policy.value(VERSIONING);
+    if (configured == SUSPENDED) {
+      return Versioning.SUSPENDED;
+    }
+    return configured == 0 && policy.value(CREATED) > 0 ? Versioning.OFF : Versioning.ENABLED;
+  }
+
+  /** Returns the change that enables or suspends versioning. */
+  public static PolicyChange versioningChange(boolean isEnabled) {
+    return new PolicyChange(VERSIONING, isEnabled ? ENABLED : SUSPENDED);
+  }
+
+  public SortedMap<String, String> tags() {
+    SortedMap<String, String> tags = new TreeMap<>();
+    for (String rule : policy.startingWith(PolicyChange.BUCKET_TAGS).keySet()) {
+      String[] words = rule.substring(PolicyChange.BUCKET_TAGS.length()).split("[&=]", -1);
+      for (int i = 0; i + 1 < words.length; i += 2) {
+        tags.put(URLDecoder.decode(words[i], UTF_8), URLDecoder.decode(words[i + 1], UTF_8));
+      }
+    }
+    return tags;
+  }
+
+  /**
+   * Returns the change that replaces all tags.
+   *
+   * @throws ObjectException if they have more than 4,096 bytes when URL-encoded
+   */
+  public PolicyChange tagChange(Map<String, String> tags) {
+    StringJoiner text = new StringJoiner("&");
+    new TreeMap<>(tags)
+        .forEach(
+            (key, value) ->
+                text.add(URLEncoder.encode(key, UTF_8) + "=" + URLEncoder.encode(value, UTF_8)));
+    if (text.length() > MAX_TAG_BYTES) {
+      throw new ObjectException(
+          ObjectException.Reason.TOO_LARGE,
+          "the tags of a bucket are limited to " + MAX_TAG_BYTES + " bytes, URL-encoded");
+    }
+    long last =
+        policy.startingWith(PolicyChange.BUCKET_TAGS).keySet().stream()
+            .mapToLong(policy::value)
+            .max()
+            .orElse(0);
+    return new PolicyChange(PolicyChange.BUCKET_TAGS + text, last + 1);
+  }
+}

@@ -1,0 +1,45 @@
+package dev.ringo.objects;
+
+import dev.ringo.format.Metadata;
+import java.time.Instant;
+
+/**
+ * A version of an object, which may be a delete marker.
+ *
+ * @param entry the entry that created it
+ * @param attributes those of the entry, after all updates
+ */
+public record ObjectVersion(ObjectEntry entry, Attributes attributes) {
+
+  public ObjectVersion(ObjectEntry entry) {
+    this(entry, entry.attributes());
+  }
+
+  public VersionId id() {
+    return entry.versionId();
+  }
+
+  public boolean isDeleteMarker() {
+    return entry.kind() == EntryKind.MARKER;
+  }
+
+  /** Returns the size of the content in bytes. */
+  public long size() {
+    return attributes.size().orElse(entry.length());
+  }
+
+  /** Returns the entity tag, without quotes; an empty string for a delete marker. */
+  public String etag() {
+    return attributes.etag().orElse("");
+  }
+
+  /** Returns the time of the put, in whole seconds. */
+  public Instant lastModified() {
+    return Instant.ofEpochSecond(entry.origin().seconds());
+  }
+
+  /** Returns the content headers and the user metadata, without attributes. */
+  public Metadata metadata() {
+    return Attributes.NONE.applyTo(entry.metadata());
+  }
+}

@@ -1,0 +1,176 @@
+package dev.ringo.bucket;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import akka.NotUsed;
+import akka.actor.typed.ActorSystem;
+import akka.stream.javadsl.Source;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.catalog.CatalogEntry;
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.CreateResult;
+import dev.ringo.client.FailedResult;
+import dev.ringo.client.Failure;
+import dev.ringo.client.ReadException;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.internal.ObjectLog;
+import dev.ringo.client.internal.Paged;
+import dev.ringo.cluster.ClusterClock;
+import dev.ringo.objects.Bucket;
+import dev.ringo.objects.ObjectException;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.retention.PolicyChange;
+import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.ring.DomainName;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/** Creates, finds and configures buckets. Stages fail as those of {@link ObjectStore} do. */
+public final class Buckets {
+
+  private static final int PAGE_SIZE = 500;
+
+  private static final Failure UPGRADING =
+      new Failure(
+          Failure.Reason.UPGRADING,
+          "a node of an earlier release cannot serve buckets: finish the upgrade");
+
+  private static final Failure LIST_TIMEOUT =
+      new Failure(Failure.Reason.UNAVAILABLE, "timed out reading the list of domains: try again");
+
+  private final RingoClient client;
+  private final Catalog catalog;
+  private final ClusterClock clock;
+  private final PolicyLeases leases;
+  private final ObjectLog log;
+  private final Duration timeout;
+
+  Buckets(ActorSystem<?> system, ObjectLog log) {
+    this.client = RingoClient.get(system);
+    this.catalog = Catalog.get(system);
+    this.clock = ClusterClock.get(system);
+    this.leases = PolicyLeases.get(system);
+    this.log = log;
+    this.timeout = log.options().timeout();
+  }
+
+  /**
+   * Creates a bucket without versioning.
+   *
+   * @param rules further rules; the bucket is created with all of them or not at all
+   * @return false if the domain exists, which then stays as it is
+   */
+  public CompletionStage<Boolean> create(DomainName name, List<PolicyChange> rules) {
+    if (!client.supportsMetadata()) {
+      return failedFuture(new ReadException(UPGRADING));
+    }
+    PolicyChange[] policy =
+        Stream.concat(Bucket.creation(clock.now()).stream(), rules.stream())
+            .toArray(PolicyChange[]::new);
+    return client
+        .create(name, CreateOptions.within(timeout).withPolicy(policy))
+        .thenApply(FailedResult::orThrow)
+        .thenCompose(
+            result ->
+                catalog
+                    .announcePolicy(name)
+                    .thenApply(any -> result instanceof CreateResult.Created));
+  }
+
+  /**
+   * Returns a domain as a bucket, with all acknowledged changes. Sends no request if the bucket is
+   * in constant use. Fails with {@link Failure.Reason#NO_SUCH_DOMAIN} if there is none.
+   */
+  public CompletionStage<Bucket> find(DomainName name) {
+    if (!client.supportsMetadata()) {
+      return failedFuture(new ReadException(UPGRADING));
+    }
+    // A creation does not wait for leases, and neither does a change to a domain that is no bucket.
+    CompletionStage<?> read =
+        catalog.policy(catalog.current(name)).marksBucket()
+            ? leases.acquire(name)
+            : catalog.resolveName(name, timeout).thenApply(ReadException::nameOrThrow);
+    return read.thenCompose(any -> log.info(catalog.current(name))).thenApply(this::bucketOf);
+  }
+
+  private Bucket bucketOf(ChunkInfo info) {
+    if (info.isTable() || info.noindex()) {
+      throw new ObjectException(
+          ObjectException.Reason.INVALID_BUCKET_STATE,
+          "a table or a noindex domain cannot be used as a bucket");
+    }
+    RetentionPolicy policy = catalog.policy(info.domain());
+    return new Bucket(
+        info.domain(), policy.marksBucket() ? policy : policy.activatedFor(info.creation()));
+  }
+
+  /**
+   * Returns the current state of a bucket for a write, and marks a native domain as a bucket first.
+   * Fails if it was deleted, even if the name is in use again.
+   */
+  public CompletionStage<Bucket> forWrite(Bucket bucket) {
+    return refresh(bucket)
+        .thenCompose(
+            now -> now.policy().marksBucket() ? completedFuture(now) : change(now, List.of()));
+  }
+
+  private CompletionStage<Bucket> refresh(Bucket bucket) {
+    return find(bucket.name().baseName())
+        .thenApply(
+            now -> {
+              if (!now.name().equals(bucket.name())) {
+                throw new ReadException(Failure.NO_SUCH_DOMAIN);
+              }
+              return now;
+            });
+  }
+
+  /** Changes the configuration. Every request that begins afterwards uses it, on any node. */
+  public CompletionStage<Bucket> change(Bucket bucket, List<PolicyChange> changes) {
+    List<PolicyChange> all =
+        Stream.concat(Stream.of(PolicyChange.MARK_BUCKET), changes.stream()).toList();
+    return client
+        .changePolicy(bucket.name(), all, timeout)
+        .thenApply(FailedResult::orThrow)
+        .thenCompose(any -> refresh(bucket));
+  }
+
+  /** Enables or suspends versioning. */
+  public CompletionStage<Bucket> setVersioning(Bucket bucket, boolean isEnabled) {
+    return change(bucket, List.of(Bucket.versioningChange(isEnabled)));
+  }
+
+  /** Replaces all tags of a bucket. */
+  public CompletionStage<Bucket> setTags(Bucket bucket, Map<String, String> tags) {
+    return refresh(bucket).thenCompose(now -> change(now, List.of(now.tagChange(tags))));
+  }
+
+  /** Streams the indexed domains after a name, sorted by name. For storage nodes only. */
+  public Source<Bucket, NotUsed> list(Optional<DomainName> after) {
+    return Paged.all(
+            () ->
+                catalog
+                    .refreshAll(timeout)
+                    .thenCompose(
+                        isRead ->
+                            isRead ? page(after) : failedFuture(new ReadException(LIST_TIMEOUT))))
+        .mapConcat(page -> page)
+        .filter(entry -> !entry.table() && !entry.noindex() && entry.alias().isEmpty())
+        .map(entry -> bucketOf(entry.firstChunk()));
+  }
+
+  private CompletionStage<Paged<List<CatalogEntry>>> page(Optional<DomainName> after) {
+    List<CatalogEntry> page = catalog.page(after, PAGE_SIZE);
+    return completedFuture(
+        new Paged<>(
+            page,
+            page.size() < PAGE_SIZE
+                ? Optional.empty()
+                : Optional.of(() -> page(Optional.of(page.get(PAGE_SIZE - 1).domain())))));
+  }
+}

@@ -1,0 +1,194 @@
+package dev.ringo.bucket;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.actor.typed.ActorSystem;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.client.internal.Content;
+import dev.ringo.client.internal.ObjectLog;
+import dev.ringo.client.internal.StoredObject;
+import dev.ringo.format.Metadata;
+import dev.ringo.objects.Attributes;
+import dev.ringo.objects.Bucket;
+import dev.ringo.objects.EntryKind;
+import dev.ringo.objects.ObjectHistory;
+import dev.ringo.objects.ObjectVersion;
+import dev.ringo.objects.VersionId;
+import dev.ringo.objects.Versioning;
+import dev.ringo.objects.WriteOptions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The objects of buckets. Reads and listings include every write that was acknowledged before they
+ * began. Cheap to create, and thread-safe.
+ *
+ * <p>Stages fail with an {@link ObjectException} if a rule refuses the request, and with a {@link
+ * ReadException} if the bucket does not exist or the cluster cannot answer. After {@link
+ * Failure.Reason#TIMEOUT}, a write may have taken effect.
+ */
+public final class ObjectStore {
+
+  /**
+   * The result of a deletion.
+   *
+   * @param version the removed version or the new delete marker; empty without versioning
+   */
+  public record Deleted(Optional<VersionId> version, boolean isDeleteMarker) {}
+
+  private final ActorSystem<?> system;
+  private final ObjectLog log;
+  private final Buckets buckets;
+
+  /** Creates a store with a timeout for each read and append that an operation needs. */
+  public ObjectStore(ActorSystem<?> system, Duration timeout) {
+    this.system = system;
+    this.log = ObjectLog.of(system, timeout);
+    this.buckets = new Buckets(system, log);
+  }
+
+  public Buckets buckets() {
+    return buckets;
+  }
+
+  public ObjectLog log() {
+    return log;
+  }
+
+  /** Returns a version, by default the current one. It may be a delete marker. Reads no blob. */
+  public CompletionStage<Optional<StoredObject>> get(
+      Bucket bucket, String key, Optional<VersionId> version) {
+    byte[] name = key.getBytes(UTF_8);
+    return version.isPresent()
+        ? log.version(bucket.name(), name, version.get())
+        : log.current(bucket, name);
+  }
+
+  /**
+   * Stores a version, and deletes the content's file.
+   *
+   * @param metadata may have attributes, such as tags. The entity tag defaults to the MD5
+   */
+  public CompletionStage<VersionId> put(
+      Bucket bucket, String key, Content content, Metadata metadata, WriteOptions options) {
+    return put(bucket, key, content, metadata, options, Optional.empty());
+  }
+
+  /** Stores a version, with a further check as in {@link ObjectLog#appendIf}. */
+  public CompletionStage<VersionId> put(
+      Bucket bucket,
+      String key,
+      Content content,
+      Metadata metadata,
+      WriteOptions options,
+      Optional<Supplier<CompletionStage<?>>> check) {
+    Attributes given = Attributes.of(metadata);
+    Attributes attributes =
+        given.withKind(given.kind()).withEtag(given.etag().orElseGet(content::md5));
+    return writer(bucket, key, options)
+        .whenComplete(
+            (writer, failure) -> {
+              if (failure != null) {
+                log.discard(content);
+              }
+            })
+        .thenCompose(writer -> writer.addVersion(content, metadata, attributes, check));
+  }
+
+  /**
+   * Removes a version for good, or else deletes the object as the bucket's versioning state
+   * demands. Succeeds if there is nothing to delete.
+   */
+  public CompletionStage<Deleted> delete(
+      Bucket bucket, String key, Optional<VersionId> version, WriteOptions options) {
+    return writer(bucket, key, options)
+        .thenCompose(
+            writer -> {
+              if (version.isPresent()) {
+                return writer
+                    .remove(version.get())
+                    .thenApply(
+                        removed ->
+                            new Deleted(
+                                version,
+                                removed.filter(ObjectVersion::isDeleteMarker).isPresent()));
+              } else if (writer.bucket().versioning() == Versioning.OFF) {
+                return writer
+                    .deleteUnversioned()
+                    .thenApply(any -> new Deleted(Optional.empty(), false));
+              }
+              return writer
+                  .addVersion(
+                      Content.EMPTY,
+                      Metadata.NONE,
+                      Attributes.of(EntryKind.MARKER),
+                      Optional.empty())
+                  .thenApply(marker -> new Deleted(Optional.of(marker), true));
+            });
+  }
+
+  private CompletionStage<ObjectWriter> writer(Bucket bucket, String key, WriteOptions options) {
+    return buckets
+        .forWrite(bucket)
+        .thenCompose(
+            current ->
+                timeFor(current)
+                    .thenApply(
+                        now -> new ObjectWriter(log, current, key.getBytes(UTF_8), options, now)));
+  }
+
+  /** Only a domain with a lock needs the clocks of the other nodes. */
+  private CompletionStage<Optional<Instant>> timeFor(Bucket bucket) {
+    return bucket.policy().lockEnd().equals(Instant.EPOCH)
+        ? completedFuture(Optional.empty())
+        : Catalog.get(system).timeFor(bucket.name(), log.options().timeout());
+  }
+
+  /** Replaces all tags of a version, by default the current one. */
+  public CompletionStage<VersionId> setTags(
+      Bucket bucket, String key, Optional<VersionId> version, Map<String, String> tags) {
+    return update(bucket, key, version, any -> Attributes.NONE.withTags(tags));
+  }
+
+  /**
+   * Changes attributes of a version with content, by default the current one, atomically.
+   *
+   * @param change returns the attributes to set, or throws; see {@link ObjectLog#decide}
+   */
+  public CompletionStage<VersionId> update(
+      Bucket bucket,
+      String key,
+      Optional<VersionId> version,
+      Function<ObjectVersion, Attributes> change) {
+    Function<ObjectHistory, Optional<Attributes>> decision =
+        history -> {
+          ObjectVersion target = history.require(version);
+          return Optional.of(change.apply(target).asUpdateOf(target));
+        };
+    return buckets
+        .forWrite(bucket)
+        .thenCompose(current -> log.decide(current.name(), key.getBytes(UTF_8), decision))
+        .thenApply(history -> history.require(version).id());
+  }
+
+  /** Lists the current versions that are not delete markers. Omits keys that are not UTF-8. */
+  public CompletionStage<ObjectPage> list(Bucket bucket, ListQuery query) {
+    return new ObjectListing(system, log, bucket, false).page(query);
+  }
+
+  /** Like {@link #list}, for all versions and delete markers, the newest of each key first. */
+  public CompletionStage<ObjectPage> listVersions(Bucket bucket, ListQuery query) {
+    return new ObjectListing(system, log, bucket, true).page(query);
+  }
+
+  /** Whether any key has a version or a delete marker, including keys that listings omit. */
+  public CompletionStage<Boolean> hasVersions(Bucket bucket) {
+    return new ObjectListing(system, log, bucket, true).hasAny(new byte[0]);
+  }
+}

@@ -1,0 +1,134 @@
+package dev.ringo.bucket;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.ringo.client.Failure;
+import dev.ringo.client.ReadException;
+import dev.ringo.client.internal.Content;
+import dev.ringo.client.internal.ObjectLog;
+import dev.ringo.client.internal.StoredObject;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Metadata;
+import dev.ringo.objects.Attributes;
+import dev.ringo.objects.Bucket;
+import dev.ringo.objects.EntryKind;
+import dev.ringo.objects.ObjectException;
+import dev.ringo.objects.ObjectVersion;
+import dev.ringo.objects.VersionId;
+import dev.ringo.objects.Versioning;
+import dev.ringo.objects.WriteOptions;
+import dev.ringo.retention.Decision;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * One put or deletion.
+ *
+ * @param now the time that most clocks have reached; empty if it is unknown or not needed
+ */
+record ObjectWriter(
+    ObjectLog log, Bucket bucket, byte[] key, WriteOptions options, Optional<Instant> now) {
+
+  /** Appends a version. Reads nothing unless there is something to check. */
+  CompletionStage<VersionId> addVersion(
+      Content content,
+      Metadata metadata,
+      Attributes attributes,
+      Optional<Supplier<CompletionStage<?>>> check) {
+    boolean isNull = bucket.versioning() != Versioning.ENABLED;
+    List<Supplier<CompletionStage<?>>> checks = new ArrayList<>(check.stream().toList());
+    if (options.condition().isPresent()) {
+      checks.add(this::checkCurrent);
+    }
+    if (isNull && (!options.mayDestroy() || removal() != Decision.DONE)) {
+      checks.add(this::checkReplacement);
+    }
+    Metadata entry = (isNull ? attributes.asNullVersion() : attributes).applyTo(metadata);
+    return append(content, entry, checks)
+        .thenApply(id -> isNull ? VersionId.NULL : new VersionId(id));
+  }
+
+  /** Deletes an object without a marker. A key that does not exist gets no entry. */
+  CompletionStage<?> deleteUnversioned() {
+    return checkCurrent()
+        .thenCompose(
+            current -> {
+              if (current.isEmpty()) {
+                return completedFuture(null);
+              }
+              checkMayDestroy();
+              return append(
+                  Content.EMPTY,
+                  Attributes.of(EntryKind.DELETION).applyTo(Metadata.NONE),
+                  options.condition().isPresent() ? List.of(this::checkCurrent) : List.of());
+            });
+  }
+
+  /** Removes a version, and returns it if it existed. */
+  CompletionStage<Optional<ObjectVersion>> remove(VersionId id) {
+    return log.decide(bucket.name(), key, history -> removalOf(history.find(id)))
+        .thenApply(history -> history.find(id));
+  }
+
+  private Optional<Attributes> removalOf(Optional<ObjectVersion> version) {
+    options.condition().ifPresent(condition -> condition.accept(version));
+    version.ifPresent(any -> checkMayDestroy());
+    return version.map(Attributes::removalOf);
+  }
+
+  private CompletionStage<EntryId> append(
+      Content content, Metadata metadata, List<Supplier<CompletionStage<?>>> checks) {
+    return checks.stream()
+        .reduce((first, second) -> () -> first.get().thenCompose(any -> second.get()))
+        .map(all -> log.appendIf(bucket.name(), key, content, metadata, all))
+        .orElseGet(() -> log.append(bucket.name(), key, content, metadata));
+  }
+
+  /** Returns the current version with content, if it meets the caller's condition. */
+  private CompletionStage<Optional<ObjectVersion>> checkCurrent() {
+    return log.current(bucket, key)
+        .thenApply(
+            found -> {
+              Optional<ObjectVersion> current =
+                  found.map(StoredObject::version).filter(version -> !version.isDeleteMarker());
+              options.condition().ifPresent(condition -> condition.accept(current));
+              return current;
+            });
+  }
+
+  private CompletionStage<?> checkReplacement() {
+    return log.history(bucket.name(), key)
+        .thenAccept(
+            history ->
+                history
+                    .find(VersionId.NULL)
+                    .filter(version -> !version.isDeleteMarker())
+                    .ifPresent(any -> checkMayDestroy()));
+  }
+
+  private Decision removal() {
+    return bucket.policy().checkRemoval(Optional.of(key), now);
+  }
+
+  private void checkMayDestroy() {
+    Decision removal = removal();
+    if (!options.mayDestroy()) {
+      throw new ObjectException(
+          ObjectException.Reason.DENIED,
+          "the caller may add versions, but not remove or replace them");
+    } else if (removal == Decision.UNAVAILABLE) {
+      throw new ReadException(
+          new Failure(
+              Failure.Reason.UNAVAILABLE,
+              "cannot tell whether the domain's lock has ended: check the nodes and their clocks"));
+    } else if (removal != Decision.DONE) {
+      throw new ObjectException(
+          ObjectException.Reason.DENIED,
+          bucket.policy().reasonOf(removal, Optional.of(key)).orElseThrow());
+    }
+  }
+}
