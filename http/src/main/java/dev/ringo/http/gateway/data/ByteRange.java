@@ -2,6 +2,7 @@ package dev.ringo.http.gateway.data;
 
 import akka.http.javadsl.model.HttpMethods;
 import dev.ringo.http.exchange.Call;
+import java.math.BigInteger;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -9,7 +10,7 @@ import java.util.regex.Pattern;
 /** The range of a value that a request asks for (RFC 9110, 14.2). {@code to} is exclusive. */
 record ByteRange(long from, long to) {
 
-  private static final Pattern ONE = Pattern.compile("bytes *= *(\\d{0,18})-(\\d{0,18}) *");
+  private static final Pattern ONE = Pattern.compile("bytes *= *(\\d*)-(\\d*) *");
 
   /**
    * Parses the range. Returns empty if the entire value is to be sent, as for a multi-range
@@ -22,8 +23,8 @@ record ByteRange(long from, long to) {
         || !call.header("If-Range").orElse(tag).equals(tag)) {
       return Optional.empty();
     }
-    long first = one.group(1).isEmpty() ? -1 : Long.parseLong(one.group(1));
-    long last = one.group(2).isEmpty() ? -1 : Long.parseLong(one.group(2));
+    long first = bound(one.group(1));
+    long last = bound(one.group(2));
     if (first < 0) {
       return last < 0
           ? Optional.empty()
@@ -34,6 +35,13 @@ record ByteRange(long from, long to) {
     return first <= last
         ? Optional.of(new ByteRange(first, Math.min(length, last + 1)))
         : Optional.empty();
+  }
+
+  /** Parses a bound of any length, saturating beyond the size of any value; -1 if it is omitted. */
+  private static long bound(String digits) {
+    return digits.isEmpty()
+        ? -1
+        : new BigInteger(digits).min(BigInteger.valueOf(Long.MAX_VALUE - 1)).longValue();
   }
 
   boolean isEmpty() {
