@@ -369,6 +369,17 @@ final class ErasedValuesTest {
       await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT)));
       await(client.put(NAME, bytes("k"), bytes("old"), options.withId(ahead)));
       assertThat(await(client.erase(NAME, bytes("k"), AWAIT_TIMEOUT))).isInstanceOf(Erased.class);
+      // Neither the erasure nor the creation waits for a node that seems unreachable.
+      for (int member = 0; member < 3; member++) {
+        ErasedKeys erased = ErasedKeys.get(cluster.system(member));
+        Catalog catalog = Catalog.get(cluster.system(member));
+        Awaitility.await("every node to know the domain and the erasure")
+            .atMost(AWAIT_TIMEOUT)
+            .until(
+                () ->
+                    catalog.find(NAME).isPresent()
+                        && erased.all().anyMatch(it -> it.upTo() >= ahead.seconds()));
+      }
       PutResult other = await(client.put(NAME, bytes("j"), bytes("v"), options));
 
       cluster.crash(cluster.indexOf(((Stored) other).owner().id()));
