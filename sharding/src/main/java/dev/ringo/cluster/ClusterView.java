@@ -78,6 +78,9 @@ public final class ClusterView implements Extension {
   /** Announces that a store is leaving and must receive no new replicas. */
   record Leaving(long store) implements ControlMessage {}
 
+  /** Announces that other nodes have all replicas of a leaving store. */
+  record HandedOver(long store) implements ControlMessage {}
+
   /** Asks another member which of the given addresses it has seen. */
   record GetSeen(List<String> members, ActorRef<Seen> replyTo) implements ControlMessage {}
 
@@ -95,6 +98,9 @@ public final class ClusterView implements Extension {
 
   /** The stores that are about to leave. */
   private final Set<Long> leaving = ConcurrentHashMap.newKeySet();
+
+  /** The leaving stores whose handover is complete. Only the listener uses it. */
+  private final Set<Long> handedOver = new HashSet<>();
 
   private volatile boolean isSelfLeaving;
 
@@ -185,6 +191,8 @@ public final class ClusterView implements Extension {
   private void onChange(Object event) {
     if (event instanceof Leaving other) {
       leaving.add(other.store());
+    } else if (event instanceof HandedOver other) {
+      handedOver.add(other.store());
     } else if (event instanceof Forget lost) {
       markForgotten(lost.node());
     } else if (event instanceof MemberEvent change && hasHandedOver(change)) {
@@ -196,12 +204,20 @@ public final class ClusterView implements Extension {
     refresh();
   }
 
-  /** Whether a store has finished its handover: only then does it leave the Akka cluster. */
+  /**
+   * Whether a store leaves the Akka cluster after a complete handover. Earlier releases announce
+   * only its start.
+   */
   private boolean hasHandedOver(MemberEvent event) {
     MemberStatus status =
         event instanceof MemberRemoved removed ? removed.previousStatus() : event.member().status();
+    Set<Long> complete = tracksHandovers(event.member()) ? handedOver : leaving;
     return (status.equals(MemberStatus.leaving()) || status.equals(MemberStatus.exiting()))
-        && Membership.storeOf(event.member().getRoles()).filter(leaving::contains).isPresent();
+        && Membership.storeOf(event.member().getRoles()).filter(complete::contains).isPresent();
+  }
+
+  private static boolean tracksHandovers(Member member) {
+    return Membership.featureLevelOf(member.getRoles()) >= Feature.KNOWN_NODES.level();
   }
 
   private void refresh() {
@@ -216,6 +232,7 @@ public final class ClusterView implements Extension {
     membership = now;
     absences.update(membership, exits::isProvenDead);
     leaving.retainAll(sameProcesses);
+    handedOver.retainAll(sameProcesses);
     unseen.update(
         now.addresses().values().stream().map(member -> hostPort(member.address())).toList());
     updateRegistry(now);
@@ -572,6 +589,16 @@ public final class ClusterView implements Extension {
   public void leave() {
     isSelfLeaving = true;
     listener.tell(Refresh.INSTANCE);
+  }
+
+  /** Announces that this node's handover is complete. Otherwise it is missing after it has left. */
+  public void announceHandedOver() {
+    Optional<Long> store = Membership.storeOf(cluster.selfMember().getRoles());
+    for (Member member : cluster.state().getMembers()) {
+      if (store.isPresent() && tracksHandovers(member)) {
+        actorAt(member.address(), NAME).tell(new HandedOver(store.get()));
+      }
+    }
   }
 
   /** Whether replicas are kept in memory, so that they are lost when their node stops. */

@@ -116,16 +116,20 @@ public final class HandOver implements Extension {
     return view.membership().ring().isEmpty();
   }
 
-  /** Waits until other nodes have all replicas, or there is a reason to give up. */
+  /** Waits until other nodes have all replicas and announces that, unless it must give up. */
   private void awaitHandOver(BooleanSupplier mustGiveUp) {
     long reported = System.nanoTime();
-    while (hasChunks() && !mustGiveUp.getAsBoolean()) {
+    while (hasChunks()) {
+      if (mustGiveUp.getAsBoolean()) {
+        return;
+      }
       if (System.nanoTime() - reported > REPORT_INTERVAL.toNanos()) {
         reported = System.nanoTime();
         LOG.info("Leaving: {} chunks are to be handed over: {}", chunks().size(), waitingFor());
       }
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
+    view.announceHandedOver();
   }
 
   private CompletionStage<Done> begin() {

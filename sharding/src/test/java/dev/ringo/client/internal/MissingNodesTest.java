@@ -6,6 +6,7 @@ import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.actor.CoordinatedShutdown;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ringo.catalog.Catalog;
@@ -347,6 +348,28 @@ final class MissingNodesTest {
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
           .until(() -> await(client.health(AWAIT_TIMEOUT)).unavailable() == 0);
+    }
+  }
+
+  @Test
+  void aNodeWhoseHandoverTimesOutIsMissing() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(3, 0, Map.of("ringo.leave.timeout", "1 s"))) {
+      await(cluster.client(0).create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
+      assertThat(await(cluster.client(0).put(DOMAIN, bytes("k"), bytes("v"), PUT)))
+          .isInstanceOf(Stored.class);
+      int holder = cluster.onlyHolderOf(CHUNK);
+      NodeName lost = ClusterView.get(cluster.system(holder)).self().orElseThrow();
+      cluster.suspend(holder, ReplicaReader.NAME);
+      cluster.suspend(holder, ReplicaHost.NAME);
+
+      CoordinatedShutdown.get(cluster.system(holder)).runAll(CoordinatedShutdown.jvmExitReason());
+      cluster.awaitTermination(holder);
+
+      ClusterView view = ClusterView.get(cluster.system(0));
+      Awaitility.await("the node to be removed")
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> !view.membership().stores().containsKey(lost.id()));
+      assertThat(view.missing()).containsExactly(lost.toString());
     }
   }
 

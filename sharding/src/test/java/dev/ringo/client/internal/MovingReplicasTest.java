@@ -15,6 +15,7 @@ import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.cluster.ClusterView;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.monitoring.ClusterHealth;
@@ -185,6 +186,12 @@ final class MovingReplicasTest {
           .until(() -> leaving.leaveStatus().replicas() == 0);
       cluster.awaitTermination(3);
       awaitBalanced(cluster.client(0), 3);
+      Awaitility.await("the node to be retired")
+          .atMost(AWAIT_TIMEOUT)
+          .until(
+              () ->
+                  ClusterView.get(cluster.system(0)).knownNodes().size() == 3
+                      && ClusterView.get(cluster.system(0)).missing().isEmpty());
       checkAll(cluster.client(1));
     }
   }
