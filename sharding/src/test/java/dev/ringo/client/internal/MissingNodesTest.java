@@ -38,6 +38,7 @@ import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.ReplicaReader;
+import dev.ringo.replication.ReplicaSet;
 import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -46,6 +47,7 @@ import dev.ringo.ring.NodeName;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -327,8 +329,19 @@ final class MissingNodesTest {
       assertThat(
               await(client.put(DOMAIN, bytes("k"), bytes("v"), PutOptions.within(AWAIT_TIMEOUT))))
           .isInstanceOf(Stored.class);
-      List<String> lost = await(client.health(AWAIT_TIMEOUT)).forgettable();
+      List<String> lost = new ArrayList<>(await(client.health(AWAIT_TIMEOUT)).forgettable());
       assertThat(lost).hasSize(2);
+      // If one crash is noticed first, the table drops that replica and no longer waits for it.
+      ReplicaSet replicas =
+          LocalReplicaInventory.get(cluster.system(0))
+              .replicaOf(ChunkId.of(0, BuiltInTables.ERASURES))
+              .orElseThrow()
+              .replicas();
+      lost.sort(
+          Comparator.comparing(
+              name ->
+                  replicas.members().stream()
+                      .anyMatch(it -> it.node().equals(NodeName.parse(name).id()))));
       assertThat(await(client.forget(lost.get(0), AWAIT_TIMEOUT))).isTrue();
       assertThat(await(client.erase(DOMAIN, bytes("k"), ONE_GET))).isInstanceOf(NotErased.class);
       assertThat(await(client.health(AWAIT_TIMEOUT)).outage().tables())
