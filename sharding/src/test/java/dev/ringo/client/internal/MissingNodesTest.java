@@ -6,6 +6,7 @@ import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.actor.CoordinatedShutdown;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ringo.catalog.Catalog;
@@ -37,6 +38,7 @@ import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.ReplicaReader;
+import dev.ringo.replication.ReplicaSet;
 import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -45,6 +47,7 @@ import dev.ringo.ring.NodeName;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -326,8 +329,19 @@ final class MissingNodesTest {
       assertThat(
               await(client.put(DOMAIN, bytes("k"), bytes("v"), PutOptions.within(AWAIT_TIMEOUT))))
           .isInstanceOf(Stored.class);
-      List<String> lost = await(client.health(AWAIT_TIMEOUT)).forgettable();
+      List<String> lost = new ArrayList<>(await(client.health(AWAIT_TIMEOUT)).forgettable());
       assertThat(lost).hasSize(2);
+      // If one crash is noticed first, the table drops that replica and no longer waits for it.
+      ReplicaSet replicas =
+          LocalReplicaInventory.get(cluster.system(0))
+              .replicaOf(ChunkId.of(0, BuiltInTables.ERASURES))
+              .orElseThrow()
+              .replicas();
+      lost.sort(
+          Comparator.comparing(
+              name ->
+                  replicas.members().stream()
+                      .anyMatch(it -> it.node().equals(NodeName.parse(name).id()))));
       assertThat(await(client.forget(lost.get(0), AWAIT_TIMEOUT))).isTrue();
       assertThat(await(client.erase(DOMAIN, bytes("k"), ONE_GET))).isInstanceOf(NotErased.class);
       assertThat(await(client.health(AWAIT_TIMEOUT)).outage().tables())
@@ -347,6 +361,28 @@ final class MissingNodesTest {
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
           .until(() -> await(client.health(AWAIT_TIMEOUT)).unavailable() == 0);
+    }
+  }
+
+  @Test
+  void aNodeWhoseHandoverTimesOutIsMissing() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(3, 0, Map.of("ringo.leave.timeout", "1 s"))) {
+      await(cluster.client(0).create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
+      assertThat(await(cluster.client(0).put(DOMAIN, bytes("k"), bytes("v"), PUT)))
+          .isInstanceOf(Stored.class);
+      int holder = cluster.onlyHolderOf(CHUNK);
+      NodeName lost = ClusterView.get(cluster.system(holder)).self().orElseThrow();
+      cluster.suspend(holder, ReplicaReader.NAME);
+      cluster.suspend(holder, ReplicaHost.NAME);
+
+      CoordinatedShutdown.get(cluster.system(holder)).runAll(CoordinatedShutdown.jvmExitReason());
+      cluster.awaitTermination(holder);
+
+      ClusterView view = ClusterView.get(cluster.system(0));
+      Awaitility.await("the node to be removed")
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> !view.membership().stores().containsKey(lost.id()));
+      assertThat(view.missing()).containsExactly(lost.toString());
     }
   }
 
