@@ -103,6 +103,13 @@ public record Attributes(Map<String, String> values) {
     return origin().isPresent() ? this : with(ORIGIN, id.toString());
   }
 
+  /** Returns these attributes for use in another entry. */
+  Attributes withoutOrigin() {
+    Map<String, String> changed = new HashMap<>(values);
+    changed.remove(ORIGIN);
+    return new Attributes(changed);
+  }
+
   private Optional<EntryId> entryId(String name) {
     return get(name).flatMap(VersionId::parse).map(VersionId::entry);
   }

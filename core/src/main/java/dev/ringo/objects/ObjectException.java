@@ -9,6 +9,10 @@ public final class ObjectException extends RuntimeException {
   public enum Reason {
     NO_SUCH_KEY,
     NO_SUCH_VERSION,
+    NO_SUCH_UPLOAD,
+    /** A part does not exist, or is not the one that the caller expects. */
+    INVALID_PART,
+    PART_TOO_SMALL,
     /** The version is a delete marker, and the request needs content. */
     DELETE_MARKER,
     PRECONDITION_FAILED,

@@ -6,6 +6,10 @@ import dev.ringo.format.EntryScan;
 import dev.ringo.format.ErasedEntry;
 import dev.ringo.format.Frame;
 import dev.ringo.format.ValueDigest;
+import dev.ringo.format.file.MetadataCodec;
+import dev.ringo.objects.Attributes;
+import dev.ringo.objects.EntryKind;
+import dev.ringo.objects.PartList;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -18,6 +22,7 @@ import java.util.Optional;
  *
  * @param index from 1
  * @param entry the bytes of the entry in hex, up to the value; all of them if the value is a blob
+ *     or a list of parts
  * @param path the proof of {@link MerkleTree#inclusion}, in hex
  */
 public record ProvenEntry(
@@ -34,7 +39,7 @@ public record ProvenEntry(
     EntryScan scan = new EntryScan(entry, 0);
     scan.next();
     int length =
-        scan.isBlob()
+        isReference(scan)
             ? entry.length
             : entry.length - scan.frame().valueLength() - Frame.MAGIC_BYTES;
     return new ProvenEntry(index, Hex.of(Arrays.copyOf(entry, length)), Hex.of(path));
@@ -57,7 +62,7 @@ public record ProvenEntry(
               && !scan.frame().has(Frame.SKIP)
               // An erased frame only states its hash, so a forged one could claim any hash.
               && !Frame.at(whole, 0).has(Frame.ERASED)
-              && (scan.isBlob()
+              && (isReference(scan)
                   ? whole == known && hasDigests(scan, value)
                   : known.length == valueAt)
               && isIn(chunk, MerkleTree.leaf(ErasedEntry.hash(whole, 0, whole.length)));
@@ -67,10 +72,16 @@ public record ProvenEntry(
     }
   }
 
+  /** Whether an entry has only the digests of its content. */
+  private static boolean isReference(EntryScan entry) {
+    return entry.isBlob()
+        || Attributes.of(MetadataCodec.fromEntry(entry)).kind() == EntryKind.MANIFEST;
+  }
+
   private static boolean isComplete(byte[] entry) {
     try {
       EntryScan scan = new EntryScan(entry, 0);
-      return scan.next() && scan.isBlob();
+      return scan.next() && isReference(scan);
     } catch (DamagedEntryException e) {
       return false;
     }
@@ -87,6 +98,9 @@ public record ProvenEntry(
   }
 
   private static boolean hasDigests(EntryScan entry, InputStream value) throws IOException {
+    if (!entry.isBlob()) {
+      return PartList.decode(entry.frame().value()).matches(value);
+    }
     ValueDigest digest = new ValueDigest();
     byte[] buffer = new byte[64 * 1024];
     for (int read = value.read(buffer); read >= 0; read = value.read(buffer)) {

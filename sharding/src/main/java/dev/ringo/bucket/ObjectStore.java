@@ -57,6 +57,10 @@ public final class ObjectStore {
     return buckets;
   }
 
+  public MultipartUploads uploads(Bucket bucket) {
+    return new MultipartUploads(system, this, bucket);
+  }
+
   public ObjectLog log() {
     return log;
   }

@@ -19,12 +19,16 @@ public sealed interface ScanResult {
      * it is stored as a blob.
      */
     public byte[] beforeValue() {
-      int crc =
-          value
-              .blobLocation()
-              .map(where -> where.value().crc())
-              .orElseGet(() -> Frame.crcOf(value.bytes()));
-      return Frame.beforeValue(value.entry(), 0, key, Math.toIntExact(value.length()), crc);
+      if (value.length() > Integer.MAX_VALUE) {
+        throw new ReadException(
+            new Failure(
+                Failure.Reason.INVALID,
+                "the object "
+                    + value.entry()
+                    + " has 2 GiB or more, which a frame cannot hold: get it by its key, and continue the scan from "
+                    + next));
+      }
+      return Frame.beforeValue(value.entry(), 0, key, (int) value.length(), value.crc());
     }
   }
 

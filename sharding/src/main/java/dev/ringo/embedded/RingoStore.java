@@ -9,6 +9,8 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.sharding.ClusterShardingHealthCheck;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import dev.ringo.bucket.PartExpiry;
+import dev.ringo.bucket.UploadCleaner;
 import dev.ringo.client.ValueLimits;
 import dev.ringo.client.internal.RejoinCheck;
 import dev.ringo.cluster.Connectivity;
@@ -21,6 +23,7 @@ import dev.ringo.journal.ConfigSection;
 import dev.ringo.maintenance.erasure.Eraser;
 import dev.ringo.maintenance.proof.RootRecorder;
 import dev.ringo.maintenance.repair.RepairService;
+import dev.ringo.maintenance.retention.ExpiryHook;
 import dev.ringo.maintenance.salvage.TableSalvage;
 import dev.ringo.monitoring.HealthHost;
 import dev.ringo.replica.LocalReplicaInventory;
@@ -57,6 +60,7 @@ public final class RingoStore {
     long maxBytes = new ConfigSection(ringo, "ringo").bytesOrShare("memory.max-bytes");
     ActorRef<ReplicaHost.Command> host = LocalReplicaInventory.get(system).start(system, maxBytes);
     RollbackGuard.get(system);
+    ExpiryHook.get(system).install(replica -> new PartExpiry(system, replica));
     RepairService.start(system, host);
     PermanentActor.start(
         system,
@@ -71,6 +75,7 @@ public final class RingoStore {
     TableSalvage.start(system, host);
     RejoinCheck.start(system);
     RootRecorder.start(system);
+    UploadCleaner.start(system);
     PermanentActor.start(system, HealthHost.create(), HealthHost.NAME, Props.empty());
     HealthLog.start(system);
   }

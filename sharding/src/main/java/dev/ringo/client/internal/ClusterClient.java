@@ -246,6 +246,9 @@ final class ClusterClient extends StatusClient implements Extension {
 
   @Override
   public Source<ByteString, NotUsed> stream(Value value, long from, long to) {
+    if (value.multipart().isPresent()) {
+      return new PartReader(this, value.multipart().get()).stream(from, to);
+    }
     return value
         .blobLocation()
         .map(

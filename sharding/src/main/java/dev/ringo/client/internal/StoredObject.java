@@ -8,4 +8,8 @@ import dev.ringo.objects.ObjectVersion;
  *
  * @param value is read with {@link dev.ringo.client.RingoClient#stream}
  */
-public record StoredObject(ObjectVersion version, Value value) {}
+public record StoredObject(ObjectVersion version, Value value) {
+  public StoredObject {
+    value = value.assembled();
+  }
+}

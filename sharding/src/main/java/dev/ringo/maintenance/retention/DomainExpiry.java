@@ -112,6 +112,7 @@ final class DomainExpiry {
   private final Catalog catalog;
   private final ClusterClock clock;
   private final LocalReplicaInventory local;
+  private final ExpiryHook hook;
   private final DomainName domain;
   private final Effects effects;
 
@@ -129,6 +130,8 @@ final class DomainExpiry {
 
   private final Map<ChunkId, Search> searched = new HashMap<>();
 
+  private final Map<ChunkId, ExpiryHook.Dependents> dependents = new HashMap<>();
+
   /** Keyed by the first chunk counted. */
   private final Map<ChunkId, Measurement> measured = new HashMap<>();
 
@@ -145,6 +148,7 @@ final class DomainExpiry {
     this.catalog = Catalog.get(system);
     this.clock = ClusterClock.get(system);
     this.local = LocalReplicaInventory.get(system);
+    this.hook = ExpiryHook.get(system);
     this.domain = domain;
     this.effects = effects;
   }
@@ -155,7 +159,7 @@ final class DomainExpiry {
 
   /** Closes, expires and drops what is due, and returns the number of replicas examined. */
   int examine(NavigableMap<Long, PublishedReplica> replicas) {
-    Stream.of(firstEntrySeconds, ahead, expiredSince, emptySince, searched, measured)
+    Stream.of(firstEntrySeconds, ahead, expiredSince, emptySince, searched, measured, dependents)
         .forEach(chunks -> chunks.keySet().removeIf(chunk -> local.replicaOf(chunk).isEmpty()));
     RetentionPolicy policy = catalog.policy(domain);
     Set<ChunkId> closing = new HashSet<>();
@@ -403,6 +407,13 @@ final class DomainExpiry {
   /** Expires or retains a chunk, based on the entries in a replica of it or of a later chunk. */
   private void decide(
       PublishedReplica replica, long chunk, boolean isRetained, RetentionPolicy policy) {
+    if (!isRetained
+        && policy.marksBucket()
+        && chunk == replica.info().number()
+        && !removeDependents(replica, policy)) {
+      effects.examineAfter(RECHECK_INTERVAL);
+      return;
+    }
     Instant latest = clockTime().orElseGet(Instant::now).plus(MAX_CLOCK_SKEW);
     Instant newest = Collections.min(List.of(newest(replica), latest));
     List<PolicyChange> changes = new ArrayList<>(policy.expire(chunk, isRetained, newest));
@@ -452,9 +463,23 @@ final class DomainExpiry {
 
   private boolean isDue(PublishedReplica replica, RetentionPolicy policy) {
     return policy.retentionTime().filter(age -> isOlder(newestSecond(replica), age)).isPresent()
-        || (policy.retentionBytes().isPresent()
-            && exceedsSize(
-                replica.info(), sizeThreshold(replica, policy.retentionBytes().getAsLong())));
+        || isDueBySize(replica, policy);
+  }
+
+  private boolean isDueBySize(PublishedReplica replica, RetentionPolicy policy) {
+    return policy.retentionBytes().isPresent()
+        && exceedsSize(replica.info(), sizeThreshold(replica, policy.retentionBytes().getAsLong()));
+  }
+
+  /** Removes the objects that need a chunk of a bucket, and returns whether all were due. */
+  private boolean removeDependents(PublishedReplica replica, RetentionPolicy policy) {
+    boolean isTooLarge = isDueBySize(replica, policy);
+    return dependents
+        .computeIfAbsent(replica.info().id(), chunk -> hook.dependentsOf(replica))
+        .remove(
+            second ->
+                isTooLarge
+                    || policy.retentionTime().filter(age -> isOlder(second, age)).isPresent());
   }
 
   /**

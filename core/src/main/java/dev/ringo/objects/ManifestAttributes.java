@@ -1,0 +1,55 @@
+package dev.ringo.objects;
+
+import dev.ringo.format.CrcPolynomial;
+import dev.ringo.format.Digests;
+import dev.ringo.format.EntryId;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The attributes of a manifest, which describe the object without its {@link PartList}. */
+public record ManifestAttributes(Attributes attributes) {
+
+  /** Further unused parts are reclaimed only with the object. */
+  static final int MAX_UNUSED = 256;
+
+  private static final String CRC = "crc32";
+  private static final String UNUSED = "unused";
+  private static final CrcPolynomial CRC_32 = new CrcPolynomial(0xedb88320L, Integer.SIZE);
+
+  /** Adds what follows from the parts to an object's attributes. */
+  static Attributes of(Attributes object, List<UploadedPart> parts, Stream<EntryId> unused) {
+    long crc = 0;
+    for (UploadedPart part : parts) {
+      crc = CRC_32.combine(crc, part.crc(), part.size());
+    }
+    return object
+        .withSize(parts.stream().mapToLong(UploadedPart::size).sum())
+        .withEtag(etagOf(parts.stream().map(UploadedPart::etag).toList()))
+        .with(CRC, HexFormat.of().toHexDigits((int) crc))
+        .with(
+            UNUSED,
+            unused.limit(MAX_UNUSED).map(EntryId::toString).collect(Collectors.joining(" ")));
+  }
+
+  /** Returns S3's entity tag: the MD5 of the parts' MD5 digests, a hyphen, and their number. */
+  static String etagOf(Collection<String> partEtags) {
+    byte[] digests = HexFormat.of().parseHex(String.join("", partEtags));
+    return HexFormat.of().formatHex(Digests.md5().digest(digests)) + "-" + partEtags.size();
+  }
+
+  /** Returns the CRC-32 of the whole object. */
+  public int crc() {
+    return HexFormat.fromHexDigits(attributes.get(CRC).orElseThrow());
+  }
+
+  /** Whether a part of the upload is known not to be in the object. */
+  boolean excludes(EntryId part) {
+    return attributes
+        .get(UNUSED)
+        .filter(ids -> (" " + ids + " ").contains(" " + part + " "))
+        .isPresent();
+  }
+}

@@ -1,0 +1,126 @@
+package dev.ringo.bucket;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import akka.actor.typed.ActorSystem;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.EntryScan;
+import dev.ringo.format.file.MetadataCodec;
+import dev.ringo.maintenance.retention.ExpiryHook;
+import dev.ringo.objects.Bucket;
+import dev.ringo.objects.EntryKind;
+import dev.ringo.objects.ObjectEntry;
+import dev.ringo.objects.ObjectException;
+import dev.ringo.objects.ObjectVersion;
+import dev.ringo.objects.Upload;
+import dev.ringo.objects.WriteOptions;
+import dev.ringo.replica.PublishedReplica;
+import dev.ringo.ring.DomainName;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongPredicate;
+
+/**
+ * Ends the uploads and objects that have parts in a chunk, before it expires. An open upload is
+ * aborted. An object whose manifest is in a later chunk delays the expiry until it is due too, and
+ * is then removed. So an object neither expires early nor outlives a part. Not thread-safe; blocks.
+ */
+public final class PartExpiry implements ExpiryHook.Dependents {
+
+  private record Reference(String key, EntryId upload) {}
+
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
+
+  /** After this time, other domains get their turn. */
+  private static final Duration TIME_SLICE = Duration.ofSeconds(1);
+
+  private final ObjectStore store;
+  private final Bucket bucket;
+  private final long chunk;
+
+  /** The uploads with a part in the chunk and no end there. Bounded by the chunk's entries. */
+  private final Set<Reference> pending = new LinkedHashSet<>();
+
+  /** Reads a closed replica's entries, without their blobs. */
+  public PartExpiry(ActorSystem<?> system, PublishedReplica replica) {
+    DomainName domain = replica.info().domain();
+    store = new ObjectStore(system, REQUEST_TIMEOUT);
+    bucket = new Bucket(domain, Catalog.get(system).policy(domain));
+    chunk = replica.info().number();
+    for (long index = 1; index <= replica.log().last(); index++) {
+      try {
+        add(replica.stored().entryAt(index));
+      } catch (DamagedEntryException e) {
+        // Damage that cannot be repaired must not stop the expiry for good.
+      }
+    }
+  }
+
+  private void add(EntryScan scan) {
+    ObjectEntry entry = new ObjectEntry(scan.frame().id(), chunk, 0, MetadataCodec.fromEntry(scan));
+    Upload.idOf(entry)
+        .map(id -> new Reference(new String(scan.frame().key(), UTF_8), id))
+        .ifPresent(entry.kind() == EntryKind.PART ? pending::add : pending::remove);
+  }
+
+  @Override
+  public boolean remove(LongPredicate isDue) {
+    long end = System.nanoTime() + TIME_SLICE.toNanos();
+    Iterator<Reference> uploads = pending.iterator();
+    while (uploads.hasNext() && System.nanoTime() - end < 0 && remove(uploads.next(), isDue, end)) {
+      uploads.remove();
+    }
+    return pending.isEmpty();
+  }
+
+  private boolean remove(Reference upload, LongPredicate isDue, long endNanos) {
+    await(store.uploads(bucket).abort(upload.key(), upload.upload()));
+    // Older versions are removed first, or one of them would become current again.
+    List<ObjectVersion> versions =
+        await(store.log().history(bucket.name(), upload.key().getBytes(UTF_8))).versions().stream()
+            .dropWhile(
+                version -> !Upload.idOf(version.entry()).equals(Optional.of(upload.upload())))
+            .toList();
+    if (!versions.stream().allMatch(version -> isDue.test(version.entry().id().seconds()))) {
+      return false;
+    }
+    for (int i = versions.size() - 1; i >= 0; i--) {
+      removeVersion(upload.key(), versions.get(i));
+      if (i > 0 && System.nanoTime() - endNanos >= 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Fails if a put, a lock or a hold has intervened, and the expiry then tries again. */
+  private void removeVersion(String key, ObjectVersion version) {
+
+    await(
+        store.delete(
+            bucket,
+            key,
+            Optional.of(version.id()),
+            WriteOptions.DEFAULT.withCondition(
+                found -> {
+                  if (found
+                      .filter(now -> !now.entry().origin().equals(version.entry().origin()))
+                      .isPresent()) {
+                    throw new ObjectException(
+                        ObjectException.Reason.PRECONDITION_FAILED,
+                        "an expiring object was overwritten");
+                  }
+                })));
+  }
+
+  private static <T> T await(CompletionStage<T> request) {
+    return request.toCompletableFuture().join();
+  }
+}

@@ -1,0 +1,152 @@
+package dev.ringo.bucket;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.actor.typed.ActorSystem;
+import com.typesafe.config.Config;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.catalog.CatalogEntry;
+import dev.ringo.client.Value;
+import dev.ringo.client.internal.ObjectLog;
+import dev.ringo.cluster.ClusterClock;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.TrustedTime;
+import dev.ringo.format.Arrival;
+import dev.ringo.journal.ConfigSection;
+import dev.ringo.objects.Bucket;
+import dev.ringo.objects.Upload;
+import dev.ringo.replica.BackgroundTask;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Aborts multipart uploads that have received no part for a long time. A bucket is cleaned by the
+ * node on which the ring places its first chunk. Runs on its own thread.
+ */
+public final class UploadCleaner {
+
+  private static final Logger LOG = LoggerFactory.getLogger(UploadCleaner.class);
+  private static final String SETTING = "value.abandoned-upload-age";
+  private static final Duration MAX_FIRST_DELAY = Duration.ofMinutes(10);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration BUCKET_TIMEOUT = Duration.ofHours(1);
+  private static final int PASSES_PER_AGE = 10;
+  private static final int PAGE_SIZE = 500;
+
+  private final ActorSystem<?> system;
+  private final Duration maxAge;
+
+  public UploadCleaner(ActorSystem<?> system, Duration maxAge) {
+    this.system = system;
+    this.maxAge = maxAge;
+  }
+
+  /** Starts the periodic cleaning on a storage node. */
+  public static void start(ActorSystem<?> system) {
+    Config ringo = system.settings().config().getConfig("ringo");
+    Duration maxAge = ringo.getDuration(SETTING);
+    new ConfigSection(ringo, "ringo").require(maxAge.toSeconds() >= 1, SETTING, "at least 1 s");
+    Duration interval = maxAge.dividedBy(PASSES_PER_AGE);
+    UploadCleaner cleaner = new UploadCleaner(system, maxAge);
+    BackgroundTask.repeatWhenDue(
+        system,
+        "ringo-upload-cleaner",
+        Collections.min(List.of(interval, MAX_FIRST_DELAY)),
+        new Semaphore(0),
+        () -> {
+          ClusterClock.get(system).trusted().ifPresent(cleaner::clean);
+          return interval;
+        });
+  }
+
+  /** Cleans this node's buckets once. Blocks. */
+  public void clean(TrustedTime now) {
+    Catalog catalog = Catalog.get(system);
+    List<CatalogEntry> page = catalog.page(Optional.empty(), PAGE_SIZE);
+    while (!page.isEmpty()) {
+      for (CatalogEntry entry : page) {
+        Bucket bucket = new Bucket(entry.domain(), catalog.policy(entry.domain()));
+        if (bucket.policy().marksBucket() && isPlacedHere(entry)) {
+          clean(bucket, now);
+        }
+      }
+      page =
+          page.size() < PAGE_SIZE
+              ? List.of()
+              : catalog.page(Optional.of(page.get(PAGE_SIZE - 1).domain()), PAGE_SIZE);
+    }
+  }
+
+  private void clean(Bucket bucket, TrustedTime now) {
+    ObjectStore store = new ObjectStore(system, REQUEST_TIMEOUT);
+    MultipartUploads uploads = store.uploads(bucket);
+    try {
+      long aborted =
+          uploads
+              .index()
+              .all("")
+              .filter(upload -> isOld(upload.initiated(), now))
+              .mapAsync(
+                  1,
+                  upload ->
+                      lastActivity(store.log(), bucket, upload)
+                          .thenCompose(
+                              last ->
+                                  isOld(last, now)
+                                      ? uploads.abort(upload.key(), upload.id())
+                                      : completedFuture(false)))
+              .completionTimeout(BUCKET_TIMEOUT)
+              .runFold(0L, (count, wasOpen) -> wasOpen ? count + 1 : count, system)
+              .toCompletableFuture()
+              .join();
+      if (aborted > 0) {
+        LOG.info("Aborted {} abandoned multipart uploads in {}", aborted, bucket.name());
+      }
+    } catch (CompletionException e) {
+      LOG.warn(
+          "Cleaning the uploads of {} failed and will be retried: {}",
+          bucket.name(),
+          e.getMessage());
+    }
+  }
+
+  private boolean isPlacedHere(CatalogEntry entry) {
+    ClusterView view = ClusterView.get(system);
+    return view.self()
+        .filter(
+            self ->
+                view.membership().ring().placement(entry.firstChunk().id(), 1).contains(self.id()))
+        .isPresent();
+  }
+
+  private boolean isOld(Instant time, TrustedTime now) {
+    return time.plus(maxAge).isBefore(now.reachedSince(time));
+  }
+
+  /** A restored entry counts from its arrival, because the manifest may still follow. */
+  private static CompletionStage<Instant> lastActivity(
+      ObjectLog log, Bucket bucket, Upload upload) {
+    AtomicLong last = new AtomicLong();
+    Consumer<Value> fold =
+        value -> {
+          if (Upload.idOf(ObjectLog.entryOf(value)).equals(Optional.of(upload.id()))) {
+            last.accumulateAndGet(
+                value.arrival().map(Arrival::second).orElse(value.entry().seconds()), Math::max);
+          }
+        };
+    return log.forEach(bucket.name(), Upload.indexKey(upload.key()), fold)
+        .thenCompose(done -> log.forEach(bucket.name(), upload.key().getBytes(UTF_8), fold))
+        .thenApply(done -> Instant.ofEpochSecond(last.get() + 1));
+  }
+}

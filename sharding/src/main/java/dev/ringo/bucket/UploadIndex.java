@@ -1,0 +1,166 @@
+package dev.ringo.bucket;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.NotUsed;
+import akka.actor.typed.ActorSystem;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import dev.ringo.client.Domain;
+import dev.ringo.client.Failure;
+import dev.ringo.client.KeyOrFolder;
+import dev.ringo.client.ReadException;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.Value;
+import dev.ringo.client.internal.Content;
+import dev.ringo.client.internal.ObjectLog;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Metadata;
+import dev.ringo.objects.Attributes;
+import dev.ringo.objects.Bucket;
+import dev.ringo.objects.EntryKind;
+import dev.ringo.objects.ObjectEntry;
+import dev.ringo.objects.ObjectException;
+import dev.ringo.objects.Upload;
+import dev.ringo.objects.VersionId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+/** The open uploads of a bucket, as their {@link Upload#indexKey index keys} record them. */
+public record UploadIndex(ActorSystem<?> system, ObjectLog log, Bucket bucket) {
+
+  /** An upload, or else a common prefix. */
+  public record Row(String name, Optional<Upload> upload) {}
+
+  /** Bounds the memory of a read. Concurrent creations can exceed it. */
+  private static final int MAX_UPLOADS_PER_KEY = 1000;
+
+  private static final int PARALLELISM = 8;
+
+  /** If an end is missed despite this margin, the object's key still refuses the completion. */
+  private static final Duration CLOCK_MARGIN = Duration.ofMinutes(5);
+
+  CompletionStage<EntryId> add(String key, Metadata metadata) {
+    Metadata start = Attributes.of(metadata).withKind(EntryKind.UPLOAD).applyTo(metadata);
+    return openUploads(log, key)
+        .thenCompose(
+            open -> {
+              if (open.size() >= MAX_UPLOADS_PER_KEY) {
+                throw new ObjectException(
+                    ObjectException.Reason.INVALID_BUCKET_STATE,
+                    "the key has " + open.size() + " open uploads: complete or abort some");
+              }
+              return log.append(bucket.name(), Upload.indexKey(key), Content.EMPTY, start);
+            });
+  }
+
+  /** Records the end of an upload, unless it is recorded. */
+  CompletionStage<?> remove(String key, EntryId id) {
+    return find(key, id)
+        .thenCompose(
+            open ->
+                open.isEmpty()
+                    ? completedFuture(id)
+                    : log.append(
+                        bucket.name(), Upload.indexKey(key), Content.EMPTY, Upload.endOf(id)));
+  }
+
+  /** Returns an open upload, or fails with an {@link ObjectException}. */
+  public CompletionStage<Upload> require(String key, EntryId id) {
+    return find(key, id).thenApply(open -> open.orElseThrow(Upload::notFound));
+  }
+
+  private CompletionStage<Optional<Upload>> find(String key, EntryId id) {
+    Instant since = Instant.ofEpochSecond(Math.max(0, id.seconds() - CLOCK_MARGIN.toSeconds()));
+    return openUploads(log.with(log.options().since(since)), key)
+        .thenApply(open -> Optional.ofNullable(open.get(id)));
+  }
+
+  /** Streams the uploads of the keys with a prefix, by key and then by id. */
+  Source<Upload, NotUsed> all(String prefix) {
+    return domain()
+        .keys(Upload.indexKey(prefix))
+        .mapAsync(PARALLELISM, key -> openUploads(log, Upload.objectKey(key)))
+        .mapConcat(Map::values);
+  }
+
+  /** Returns the first rows of a query. The version of its marker is an upload's id. */
+  public CompletionStage<List<Row>> list(ListQuery query) {
+    Source<List<Row>, NotUsed> laterKeys =
+        domain()
+            .list(
+                Upload.indexKey(query.prefix()),
+                query.delimiter().getBytes(UTF_8),
+                Optional.of(Upload.indexKey(query.after().key())),
+                Long.MAX_VALUE)
+            .mapAsync(PARALLELISM, this::rowsOf);
+    return first(
+        query.max(),
+        Source.completionStage(restOfKey(query)).concat(laterKeys).mapConcat(rows -> rows));
+  }
+
+  private CompletionStage<List<Row>> restOfKey(ListQuery query) {
+    String key = query.after().key();
+    Optional<EntryId> after = query.after().version().map(VersionId::entry);
+    boolean isGrouped =
+        !query.delimiter().isEmpty()
+            && key.indexOf(query.delimiter(), query.prefix().length()) >= 0;
+    return after.isEmpty() || !key.startsWith(query.prefix()) || isGrouped
+        ? completedFuture(List.of())
+        : openUploads(log, key).thenApply(open -> rowsOf(open.tailMap(after.get(), false)));
+  }
+
+  private CompletionStage<List<Row>> rowsOf(KeyOrFolder<byte[]> item) {
+    String name = Upload.objectKey(item.name());
+    return item.isFolder()
+        ? first(1, all(name).map(any -> new Row(name, Optional.empty())))
+        : openUploads(log, name).thenApply(UploadIndex::rowsOf);
+  }
+
+  private static List<Row> rowsOf(Map<EntryId, Upload> uploads) {
+    return uploads.values().stream()
+        .map(upload -> new Row(upload.key(), Optional.of(upload)))
+        .toList();
+  }
+
+  private CompletionStage<List<Row>> first(int max, Source<Row, NotUsed> rows) {
+    return rows.take(max)
+        .completionTimeout(log.options().timeout())
+        .mapError(
+            TimeoutException.class,
+            late ->
+                new ReadException(
+                    new Failure(Failure.Reason.TIMEOUT, "timed out listing the uploads")))
+        .runWith(Sink.seq(), system);
+  }
+
+  private CompletionStage<NavigableMap<EntryId, Upload>> openUploads(
+      ObjectLog entries, String key) {
+    NavigableMap<EntryId, Upload> open =
+        new TreeMap<>(Comparator.comparing(EntryId::value, Long::compareUnsigned));
+    Consumer<Value> fold =
+        value -> {
+          ObjectEntry entry = ObjectLog.entryOf(value);
+          if (entry.kind() == EntryKind.UPLOAD) {
+            open.put(entry.origin(), new Upload(key, entry));
+          } else {
+            Upload.idOf(entry).ifPresent(open::remove);
+          }
+        };
+    return entries.forEach(bucket.name(), Upload.indexKey(key), fold).thenApply(done -> open);
+  }
+
+  private Domain<byte[], byte[]> domain() {
+    return RingoClient.get(system).domain(bucket.name()).withGets(log.options());
+  }
+}
