@@ -10,6 +10,7 @@ import java.net.URLEncoder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
@@ -27,6 +28,8 @@ public record Bucket(DomainName name, RetentionPolicy policy) {
   /** Of two concurrent changes the higher value wins, which keeps more data. */
   private static final String VERSIONING = PolicyChange.BUCKET + "versioning";
 
+  private static final String REGION = PolicyChange.BUCKET + "region:";
+
   private static final long SUSPENDED = 1;
   private static final long ENABLED = 2;
 
@@ -36,6 +39,23 @@ public record Bucket(DomainName name, RetentionPolicy policy) {
   /** Returns the rules of a new bucket. They must never be applied to an existing domain. */
   public static List<PolicyChange> creation(Instant now) {
     return List.of(PolicyChange.MARK_BUCKET, new PolicyChange(CREATED, now.getEpochSecond()));
+  }
+
+  /** Returns the rule that labels a new bucket with a region. It does not affect placement. */
+  public static PolicyChange regionRule(String region) {
+    return new PolicyChange(REGION + region, 1);
+  }
+
+  public Optional<String> region() {
+    return policy.startingWith(REGION).keySet().stream()
+        .map(rule -> rule.substring(REGION.length()))
+        .sorted()
+        .findFirst();
+  }
+
+  /** Whether the native API created the domain. */
+  public boolean isNative() {
+    return policy.value(CREATED) == 0;
   }
 
   /** Returns the time of the creation; 1970 for a domain of the native API. */

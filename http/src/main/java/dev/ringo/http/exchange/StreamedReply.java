@@ -12,6 +12,8 @@ import akka.stream.Materializer;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.Value;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -52,6 +54,23 @@ public final class StreamedReply {
     }
     return budget.hasCapacity(held)
         ? ofLength(type, body.size(), budget.holdDuring(pieces(body), held))
+        : Refusal.TOO_MANY_REPLIES.reply();
+  }
+
+  /** Returns a range of a value, or a refusal if the budget is exhausted. */
+  public static HttpResponse ofValue(
+      ContentType type, Value value, ByteRange range, RingoClient client, ByteBudget budget) {
+    if (value.isInline()) {
+      ByteString part =
+          ByteString.fromArrayUnsafe(value.bytes()).slice((int) range.from(), (int) range.to());
+      return inMemory(type, part, value.metadata().size() + value.length(), budget);
+    }
+    long charge = value.metadata().size() + Math.min(value.length(), IncomingBody.SPOOL_CHARGE);
+    return budget.hasCapacity(charge)
+        ? ofLength(
+            type,
+            range.length(),
+            budget.holdDuring(client.stream(value, range.from(), range.to()), charge))
         : Refusal.TOO_MANY_REPLIES.reply();
   }
 

@@ -28,6 +28,7 @@ import dev.ringo.http.gateway.data.TableRequests;
 import dev.ringo.http.management.ClusterManagement;
 import dev.ringo.http.management.Metrics;
 import dev.ringo.http.management.Monitoring;
+import dev.ringo.http.s3.api.S3Api;
 import io.opentelemetry.api.trace.Span;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -86,13 +87,7 @@ final class RequestHandler {
   /** Returns the handler for the S3 port of the same gateway. */
   S3RequestHandler forS3(S3Settings settings) {
     return new S3RequestHandler(
-        context,
-        settings,
-        new AccessKeys(access),
-        metrics,
-        request -> {
-          throw dev.ringo.http.s3.exchange.S3Error.NOT_IMPLEMENTED.exception("Not implemented.");
-        });
+        context, settings, new AccessKeys(access), metrics, new S3Api(context));
   }
 
   /** Handles a request. Never throws, and the returned stage never fails. */

@@ -21,6 +21,7 @@ import dev.ringo.client.ValuesResult.Failed;
 import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.format.Metadata;
 import dev.ringo.http.exchange.ByteBudget;
+import dev.ringo.http.exchange.ByteRange;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.EntityTag;
 import dev.ringo.http.exchange.ErrorCode;
@@ -159,32 +160,17 @@ final class Gets {
           .reply("The value has " + length + " bytes.")
           .addHeader(RawHeader.create(CONTENT_RANGE, "bytes */" + length));
     }
-    HttpResponse reply = part(value, range, type);
+    HttpResponse reply = StreamedReply.ofValue(type, value, range, client, replies);
     if (reply.status().isFailure()) {
       return reply;
     }
-    String part = "bytes " + range.from() + "-" + (range.to() - 1) + "/" + length;
+    String part = range.contentRange(length);
     return requested.isEmpty()
         ? reply.addHeader(ACCEPT_RANGES)
         : reply
             .withStatus(StatusCodes.PARTIAL_CONTENT)
             .addHeader(ACCEPT_RANGES)
             .addHeader(RawHeader.create(CONTENT_RANGE, part));
-  }
-
-  private HttpResponse part(Value value, ByteRange range, ContentType type) {
-    long charge = bytesOf(List.of(value));
-    if (value.isInline()) {
-      ByteString bytes = ByteString.fromArrayUnsafe(value.bytes());
-      ByteString part = bytes.slice((int) range.from(), (int) range.to());
-      return StreamedReply.inMemory(type, part, charge, replies);
-    }
-    return replies.hasCapacity(charge)
-        ? StreamedReply.ofLength(
-            type,
-            range.to() - range.from(),
-            replies.holdDuring(client.stream(value, range.from(), range.to()), charge))
-        : Refusal.TOO_MANY_REPLIES.reply();
   }
 
   private HttpResponse object(Value value) {

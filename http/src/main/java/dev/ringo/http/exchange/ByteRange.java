@@ -1,14 +1,13 @@
-package dev.ringo.http.gateway.data;
+package dev.ringo.http.exchange;
 
 import akka.http.javadsl.model.HttpMethods;
-import dev.ringo.http.exchange.Call;
 import java.math.BigInteger;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The range of a value that a request asks for (RFC 9110, 14.2). {@code to} is exclusive. */
-record ByteRange(long from, long to) {
+public record ByteRange(long from, long to) {
 
   private static final Pattern ONE = Pattern.compile("bytes *= *(\\d*)-(\\d*) *");
 
@@ -16,11 +15,16 @@ record ByteRange(long from, long to) {
    * Parses the range. Returns empty if the entire value is to be sent, as for a multi-range
    * request.
    */
-  static Optional<ByteRange> of(Call call, String tag, long length) {
-    Matcher one = ONE.matcher(call.header("Range").orElse(""));
-    if (!call.is(HttpMethods.GET)
-        || !one.matches()
-        || !call.header("If-Range").orElse(tag).equals(tag)) {
+  public static Optional<ByteRange> of(Call call, String tag, long length) {
+    return call.is(HttpMethods.GET) && call.header("If-Range").orElse(tag).equals(tag)
+        ? parse(call.header("Range").orElse(""), length)
+        : Optional.empty();
+  }
+
+  /** Parses a Range header for a value's length. Returns empty unless it is one valid range. */
+  public static Optional<ByteRange> parse(String header, long length) {
+    Matcher one = ONE.matcher(header);
+    if (!one.matches()) {
       return Optional.empty();
     }
     long first = bound(one.group(1));
@@ -44,7 +48,16 @@ record ByteRange(long from, long to) {
         : new BigInteger(digits).min(BigInteger.valueOf(Long.MAX_VALUE - 1)).longValue();
   }
 
-  boolean isEmpty() {
+  public long length() {
+    return to - from;
+  }
+
+  /** Returns the Content-Range header for a value's length. */
+  public String contentRange(long total) {
+    return "bytes " + from + "-" + (to - 1) + "/" + total;
+  }
+
+  public boolean isEmpty() {
     return from >= to;
   }
 }

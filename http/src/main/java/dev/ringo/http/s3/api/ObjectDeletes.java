@@ -1,0 +1,173 @@
+package dev.ringo.http.s3.api;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.http.javadsl.model.HttpHeader;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.headers.RawHeader;
+import akka.stream.Materializer;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import dev.ringo.bucket.ObjectStore;
+import dev.ringo.http.s3.exchange.S3Error;
+import dev.ringo.http.s3.exchange.S3Exception;
+import dev.ringo.http.s3.exchange.S3Request;
+import dev.ringo.http.s3.xml.MalformedXmlException;
+import dev.ringo.http.s3.xml.XmlElement;
+import dev.ringo.http.s3.xml.XmlWriter;
+import dev.ringo.objects.Bucket;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+
+/** Serves DeleteObject and DeleteObjects. */
+record ObjectDeletes(ObjectStore store, Materializer materializer) {
+
+  private static final int MAX_OBJECTS = 1000;
+  private static final int MAX_BODY_BYTES = 2 << 20;
+
+  /** Number of keys that are deleted at once. */
+  private static final int PARALLELISM = 32;
+
+  private record Target(String key, Optional<String> version, Optional<String> etag) {}
+
+  /** The outcome for one target, which is an element of the reply. */
+  private sealed interface Outcome {
+    void write(XmlWriter xml);
+  }
+
+  private record Deleted(Target target, ObjectStore.Deleted result) implements Outcome {
+    @Override
+    public void write(XmlWriter xml) {
+      xml.start("Deleted").add("Key", target.key()).add("VersionId", target.version());
+      if (result.isDeleteMarker()) {
+        xml.add("DeleteMarker", true).add("DeleteMarkerVersionId", result.version());
+      }
+      xml.end();
+    }
+  }
+
+  private record Failed(Target target, S3Exception cause) implements Outcome {
+    @Override
+    public void write(XmlWriter xml) {
+      xml.start("Error").add("Key", target.key()).add("VersionId", target.version());
+      xml.add("Code", cause.error().code()).add("Message", cause.getMessage()).end();
+    }
+  }
+
+  CompletionStage<HttpResponse> one(S3Request request, Bucket bucket) {
+    Target target =
+        new Target(request.key(), request.parameter("versionId"), request.header("if-match"));
+    return delete(request, bucket, target)
+        .thenApply(
+            deleted -> {
+              List<HttpHeader> headers = new ArrayList<>();
+              deleted
+                  .version()
+                  .ifPresent(
+                      id -> headers.add(RawHeader.create(S3Replies.VERSION_ID, id.toString())));
+              if (deleted.isDeleteMarker()) {
+                headers.add(RawHeader.create(S3Replies.DELETE_MARKER, "true"));
+              }
+              return S3Replies.NO_CONTENT.addHeaders(headers);
+            });
+  }
+
+  private CompletionStage<ObjectStore.Deleted> delete(
+      S3Request request, Bucket bucket, Target target) {
+    Arguments.checkKey(target.key());
+    return store.delete(
+        bucket,
+        target.key(),
+        target.version().map(Arguments::parseVersion),
+        Conditions.ofWrite(request, bucket, target.etag()));
+  }
+
+  CompletionStage<HttpResponse> many(S3Request request, Bucket bucket) {
+    return request
+        .body()
+        .document(
+            MAX_BODY_BYTES,
+            body -> {
+              XmlElement document = XmlElement.parse(body, "Delete").allow("Object", "Quiet");
+              boolean isQuiet = Arguments.flag("Quiet", document.text("Quiet"));
+              return deleteAll(request, bucket, targetsIn(document))
+                  .thenApply(outcomes -> reply(outcomes, isQuiet));
+            });
+  }
+
+  private static List<Target> targetsIn(XmlElement document) {
+    List<XmlElement> objects = document.children("Object");
+    if (objects.isEmpty() || objects.size() > MAX_OBJECTS) {
+      throw new MalformedXmlException("Delete must contain 1 to " + MAX_OBJECTS + " objects.");
+    }
+    return objects.stream().map(ObjectDeletes::targetOf).toList();
+  }
+
+  private static Target targetOf(XmlElement object) {
+    if (object.child("Size").isPresent() || object.child("LastModifiedTime").isPresent()) {
+      throw S3Error.NOT_IMPLEMENTED.exception("The only condition on a deletion is the ETag.");
+    }
+    String key = object.allow("Key", "VersionId", "ETag").requiredText("Key");
+    if (key.isEmpty()) {
+      throw new MalformedXmlException("Key must not be empty.");
+    }
+    return new Target(key, object.text("VersionId"), object.text("ETag"));
+  }
+
+  /**
+   * Deletes the versions of one key in turn, as they would conflict. Once the cluster fails, the
+   * remaining targets get the same error, rather than a timeout each.
+   */
+  private CompletionStage<List<Outcome>> deleteAll(
+      S3Request request, Bucket bucket, List<Target> targets) {
+    AtomicReference<S3Exception> outage = new AtomicReference<>();
+    Map<String, List<Target>> byKey =
+        targets.stream()
+            .collect(Collectors.groupingBy(Target::key, LinkedHashMap::new, Collectors.toList()));
+    return Source.from(List.copyOf(byKey.values()))
+        .mapAsync(
+            PARALLELISM,
+            ofKey ->
+                Source.from(ofKey)
+                    .mapAsync(1, target -> attempt(request, bucket, target, outage))
+                    .runWith(Sink.seq(), materializer))
+        .mapConcat(outcomes -> outcomes)
+        .runWith(Sink.seq(), materializer);
+  }
+
+  private CompletionStage<Outcome> attempt(
+      S3Request request, Bucket bucket, Target target, AtomicReference<S3Exception> outage) {
+    if (outage.get() != null) {
+      return completedFuture(new Failed(target, outage.get()));
+    }
+    return completedFuture(target)
+        .thenCompose(next -> delete(request, bucket, next))
+        .handle(
+            (deleted, failure) -> {
+              if (failure == null) {
+                return new Deleted(target, deleted);
+              }
+              S3Exception error =
+                  S3Failures.translate(failure).orElseThrow(() -> new CompletionException(failure));
+              if (error.error() == S3Error.SERVICE_UNAVAILABLE) {
+                outage.set(error);
+              }
+              return new Failed(target, error);
+            });
+  }
+
+  private static HttpResponse reply(List<Outcome> outcomes, boolean isQuiet) {
+    XmlWriter xml = XmlWriter.document("DeleteResult");
+    outcomes.stream()
+        .filter(outcome -> !isQuiet || outcome instanceof Failed)
+        .forEach(outcome -> outcome.write(xml));
+    return S3Replies.xml(xml);
+  }
+}

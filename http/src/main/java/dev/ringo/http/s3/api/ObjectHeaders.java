@@ -1,0 +1,150 @@
+package dev.ringo.http.s3.api;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import akka.http.javadsl.model.DateTime;
+import akka.http.javadsl.model.HttpHeader;
+import akka.http.javadsl.model.headers.LastModified;
+import akka.http.javadsl.model.headers.RawHeader;
+import dev.ringo.format.Metadata;
+import dev.ringo.http.exchange.VerbatimHeader;
+import dev.ringo.http.s3.exchange.S3Request;
+import dev.ringo.objects.Attributes;
+import dev.ringo.objects.ObjectVersion;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/** Converts between an object's metadata and HTTP headers. */
+final class ObjectHeaders {
+
+  static final String USER_PREFIX = "x-amz-meta-";
+  static final String STORAGE_CLASS = "STANDARD";
+
+  /** Headers that native metadata lacks. They are stored as attributes of the same names. */
+  private static final List<String> IN_ATTRIBUTES =
+      List.of("cache-control", "content-language", "expires");
+
+  private static final Pattern PRINTABLE_ASCII = Pattern.compile("[ -~]*");
+
+  private ObjectHeaders() {}
+
+  /** Returns the metadata of a new object, including its tags. */
+  static Metadata ofNewObject(S3Request request) {
+    return withTags(metadataIn(request), Tags.inHeader(request));
+  }
+
+  static Metadata withTags(Metadata metadata, Map<String, String> tags) {
+    return tags.isEmpty() ? metadata : Attributes.of(metadata).withTags(tags).applyTo(metadata);
+  }
+
+  /** Returns the content headers and the user metadata of a request. */
+  static Metadata metadataIn(S3Request request) {
+    Map<String, String> user = new HashMap<>();
+    request
+        .headers()
+        .forEach(
+            (name, value) -> {
+              if (name.startsWith(USER_PREFIX)) {
+                user.put(name.substring(USER_PREFIX.length()), value);
+              }
+            });
+    Function<String, Optional<String>> header =
+        name ->
+            request
+                .header(name)
+                .filter(value -> !value.isEmpty())
+                .map(value -> checked(name, value));
+    try {
+      return new Metadata(
+          header.apply("content-type"),
+          header.apply("content-encoding"),
+          header.apply("content-disposition"),
+          user,
+          attributesFrom(header));
+    } catch (IllegalArgumentException e) {
+      throw Arguments.invalid("Invalid metadata: " + e.getMessage() + ".");
+    }
+  }
+
+  /** Returns what a copy inherits: the content headers and the user metadata. */
+  static Metadata metadataOf(ObjectVersion version) {
+    return version.metadata().withAttributes(attributesFrom(version.attributes()::get));
+  }
+
+  private static Map<String, String> attributesFrom(Function<String, Optional<String>> source) {
+    Map<String, String> attributes = new HashMap<>();
+    IN_ATTRIBUTES.forEach(
+        name -> source.apply(name).ifPresent(value -> attributes.put(name, value)));
+    return attributes;
+  }
+
+  /** Returns the headers that a reply has even if the object was not modified. */
+  static List<HttpHeader> forCaches(S3Request request, ObjectVersion version) {
+    List<HttpHeader> headers =
+        new ArrayList<>(List.of(S3Replies.etag(version.etag()), lastModified(version)));
+    header(request, "Cache-Control", version.attributes().get("cache-control"))
+        .ifPresent(headers::add);
+    header(request, "Expires", version.attributes().get("expires")).ifPresent(headers::add);
+    return headers;
+  }
+
+  static HttpHeader lastModified(ObjectVersion version) {
+    return LastModified.create(DateTime.create(version.lastModified().toEpochMilli()));
+  }
+
+  /** Returns the other headers of an object, for a reply whose entity has no content type. */
+  static List<HttpHeader> forContent(S3Request request, ObjectVersion version) {
+    Metadata metadata = version.entry().metadata();
+    List<HttpHeader> headers = new ArrayList<>();
+    header(request, "Content-Type", Optional.of(metadata.type().orElse("binary/octet-stream")))
+        .ifPresent(headers::add);
+    header(request, "Content-Encoding", metadata.encoding()).ifPresent(headers::add);
+    header(request, "Content-Disposition", metadata.disposition()).ifPresent(headers::add);
+    header(request, "Content-Language", version.attributes().get("content-language"))
+        .ifPresent(headers::add);
+    metadata
+        .user()
+        .forEach(
+            (name, value) -> headers.add(RawHeader.create(USER_PREFIX + name, encodedWord(value))));
+    int tags = version.attributes().tags().size();
+    if (tags > 0) {
+      headers.add(RawHeader.create("x-amz-tagging-count", Integer.toString(tags)));
+    }
+    return headers;
+  }
+
+  /** Returns a stored header, or its override in the query. Akka HTTP writes a byte per char. */
+  private static Optional<HttpHeader> header(
+      S3Request request, String name, Optional<String> stored) {
+    Optional<String> override =
+        request.parameters().isEmpty()
+            ? Optional.empty()
+            : request.parameter("response-" + name.toLowerCase(Locale.ROOT));
+    return override
+        .map(value -> checked(name, value))
+        .or(() -> stored)
+        .map(value -> new VerbatimHeader(name, new String(value.getBytes(UTF_8), ISO_8859_1)));
+  }
+
+  private static String checked(String name, String value) {
+    if (value.chars().anyMatch(Character::isISOControl)) {
+      throw Arguments.invalid(name + " must not contain control characters.");
+    }
+    return value;
+  }
+
+  /** Encodes text beyond ASCII as in RFC 2047, like S3. */
+  private static String encodedWord(String value) {
+    return PRINTABLE_ASCII.matcher(value).matches()
+        ? value
+        : "=?UTF-8?B?" + Base64.getEncoder().encodeToString(value.getBytes(UTF_8)) + "?=";
+  }
+}

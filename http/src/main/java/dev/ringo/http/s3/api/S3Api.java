@@ -1,0 +1,95 @@
+package dev.ringo.http.s3.api;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Adapter;
+import akka.http.javadsl.model.HttpResponse;
+import dev.ringo.bucket.ObjectStore;
+import dev.ringo.http.exchange.GatewayContext;
+import dev.ringo.http.s3.exchange.S3Handler;
+import dev.ringo.http.s3.exchange.S3Operation;
+import dev.ringo.http.s3.exchange.S3Request;
+import dev.ringo.objects.Bucket;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/** Serves the operations of {@link S3Route}. Thread-safe. */
+public final class S3Api implements S3Handler {
+
+  private final ObjectStore store;
+  private final BucketRequests buckets;
+  private final ListRequests listings;
+  private final ObjectReads reads;
+  private final ObjectWrites writes;
+  private final ObjectDeletes deletes;
+  private final TagRequests tags;
+  private final AclRequests acls;
+
+  public S3Api(GatewayContext context) {
+    ActorSystem<?> system = Adapter.toTyped(context.materializer().system());
+    ObjectStore writer = new ObjectStore(system, context.timeouts().put());
+    this.store = new ObjectStore(system, context.timeouts().get());
+    this.buckets =
+        new BucketRequests(context, new ObjectStore(system, context.timeouts().create()));
+    this.listings = new ListRequests(store, context.budgets().replies());
+    this.reads = new ObjectReads(context, store);
+    this.writes = new ObjectWrites(context, writer);
+    this.deletes = new ObjectDeletes(writer, context.materializer());
+    this.tags = new TagRequests(writer);
+    this.acls = new AclRequests(store);
+  }
+
+  @Override
+  public S3Operation route(S3Request request) {
+    S3Route route = S3Route.of(request);
+    Arguments.checkKey(request.key());
+    return new S3Operation(
+        route.operation(),
+        route.permission(),
+        authorized ->
+            completedFuture(authorized)
+                .thenCompose(handlerOf(route))
+                .exceptionallyCompose(S3Failures::rethrow));
+  }
+
+  private Function<S3Request, CompletionStage<HttpResponse>> handlerOf(S3Route route) {
+    return switch (route) {
+      case LIST_BUCKETS -> buckets::list;
+      case CREATE_BUCKET -> buckets::create;
+      case HEAD_BUCKET -> buckets::head;
+      case DELETE_BUCKET -> inBucket(buckets::delete);
+      case GET_BUCKET_LOCATION -> buckets::location;
+      case GET_BUCKET_VERSIONING -> inBucket(buckets::getVersioning);
+      case PUT_BUCKET_VERSIONING -> inBucket(buckets::putVersioning);
+      case GET_BUCKET_TAGGING -> inBucket(tags::getOfBucket);
+      case PUT_BUCKET_TAGGING -> inBucket(tags::putOfBucket);
+      case DELETE_BUCKET_TAGGING -> inBucket(tags::deleteOfBucket);
+      case GET_BUCKET_ACL, GET_OBJECT_ACL -> inBucket(acls::get);
+      case PUT_BUCKET_ACL, PUT_OBJECT_ACL -> inBucket(acls::put);
+      case LIST_OBJECTS -> inBucket(listings::objects);
+      case LIST_OBJECTS_V2 -> inBucket(listings::objectsV2);
+      case LIST_OBJECT_VERSIONS -> inBucket(listings::versions);
+      case PUT_OBJECT -> inBucket(writes::put);
+      case COPY_OBJECT -> inBucket(writes::copy);
+      case GET_OBJECT, HEAD_OBJECT -> inBucket(reads::get);
+      case GET_OBJECT_ATTRIBUTES -> inBucket(reads::attributes);
+      case DELETE_OBJECT -> inBucket(deletes::one);
+      case DELETE_OBJECTS -> inBucket(deletes::many);
+      case GET_OBJECT_TAGGING -> inBucket(tags::getOfObject);
+      case PUT_OBJECT_TAGGING -> inBucket(tags::putOfObject);
+      case DELETE_OBJECT_TAGGING -> inBucket(tags::deleteOfObject);
+    };
+  }
+
+  /** Finds the request's bucket first, so that no body is received for a missing one. */
+  private Function<S3Request, CompletionStage<HttpResponse>> inBucket(
+      BiFunction<S3Request, Bucket, CompletionStage<HttpResponse>> handler) {
+    return request ->
+        store
+            .buckets()
+            .find(request.domain())
+            .thenCompose(bucket -> handler.apply(request, bucket));
+  }
+}
