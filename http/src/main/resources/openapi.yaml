@@ -104,6 +104,7 @@ paths:
         - $ref: '#/components/parameters/follow'
         - $ref: '#/components/parameters/versions'
         - $ref: '#/components/parameters/skipExpired'
+        - $ref: '#/components/parameters/raw'
         - $ref: '#/components/parameters/keys'
         - $ref: '#/components/parameters/prefix'
         - $ref: '#/components/parameters/delimiter'
@@ -190,6 +191,7 @@ paths:
         - $ref: '#/components/parameters/compliance'
         - $ref: '#/components/parameters/hold'
         - $ref: '#/components/parameters/release'
+        - $ref: '#/components/parameters/bucket'
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
@@ -1180,6 +1182,12 @@ components:
       description: A percent-encoded key to place under legal hold
       schema:
         type: string
+    bucket:
+      in: query
+      name: bucket
+      description: For a restore, the configuration of an S3 bucket, as in the field `bucket` of its policy
+      schema:
+        type: string
     release:
       in: query
       name: release
@@ -1278,7 +1286,7 @@ components:
     raw:
       in: query
       name: raw
-      description: A flag. With `latest` or `version`, omits the metadata headers, including `Content-Encoding`
+      description: A flag. With `latest` or `version`, omits the metadata headers, including `Content-Encoding`. In a scan of an S3 bucket, also returns deleted versions and internal entries, for a backup
       allowEmptyValue: true
       schema:
         type: string

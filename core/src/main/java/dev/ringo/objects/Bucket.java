@@ -8,12 +8,16 @@ import dev.ringo.ring.DomainName;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * A domain as the S3 API sees it. Its configuration is in the registers of the policy.
@@ -29,6 +33,12 @@ public record Bucket(DomainName name, RetentionPolicy policy) {
   private static final String VERSIONING = PolicyChange.BUCKET + "versioning";
 
   private static final String REGION = PolicyChange.BUCKET + "region:";
+
+  /** Must precede the first removal of a version, see {@link #mayRemoveNativeValues}. */
+  public static final PolicyChange ALLOW_REMOVALS =
+      new PolicyChange(PolicyChange.BUCKET + "removals", 1);
+
+  private static final Pattern SETTING = Pattern.compile("([ -~]+):(-?\\d{1,18})");
 
   private static final long SUSPENDED = 1;
   private static final long ENABLED = 2;
@@ -109,5 +119,38 @@ public record Bucket(DomainName name, RetentionPolicy policy) {
             .max()
             .orElse(0);
     return new PolicyChange(PolicyChange.BUCKET_TAGS + text, last + 1);
+  }
+
+  /**
+   * Whether entries may have removed native values. Until then, native reads of these values need
+   * not look at the rest of their keys.
+   */
+  public boolean mayRemoveNativeValues() {
+    return policy.marksBucket()
+        && (policy.value(CREATED) > 0 || policy.value(ALLOW_REMOVALS.rule()) > 0);
+  }
+
+  /** Returns the configuration for a backup, such as {@code used:1,versioning:2}. */
+  public static String formatSettings(RetentionPolicy policy) {
+    return policy.startingWith(PolicyChange.BUCKET).keySet().stream()
+        .map(rule -> rule.substring(PolicyChange.BUCKET.length()) + ":" + policy.value(rule))
+        .collect(Collectors.joining(","));
+  }
+
+  /**
+   * Returns the changes that restore the result of {@link #formatSettings}; empty if it is
+   * malformed.
+   */
+  public static Optional<List<PolicyChange>> parseSettings(String text) {
+    List<PolicyChange> changes = new ArrayList<>();
+    for (String setting : text.split(",", -1)) {
+      Matcher parts = SETTING.matcher(setting);
+      if (!parts.matches()) {
+        return Optional.empty();
+      }
+      changes.add(
+          new PolicyChange(PolicyChange.BUCKET + parts.group(1), Long.parseLong(parts.group(2))));
+    }
+    return Optional.of(changes);
   }
 }

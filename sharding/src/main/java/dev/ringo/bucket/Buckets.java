@@ -119,6 +119,16 @@ public final class Buckets {
             now -> now.policy().marksBucket() ? completedFuture(now) : change(now, List.of()));
   }
 
+  /** Prepares a bucket for the removal of versions, once. */
+  CompletionStage<Bucket> forRemoval(Bucket bucket) {
+    return refresh(bucket)
+        .thenCompose(
+            now ->
+                now.mayRemoveNativeValues()
+                    ? completedFuture(now)
+                    : change(now, List.of(Bucket.ALLOW_REMOVALS)));
+  }
+
   private CompletionStage<Bucket> refresh(Bucket bucket) {
     return find(bucket.name().baseName())
         .thenApply(

@@ -111,7 +111,12 @@ public final class ObjectStore {
    */
   public CompletionStage<Deleted> delete(
       Bucket bucket, String key, Optional<VersionId> version, WriteOptions options) {
-    return writer(bucket, key, options)
+    CompletionStage<Bucket> prepared =
+        version.isPresent() && options.mayDestroy()
+            ? buckets.forRemoval(bucket)
+            : completedFuture(bucket);
+    return prepared
+        .thenCompose(ready -> writer(ready, key, options))
         .thenCompose(
             writer -> {
               if (version.isPresent()) {

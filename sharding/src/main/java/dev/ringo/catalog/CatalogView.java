@@ -40,6 +40,9 @@ class CatalogView {
   /** The domains whose deletion does not apply, because it has not seen one of their pins. */
   private final Set<DomainName> survivors = ConcurrentHashMap.newKeySet();
 
+  /** The internal names of the domains that the S3 API has created or changed. */
+  private final Set<DomainName> buckets = ConcurrentHashMap.newKeySet();
+
   private final Map<ChunkId, DomainName> byChunk = new ConcurrentHashMap<>();
   private final List<Consumer<ChunkId>> chunkListeners = new ArrayList<>();
 
@@ -59,7 +62,16 @@ class CatalogView {
     domainListeners.add(listener);
   }
 
+  public boolean hasBuckets() {
+    return !buckets.isEmpty();
+  }
+
   private void changed(DomainName internalName) {
+    if (policy(internalName).marksBucket() && !isDeleted(internalName)) {
+      buckets.add(internalName);
+    } else {
+      buckets.remove(internalName);
+    }
     domainListeners.forEach(listener -> listener.accept(internalName));
   }
 

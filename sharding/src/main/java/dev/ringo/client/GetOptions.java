@@ -87,6 +87,11 @@ public record GetOptions(
     return new GetOptions(read, timeout, times, skipsExpired, allowsPartial, true);
   }
 
+  /** Returns options without the bounds of {@link #since} and {@link #until}. */
+  public GetOptions atAnyTime() {
+    return new GetOptions(read, timeout, TimeSpan.ALWAYS, skipsExpired, allowsPartial, isRaw);
+  }
+
   /** Rounds an instant up to whole seconds. */
   private static long secondOf(Instant instant) {
     return instant.getEpochSecond() + (instant.getNano() > 0 ? 1 : 0);

@@ -134,6 +134,11 @@ public final class Value {
     return metadata;
   }
 
+  /** Returns the same value with other metadata. */
+  public Value withMetadata(Metadata other) {
+    return new Value(entry, bytes, blobLocation, arrival, other, chunkNumber, multipart);
+  }
+
   /** Returns the number of the chunk that has the entry, from 0. */
   public long chunkNumber() {
     return chunkNumber;

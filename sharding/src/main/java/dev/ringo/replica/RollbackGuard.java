@@ -290,6 +290,8 @@ public final class RollbackGuard implements Extension {
       return Optional.of("the clocks are not trusted");
     } else if (erased.unconfirmed().findAny().isPresent()) {
       return Optional.of(VERSION_ERASURE);
+    } else if (catalog.hasBuckets()) {
+      return Optional.of("a domain is an S3 bucket");
     }
     return before.filter(any -> !isLoaded);
   }

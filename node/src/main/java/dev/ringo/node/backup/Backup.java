@@ -6,6 +6,7 @@ import dev.ringo.format.backup.BackupManifest.Dataset;
 import dev.ringo.format.backup.BackupManifest.InvalidManifestException;
 import dev.ringo.format.backup.BackupManifest.StoredObject;
 import dev.ringo.format.backup.BackupManifest.ValueMetadata;
+import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.bulk.DomainPosition;
 import dev.ringo.node.bulk.Entry;
 import dev.ringo.node.cli.CommandFailure;
@@ -217,6 +218,14 @@ record Backup(
             });
       }
       return queries;
+    }
+
+    /** Returns the query that configures the domain as a bucket, if it was one. */
+    Optional<String> bucketQuery() {
+      return options.get(RETENTION_FIELD) instanceof Map<?, ?> policy
+              && policy.get("bucket") instanceof String settings
+          ? Optional.of("?bucket=" + PercentEncoding.encode(settings))
+          : Optional.empty();
     }
 
     /** Earlier releases allowed longer compliance locks. The ordinary lock keeps the full date. */

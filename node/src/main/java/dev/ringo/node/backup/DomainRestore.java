@@ -76,6 +76,11 @@ final class DomainRestore {
     if (begin > 0 && entriesIn(replicas()) < begin) {
       requireNoGap(begin);
     }
+    if (begin == 0) {
+      part.bucketQuery()
+          .ifPresent(
+              query -> retries.retry(() -> gateway.post(Paths.RETENTION + name + query).text()));
+    }
     // A domain under another name gets no retention policy: it can be deleted, and keeps expired
     // entries.
     if (begin == 0 && name.equals(part.path())) {
@@ -221,7 +226,7 @@ final class DomainRestore {
     long missing = 0;
     try (DomainEntries entries =
         new DomainEntries(
-            gateway, path, DomainPosition.at(expired + ":1"), false, "&skip-expired")) {
+            gateway, path, DomainPosition.at(expired + ":1"), false, "&skip-expired&raw")) {
       for (Optional<Entry> next = entries.next(); next.isPresent(); next = entries.next()) {
         first = first.isPresent() ? first : next.map(Entry::id);
         missing -= erased.test(next.get()) ? 0 : 1;
@@ -260,7 +265,7 @@ final class DomainRestore {
       long from = Math.max(1, last - back);
       try (DomainEntries entries =
           new DomainEntries(
-              gateway, path, DomainPosition.at(chunk + ":" + from), false, "&skip-expired")) {
+              gateway, path, DomainPosition.at(chunk + ":" + from), false, "&skip-expired&raw")) {
         for (Optional<Entry> next = entries.next(); next.isPresent(); next = entries.next()) {
           found = Optional.of(next.get().id());
         }

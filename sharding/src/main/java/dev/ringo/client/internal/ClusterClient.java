@@ -46,6 +46,7 @@ import dev.ringo.format.Frame;
 import dev.ringo.format.Metadata;
 import dev.ringo.lookup.ChunkRange;
 import dev.ringo.lookup.ValueSearch.Mode;
+import dev.ringo.objects.Attributes;
 import dev.ringo.replica.BlobNodes;
 import dev.ringo.replica.BlobReader;
 import dev.ringo.replica.LocalReplicaInventory;
@@ -80,6 +81,13 @@ final class ClusterClient extends StatusClient implements Extension {
   private static final ExtensionId<ClusterClient> ID = new OnePerSystem<>(ClusterClient::new);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+  /** Minimum page size while a listing skips the keys of deleted objects. */
+  private static final int MIN_SKIPPED_KEYS = 256;
+
+  private static final Failure HAS_ATTRIBUTES =
+      new Failure(
+          Reason.INVALID, "only the S3 API and restores can write the metadata field 'object'");
 
   private static final Failure WAS_DELETED =
       new Failure(Reason.NO_SUCH_DOMAIN, "the domain was deleted while it was read");
@@ -219,7 +227,11 @@ final class ClusterClient extends StatusClient implements Extension {
         domain,
         options.timeout(),
         PutResult.NotStored::new,
-        internalName -> puts.put(internalName, key, value, options, Optional.empty()));
+        internalName ->
+            putNative(
+                internalName,
+                options,
+                checked -> puts.put(internalName, key, value, checked, Optional.empty())));
   }
 
   @Override
@@ -230,8 +242,30 @@ final class ClusterClient extends StatusClient implements Extension {
             domain,
             options.timeout(),
             PutResult.NotStored::new,
-            internalName -> puts.put(internalName, key, value, options, Optional.empty())),
+            internalName ->
+                putNative(
+                    internalName,
+                    options,
+                    checked -> puts.put(internalName, key, value, checked, Optional.empty()))),
         value);
+  }
+
+  /**
+   * Refuses forged attributes, which could remove versions. An entry that is restored to a bucket
+   * records its id, because it may get a new one while other entries refer to the old one.
+   */
+  private CompletionStage<PutResult> putNative(
+      DomainName domain, PutOptions options, Function<PutOptions, CompletionStage<PutResult>> put) {
+    Metadata metadata = options.metadata();
+    boolean hasAttributes = !metadata.attributes().isEmpty();
+    if (options.id().isPresent() && (hasAttributes || catalog.policy(domain).marksBucket())) {
+      return put.apply(
+          options.withMetadata(
+              Attributes.of(metadata).restoredFrom(options.id().get()).applyTo(metadata)));
+    }
+    return hasAttributes
+        ? completedFuture(new PutResult.NotStored(HAS_ATTRIBUTES))
+        : put.apply(options);
   }
 
   @Override
@@ -345,7 +379,14 @@ final class ClusterClient extends StatusClient implements Extension {
         domain,
         options.timeout(),
         ValuesResult.Failed::new,
-        internalName -> get(internalName, key, mode, firstChunk, options));
+        internalName ->
+            get(internalName, key, mode, firstChunk, options)
+                .thenCompose(
+                    raw ->
+                        options.isRaw()
+                            ? completedFuture(raw)
+                            : new NativeView(this, internalName, options)
+                                .values(key, mode, firstChunk, raw)));
   }
 
   Puts puts() {
@@ -429,7 +470,27 @@ final class ClusterClient extends StatusClient implements Extension {
         domain,
         options.timeout(),
         KeysResult.SearchFailed::new,
-        internalName -> keys(internalName, Selection.keys(prefix, after), max, options));
+        internalName ->
+            options.isRaw()
+                ? keys(internalName, Selection.keys(prefix, after), max, options)
+                : liveKeys(internalName, prefix, after, max, options));
+  }
+
+  private CompletionStage<KeysResult> liveKeys(
+      DomainName domain, byte[] prefix, byte[] after, int max, GetOptions options) {
+    Function<byte[], CompletionStage<KeysResult>> next =
+        last ->
+            keys(domain, Selection.keys(prefix, last), Math.max(max, MIN_SKIPPED_KEYS), options);
+    return refreshPolicyIfStale(domain, options)
+        .thenCombine(keys(domain, Selection.keys(prefix, after), max, options), (any, raw) -> raw)
+        .thenCompose(raw -> new NativeView(this, domain, options).keys(raw, max, next));
+  }
+
+  private CompletionStage<?> refreshPolicyIfStale(DomainName domain, GetOptions options) {
+    return catalog
+        .refreshPolicyIfStale(domain)
+        .toCompletableFuture()
+        .completeOnTimeout(null, options.timeout().toMillis() / 2, TimeUnit.MILLISECONDS);
   }
 
   private CompletionStage<KeysResult> keys(
@@ -450,7 +511,13 @@ final class ClusterClient extends StatusClient implements Extension {
         domain,
         options.timeout(),
         ScanFailed::new,
-        internalName -> page(internalName, scan, max, options));
+        internalName ->
+            page(internalName, scan, max, options)
+                .thenCompose(
+                    raw ->
+                        options.isRaw()
+                            ? completedFuture(raw)
+                            : new NativeView(this, internalName, options).entries(scan, raw)));
   }
 
   private CompletionStage<ScanResult> page(
@@ -464,10 +531,7 @@ final class ClusterClient extends StatusClient implements Extension {
         options,
         ScanFailed::new,
         budget ->
-            catalog
-                .refreshPolicyIfStale(domain)
-                .toCompletableFuture()
-                .completeOnTimeout(null, options.timeout().toMillis() / 2, TimeUnit.MILLISECONDS)
+            refreshPolicyIfStale(domain, options)
                 .thenCompose(any -> scans.page(domain, scan, max, options, budget)),
         (outcome, nanos) -> {});
   }

@@ -28,6 +28,7 @@ import dev.ringo.format.EntryId;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.maintenance.erasure.ErasedKey;
 import dev.ringo.maintenance.erasure.Eraser;
+import dev.ringo.objects.Attributes;
 import dev.ringo.replica.RollbackGuard;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
@@ -102,7 +103,7 @@ record Erasures(StatusClient client) {
               Count count = new Count(domain, key, deadline - half.toNanos(), deadline);
               return countValues(
                   count,
-                  client.get(domain, key, GetOptions.within(half)),
+                  client.get(domain, key, GetOptions.within(half).raw()),
                   new Existing(0, 0, true));
             })
         .thenCompose(
@@ -261,7 +262,10 @@ record Erasures(StatusClient client) {
               found.values().stream().mapToLong(value -> value.entry().seconds()).max().orElse(0);
           Existing all =
               new Existing(
-                  before.values() + found.values().size(),
+                  before.values()
+                      + found.values().stream()
+                          .filter(value -> Attributes.of(value.metadata()).kind().hasContent())
+                          .count(),
                   Math.max(before.newestSecond(), newest),
                   before.isExact() && found.incomplete().isEmpty());
           if (found.more().isEmpty()) {
@@ -270,7 +274,8 @@ record Erasures(StatusClient client) {
             return countValues(count, client.next(found.more().get()), all);
           }
           Instant later = Instant.ofEpochSecond(Math.max(now(), all.newestSecond()) + 1);
-          GetOptions options = GetOptions.within(remaining(count.deadlineNanos())).since(later);
+          GetOptions options =
+              GetOptions.within(remaining(count.deadlineNanos())).since(later).raw();
           // These replicas have just answered, so a timeout must not count as their absence.
           return countValues(
               count,

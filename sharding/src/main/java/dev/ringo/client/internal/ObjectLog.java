@@ -10,12 +10,15 @@ import dev.ringo.client.GetOptions;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult;
 import dev.ringo.client.ReadException;
+import dev.ringo.client.ScanCursor;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.format.Digests;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
+import dev.ringo.format.TimeSpan;
 import dev.ringo.format.file.MetadataCodec;
+import dev.ringo.lookup.ChunkRange;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.EntryKind;
@@ -27,13 +30,16 @@ import dev.ringo.objects.VersionId;
 import dev.ringo.objects.Versioning;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
+import dev.ringo.storage.log.Selection;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -132,6 +138,35 @@ public final class ObjectLog {
   public CompletionStage<ObjectHistory> history(DomainName domain, byte[] key) {
     ObjectHistory history = new ObjectHistory();
     return forEach(domain, key, value -> history.add(entryOf(value))).thenApply(done -> history);
+  }
+
+  /** Folds the entries before the end of a scan; all of them if that is the start of a chunk. */
+  CompletionStage<ObjectHistory> historyBefore(DomainName domain, byte[] key, ScanCursor end) {
+    if (end.index() == 1) {
+      return history(domain, key);
+    }
+    ChunkRange last = new ChunkRange(end.chunk(), end.chunk(), 1, end.index() - 1, 0);
+    List<ChunkRange> ranges =
+        end.chunk() == 0 ? List.of(last) : List.of(ChunkRange.sealed(0, end.chunk() - 1), last);
+    Selection selection = Selection.ofKey(key, options.times());
+    ReadRequest template =
+        new ReadRequest(
+            domain, 0, selection, 1, 0, Integer.MAX_VALUE, Gets.FIRST_BYTES, false, options);
+    ObjectHistory history = new ObjectHistory();
+    return forEach(
+            () -> client.next(template, ranges, Optional.empty()),
+            value -> history.add(entryOf(value)))
+        .thenApply(done -> history);
+  }
+
+  /** Returns the newest live version that was put in a time span. */
+  CompletionStage<Optional<StoredObject>> newestIn(DomainName domain, byte[] key, TimeSpan span) {
+    Predicate<ObjectVersion> isInSpan = version -> span.contains(version.entry().id());
+    return select(
+        domain,
+        key,
+        history -> history.versions().stream().filter(isInSpan).findFirst(),
+        deadline());
   }
 
   /** Returns a key's current version, which may be a delete marker. */

@@ -263,7 +263,7 @@ final class RestoreGuard {
             .until(Instant.ofEpochSecond(Math.min(span.until(), Instant.MAX.getEpochSecond())));
     // Local replicas in memory reply synchronously, and each of their pages would deepen the stack.
     return ClusterClient.get(system)
-        .entries(domain, scan, PAGE_SIZE, options)
+        .entries(domain, scan, PAGE_SIZE, options.raw())
         .thenApplyAsync(result -> (Page) FailedResult.orThrow(result), system.executionContext());
   }
 }

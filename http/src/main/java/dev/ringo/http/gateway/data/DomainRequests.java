@@ -376,8 +376,8 @@ public final class DomainRequests {
     if (follow && scan.end().isPresent()) {
       parameters.refuse(ErrorCode.BAD_PARAMETER, "to cannot be combined with follow.");
     }
-    DomainRead.Query requested =
-        new DomainRead.Query(domain, format, scan, limit, follow, call.getOptions());
+    GetOptions options = parameters.flag("raw") ? call.getOptions().raw() : call.getOptions();
+    DomainRead.Query requested = new DomainRead.Query(domain, format, scan, limit, follow, options);
     return withMetadataStatus(() -> new DomainRead(requested, context).respond(), true);
   }
 }

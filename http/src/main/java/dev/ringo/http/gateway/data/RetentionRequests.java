@@ -15,6 +15,7 @@ import dev.ringo.http.exchange.Parameters;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.Timeouts;
+import dev.ringo.objects.Bucket;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
@@ -46,7 +47,8 @@ public record RetentionRequests(RingoClient client) {
     if (domain.isEmpty()) {
       return Operation.reply(Replies.INVALID_REQUEST);
     }
-    List<PolicyChange> changes = call.isGet() ? List.of() : changes(call.parameters(), "release");
+    List<PolicyChange> changes =
+        call.isGet() ? List.of() : changes(call.parameters(), "release", "bucket");
     Duration timeout = call.timeout(Timeouts::create);
     return () ->
         client.changePolicy(domain.get(), changes, timeout).thenApply(RetentionRequests::reply);
@@ -75,6 +77,13 @@ public record RetentionRequests(RingoClient client) {
         .ifPresent(changes::add);
     hold(parameters, "hold").ifPresent(changes::add);
     hold(parameters, "release").ifPresent(changes::add);
+    parameters
+        .read(
+            "bucket",
+            parameters.latin1("bucket"),
+            Bucket::parseSettings,
+            "the field 'bucket' of a retention policy")
+        .ifPresent(changes::addAll);
     return changes;
   }
 
@@ -142,6 +151,9 @@ public record RetentionRequests(RingoClient client) {
             "compliance", ifInFuture(policy.complianceEnd(), found));
     fields.values().removeIf(Objects::isNull);
     fields.put("holds", policy.holds().stream().map(PercentEncoding::encode).toList());
+    if (policy.marksBucket()) {
+      fields.put("bucket", Bucket.formatSettings(policy));
+    }
     fields.put("expired", policy.first());
     policy
         .reasonOf(policy.checkRemoval(Optional.empty(), found.now()), Optional.empty())
