@@ -44,7 +44,12 @@ public final class Appender {
       return -1;
     }
 
-    /** Whether an erasure that is now suspended may have left only a placeholder of an entry. */
+    /** Returns the epoch second up to which the ids of new entries are refused; -1 if none is. */
+default long refusedUpTo() {
+return -1;
+}
+
+/** Whether an erasure that is now suspended may have left only a placeholder of an entry. */
     default boolean mayBePlaceholder(Frame entry) {
       return false;
     }
@@ -245,13 +250,18 @@ public final class Appender {
     Map<Integer, Long> earlierChunks = new HashMap<>();
     long maxIndex = 0;
     long horizon = chunk.deduplicationWindow().horizonSeconds();
-    PutStatus[] statuses = new PutStatus[items.size()];
+    long refusedUpTo = origin == Origin.REPLICA ? -1 : chunk.refusedUpTo();
+PutStatus[] statuses = new PutStatus[items.size()];
     long[] ids = new long[items.size()];
     for (int i = 0; i < ids.length; i++) {
       Item item = items.get(i);
       item.skipsEarlierKeys |= skipsEarlierKeys;
       classify(item, admission, now);
-      if (item.earlierChunk >= 0) {
+      if (item.needsAppend() && item.id.seconds() <= refusedUpTo) {
+item.status = PutStatus.FORGOTTEN;
+horizon = Math.max(horizon, refusedUpTo);
+}
+if (item.earlierChunk >= 0) {
         earlierChunks.put(i, item.earlierChunk);
       }
       if (item.status == PutStatus.FORGOTTEN) {

@@ -17,7 +17,13 @@ public enum Decision {
   /** The total size of the domain's current and former held keys exceeds the limit. */
   TOO_MANY_HOLDS,
 
-  /** No majority of the nodes answered, and nothing was changed. */
+  /** Object lock forbids expiry, and the deletion of a domain that may have objects. */
+OBJECT_LOCK,
+
+/** A domain that was to be deleted only if empty has values, or is about to get one. */
+NOT_EMPTY,
+
+/** No majority of the nodes answered, and nothing was changed. */
   UNAVAILABLE,
 
   /** No majority of the nodes confirmed the change, which may have taken effect or still will. */

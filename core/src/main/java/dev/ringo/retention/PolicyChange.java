@@ -40,6 +40,12 @@ public record PolicyChange(String rule, long value) {
   /** Counts an erasure in the {@link ErasureOrder}, before it is committed. */
   public static final PolicyChange ERASURE = new PolicyChange("erasure", 1);
 
+  /**
+   * Enables S3's object lock, for good. Any version may then be locked, so nothing expires, and the
+   * domain can be deleted only when it is empty.
+   */
+  public static final PolicyChange OBJECT_LOCK = new PolicyChange("object lock", 1);
+
   /** Prefix of a chunk number and the epoch of a log that was replaced in that chunk. */
   static final String DIVERGED = "diverged ";
 
@@ -117,7 +123,7 @@ public record PolicyChange(String rule, long value) {
         || rule.startsWith(CHUNK)
         || rule.startsWith(DIVERGED)
         || rule.startsWith(WITHOUT)
-        || equals(ERASURE)
+        || equals(ERASURE) || rule.equals(OBJECT_LOCK.rule()) || WriteFence.RULES.contains(rule)
         || rule.startsWith(NEWEST);
   }
 
@@ -153,7 +159,7 @@ public record PolicyChange(String rule, long value) {
 
   /** Whether this change sets a lock or a hold. */
   public boolean protects() {
-    return value > 0 && (rule.equals(LOCK) || rule.equals(COMPLIANCE) || rule.startsWith(HOLD));
+    return value > 0 && (equals(OBJECT_LOCK) || rule.equals(LOCK) || rule.equals(COMPLIANCE) || rule.startsWith(HOLD));
   }
 
   /** Whether this is a compliance lock of more than {@link #MAX_COMPLIANCE_YEARS}. */

@@ -94,15 +94,34 @@ public record PolicyConflicts(RetentionPolicy policy) {
   /** Whether both sides created the domain, and were still apart at an epoch second. */
   public boolean wasTwoDomainsAt(long second) {
     return creations().count() > 1
-        && (!policy.wasReunited() || second <= policy.value(PolicyChange.REUNITED));
-  }
+        && wasApartAt(second);
+}
+
+/** Whether a forgotten side may have locked objects unknown to an erasure at an epoch second. */
+public boolean mayHaveMissedObjectLockAt(long second) {
+return policy.hasObjectLock() && policy.decidedWithout().findAny().isPresent() && wasApartAt(second);
+}
+
+private boolean wasApartAt(long second) {
+return !policy.wasReunited() || second <= policy.value(PolicyChange.REUNITED);
+}
 
   /** Whether all retention limits belong to another domain of the same name. */
   boolean overridesLimits() {
     return writes(CREATED).isLive() && currentLimits().stream().allMatch(it -> it.value() == 0);
   }
 
-  public boolean isPinned() {
+  /** Adds a pin, which revokes each deletion that has not seen it. */
+RetentionPolicy pin(NodeId node) {
+return policy.merge(writes(PIN).raiseFlag(node));
+}
+
+/** Returns the highest number of a confirmed pin. A new pin has a higher one. */
+long lastPin() {
+return writes(PIN).last();
+}
+
+public boolean isPinned() {
     return writes(PIN).isLive() || writes(CREATED).isLive();
   }
 

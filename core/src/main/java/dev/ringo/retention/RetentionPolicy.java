@@ -60,7 +60,10 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
    */
   private static final String FROM = " from ";
 
-  private static final long FOREVER = Long.MAX_VALUE;
+  /** Prefix of the first chunk that had not expired when object lock was enabled. */
+private static final String OBJECT_LOCK_FROM = PolicyChange.OBJECT_LOCK.rule() + FROM;
+
+private static final long FOREVER = Long.MAX_VALUE;
 
   public RetentionPolicy {
     registers = Collections.unmodifiableSortedMap(new TreeMap<>(registers));
@@ -173,7 +176,10 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
       long version = change.onlyGrows() ? change.value() : register(change.rule()).version() + 1;
       changed.put(change.rule(), new Register(version, change.value()));
     }
-    RetentionPolicy after = merge(new RetentionPolicy(changed));
+    if (changes.contains(PolicyChange.OBJECT_LOCK)) {
+changed.put(OBJECT_LOCK_FROM + first(), new Register(1, 1));
+}
+RetentionPolicy after = merge(new RetentionPolicy(changed));
     for (PolicyChange change : changes) {
       String rule =
           change.rule().equals(PolicyChange.KEEP_SIZE) ? PolicyChange.KEEP : change.rule();
@@ -231,14 +237,24 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
         .reduce(0, Math::max);
   }
 
-  /** Returns the minimum retention time; empty if unlimited. */
+  /** See {@link PolicyChange#OBJECT_LOCK}. */
+public boolean hasObjectLock() {
+return value(PolicyChange.OBJECT_LOCK.rule()) > 0;
+}
+
+/** Returns a limit, or 0 for none. Object lock overrides one that was set concurrently. */
+private long limit(String rule) {
+return hasObjectLock() ? 0 : value(rule);
+}
+
+/** Returns the minimum retention time; empty if unlimited. */
   public Optional<Duration> retentionTime() {
-    return Optional.of(Duration.ofSeconds(value(PolicyChange.KEEP))).filter(time -> !time.isZero());
+    return Optional.of(Duration.ofSeconds(limit(PolicyChange.KEEP))).filter(time -> !time.isZero());
   }
 
   /** Returns the maximum retained size of keys and values, in bytes; empty if unlimited. */
   public OptionalLong retentionBytes() {
-    long bytes = value(PolicyChange.KEEP_SIZE);
+    long bytes = limit(PolicyChange.KEEP_SIZE);
     return bytes == 0 ? OptionalLong.empty() : OptionalLong.of(bytes);
   }
 
@@ -357,7 +373,7 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
     long second = now.getEpochSecond();
     return second < end
         || retentionSeconds == FOREVER
-        || conflicts().overridesLimits()
+        || conflicts().overridesLimits() || numbers(OBJECT_LOCK_FROM).anyMatch(from -> from <= effectiveChunk)
         || LongStream.of(newest.getEpochSecond(), value(PolicyChange.NEWEST + chunk))
             .filter(entry -> entry <= second)
             .anyMatch(entry -> second - entry < retentionSeconds || isUnseen(chunk, entry, second));
@@ -407,7 +423,7 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
   }
 
   /**
-   * Validates changes: a compliance lock cannot be shortened, and the total size of current and
+   * Validates changes: a compliance lock cannot be shortened, object lock excludes expiry, and the total size of current and
    * former held keys is limited.
    */
   public Decision check(List<PolicyChange> changes) {
@@ -415,7 +431,10 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
         .anyMatch(change -> change.onlyGrows() && change.value() < value(change.rule()))) {
       return Decision.LOCKED;
     }
-    boolean addsHold =
+    if (combinesExpiryWithObjectLock(changes)) {
+return Decision.OBJECT_LOCK;
+}
+boolean addsHold =
         changes.stream()
             .map(PolicyChange::rule)
             .anyMatch(rule -> rule.startsWith(PolicyChange.HOLD) && !registers.containsKey(rule));
@@ -427,7 +446,15 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
     return addsHold && bytes > MAX_HOLD_BYTES ? Decision.TOO_MANY_HOLDS : Decision.DONE;
   }
 
-  /**
+  private boolean combinesExpiryWithObjectLock(List<PolicyChange> changes) {
+if (hasObjectLock()) {
+return changes.stream().anyMatch(change -> change.setsLimit() && change.value() > 0);
+}
+return changes.contains(PolicyChange.OBJECT_LOCK)
+ && PolicyChange.LIMITS.stream().anyMatch(rule -> with(changes).value(rule) > 0);
+}
+
+/**
    * Returns the numbers of the unexpired chunks between {@code from} (inclusive) and {@code to}
    * (exclusive).
    */

@@ -1,5 +1,6 @@
 package dev.ringo.catalog;
 
+import java.util.function.Supplier;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.NotUsed;
@@ -436,7 +437,21 @@ public final class Catalog extends CatalogView implements Extension {
             timeout);
   }
 
-  /** Sends a change with the domain's current internal name, so that it is safe to resend. */
+  /**
+ * Deletes a bucket only if it is empty, behind a closed {@link dev.ringo.retention.WriteFence}. For storage nodes only.
+ *
+ * @param isEmpty called once a majority has stored the fence. It must have the owner enforce the fence before it reads. Its failure becomes that of the result
+ */
+public CompletionStage<Decision> deleteIfEmpty(DomainName internalName, Supplier<CompletionStage<Boolean>> isEmpty) {
+return localChanges().deleteIfEmpty(internalName, isEmpty);
+}
+
+/** Aborts a {@link #deleteIfEmpty}, unless it is too late. Returns false if no majority confirms. For storage nodes only. Never fails. */
+public CompletionStage<Boolean> openFence(DomainName internalName) {
+return localChanges().openFence(internalName);
+}
+
+/** Sends a change with the domain's current internal name, so that it is safe to resend. */
   private CompletionStage<Decision> requestChange(
       DomainName visibleName,
       Function<DomainName, Function<ActorRef<CatalogHost.Reply<Decision>>, CatalogHost.Command>>

@@ -49,6 +49,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   private final Appender appender;
   private final ReturnedReplicas returned;
   private final ErasedKeys erasedKeys;
+private final FenceGate gate;
 
   /** Whether the appender waits for the idempotency keys of earlier chunks. */
   private boolean needsEarlierKeys;
@@ -75,6 +76,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
             ownership, info.number() == 0, chunk.settings().deduplication().keySeconds(), this);
     this.sealing = new Sealing(chunk, appender);
     this.returned = new ReturnedReplicas(chunk, appender);
+this.gate = new FenceGate(chunk);
     this.erasedKeys = ErasedKeys.get(chunk.actor().getSystem());
   }
 
@@ -121,7 +123,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
 
   @Override
   public boolean isReadyForPuts() {
-    return chunk.ensureWindowLoaded() && !sealing.awaitsNext() && ensureListed();
+    return chunk.ensureWindowLoaded() && !sealing.awaitsNext() && ensureListed() && gate.ensureOpen();
   }
 
   /**
@@ -199,6 +201,8 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
       reads.addRead(get, () -> readConfirmed(get));
     } else if (request instanceof GetReplicaNodes ask) {
       ask.replyTo().tell(nodes(ask));
+} else if (request instanceof EnforceFence fence) {
+enforce(fence);
     } else {
       return false;
     }
@@ -233,7 +237,27 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
     }
   }
 
-  private void countKeys(long now) {
+  /** An owner that starts after the confirmation reads the fence from the catalog. */
+private void enforce(EnforceFence fence) {
+Catalog.get(chunk.actor().getSystem()).learn(info.domain(), fence.policy());
+long chunks = sealing.chunks();
+Runnable reply = () -> fence.replyTo().tell(new EnforceFence.Enforced(fence.request(), chunks));
+if (chunks > info.number() + 1) {
+reply.run();
+} else if (ownership.isSealed() || sealing.isListed()) {
+fence.refuse(ReadStatus.UNAVAILABLE, chunk.self());
+} else {
+Condition drained = new Condition(ownership.log().last(), false, 0);
+reads.addRead(fence, () -> puts.add(fence.replyTo(), fence.request(), drained, reply));
+}
+}
+
+@Override
+public long refusedUpTo() {
+return gate.refusedUpTo();
+}
+
+private void countKeys(long now) {
     chunk.limits().keys().addAndGet(now - keys);
     keys = now;
   }

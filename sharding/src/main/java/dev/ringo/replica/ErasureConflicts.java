@@ -293,7 +293,7 @@ public final class ErasureConflicts implements Extension {
   /** Whether a domain has a lock or a hold. */
   boolean isProtected(DomainName domain) {
     RetentionPolicy policy = catalog.policy(domain);
-    return isLocked(policy) || !policy.holds().isEmpty();
+    return isLocked(policy) || !policy.holds().isEmpty() || policy.hasObjectLock();
   }
 
   /** Whether other nodes may have erased locked or held values. Blocks while it asks them. */
@@ -324,7 +324,7 @@ public final class ErasureConflicts implements Extension {
     RetentionPolicy policy = catalog.policy(domain);
     boolean isOrdered = new ErasureOrder(policy).isKnown();
     return protection(domain)
-        .and(erasure -> !isOrdered || policy.conflicts().wasTwoDomainsAt(erasure.upTo()));
+        .and(erasure -> !isOrdered || policy.conflicts().wasTwoDomainsAt(erasure.upTo()) || policy.conflicts().mayHaveMissedObjectLockAt(erasure.upTo()));
   }
 
   /** Returns a test of whether an erasure may hit values that it must not remove. */
@@ -332,7 +332,7 @@ public final class ErasureConflicts implements Extension {
     RetentionPolicy policy = catalog.policy(domain);
     return catalog.isDeleted(domain)
         ? any -> false
-        : lockedOrHeld(domain, policy)
+        : lockedOrHeld(domain, policy).or(it -> policy.conflicts().mayHaveMissedObjectLockAt(it.upTo()))
             .or(it -> !it.isOfOneEntry() && policy.conflicts().wasTwoDomainsAt(it.upTo()));
   }
 

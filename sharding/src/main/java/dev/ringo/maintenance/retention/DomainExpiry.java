@@ -1,5 +1,6 @@
 package dev.ringo.maintenance.retention;
 
+import dev.ringo.retention.WriteFence;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
@@ -243,15 +244,17 @@ final class DomainExpiry {
    * have decided with a stale policy. Warns only after a while: the release of a hold may arrive
    * later than the deletion.
    */
-  private boolean mayDropDeleted(ChunkInfo chunk, Optional<Instant> now, boolean shouldWarn) {
+  private boolean mayDropDeleted(ChunkInfo chunk, Optional<Instant> now, boolean isGraceOver) {
     Decision allowed =
         catalog
             .storedPolicy(chunk.domain())
             .toCompletableFuture()
             .join()
-            .map(policy -> policy.checkRemoval(Optional.empty(), now))
+            // The pin of a concurrent put or object lock may still revoke a bucket's deletion.
+.filter(policy -> isGraceOver || !(policy.hasObjectLock() || new WriteFence(policy).wasEverClosed()))
+.map(policy -> policy.checkRemoval(Optional.empty(), now))
             .orElse(Decision.UNAVAILABLE);
-    if (shouldWarn
+    if (isGraceOver
         && (allowed == Decision.LOCKED || allowed == Decision.HELD)
         && warned.add(chunk.id())) {
       LOG.warn(

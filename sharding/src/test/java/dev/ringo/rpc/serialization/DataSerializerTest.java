@@ -1,5 +1,8 @@
 package dev.ringo.rpc.serialization;
 
+import dev.ringo.entity.EnforceFence;
+import dev.ringo.retention.WriteFence;
+import dev.ringo.retention.RetentionPolicy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -253,7 +256,9 @@ final class DataSerializerTest {
         new TableSnapshot(promises, table),
         new PersistedEvent(new ReplicaLog.Claimed(replica, epoch, partition, replicas)),
         new CreateChunk(5, partition, ref()),
-        new GetTableInfo(5, chunk, ref()),
+        new EnforceFence(5, chunk, new WriteFence(RetentionPolicy.NONE).close(), ref()),
+new EnforceFence.Enforced(5, 2),
+new GetTableInfo(5, chunk, ref()),
         new GetTableInfo.TableFound(5, Optional.of(PutStatus.NO_REPLICA), Optional.of(partition)),
         new PutBatch(5, chunk, true, Origin.WRITER, new byte[] {1, 2}, ref()),
         new PutBatch(5, chunk, false, Origin.REPLICA, new byte[] {1, 2}, ref()),
