@@ -30,13 +30,17 @@ final class HttpConnection implements Closeable {
   private static final int READ_TIMEOUT_MILLIS = 70_000;
 
   private final Socket socket;
+private final String host;
+private final Optional<RequestSigner> signer;
   private final String commonHeaders;
   private final InputStream in;
   private final OutputStream out;
   private final StringBuilder line = new StringBuilder();
   private boolean isClosing;
 
-  HttpConnection(URI url, Optional<Access> access) throws IOException {
+  HttpConnection(URI url, Optional<Access> access, Optional<RequestSigner> signer) throws IOException {
+this.host = url.getAuthority();
+this.signer = signer;
     String authorization =
         access.map(client -> "Authorization: " + client.authorization() + "\r\n").orElse("");
     this.commonHeaders = " HTTP/1.1\r\nHost: " + url.getAuthority() + "\r\n" + authorization;
@@ -72,7 +76,8 @@ final class HttpConnection implements Closeable {
   }
 
   private Response send(String method, String path, String header, byte[] body) throws IOException {
-    String head = method + " " + path + commonHeaders + header + "\r\n";
+    String signature = signer.map(it -> it.headers(method, host, path, body)).orElse("");
+String head = method + " " + path + commonHeaders + signature + header + "\r\n";
     out.write(head.getBytes(StandardCharsets.ISO_8859_1));
     out.write(body);
     out.flush();

@@ -36,8 +36,10 @@ final class HttpPeer {
   private final Deque<HttpConnection> idle = new ConcurrentLinkedDeque<>();
 
   private final Optional<Access> access;
+private final Optional<RequestSigner> signer;
 
-  private HttpPeer(List<URI> urls, Optional<Access> access, String path) {
+  private HttpPeer(List<URI> urls, Optional<Access> access, Optional<RequestSigner> signer, String path) {
+this.signer = signer;
     this.access = access;
     this.gateways = List.copyOf(urls);
     this.path = path;
@@ -48,13 +50,22 @@ final class HttpPeer {
   }
 
   private static Peer of(List<URI> urls, Optional<Access> access, String domain) {
-    HttpPeer peer = new HttpPeer(urls, access, "/mon/data/" + domain + "/");
+    HttpPeer peer = new HttpPeer(urls, access, Optional.empty(), "/mon/data/" + domain + "/");
     return new Peer(peer::put, key -> peer.get(key, "?single"), true, () -> {});
   }
 
   /** Returns a client of a store that serves PUT and GET at {@code /BUCKET/KEY}. */
   static Peer ofObjects(URI url, String bucket, String putQuery) {
-    HttpPeer peer = new HttpPeer(List.of(url), Optional.empty(), "/" + bucket + "/");
+    return ofObjects(List.of(url), Optional.empty(), bucket, putQuery);
+}
+
+/** Returns a client of an S3 bucket that signs each request and its body. */
+static Peer signed(List<URI> urls, RequestSigner signer, String bucket) {
+return ofObjects(urls, Optional.of(signer), bucket, "");
+}
+
+private static Peer ofObjects(List<URI> urls, Optional<RequestSigner> signer, String bucket, String putQuery) {
+HttpPeer peer = new HttpPeer(urls, Optional.empty(), signer, "/" + bucket + "/");
     return new Peer(
         (key, value) -> peer.putObject(key, putQuery, value),
         key -> peer.get(key, ""),
@@ -136,7 +147,7 @@ final class HttpPeer {
     try {
       int number = Math.floorMod(connections.getAndIncrement(), gateways.size());
       return CompletableFuture.completedFuture(
-          send(new HttpConnection(gateways.get(number), access), request));
+          send(new HttpConnection(gateways.get(number), access, signer), request));
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }

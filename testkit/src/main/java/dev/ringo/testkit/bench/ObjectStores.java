@@ -1,5 +1,9 @@
 package dev.ringo.testkit.bench;
 
+import dev.ringo.httpclient.Ringo;
+import dev.ringo.testkit.harness.NodeSpec;
+import dev.ringo.testkit.harness.ProcessHarness;
+import java.util.stream.IntStream;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.testkit.harness.Directories;
 import dev.ringo.testkit.harness.FreePorts;
@@ -25,19 +29,13 @@ import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/** Other object stores, run on the loopback interface from programs on the {@code PATH}. */
+/** Object stores on the loopback interface: Ringo's S3 API, and programs on the {@code PATH}. */
 final class ObjectStores {
   private static final String HOST = "127.0.0.1";
   private static final String BUCKET = "peers";
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-  /** Allows unsigned requests, as Ringo is measured without tokens. */
-  private static final String PUBLIC_POLICY =
-      """
-      {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Principal": "*",
-        "Action": ["s3:GetObject", "s3:PutObject"], "Resource": "arn:aws:s3:::peers/*"}]}
-      """;
 
   private final Path logs;
   private final Path data;
@@ -92,17 +90,36 @@ final class ObjectStores {
     // Allows drives on the root file system.
     environment.put("MINIO_CI_CD", "on");
     store.start("minio", server);
+return store.signedBucket(List.of(url), root);
+}
+
+static Peer ringo(Processes processes) throws IOException {
+ObjectStores store = new ObjectStores(processes);
+AwsBasicCredentials root = AwsBasicCredentials.create("admin-token-file", UUID.randomUUID().toString());
+Path token = Files.writeString(store.data.resolve("token"), root.secretAccessKey());
+List<URI> urls = IntStream.of(FreePorts.choose(Processes.NODES)).mapToObj(ObjectStores::urlOf).toList();
+ProcessHarness cluster = ProcessHarness.onLoopback(processes.logs().resolve("ringo-s3"));
+cluster.start(urls.stream().map(url -> withS3(processes.node().withData(store.data), url, token)).toList());
+Peer bucket = store.signedBucket(urls, root);
+return new Peer(bucket.put(), bucket.get(), true, cluster::close);
+}
+
+private static NodeSpec withS3(NodeSpec node, URI url, Path token) {
+Stream<String> s3 = Stream.of("ringo.http.s3.port=" + url.getPort(), "ringo.http.tokens=on", "ringo.http.admin-token-file=" + token.toAbsolutePath());
+return node.withSettings(Stream.concat(node.settings().stream(), s3).toArray(String[]::new));
+}
+
+private Peer signedBucket(List<URI> urls, AwsBasicCredentials root) {
     try (S3Client s3 =
         S3Client.builder()
             .httpClientBuilder(UrlConnectionHttpClient.builder())
-            .endpointOverride(url)
+            .endpointOverride(urls.get(0))
             .region(Region.US_EAST_1)
             .credentialsProvider(StaticCredentialsProvider.create(root))
             .build()) {
-      store.await(() -> s3.createBucket(request -> request.bucket(BUCKET)));
-      s3.putBucketPolicy(request -> request.bucket(BUCKET).policy(PUBLIC_POLICY));
+      await(() -> s3.createBucket(request -> request.bucket(BUCKET)));
     }
-    return store.awaitPut(HttpPeer.ofObjects(url, BUCKET, ""));
+    return awaitPut(HttpPeer.signed(urls, new RequestSigner(root.accessKeyId(), root.secretAccessKey()), BUCKET));
   }
 
   private static URI urlOf(int port) {

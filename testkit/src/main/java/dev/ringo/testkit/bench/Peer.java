@@ -1,5 +1,7 @@
 package dev.ringo.testkit.bench;
 
+import java.util.function.UnaryOperator;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -26,7 +28,13 @@ record Peer(
     return new Peer(put, get, false, () -> {});
   }
 
-  @Override
+  /** Returns this client with a separate set of keys. */
+Peer withKeyPrefix(String prefix) {
+UnaryOperator<byte[]> prefixed = key -> (prefix + new String(key, UTF_8)).getBytes(UTF_8);
+return new Peer((key, value) -> put.apply(prefixed.apply(key), value), get.compose(prefixed), isBlocking, onClose);
+}
+
+@Override
   public void close() {
     onClose.run();
   }

@@ -25,13 +25,16 @@ enum PeerKind {
   RINGO_TABLES(processes -> RingoPeers.table(Processes.endpoints(processes.startNodes(false)))),
   /** Like {@link #RINGO_HTTP}, on disk. */
   RINGO_DISK(DiskPeers::ringo),
+
+/** A bucket without versioning behind the S3 ports of all nodes, on disk. Requests are signed. */
+RINGO_S3(ObjectStores::ringo),
   /** Three plain files on disk for each value. */
   FILES(DiskPeers::files),
 
   /** A master, a filer and three volume servers on disk. Puts ask for three replicas and fsync. */
   SEAWEEDFS(ObjectStores::seaweedFs),
 
-  /** One process with erasure coding over three directories on disk. */
+  /** One process with erasure coding over three directories on disk. Requests are signed. */
   MINIO(ObjectStores::minio),
   /** A bare Akka HTTP server that stores nothing. */
   AKKA_HTTP(HelloServer::start),
@@ -60,16 +63,16 @@ enum PeerKind {
     return start.with(processes);
   }
 
-  /** Whether this is Ringo, and the other is another store with the same kind of client. */
+  /** Whether this is Ringo, and the other is another store or API with the same kind of client. */
   boolean isComparedWith(PeerKind other) {
     return isRingo()
-        && !other.isRingo()
+        && (!other.isRingo() || (this == RINGO_S3 && other == RINGO_DISK))
         && isHttp() == other.isHttp()
         && isOnDisk() == other.isOnDisk();
   }
 
   boolean isOnDisk() {
-    return this == RINGO_DISK || this == FILES || program().isPresent();
+    return this == RINGO_DISK || this == RINGO_S3 || this == FILES || program().isPresent();
   }
 
   /** Returns the program that has to be on the {@code PATH}. */

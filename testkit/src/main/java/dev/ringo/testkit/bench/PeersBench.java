@@ -40,8 +40,8 @@ final class PeersBench implements Callable<Integer> {
       description =
           "Systems to measure: ringo-http, ringo-https, ringo-domains, ringo-tables,"
               + " akka-http, hazelcast, ratis and ratis-linearizable in memory; ringo-disk, files,"
-              + " seaweedfs and minio on disk. The last two need weed and minio on the PATH. By"
-              + " default all but these two, ringo-https and Ratis.")
+              + " ringo-s3, seaweedfs and minio on disk. The last two need weed and minio on the PATH. By"
+              + " default all but these two, ringo-s3, ringo-https and Ratis.")
   private List<PeerKind> systems;
 
   @Option(
@@ -81,7 +81,7 @@ final class PeersBench implements Callable<Integer> {
       paramLabel = "N",
       description =
           "Megabytes in each run of large puts on disk. With three runs, each takes 27 MB"
-              + " until the last run (${DEFAULT-VALUE}).")
+              + " until the last run; 0 skips large values (${DEFAULT-VALUE}).")
   private int largeValues = 500;
 
   @Mixin private Processes processes;
@@ -98,9 +98,9 @@ final class PeersBench implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     boolean isValid = outstanding.stream().allMatch(n -> n >= 1 && n <= 10_000);
-    if (!isValid || keys < 1 || largeValues < 1 || runs < 1 || seconds < 1 || warmUp < 0) {
+    if (!isValid || keys < 1 || largeValues < 0 || runs < 1 || seconds < 1 || warmUp < 0) {
       throw CommandFailure.usage(
-          "--outstanding must be 1 to 10000, --warm-up 0 or more, the other numbers 1 or"
+          "--outstanding must be 1 to 10000, --warm-up and --large-values 0 or more, the other numbers 1 or"
               + " more");
     }
     if (here != null) {
@@ -134,7 +134,7 @@ final class PeersBench implements Callable<Integer> {
     }
   }
 
-  /** Measures large puts by volume instead of time, so that a fast store cannot fill the disk. */
+  
   private void measureOnDisk(Peer peer) {
     Duration time = Duration.ofSeconds(seconds);
     Duration warmUpTime = Duration.ofSeconds(warmUp);
@@ -143,7 +143,19 @@ final class PeersBench implements Callable<Integer> {
     small.distinctPuts(warmUpTime, 32);
     report("put 1 kB, 32", KB, () -> small.distinctPuts(time, 32));
 
-    Load medium = new Load(peer, MB);
+    LongSupplier smallKeys = Load.randomKeys(keys);
+Load reads = new Load(peer.withKeyPrefix("small-"), KB);
+reads.preload(keys, 32);
+reads.gets(smallKeys, 32, new Measurement(Duration.ZERO, warmUpTime));
+report("get 1 kB, 32", KB, () -> reads.gets(smallKeys, 32, new Measurement(Duration.ZERO, time)));
+if (largeValues > 0) {
+measureLargeValues(peer, time, warmUpTime);
+}
+}
+
+/** Measures puts by volume instead of time, so that a fast store cannot fill the disk. */
+private void measureLargeValues(Peer peer, Duration time, Duration warmUpTime) {
+Load medium = new Load(peer, MB);
     medium.distinctPuts(3L * largeValues, 8);
     report("put 1 MB, 8", MB, () -> medium.distinctPuts(largeValues, 8));
 
