@@ -38,7 +38,8 @@ public record Attributes(Map<String, String> values) {
 
   /** Returns the attributes of an entry that removes a version. */
   public static Attributes removalOf(ObjectVersion version) {
-    Attributes removal = of(EntryKind.REMOVAL).withTarget(version);
+    Attributes removal =
+        ObjectLock.withRevisionOf(version, of(EntryKind.REMOVAL).withTarget(version));
     return version.id().isNull() ? removal.asNullVersion() : removal;
   }
 
@@ -78,7 +79,11 @@ public record Attributes(Map<String, String> values) {
 
   /** Whether the entry is the null version, or removes it. */
   public boolean isNullVersion() {
-    return values.containsKey(NULL_VERSION);
+    return get(NULL_VERSION).isPresent();
+  }
+
+  Attributes asOrdinaryVersion() {
+    return with(NULL_VERSION, "");
   }
 
   public Attributes asNullVersion() {

@@ -75,7 +75,9 @@ public record Bucket(DomainName name, RetentionPolicy policy) {
 
   public Versioning versioning() {
     long configured = policy.value(VERSIONING);
-    if (configured == SUSPENDED) {
+    if (policy.hasObjectLock()) {
+      return Versioning.ENABLED;
+    } else if (configured == SUSPENDED) {
       return Versioning.SUSPENDED;
     }
     return configured == 0 && policy.value(CREATED) > 0 ? Versioning.OFF : Versioning.ENABLED;

@@ -21,6 +21,10 @@ public final class ObjectHistory {
   private static final long MAX_BYTES = 64 << 20;
 
   private static final int BYTES_PER_VERSION = 512;
+  private static final int MAX_RECENTLY_REMOVED = 100;
+
+  /** The versions that a lock from a divergent log can still reinstate, oldest removal first. */
+  private final Map<EntryId, ObjectVersion> recentlyRemoved = new LinkedHashMap<>();
 
   /** The live versions by their origin, oldest first. */
   private final Map<EntryId, ObjectVersion> live = new LinkedHashMap<>();
@@ -54,27 +58,24 @@ public final class ObjectHistory {
       case VALUE, MANIFEST, MARKER -> create(entry);
       // If the null version was reclaimed first, the one that it replaced has taken its place.
       case REMOVAL ->
-          (attributes.isNullVersion() ? nullVersion : attributes.target()).ifPresent(this::remove);
+          (attributes.isNullVersion() ? nullVersion : attributes.target())
+              .ifPresent(origin -> remove(origin, attributes));
       case DELETION -> {
-        nullVersion.ifPresent(this::remove);
-        List.copyOf(nativeValues).forEach(this::remove);
+        nullVersion.ifPresent(origin -> remove(origin, attributes));
+        List.copyOf(nativeValues).forEach(origin -> remove(origin, attributes));
       }
-      case UPDATE ->
-          attributes
-              .target()
-              .map(live::get)
-              .ifPresent(
-                  version ->
-                      put(
-                          new ObjectVersion(
-                              version.entry(), version.attributes().updatedBy(attributes))));
+      case UPDATE -> attributes.target().ifPresent(origin -> update(origin, attributes));
       case PART, UPLOAD, ABORT -> {}
     }
   }
 
   private void create(ObjectEntry entry) {
-    if (entry.attributes().isNullVersion()) {
-      nullVersion.ifPresent(this::remove);
+    if (live.containsKey(entry.origin()) && hasUnseenLockChange(entry.origin(), Attributes.NONE)) {
+      // A merge has repeated the entry.
+      return;
+    } else if (entry.attributes().isNullVersion()) {
+      nullVersion.ifPresent(origin -> remove(origin, entry.attributes()));
+      nullVersion.map(live::get).ifPresent(locked -> put(locked.asOrdinaryVersion()));
       nullVersion = Optional.of(entry.origin());
     } else if (entry.attributes().isNative()) {
       nativeValues.add(entry.origin());
@@ -87,9 +88,36 @@ public final class ObjectHistory {
     bytes += bytesOf(version) - (before == null ? 0 : bytesOf(before));
   }
 
-  private void remove(EntryId origin) {
-    ObjectVersion removed = live.remove(origin);
-    if (removed != null) {
+  private void update(EntryId origin, Attributes update) {
+    if (recentlyRemoved.containsKey(origin) && ObjectLock.of(update).isSet()) {
+      // Only a merge puts a lock after the removal of its version.
+      reinstate(recentlyRemoved.remove(origin).asOrdinaryVersion());
+    }
+    Optional.ofNullable(live.get(origin)).ifPresent(version -> put(version.updatedBy(update)));
+  }
+
+  /** Inserts a version before those that are not older. */
+  private void reinstate(ObjectVersion version) {
+    List<EntryId> newer =
+        live.keySet().stream()
+            .dropWhile(origin -> origin.seconds() < version.entry().origin().seconds())
+            .toList();
+    put(version);
+    newer.forEach(origin -> live.put(origin, live.remove(origin)));
+  }
+
+  private boolean hasUnseenLockChange(EntryId liveOrigin, Attributes by) {
+    return ObjectLock.revisionOf(live.get(liveOrigin).attributes()) > ObjectLock.revisionOf(by);
+  }
+
+  /** Removes a version, unless the removing entry was written without knowing its lock. */
+  private void remove(EntryId origin, Attributes by) {
+    if (live.containsKey(origin) && !hasUnseenLockChange(origin, by)) {
+      ObjectVersion removed = live.remove(origin);
+      recentlyRemoved.put(origin, removed);
+      if (recentlyRemoved.size() > MAX_RECENTLY_REMOVED) {
+        recentlyRemoved.remove(recentlyRemoved.keySet().iterator().next());
+      }
       bytes -= bytesOf(removed);
       nativeValues.remove(origin);
       nullVersion = nullVersion.filter(id -> !id.equals(origin));

@@ -16,7 +16,20 @@ public record ObjectVersion(ObjectEntry entry, Attributes attributes) {
   }
 
   public VersionId id() {
-    return entry.versionId();
+    return attributes.isNullVersion() ? VersionId.NULL : new VersionId(entry.origin());
+  }
+
+  ObjectVersion updatedBy(Attributes update) {
+    Attributes updated = attributes.updatedBy(update);
+    ObjectLock change = ObjectLock.of(update);
+    return new ObjectVersion(
+        entry,
+        change.revision() == 0 ? updated : ObjectLock.of(this).followedBy(change).applyTo(updated));
+  }
+
+  /** Returns this version under the id of its entry, so that another can be the null version. */
+  ObjectVersion asOrdinaryVersion() {
+    return new ObjectVersion(entry, attributes.asOrdinaryVersion());
   }
 
   public boolean isDeleteMarker() {

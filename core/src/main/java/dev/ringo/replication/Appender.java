@@ -45,11 +45,11 @@ public final class Appender {
     }
 
     /** Returns the epoch second up to which the ids of new entries are refused; -1 if none is. */
-default long refusedUpTo() {
-return -1;
-}
+    default long refusedUpTo() {
+      return -1;
+    }
 
-/** Whether an erasure that is now suspended may have left only a placeholder of an entry. */
+    /** Whether an erasure that is now suspended may have left only a placeholder of an entry. */
     default boolean mayBePlaceholder(Frame entry) {
       return false;
     }
@@ -251,17 +251,17 @@ return -1;
     long maxIndex = 0;
     long horizon = chunk.deduplicationWindow().horizonSeconds();
     long refusedUpTo = origin == Origin.REPLICA ? -1 : chunk.refusedUpTo();
-PutStatus[] statuses = new PutStatus[items.size()];
+    PutStatus[] statuses = new PutStatus[items.size()];
     long[] ids = new long[items.size()];
     for (int i = 0; i < ids.length; i++) {
       Item item = items.get(i);
       item.skipsEarlierKeys |= skipsEarlierKeys;
       classify(item, admission, now);
       if (item.needsAppend() && item.id.seconds() <= refusedUpTo) {
-item.status = PutStatus.FORGOTTEN;
-horizon = Math.max(horizon, refusedUpTo);
-}
-if (item.earlierChunk >= 0) {
+        item.status = PutStatus.FORGOTTEN;
+        horizon = Math.max(horizon, refusedUpTo);
+      }
+      if (item.earlierChunk >= 0) {
         earlierChunks.put(i, item.earlierChunk);
       }
       if (item.status == PutStatus.FORGOTTEN) {

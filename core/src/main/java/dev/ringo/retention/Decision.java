@@ -18,12 +18,12 @@ public enum Decision {
   TOO_MANY_HOLDS,
 
   /** Object lock forbids expiry, and the deletion of a domain that may have objects. */
-OBJECT_LOCK,
+  OBJECT_LOCK,
 
-/** A domain that was to be deleted only if empty has values, or is about to get one. */
-NOT_EMPTY,
+  /** A domain that was to be deleted only if empty has values, or is about to get one. */
+  NOT_EMPTY,
 
-/** No majority of the nodes answered, and nothing was changed. */
+  /** No majority of the nodes answered, and nothing was changed. */
   UNAVAILABLE,
 
   /** No majority of the nodes confirmed the change, which may have taken effect or still will. */

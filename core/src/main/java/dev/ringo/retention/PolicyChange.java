@@ -123,7 +123,9 @@ public record PolicyChange(String rule, long value) {
         || rule.startsWith(CHUNK)
         || rule.startsWith(DIVERGED)
         || rule.startsWith(WITHOUT)
-        || equals(ERASURE) || rule.equals(OBJECT_LOCK.rule()) || WriteFence.RULES.contains(rule)
+        || equals(ERASURE)
+        || rule.equals(OBJECT_LOCK.rule())
+        || WriteFence.RULES.contains(rule)
         || rule.startsWith(NEWEST);
   }
 
@@ -159,7 +161,11 @@ public record PolicyChange(String rule, long value) {
 
   /** Whether this change sets a lock or a hold. */
   public boolean protects() {
-    return value > 0 && (equals(OBJECT_LOCK) || rule.equals(LOCK) || rule.equals(COMPLIANCE) || rule.startsWith(HOLD));
+    return value > 0
+        && (equals(OBJECT_LOCK)
+            || rule.equals(LOCK)
+            || rule.equals(COMPLIANCE)
+            || rule.startsWith(HOLD));
   }
 
   /** Whether this is a compliance lock of more than {@link #MAX_COMPLIANCE_YEARS}. */

@@ -93,18 +93,19 @@ public record PolicyConflicts(RetentionPolicy policy) {
 
   /** Whether both sides created the domain, and were still apart at an epoch second. */
   public boolean wasTwoDomainsAt(long second) {
-    return creations().count() > 1
+    return creations().count() > 1 && wasApartAt(second);
+  }
+
+  /** Whether a forgotten side may have locked objects unknown to an erasure at an epoch second. */
+  public boolean mayHaveMissedObjectLockAt(long second) {
+    return policy.hasObjectLock()
+        && policy.decidedWithout().findAny().isPresent()
         && wasApartAt(second);
-}
+  }
 
-/** Whether a forgotten side may have locked objects unknown to an erasure at an epoch second. */
-public boolean mayHaveMissedObjectLockAt(long second) {
-return policy.hasObjectLock() && policy.decidedWithout().findAny().isPresent() && wasApartAt(second);
-}
-
-private boolean wasApartAt(long second) {
-return !policy.wasReunited() || second <= policy.value(PolicyChange.REUNITED);
-}
+  private boolean wasApartAt(long second) {
+    return !policy.wasReunited() || second <= policy.value(PolicyChange.REUNITED);
+  }
 
   /** Whether all retention limits belong to another domain of the same name. */
   boolean overridesLimits() {
@@ -112,16 +113,16 @@ return !policy.wasReunited() || second <= policy.value(PolicyChange.REUNITED);
   }
 
   /** Adds a pin, which revokes each deletion that has not seen it. */
-RetentionPolicy pin(NodeId node) {
-return policy.merge(writes(PIN).raiseFlag(node));
-}
+  RetentionPolicy pin(NodeId node) {
+    return policy.merge(writes(PIN).raiseFlag(node));
+  }
 
-/** Returns the highest number of a confirmed pin. A new pin has a higher one. */
-long lastPin() {
-return writes(PIN).last();
-}
+  /** Returns the highest number of a confirmed pin. A new pin has a higher one. */
+  long lastPin() {
+    return writes(PIN).last();
+  }
 
-public boolean isPinned() {
+  public boolean isPinned() {
     return writes(PIN).isLive() || writes(CREATED).isLive();
   }
 

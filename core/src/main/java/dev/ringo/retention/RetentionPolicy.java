@@ -61,9 +61,9 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
   private static final String FROM = " from ";
 
   /** Prefix of the first chunk that had not expired when object lock was enabled. */
-private static final String OBJECT_LOCK_FROM = PolicyChange.OBJECT_LOCK.rule() + FROM;
+  private static final String OBJECT_LOCK_FROM = PolicyChange.OBJECT_LOCK.rule() + FROM;
 
-private static final long FOREVER = Long.MAX_VALUE;
+  private static final long FOREVER = Long.MAX_VALUE;
 
   public RetentionPolicy {
     registers = Collections.unmodifiableSortedMap(new TreeMap<>(registers));
@@ -177,9 +177,9 @@ private static final long FOREVER = Long.MAX_VALUE;
       changed.put(change.rule(), new Register(version, change.value()));
     }
     if (changes.contains(PolicyChange.OBJECT_LOCK)) {
-changed.put(OBJECT_LOCK_FROM + first(), new Register(1, 1));
-}
-RetentionPolicy after = merge(new RetentionPolicy(changed));
+      changed.put(OBJECT_LOCK_FROM + first(), new Register(1, 1));
+    }
+    RetentionPolicy after = merge(new RetentionPolicy(changed));
     for (PolicyChange change : changes) {
       String rule =
           change.rule().equals(PolicyChange.KEEP_SIZE) ? PolicyChange.KEEP : change.rule();
@@ -238,16 +238,16 @@ RetentionPolicy after = merge(new RetentionPolicy(changed));
   }
 
   /** See {@link PolicyChange#OBJECT_LOCK}. */
-public boolean hasObjectLock() {
-return value(PolicyChange.OBJECT_LOCK.rule()) > 0;
-}
+  public boolean hasObjectLock() {
+    return value(PolicyChange.OBJECT_LOCK.rule()) > 0;
+  }
 
-/** Returns a limit, or 0 for none. Object lock overrides one that was set concurrently. */
-private long limit(String rule) {
-return hasObjectLock() ? 0 : value(rule);
-}
+  /** Returns a limit, or 0 for none. Object lock overrides one that was set concurrently. */
+  private long limit(String rule) {
+    return hasObjectLock() ? 0 : value(rule);
+  }
 
-/** Returns the minimum retention time; empty if unlimited. */
+  /** Returns the minimum retention time; empty if unlimited. */
   public Optional<Duration> retentionTime() {
     return Optional.of(Duration.ofSeconds(limit(PolicyChange.KEEP))).filter(time -> !time.isZero());
   }
@@ -373,7 +373,8 @@ return hasObjectLock() ? 0 : value(rule);
     long second = now.getEpochSecond();
     return second < end
         || retentionSeconds == FOREVER
-        || conflicts().overridesLimits() || numbers(OBJECT_LOCK_FROM).anyMatch(from -> from <= effectiveChunk)
+        || conflicts().overridesLimits()
+        || numbers(OBJECT_LOCK_FROM).anyMatch(from -> from <= effectiveChunk)
         || LongStream.of(newest.getEpochSecond(), value(PolicyChange.NEWEST + chunk))
             .filter(entry -> entry <= second)
             .anyMatch(entry -> second - entry < retentionSeconds || isUnseen(chunk, entry, second));
@@ -423,8 +424,8 @@ return hasObjectLock() ? 0 : value(rule);
   }
 
   /**
-   * Validates changes: a compliance lock cannot be shortened, object lock excludes expiry, and the total size of current and
-   * former held keys is limited.
+   * Validates changes: a compliance lock cannot be shortened, object lock excludes expiry, and the
+   * total size of current and former held keys is limited.
    */
   public Decision check(List<PolicyChange> changes) {
     if (changes.stream()
@@ -432,9 +433,9 @@ return hasObjectLock() ? 0 : value(rule);
       return Decision.LOCKED;
     }
     if (combinesExpiryWithObjectLock(changes)) {
-return Decision.OBJECT_LOCK;
-}
-boolean addsHold =
+      return Decision.OBJECT_LOCK;
+    }
+    boolean addsHold =
         changes.stream()
             .map(PolicyChange::rule)
             .anyMatch(rule -> rule.startsWith(PolicyChange.HOLD) && !registers.containsKey(rule));
@@ -447,14 +448,14 @@ boolean addsHold =
   }
 
   private boolean combinesExpiryWithObjectLock(List<PolicyChange> changes) {
-if (hasObjectLock()) {
-return changes.stream().anyMatch(change -> change.setsLimit() && change.value() > 0);
-}
-return changes.contains(PolicyChange.OBJECT_LOCK)
- && PolicyChange.LIMITS.stream().anyMatch(rule -> with(changes).value(rule) > 0);
-}
+    if (hasObjectLock()) {
+      return changes.stream().anyMatch(change -> change.setsLimit() && change.value() > 0);
+    }
+    return changes.contains(PolicyChange.OBJECT_LOCK)
+        && PolicyChange.LIMITS.stream().anyMatch(rule -> with(changes).value(rule) > 0);
+  }
 
-/**
+  /**
    * Returns the numbers of the unexpired chunks between {@code from} (inclusive) and {@code to}
    * (exclusive).
    */

@@ -1,7 +1,8 @@
 package dev.ringo.retention;
 
-import java.util.List;
 import dev.ringo.ring.NodeId;
+import java.util.List;
+
 /**
  * The rules of a policy that keep puts out of a bucket between a check and the removal that relies
  * on it. The owner of the open chunk enforces them.
@@ -11,45 +12,45 @@ import dev.ringo.ring.NodeId;
  * that is delayed for any time cannot remove a later put.
  */
 public record WriteFence(RetentionPolicy policy) {
-/** The lowest number of a pin that opens the fence. */
-private static final String UNTIL_PIN = "fence until pin";
+  /** The lowest number of a pin that opens the fence. */
+  private static final String UNTIL_PIN = "fence until pin";
 
-private static final String UP_TO_SECOND = "fence up to second";
+  private static final String UP_TO_SECOND = "fence up to second";
 
-static final List<String> RULES = List.of(UNTIL_PIN, UP_TO_SECOND);
+  static final List<String> RULES = List.of(UNTIL_PIN, UP_TO_SECOND);
 
-/** Returns the change that makes new entries take ids after an epoch second. */
-public static PolicyChange refuseIdsUpTo(long second) {
-return new PolicyChange(UP_TO_SECOND, second);
-}
+  /** Returns the change that makes new entries take ids after an epoch second. */
+  public static PolicyChange refuseIdsUpTo(long second) {
+    return new PolicyChange(UP_TO_SECOND, second);
+  }
 
-/** Returns the epoch second up to which the ids of new entries are refused; -1 if none is. */
-public long refusedUpTo() {
-long second = policy.value(UP_TO_SECOND);
-return second == 0 ? -1 : second;
-}
+  /** Returns the epoch second up to which the ids of new entries are refused; -1 if none is. */
+  public long refusedUpTo() {
+    long second = policy.value(UP_TO_SECOND);
+    return second == 0 ? -1 : second;
+  }
 
-/** Closes the fence for a deletion, which may revoke only the pins of the returned policy. */
-public RetentionPolicy close() {
-long next = policy.conflicts().confirm().conflicts().lastPin() + 1;
-return policy.with(List.of(new PolicyChange(UNTIL_PIN, next)));
-}
+  /** Closes the fence for a deletion, which may revoke only the pins of the returned policy. */
+  public RetentionPolicy close() {
+    long next = policy.conflicts().confirm().conflicts().lastPin() + 1;
+    return policy.with(List.of(new PolicyChange(UNTIL_PIN, next)));
+  }
 
-/** Opens the fence with a pin of a node. */
-public RetentionPolicy open(NodeId node) {
-return policy.conflicts().pin(node);
-}
+  /** Opens the fence with a pin of a node. */
+  public RetentionPolicy open(NodeId node) {
+    return policy.conflicts().pin(node);
+  }
 
-public boolean isClosed() {
-return wasEverClosed() && !hasOpenedIn(policy);
-}
+  public boolean isClosed() {
+    return wasEverClosed() && !hasOpenedIn(policy);
+  }
 
-public boolean wasEverClosed() {
-return policy.value(UNTIL_PIN) > 0;
-}
+  public boolean wasEverClosed() {
+    return policy.value(UNTIL_PIN) > 0;
+  }
 
-/** Whether a later policy has opened this fence, even if it has closed it again. */
-public boolean hasOpenedIn(RetentionPolicy later) {
-return later.conflicts().lastPin() >= policy.value(UNTIL_PIN);
-}
+  /** Whether a later policy has opened this fence, even if it has closed it again. */
+  public boolean hasOpenedIn(RetentionPolicy later) {
+    return later.conflicts().lastPin() >= policy.value(UNTIL_PIN);
+  }
 }

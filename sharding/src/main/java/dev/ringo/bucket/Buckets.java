@@ -152,6 +152,12 @@ public final class Buckets {
 
   /** Enables or suspends versioning. */
   public CompletionStage<Bucket> setVersioning(Bucket bucket, boolean isEnabled) {
+    if (!isEnabled && bucket.policy().hasObjectLock()) {
+      return failedFuture(
+          new ObjectException(
+              ObjectException.Reason.INVALID_BUCKET_STATE,
+              "a bucket with object lock cannot suspend versioning"));
+    }
     return change(bucket, List.of(Bucket.versioningChange(isEnabled)));
   }
 

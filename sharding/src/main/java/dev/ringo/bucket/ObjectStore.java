@@ -6,12 +6,15 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.client.internal.Content;
+import dev.ringo.client.internal.Fences;
+import dev.ringo.client.internal.LockTime;
 import dev.ringo.client.internal.ObjectLog;
 import dev.ringo.client.internal.StoredObject;
 import dev.ringo.format.Metadata;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.EntryKind;
+import dev.ringo.objects.ObjectException;
 import dev.ringo.objects.ObjectHistory;
 import dev.ringo.objects.ObjectVersion;
 import dev.ringo.objects.VersionId;
@@ -59,6 +62,41 @@ public final class ObjectStore {
 
   public MultipartUploads uploads(Bucket bucket) {
     return new MultipartUploads(system, this, bucket);
+  }
+
+  public ObjectLocks locks() {
+    return new ObjectLocks(system, this);
+  }
+
+  /**
+   * Deletes a bucket that has no versions and no delete markers. A concurrent put through any API
+   * is either refused or prevents the deletion. For storage nodes only.
+   */
+  public CompletionStage<Void> deleteBucket(Bucket bucket) {
+    // The first check keeps a bucket that is in use from being fenced or marked.
+    return hasVersions(bucket)
+        .thenCompose(
+            isInUse ->
+                isInUse
+                    ? completedFuture(false)
+                    : buckets.forWrite(bucket).thenCompose(this::deleteIfEmpty))
+        .thenAccept(
+            isDeleted -> {
+              if (!isDeleted) {
+                throw new ObjectException(
+                    ObjectException.Reason.BUCKET_NOT_EMPTY,
+                    "the bucket has objects, versions or delete markers");
+              }
+            });
+  }
+
+  private CompletionStage<Boolean> deleteIfEmpty(Bucket bucket) {
+    // The versioning state may have changed before the fence closed.
+    return Fences.of(system)
+        .deleteIfEmpty(
+            bucket.name(),
+            log.options().timeout(),
+            () -> buckets.forWrite(bucket).thenCompose(this::hasVersions).thenApply(has -> !has));
   }
 
   public ObjectLog log() {
@@ -120,8 +158,8 @@ public final class ObjectStore {
         .thenCompose(
             writer -> {
               if (version.isPresent()) {
-                return writer
-                    .remove(version.get())
+                return withLockTime(writer)
+                    .thenCompose(timed -> timed.remove(version.get()))
                     .thenApply(
                         removed ->
                             new Deleted(
@@ -150,6 +188,16 @@ public final class ObjectStore {
                 timeFor(current)
                     .thenApply(
                         now -> new ObjectWriter(log, current, key.getBytes(UTF_8), options, now)));
+  }
+
+  private CompletionStage<ObjectWriter> withLockTime(ObjectWriter writer) {
+    return writer.bucket().policy().hasObjectLock()
+        ? LockTime.read(system, log.options().timeout())
+            .thenApply(
+                now ->
+                    new ObjectWriter(
+                        log, writer.bucket(), writer.key(), writer.options(), now.reached()))
+        : completedFuture(writer);
   }
 
   /** Only a domain with a lock needs the clocks of the other nodes. */

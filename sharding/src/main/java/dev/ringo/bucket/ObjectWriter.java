@@ -5,14 +5,17 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.ringo.client.Failure;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.internal.Content;
+import dev.ringo.client.internal.LockTime;
 import dev.ringo.client.internal.ObjectLog;
 import dev.ringo.client.internal.StoredObject;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
+import dev.ringo.objects.DefaultRetention;
 import dev.ringo.objects.EntryKind;
 import dev.ringo.objects.ObjectException;
+import dev.ringo.objects.ObjectLock;
 import dev.ringo.objects.ObjectVersion;
 import dev.ringo.objects.VersionId;
 import dev.ringo.objects.Versioning;
@@ -48,7 +51,10 @@ record ObjectWriter(
       checks.add(this::checkReplacement);
     }
     Metadata entry = (isNull ? attributes.asNullVersion() : attributes).applyTo(metadata);
-    return append(content, entry, checks)
+    return append(
+            content,
+            attributes.kind().hasContent() ? DefaultRetention.apply(bucket.policy(), entry) : entry,
+            checks)
         .thenApply(id -> isNull ? VersionId.NULL : new VersionId(id));
   }
 
@@ -77,6 +83,9 @@ record ObjectWriter(
   private Optional<Attributes> removalOf(Optional<ObjectVersion> version) {
     options.condition().ifPresent(condition -> condition.accept(version));
     version.ifPresent(any -> checkMayDestroy());
+    version
+        .map(ObjectLock::of)
+        .ifPresent(lock -> lock.checkRemoval(new LockTime(now), options.bypassesGovernance()));
     return version.map(Attributes::removalOf);
   }
 

@@ -1,6 +1,5 @@
 package dev.ringo.catalog;
 
-import java.util.function.Supplier;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.NotUsed;
@@ -46,6 +45,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -438,20 +438,26 @@ public final class Catalog extends CatalogView implements Extension {
   }
 
   /**
- * Deletes a bucket only if it is empty, behind a closed {@link dev.ringo.retention.WriteFence}. For storage nodes only.
- *
- * @param isEmpty called once a majority has stored the fence. It must have the owner enforce the fence before it reads. Its failure becomes that of the result
- */
-public CompletionStage<Decision> deleteIfEmpty(DomainName internalName, Supplier<CompletionStage<Boolean>> isEmpty) {
-return localChanges().deleteIfEmpty(internalName, isEmpty);
-}
+   * Deletes a bucket only if it is empty, behind a closed {@link dev.ringo.retention.WriteFence}.
+   * For storage nodes only.
+   *
+   * @param isEmpty called once a majority has stored the fence. It must have the owner enforce the
+   *     fence before it reads. Its failure becomes that of the result
+   */
+  public CompletionStage<Decision> deleteIfEmpty(
+      DomainName internalName, Supplier<CompletionStage<Boolean>> isEmpty) {
+    return localChanges().deleteIfEmpty(internalName, isEmpty);
+  }
 
-/** Aborts a {@link #deleteIfEmpty}, unless it is too late. Returns false if no majority confirms. For storage nodes only. Never fails. */
-public CompletionStage<Boolean> openFence(DomainName internalName) {
-return localChanges().openFence(internalName);
-}
+  /**
+   * Aborts a {@link #deleteIfEmpty}, unless it is too late. Returns false if no majority confirms.
+   * For storage nodes only. Never fails.
+   */
+  public CompletionStage<Boolean> openFence(DomainName internalName) {
+    return localChanges().openFence(internalName);
+  }
 
-/** Sends a change with the domain's current internal name, so that it is safe to resend. */
+  /** Sends a change with the domain's current internal name, so that it is safe to resend. */
   private CompletionStage<Decision> requestChange(
       DomainName visibleName,
       Function<DomainName, Function<ActorRef<CatalogHost.Reply<Decision>>, CatalogHost.Command>>

@@ -1,8 +1,5 @@
 package dev.ringo.catalog;
 
-import java.util.function.Function;
-import dev.ringo.retention.WriteFence;
-import java.util.function.Supplier;
 import static dev.ringo.catalog.Catalog.DECISION_TIMEOUT;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -14,6 +11,7 @@ import dev.ringo.retention.Decision;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.PolicyConflicts;
 import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.retention.WriteFence;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
@@ -22,6 +20,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,11 +72,17 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
   }
 
   private CompletionStage<Decision> deleteIfAllowed(DomainName internalName) {
-return ifRemovable(internalName, seen -> seen.hasObjectLock() ? completedFuture(Decision.OBJECT_LOCK) : unpinAndDelete(internalName, seen));
-}
+    return ifRemovable(
+        internalName,
+        seen ->
+            seen.hasObjectLock()
+                ? completedFuture(Decision.OBJECT_LOCK)
+                : unpinAndDelete(internalName, seen));
+  }
 
-/** Runs a deletion with the policy whose locks and holds allow it. */
-private CompletionStage<Decision> ifRemovable(DomainName internalName, Function<RetentionPolicy, CompletionStage<Decision>> deletion) {
+  /** Runs a deletion with the policy whose locks and holds allow it. */
+  private CompletionStage<Decision> ifRemovable(
+      DomainName internalName, Function<RetentionPolicy, CompletionStage<Decision>> deletion) {
     return catalog
         .timeFor(internalName, DECISION_TIMEOUT)
         .thenCompose(
@@ -85,56 +91,86 @@ private CompletionStage<Decision> ifRemovable(DomainName internalName, Function<
               Decision allowed = seen.checkRemoval(Optional.empty(), now);
               if (allowed != Decision.DONE) {
                 return completedFuture(allowed);
-}
-return nodes.reachesMajorityOfKnownNodes() ? deletion.apply(seen) : completedFuture(Decision.UNAVAILABLE);
-});
-}
+              }
+              return nodes.reachesMajorityOfKnownNodes()
+                  ? deletion.apply(seen)
+                  : completedFuture(Decision.UNAVAILABLE);
+            });
+  }
 
-private CompletionStage<Decision> unpinAndDelete(DomainName internalName, RetentionPolicy seen) {
-if (seen.conflicts().unpin().equals(seen)) {
-return markDeleted(internalName);
-}
-return update(internalName, any -> seen.conflicts().unpin())
-.thenCompose(isDone -> isDone ? markDeleted(internalName) : completedFuture(Decision.UNKNOWN));
-}
+  private CompletionStage<Decision> unpinAndDelete(DomainName internalName, RetentionPolicy seen) {
+    if (seen.conflicts().unpin().equals(seen)) {
+      return markDeleted(internalName);
+    }
+    return update(internalName, any -> seen.conflicts().unpin())
+        .thenCompose(
+            isDone -> isDone ? markDeleted(internalName) : completedFuture(Decision.UNKNOWN));
+  }
 
-/** See {@link Catalog#deleteIfEmpty}. */
-CompletionStage<Decision> deleteIfEmpty(DomainName internalName, Supplier<CompletionStage<Boolean>> isEmpty) {
-return lookUp(internalName, false).thenCompose(found -> {
-if (catalog.isDeleted(internalName)) {
-return completedFuture(Decision.NO_SUCH_DOMAIN);
-}
-return found == Decision.DONE
-? ifRemovable(internalName, seen -> deleteBehind(new WriteFence(new WriteFence(seen).close()), internalName, isEmpty))
-: completedFuture(found);
-});
-}
+  /** See {@link Catalog#deleteIfEmpty}. */
+  CompletionStage<Decision> deleteIfEmpty(
+      DomainName internalName, Supplier<CompletionStage<Boolean>> isEmpty) {
+    return lookUp(internalName, false)
+        .thenCompose(
+            found -> {
+              if (catalog.isDeleted(internalName)) {
+                return completedFuture(Decision.NO_SUCH_DOMAIN);
+              }
+              return found == Decision.DONE
+                  ? ifRemovable(
+                      internalName,
+                      seen ->
+                          deleteBehind(
+                              new WriteFence(new WriteFence(seen).close()), internalName, isEmpty))
+                  : completedFuture(found);
+            });
+  }
 
-private CompletionStage<Decision> deleteBehind(WriteFence fence, DomainName internalName, Supplier<CompletionStage<Boolean>> isEmpty) {
-return update(internalName, any -> fence.policy())
-.thenCompose(isClosed -> isClosed
- ? isEmpty.get().thenCompose(empty -> empty ? deleteUnlessOpened(fence, internalName) : completedFuture(Decision.NOT_EMPTY))
- : completedFuture(Decision.UNAVAILABLE))
-.whenComplete((outcome, failure) -> {
-if (!catalog.isDeleted(internalName)) {
-openFence(internalName);
-}
-});
-}
+  private CompletionStage<Decision> deleteBehind(
+      WriteFence fence, DomainName internalName, Supplier<CompletionStage<Boolean>> isEmpty) {
+    return update(internalName, any -> fence.policy())
+        .thenCompose(
+            isClosed ->
+                isClosed
+                    ? isEmpty
+                        .get()
+                        .thenCompose(
+                            empty ->
+                                empty
+                                    ? deleteUnlessOpened(fence, internalName)
+                                    : completedFuture(Decision.NOT_EMPTY))
+                    : completedFuture(Decision.UNAVAILABLE))
+        .whenComplete(
+            (outcome, failure) -> {
+              if (!catalog.isDeleted(internalName)) {
+                openFence(internalName);
+              }
+            });
+  }
 
-/** The check only spares the domain a tombstone that a pin would revoke. */
-private CompletionStage<Decision> deleteUnlessOpened(WriteFence fence, DomainName internalName) {
-return catalog.refreshName(internalName, DECISION_TIMEOUT).thenCompose(isRead ->
- isRead && !fence.hasOpenedIn(catalog.policy(internalName).conflicts().confirm())
- ? unpinAndDelete(internalName, fence.policy()) : completedFuture(Decision.UNAVAILABLE));
-}
+  /** The check only spares the domain a tombstone that a pin would revoke. */
+  private CompletionStage<Decision> deleteUnlessOpened(WriteFence fence, DomainName internalName) {
+    return catalog
+        .refreshName(internalName, DECISION_TIMEOUT)
+        .thenCompose(
+            isRead ->
+                isRead && !fence.hasOpenedIn(catalog.policy(internalName).conflicts().confirm())
+                    ? unpinAndDelete(internalName, fence.policy())
+                    : completedFuture(isRead ? Decision.NOT_EMPTY : Decision.UNAVAILABLE));
+  }
 
-/** See {@link Catalog#openFence}. */
-CompletionStage<Boolean> openFence(DomainName internalName) {
-return catalog.refreshName(internalName, DECISION_TIMEOUT).thenCompose(isRead ->
- isRead && new WriteFence(catalog.policy(internalName)).isClosed() && !catalog.isDeleted(internalName)
- ? updateAndPin(internalName, before -> new WriteFence(before).open(self())) : completedFuture(isRead));
-}
+  /** See {@link Catalog#openFence}. */
+  CompletionStage<Boolean> openFence(DomainName internalName) {
+    return catalog
+        .refreshName(internalName, DECISION_TIMEOUT)
+        .thenCompose(
+            isRead ->
+                isRead
+                        && new WriteFence(catalog.policy(internalName)).isClosed()
+                        && !catalog.isDeleted(internalName)
+                    ? updateAndPin(internalName, before -> new WriteFence(before).open(self()))
+                    : completedFuture(isRead));
+  }
 
   private CompletionStage<Decision> markDeleted(DomainName internalName) {
     String name = internalName.latin1();

@@ -1,26 +1,31 @@
 package dev.ringo.entity;
 
-import dev.ringo.node.cli.remote.Reply;
-import dev.ringo.rpc.ControlMessage;
 import akka.actor.typed.ActorRef;
+import dev.ringo.replica.OwnerMessage;
+import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
-import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.ring.NodeName;
-import dev.ringo.replica.OwnerMessage;
-/**
- * Has an owner enforce the {@link dev.ringo.retention.WriteFence} of a policy that a majority has stored. It replies when all entries that it accepted before are committed.
- */
-public record EnforceFence(long request, ChunkId chunk, RetentionPolicy policy, ActorRef<Enforced> replyTo) implements OwnerMessage.Request, ControlMessage {
-@Override
-public void refuse(ReadStatus reason, NodeName owner) {
-replyTo.tell(new Enforced(request, 0));
-}
+import dev.ringo.rpc.ControlMessage;
+import dev.ringo.rpc.Reply;
 
 /**
- * The reply.
- *
- * @param chunks lower bound on the domain's chunk count; 0 for a refusal. If there is a later chunk, its owner has to be asked
+ * Has an owner enforce the {@link dev.ringo.retention.WriteFence} of a policy that a majority has
+ * stored. It replies when all entries that it accepted before are committed.
  */
-public record Enforced(long request, long chunks) implements ControlMessage, Reply {}
+public record EnforceFence(
+    long request, ChunkId chunk, RetentionPolicy policy, ActorRef<Enforced> replyTo)
+    implements OwnerMessage.Request, ControlMessage {
+  @Override
+  public void refuse(ReadStatus reason, NodeName owner) {
+    replyTo.tell(new Enforced(request, 0));
+  }
+
+  /**
+   * The reply.
+   *
+   * @param chunks lower bound on the domain's chunk count; 0 for a refusal. If there is a later
+   *     chunk, its owner has to be asked
+   */
+  public record Enforced(long request, long chunks) implements ControlMessage, Reply {}
 }

@@ -49,7 +49,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   private final Appender appender;
   private final ReturnedReplicas returned;
   private final ErasedKeys erasedKeys;
-private final FenceGate gate;
+  private final FenceGate gate;
 
   /** Whether the appender waits for the idempotency keys of earlier chunks. */
   private boolean needsEarlierKeys;
@@ -76,7 +76,7 @@ private final FenceGate gate;
             ownership, info.number() == 0, chunk.settings().deduplication().keySeconds(), this);
     this.sealing = new Sealing(chunk, appender);
     this.returned = new ReturnedReplicas(chunk, appender);
-this.gate = new FenceGate(chunk);
+    this.gate = new FenceGate(chunk);
     this.erasedKeys = ErasedKeys.get(chunk.actor().getSystem());
   }
 
@@ -123,7 +123,10 @@ this.gate = new FenceGate(chunk);
 
   @Override
   public boolean isReadyForPuts() {
-    return chunk.ensureWindowLoaded() && !sealing.awaitsNext() && ensureListed() && gate.ensureOpen();
+    return chunk.ensureWindowLoaded()
+        && !sealing.awaitsNext()
+        && ensureListed()
+        && gate.ensureOpen();
   }
 
   /**
@@ -201,8 +204,8 @@ this.gate = new FenceGate(chunk);
       reads.addRead(get, () -> readConfirmed(get));
     } else if (request instanceof GetReplicaNodes ask) {
       ask.replyTo().tell(nodes(ask));
-} else if (request instanceof EnforceFence fence) {
-enforce(fence);
+    } else if (request instanceof EnforceFence fence) {
+      enforce(fence);
     } else {
       return false;
     }
@@ -238,26 +241,26 @@ enforce(fence);
   }
 
   /** An owner that starts after the confirmation reads the fence from the catalog. */
-private void enforce(EnforceFence fence) {
-Catalog.get(chunk.actor().getSystem()).learn(info.domain(), fence.policy());
-long chunks = sealing.chunks();
-Runnable reply = () -> fence.replyTo().tell(new EnforceFence.Enforced(fence.request(), chunks));
-if (chunks > info.number() + 1) {
-reply.run();
-} else if (ownership.isSealed() || sealing.isListed()) {
-fence.refuse(ReadStatus.UNAVAILABLE, chunk.self());
-} else {
-Condition drained = new Condition(ownership.log().last(), false, 0);
-reads.addRead(fence, () -> puts.add(fence.replyTo(), fence.request(), drained, reply));
-}
-}
+  private void enforce(EnforceFence fence) {
+    Catalog.get(chunk.actor().getSystem()).learn(info.domain(), fence.policy());
+    long chunks = sealing.chunks();
+    Runnable reply = () -> fence.replyTo().tell(new EnforceFence.Enforced(fence.request(), chunks));
+    if (chunks > info.number() + 1) {
+      reply.run();
+    } else if (ownership.isSealed() || sealing.isListed()) {
+      fence.refuse(ReadStatus.UNAVAILABLE, chunk.self());
+    } else {
+      Condition drained = new Condition(ownership.log().last(), false, 0);
+      reads.addRead(fence, () -> puts.add(fence.replyTo(), fence.request(), drained, reply));
+    }
+  }
 
-@Override
-public long refusedUpTo() {
-return gate.refusedUpTo();
-}
+  @Override
+  public long refusedUpTo() {
+    return gate.refusedUpTo();
+  }
 
-private void countKeys(long now) {
+  private void countKeys(long now) {
     chunk.limits().keys().addAndGet(now - keys);
     keys = now;
   }

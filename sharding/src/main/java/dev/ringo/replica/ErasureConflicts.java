@@ -324,7 +324,11 @@ public final class ErasureConflicts implements Extension {
     RetentionPolicy policy = catalog.policy(domain);
     boolean isOrdered = new ErasureOrder(policy).isKnown();
     return protection(domain)
-        .and(erasure -> !isOrdered || policy.conflicts().wasTwoDomainsAt(erasure.upTo()) || policy.conflicts().mayHaveMissedObjectLockAt(erasure.upTo()));
+        .and(
+            erasure ->
+                !isOrdered
+                    || policy.conflicts().wasTwoDomainsAt(erasure.upTo())
+                    || policy.conflicts().mayHaveMissedObjectLockAt(erasure.upTo()));
   }
 
   /** Returns a test of whether an erasure may hit values that it must not remove. */
@@ -332,7 +336,8 @@ public final class ErasureConflicts implements Extension {
     RetentionPolicy policy = catalog.policy(domain);
     return catalog.isDeleted(domain)
         ? any -> false
-        : lockedOrHeld(domain, policy).or(it -> policy.conflicts().mayHaveMissedObjectLockAt(it.upTo()))
+        : lockedOrHeld(domain, policy)
+            .or(it -> policy.conflicts().mayHaveMissedObjectLockAt(it.upTo()))
             .or(it -> !it.isOfOneEntry() && policy.conflicts().wasTwoDomainsAt(it.upTo()));
   }
 

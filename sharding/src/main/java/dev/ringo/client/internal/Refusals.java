@@ -31,9 +31,12 @@ final class Refusals {
           new Failure(
               Reason.LOCKED,
               "a lock or a legal hold forbids it: see the domain's retention policy");
-      case OBJECT_LOCK -> new Failure(Reason.LOCKED, "a bucket with object lock cannot have keep or keep-size, and can be deleted only through S3, when it is empty");
-case NOT_EMPTY -> new Failure(Reason.KEY_EXISTS, "the domain is not empty");
-case TOO_MANY_HOLDS ->
+      case OBJECT_LOCK ->
+          new Failure(
+              Reason.LOCKED,
+              "a bucket with object lock cannot have keep or keep-size, and can be deleted only through S3, when it is empty");
+      case NOT_EMPTY -> new Failure(Reason.KEY_EXISTS, "the domain is not empty");
+      case TOO_MANY_HOLDS ->
           new Failure(
               Reason.INVALID,
               "a domain's current and former held keys are limited to 64 KiB in total");

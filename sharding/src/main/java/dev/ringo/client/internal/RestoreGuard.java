@@ -48,9 +48,12 @@ final class RestoreGuard {
           "the domain is locked and in use, so nothing can be restored into it: restore under"
               + " another name");
 
-  private static final Failure OBJECT_LOCK = new Failure(Failure.Reason.LOCKED, "the bucket has object lock, and restored entries could lift its locks: restore under another name");
+  private static final Failure OBJECT_LOCK =
+      new Failure(
+          Failure.Reason.LOCKED,
+          "the bucket has object lock, and restored entries could lift its locks: restore under another name");
 
-private static final Failure NOT_UPGRADED =
+  private static final Failure NOT_UPGRADED =
       new Failure(
           Failure.Reason.LOCKED,
           "a locked domain can be restored only when all nodes are upgraded: finish the upgrade,"
@@ -182,8 +185,8 @@ private static final Failure NOT_UPGRADED =
   private CompletionStage<Void> checkLock(DomainName domain) {
     Instant now = ClusterClock.get(system).reached().orElse(Instant.EPOCH);
     if (Catalog.get(system).policy(domain).hasObjectLock()) {
-throw new ReadException(OBJECT_LOCK);
-} else if (!now.isBefore(Catalog.get(system).policy(domain).lockEnd())) {
+      throw new ReadException(OBJECT_LOCK);
+    } else if (!now.isBefore(Catalog.get(system).policy(domain).lockEnd())) {
       return completedFuture(null);
     } else if (!ClusterView.get(system).allSupport(Feature.ARRIVAL_TIMES)) {
       // Nodes of an earlier release make restored entries look like ordinary ones.

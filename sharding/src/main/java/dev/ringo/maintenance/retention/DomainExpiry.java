@@ -1,6 +1,5 @@
 package dev.ringo.maintenance.retention;
 
-import dev.ringo.retention.WriteFence;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
@@ -18,6 +17,7 @@ import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.retention.WriteFence;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -251,8 +251,11 @@ final class DomainExpiry {
             .toCompletableFuture()
             .join()
             // The pin of a concurrent put or object lock may still revoke a bucket's deletion.
-.filter(policy -> isGraceOver || !(policy.hasObjectLock() || new WriteFence(policy).wasEverClosed()))
-.map(policy -> policy.checkRemoval(Optional.empty(), now))
+            .filter(
+                policy ->
+                    isGraceOver
+                        || !(policy.hasObjectLock() || new WriteFence(policy).wasEverClosed()))
+            .map(policy -> policy.checkRemoval(Optional.empty(), now))
             .orElse(Decision.UNAVAILABLE);
     if (isGraceOver
         && (allowed == Decision.LOCKED || allowed == Decision.HELD)

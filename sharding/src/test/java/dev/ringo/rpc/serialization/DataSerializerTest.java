@@ -1,8 +1,5 @@
 package dev.ringo.rpc.serialization;
 
-import dev.ringo.entity.EnforceFence;
-import dev.ringo.retention.WriteFence;
-import dev.ringo.retention.RetentionPolicy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +14,7 @@ import dev.ringo.entity.ChunkOwner;
 import dev.ringo.entity.CreateChunk;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
+import dev.ringo.entity.EnforceFence;
 import dev.ringo.entity.GetReplicaNodes;
 import dev.ringo.entity.GetTableInfo;
 import dev.ringo.entity.PutBatch;
@@ -63,6 +61,8 @@ import dev.ringo.replication.ReplicaLog;
 import dev.ringo.replication.ReplicaSet;
 import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.replication.Survey;
+import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.retention.WriteFence;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -257,8 +257,8 @@ final class DataSerializerTest {
         new PersistedEvent(new ReplicaLog.Claimed(replica, epoch, partition, replicas)),
         new CreateChunk(5, partition, ref()),
         new EnforceFence(5, chunk, new WriteFence(RetentionPolicy.NONE).close(), ref()),
-new EnforceFence.Enforced(5, 2),
-new GetTableInfo(5, chunk, ref()),
+        new EnforceFence.Enforced(5, 2),
+        new GetTableInfo(5, chunk, ref()),
         new GetTableInfo.TableFound(5, Optional.of(PutStatus.NO_REPLICA), Optional.of(partition)),
         new PutBatch(5, chunk, true, Origin.WRITER, new byte[] {1, 2}, ref()),
         new PutBatch(5, chunk, false, Origin.REPLICA, new byte[] {1, 2}, ref()),

@@ -30,17 +30,18 @@ final class HttpConnection implements Closeable {
   private static final int READ_TIMEOUT_MILLIS = 70_000;
 
   private final Socket socket;
-private final String host;
-private final Optional<RequestSigner> signer;
+  private final String host;
+  private final Optional<RequestSigner> signer;
   private final String commonHeaders;
   private final InputStream in;
   private final OutputStream out;
   private final StringBuilder line = new StringBuilder();
   private boolean isClosing;
 
-  HttpConnection(URI url, Optional<Access> access, Optional<RequestSigner> signer) throws IOException {
-this.host = url.getAuthority();
-this.signer = signer;
+  HttpConnection(URI url, Optional<Access> access, Optional<RequestSigner> signer)
+      throws IOException {
+    this.host = url.getAuthority();
+    this.signer = signer;
     String authorization =
         access.map(client -> "Authorization: " + client.authorization() + "\r\n").orElse("");
     this.commonHeaders = " HTTP/1.1\r\nHost: " + url.getAuthority() + "\r\n" + authorization;
@@ -77,7 +78,7 @@ this.signer = signer;
 
   private Response send(String method, String path, String header, byte[] body) throws IOException {
     String signature = signer.map(it -> it.headers(method, host, path, body)).orElse("");
-String head = method + " " + path + commonHeaders + signature + header + "\r\n";
+    String head = method + " " + path + commonHeaders + signature + header + "\r\n";
     out.write(head.getBytes(StandardCharsets.ISO_8859_1));
     out.write(body);
     out.flush();

@@ -36,10 +36,11 @@ final class HttpPeer {
   private final Deque<HttpConnection> idle = new ConcurrentLinkedDeque<>();
 
   private final Optional<Access> access;
-private final Optional<RequestSigner> signer;
+  private final Optional<RequestSigner> signer;
 
-  private HttpPeer(List<URI> urls, Optional<Access> access, Optional<RequestSigner> signer, String path) {
-this.signer = signer;
+  private HttpPeer(
+      List<URI> urls, Optional<Access> access, Optional<RequestSigner> signer, String path) {
+    this.signer = signer;
     this.access = access;
     this.gateways = List.copyOf(urls);
     this.path = path;
@@ -57,15 +58,16 @@ this.signer = signer;
   /** Returns a client of a store that serves PUT and GET at {@code /BUCKET/KEY}. */
   static Peer ofObjects(URI url, String bucket, String putQuery) {
     return ofObjects(List.of(url), Optional.empty(), bucket, putQuery);
-}
+  }
 
-/** Returns a client of an S3 bucket that signs each request and its body. */
-static Peer signed(List<URI> urls, RequestSigner signer, String bucket) {
-return ofObjects(urls, Optional.of(signer), bucket, "");
-}
+  /** Returns a client of an S3 bucket that signs each request and its body. */
+  static Peer signed(List<URI> urls, RequestSigner signer, String bucket) {
+    return ofObjects(urls, Optional.of(signer), bucket, "");
+  }
 
-private static Peer ofObjects(List<URI> urls, Optional<RequestSigner> signer, String bucket, String putQuery) {
-HttpPeer peer = new HttpPeer(urls, Optional.empty(), signer, "/" + bucket + "/");
+  private static Peer ofObjects(
+      List<URI> urls, Optional<RequestSigner> signer, String bucket, String putQuery) {
+    HttpPeer peer = new HttpPeer(urls, Optional.empty(), signer, "/" + bucket + "/");
     return new Peer(
         (key, value) -> peer.putObject(key, putQuery, value),
         key -> peer.get(key, ""),

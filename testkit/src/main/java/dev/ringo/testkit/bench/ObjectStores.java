@@ -1,12 +1,10 @@
 package dev.ringo.testkit.bench;
 
-import dev.ringo.httpclient.Ringo;
-import dev.ringo.testkit.harness.NodeSpec;
-import dev.ringo.testkit.harness.ProcessHarness;
-import java.util.stream.IntStream;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.testkit.harness.Directories;
 import dev.ringo.testkit.harness.FreePorts;
+import dev.ringo.testkit.harness.NodeSpec;
+import dev.ringo.testkit.harness.ProcessHarness;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -21,6 +19,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
@@ -35,7 +34,6 @@ final class ObjectStores {
   private static final String BUCKET = "peers";
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
-
 
   private final Path logs;
   private final Path data;
@@ -90,26 +88,35 @@ final class ObjectStores {
     // Allows drives on the root file system.
     environment.put("MINIO_CI_CD", "on");
     store.start("minio", server);
-return store.signedBucket(List.of(url), root);
-}
+    return store.signedBucket(List.of(url), root);
+  }
 
-static Peer ringo(Processes processes) throws IOException {
-ObjectStores store = new ObjectStores(processes);
-AwsBasicCredentials root = AwsBasicCredentials.create("admin-token-file", UUID.randomUUID().toString());
-Path token = Files.writeString(store.data.resolve("token"), root.secretAccessKey());
-List<URI> urls = IntStream.of(FreePorts.choose(Processes.NODES)).mapToObj(ObjectStores::urlOf).toList();
-ProcessHarness cluster = ProcessHarness.onLoopback(processes.logs().resolve("ringo-s3"));
-cluster.start(urls.stream().map(url -> withS3(processes.node().withData(store.data), url, token)).toList());
-Peer bucket = store.signedBucket(urls, root);
-return new Peer(bucket.put(), bucket.get(), true, cluster::close);
-}
+  static Peer ringo(Processes processes) throws IOException {
+    ObjectStores store = new ObjectStores(processes);
+    AwsBasicCredentials root =
+        AwsBasicCredentials.create("admin-token-file", UUID.randomUUID().toString());
+    Path token = Files.writeString(store.data.resolve("token"), root.secretAccessKey());
+    List<URI> urls =
+        IntStream.of(FreePorts.choose(Processes.NODES)).mapToObj(ObjectStores::urlOf).toList();
+    ProcessHarness cluster = ProcessHarness.onLoopback(processes.logs().resolve("ringo-s3"));
+    cluster.start(
+        urls.stream()
+            .map(url -> withS3(processes.node().withData(store.data), url, token))
+            .toList());
+    Peer bucket = store.signedBucket(urls, root);
+    return new Peer(bucket.put(), bucket.get(), true, cluster::close);
+  }
 
-private static NodeSpec withS3(NodeSpec node, URI url, Path token) {
-Stream<String> s3 = Stream.of("ringo.http.s3.port=" + url.getPort(), "ringo.http.tokens=on", "ringo.http.admin-token-file=" + token.toAbsolutePath());
-return node.withSettings(Stream.concat(node.settings().stream(), s3).toArray(String[]::new));
-}
+  private static NodeSpec withS3(NodeSpec node, URI url, Path token) {
+    Stream<String> s3 =
+        Stream.of(
+            "ringo.http.s3.port=" + url.getPort(),
+            "ringo.http.tokens=on",
+            "ringo.http.admin-token-file=" + token.toAbsolutePath());
+    return node.withSettings(Stream.concat(node.settings().stream(), s3).toArray(String[]::new));
+  }
 
-private Peer signedBucket(List<URI> urls, AwsBasicCredentials root) {
+  private Peer signedBucket(List<URI> urls, AwsBasicCredentials root) {
     try (S3Client s3 =
         S3Client.builder()
             .httpClientBuilder(UrlConnectionHttpClient.builder())
@@ -119,7 +126,9 @@ private Peer signedBucket(List<URI> urls, AwsBasicCredentials root) {
             .build()) {
       await(() -> s3.createBucket(request -> request.bucket(BUCKET)));
     }
-    return awaitPut(HttpPeer.signed(urls, new RequestSigner(root.accessKeyId(), root.secretAccessKey()), BUCKET));
+    return awaitPut(
+        HttpPeer.signed(
+            urls, new RequestSigner(root.accessKeyId(), root.secretAccessKey()), BUCKET));
   }
 
   private static URI urlOf(int port) {

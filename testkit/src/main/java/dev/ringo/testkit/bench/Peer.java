@@ -1,10 +1,11 @@
 package dev.ringo.testkit.bench;
 
-import java.util.function.UnaryOperator;
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * A client of a running store. Servers that a benchmark started exit with its process.
@@ -29,12 +30,16 @@ record Peer(
   }
 
   /** Returns this client with a separate set of keys. */
-Peer withKeyPrefix(String prefix) {
-UnaryOperator<byte[]> prefixed = key -> (prefix + new String(key, UTF_8)).getBytes(UTF_8);
-return new Peer((key, value) -> put.apply(prefixed.apply(key), value), get.compose(prefixed), isBlocking, onClose);
-}
+  Peer withKeyPrefix(String prefix) {
+    UnaryOperator<byte[]> prefixed = key -> (prefix + new String(key, UTF_8)).getBytes(UTF_8);
+    return new Peer(
+        (key, value) -> put.apply(prefixed.apply(key), value),
+        get.compose(prefixed),
+        isBlocking,
+        onClose);
+  }
 
-@Override
+  @Override
   public void close() {
     onClose.run();
   }

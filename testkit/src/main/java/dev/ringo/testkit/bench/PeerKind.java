@@ -26,8 +26,8 @@ enum PeerKind {
   /** Like {@link #RINGO_HTTP}, on disk. */
   RINGO_DISK(DiskPeers::ringo),
 
-/** A bucket without versioning behind the S3 ports of all nodes, on disk. Requests are signed. */
-RINGO_S3(ObjectStores::ringo),
+  /** A bucket without versioning behind the S3 ports of all nodes, on disk. Requests are signed. */
+  RINGO_S3(ObjectStores::ringo),
   /** Three plain files on disk for each value. */
   FILES(DiskPeers::files),
 

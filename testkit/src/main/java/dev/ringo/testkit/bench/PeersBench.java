@@ -134,7 +134,6 @@ final class PeersBench implements Callable<Integer> {
     }
   }
 
-  
   private void measureOnDisk(Peer peer) {
     Duration time = Duration.ofSeconds(seconds);
     Duration warmUpTime = Duration.ofSeconds(warmUp);
@@ -144,18 +143,19 @@ final class PeersBench implements Callable<Integer> {
     report("put 1 kB, 32", KB, () -> small.distinctPuts(time, 32));
 
     LongSupplier smallKeys = Load.randomKeys(keys);
-Load reads = new Load(peer.withKeyPrefix("small-"), KB);
-reads.preload(keys, 32);
-reads.gets(smallKeys, 32, new Measurement(Duration.ZERO, warmUpTime));
-report("get 1 kB, 32", KB, () -> reads.gets(smallKeys, 32, new Measurement(Duration.ZERO, time)));
-if (largeValues > 0) {
-measureLargeValues(peer, time, warmUpTime);
-}
-}
+    Load reads = new Load(peer.withKeyPrefix("small-"), KB);
+    reads.preload(keys, 32);
+    reads.gets(smallKeys, 32, new Measurement(Duration.ZERO, warmUpTime));
+    report(
+        "get 1 kB, 32", KB, () -> reads.gets(smallKeys, 32, new Measurement(Duration.ZERO, time)));
+    if (largeValues > 0) {
+      measureLargeValues(peer, time, warmUpTime);
+    }
+  }
 
-/** Measures puts by volume instead of time, so that a fast store cannot fill the disk. */
-private void measureLargeValues(Peer peer, Duration time, Duration warmUpTime) {
-Load medium = new Load(peer, MB);
+  /** Measures puts by volume instead of time, so that a fast store cannot fill the disk. */
+  private void measureLargeValues(Peer peer, Duration time, Duration warmUpTime) {
+    Load medium = new Load(peer, MB);
     medium.distinctPuts(3L * largeValues, 8);
     report("put 1 MB, 8", MB, () -> medium.distinctPuts(largeValues, 8));
 
