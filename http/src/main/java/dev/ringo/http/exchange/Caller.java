@@ -14,4 +14,9 @@ public interface Caller {
   default boolean mayRead(DomainName name) {
     return may(Permission.READ, Optional.of(name));
   }
+
+  /** Returns the name of the token; an empty string while tokens are off. */
+  default String name() {
+    return "";
+  }
 }

@@ -8,6 +8,7 @@ import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Exception;
 import dev.ringo.http.s3.exchange.S3Request;
+import dev.ringo.objects.UploadedPart;
 import dev.ringo.objects.VersionId;
 import java.util.Base64;
 import java.util.Locale;
@@ -41,7 +42,19 @@ final class Arguments {
 
   /** Returns a page size from 0, which is capped at its default {@code max}. */
   static int pageSize(S3Request request, String name, int max) {
-    String text = request.parameter(name).orElse(Integer.toString(max));
+    return count(name, request.parameter(name).orElse(Integer.toString(max)), max);
+  }
+
+  static int partNumber(String text) {
+    int number = count("A part number", text, Integer.MAX_VALUE);
+    if (number < 1 || number > UploadedPart.MAX_NUMBER) {
+      throw invalid("A part number must be from 1 to " + UploadedPart.MAX_NUMBER + ".");
+    }
+    return number;
+  }
+
+  /** Parses a number from 0, and caps it. */
+  static int count(String name, String text, int max) {
     if (!COUNT.matcher(text).matches()) {
       throw invalid(name + " must be a non-negative integer.");
     }

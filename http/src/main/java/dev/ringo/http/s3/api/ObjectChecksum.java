@@ -19,13 +19,15 @@ final class ObjectChecksum {
   private ObjectChecksum() {}
 
   static Metadata addTo(Metadata metadata, Optional<Checksum> checksum) {
+    return checksum.isEmpty()
+        ? metadata
+        : addTo(Attributes.of(metadata), checksum).applyTo(metadata);
+  }
+
+  static Attributes addTo(Attributes attributes, Optional<Checksum> checksum) {
     return checksum
-        .map(
-            sum ->
-                Attributes.of(metadata)
-                    .with(NAME, sum.algorithm() + ":" + sum.value())
-                    .applyTo(metadata))
-        .orElse(metadata);
+        .map(sum -> attributes.with(NAME, sum.algorithm() + ":" + sum.value()))
+        .orElse(attributes);
   }
 
   static Optional<Checksum> of(Attributes attributes) {
@@ -48,5 +50,9 @@ final class ObjectChecksum {
   static XmlWriter write(XmlWriter xml, Checksum checksum) {
     return xml.add("Checksum" + checksum.algorithm(), checksum.value())
         .add("ChecksumType", typeOf(checksum));
+  }
+
+  static XmlWriter writeOfPart(XmlWriter xml, Optional<Checksum> checksum) {
+    return checksum.map(sum -> xml.add("Checksum" + sum.algorithm(), sum.value())).orElse(xml);
   }
 }

@@ -1,5 +1,7 @@
 package dev.ringo.http.s3.api;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpResponse;
@@ -70,13 +72,18 @@ record ObjectReads(GatewayContext context, ObjectStore store) {
 
   CompletionStage<HttpResponse> get(S3Request request, Bucket bucket) {
     return find(store, request, bucket)
-        .thenApply(
+        .thenCompose(
             object ->
-                reply(request, object)
-                    .addHeaders(S3Replies.version(bucket, object.version().id())));
+                new ObjectParts(context, object)
+                    .select(request)
+                    .thenApply(
+                        part ->
+                            reply(request, object, part)
+                                .addHeaders(S3Replies.version(bucket, object.version().id()))));
   }
 
-  private HttpResponse reply(S3Request request, StoredObject object) {
+  private HttpResponse reply(
+      S3Request request, StoredObject object, Optional<ObjectParts.Selected> part) {
     ObjectVersion version = object.version();
     List<HttpHeader> headers = new ArrayList<>(ObjectHeaders.forCaches(request, version));
     if (Conditions.isNotModified(request, "", version)) {
@@ -84,6 +91,9 @@ record ObjectReads(GatewayContext context, ObjectStore store) {
     }
     headers.addAll(ObjectHeaders.forContent(request, version));
     headers.add(ACCEPT_RANGES);
+    if (part.isPresent()) {
+      return partReply(request, object, part.get()).addHeaders(headers);
+    }
     Optional<ByteRange> range = rangeOf(request, version);
     if (range.isPresent()) {
       headers.add(RawHeader.create("Content-Range", range.get().contentRange(version.size())));
@@ -93,6 +103,23 @@ record ObjectReads(GatewayContext context, ObjectStore store) {
     return content(request, object.value(), range.orElse(new ByteRange(0, version.size())))
         .withStatus(range.isPresent() ? StatusCodes.PARTIAL_CONTENT : StatusCodes.OK)
         .addHeaders(headers);
+  }
+
+  private HttpResponse partReply(
+      S3Request request, StoredObject object, ObjectParts.Selected part) {
+    List<HttpHeader> checksum = wantsChecksum(request) ? part.checksum() : List.of();
+    HttpResponse reply =
+        content(request, object.value(), part.range())
+            .addHeader(RawHeader.create("x-amz-mp-parts-count", Integer.toString(part.count())))
+            .addHeaders(checksum);
+    // Content-Range cannot describe an empty part.
+    return part.range().isEmpty()
+        ? reply
+        : reply
+            .withStatus(StatusCodes.PARTIAL_CONTENT)
+            .addHeader(
+                RawHeader.create(
+                    "Content-Range", part.range().contentRange(object.version().size())));
   }
 
   private static boolean wantsChecksum(S3Request request) {
@@ -146,12 +173,20 @@ record ObjectReads(GatewayContext context, ObjectStore store) {
       throw Arguments.invalid("x-amz-object-attributes must list some of " + ATTRIBUTES + ".");
     }
     return find(store, request, bucket)
-        .thenApply(StoredObject::version)
-        .thenApply(
-            version ->
-                S3Replies.xml(attributesOf(version, wanted))
-                    .addHeader(ObjectHeaders.lastModified(version))
-                    .addHeaders(S3Replies.version(bucket, version.id())));
+        .thenCompose(
+            object -> {
+              ObjectVersion version = object.version();
+              XmlWriter xml = attributesOf(version, wanted);
+              CompletionStage<XmlWriter> all =
+                  wanted.contains("ObjectParts")
+                      ? new ObjectParts(context, object).write(request, xml)
+                      : completedFuture(xml);
+              return all.thenApply(
+                  document ->
+                      S3Replies.xml(document)
+                          .addHeader(ObjectHeaders.lastModified(version))
+                          .addHeaders(S3Replies.version(bucket, version.id())));
+            });
   }
 
   private static XmlWriter attributesOf(ObjectVersion version, List<String> wanted) {

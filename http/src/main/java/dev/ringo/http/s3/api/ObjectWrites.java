@@ -68,14 +68,30 @@ record ObjectWrites(GatewayContext context, ObjectStore store) {
                 ? Tags.inHeader(request)
                 : original.attributes().tags());
     WriteOptions options = Conditions.ofWrite(request, bucket);
+    Optional<ChecksumAlgorithm> algorithm =
+        requested.or(() -> ObjectChecksum.of(original.attributes()).map(Checksum::algorithm));
+    if (CopyInParts.suits(original.size(), context.client().limits())) {
+      return new CopyInParts(context, store, bucket, source, algorithm)
+          .run(request.key(), metadata, options)
+          .thenApply(
+              copy ->
+                  copied(
+                          copy.attributes().etag().orElseThrow(),
+                          ObjectChecksum.of(copy.attributes()),
+                          copy.version())
+                      .addHeaders(source.headers()));
+    }
     return source.receive(
         context,
         new ByteRange(0, original.size()),
         bucket.name(),
-        requested.or(() -> ObjectChecksum.of(original.attributes()).map(Checksum::algorithm)),
+        algorithm,
         payload ->
             write(request, bucket, payload, metadata, options)
-                .thenApply(id -> copied(payload, id).addHeaders(source.headers())));
+                .thenApply(
+                    id ->
+                        copied(etagOf(payload), payload.checksum(), id)
+                            .addHeaders(source.headers())));
   }
 
   private static boolean replaces(S3Request request, String directive) {
@@ -86,13 +102,13 @@ record ObjectWrites(GatewayContext context, ObjectStore store) {
     };
   }
 
-  private static HttpResponse copied(S3Body.Payload payload, VersionId id) {
+  private static HttpResponse copied(String etag, Optional<Checksum> sum, VersionId id) {
     long seconds = id.isNull() ? Instant.now().getEpochSecond() : id.entry().seconds();
     XmlWriter xml =
         XmlWriter.document("CopyObjectResult")
-            .add("ETag", S3Replies.quoted(etagOf(payload)))
+            .add("ETag", S3Replies.quoted(etag))
             .add("LastModified", Instant.ofEpochSecond(seconds));
-    payload.checksum().ifPresent(checksum -> ObjectChecksum.write(xml, checksum));
+    sum.ifPresent(checksum -> ObjectChecksum.write(xml, checksum));
     return S3Replies.xml(xml).addHeaders(S3Replies.newVersion(id));
   }
 

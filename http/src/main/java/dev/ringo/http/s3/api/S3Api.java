@@ -23,6 +23,8 @@ public final class S3Api implements S3Handler {
   private final ListRequests listings;
   private final ObjectReads reads;
   private final ObjectWrites writes;
+  private final MultipartRequests multipart;
+  private final UploadListings uploads;
   private final ObjectDeletes deletes;
   private final TagRequests tags;
   private final AclRequests acls;
@@ -36,6 +38,8 @@ public final class S3Api implements S3Handler {
     this.listings = new ListRequests(store, context.budgets().replies());
     this.reads = new ObjectReads(context, store);
     this.writes = new ObjectWrites(context, writer);
+    this.multipart = new MultipartRequests(context, writer);
+    this.uploads = new UploadListings(store, context.budgets().replies());
     this.deletes = new ObjectDeletes(writer, context.materializer());
     this.tags = new TagRequests(writer);
     this.acls = new AclRequests(store);
@@ -73,6 +77,13 @@ public final class S3Api implements S3Handler {
       case LIST_OBJECT_VERSIONS -> inBucket(listings::versions);
       case PUT_OBJECT -> inBucket(writes::put);
       case COPY_OBJECT -> inBucket(writes::copy);
+      case CREATE_MULTIPART_UPLOAD -> inBucket(multipart::create);
+      case UPLOAD_PART -> inBucket(multipart::putPart);
+      case UPLOAD_PART_COPY -> inBucket(multipart::copyPart);
+      case COMPLETE_MULTIPART_UPLOAD -> inBucket(multipart::complete);
+      case ABORT_MULTIPART_UPLOAD -> inBucket(multipart::abort);
+      case LIST_PARTS -> inBucket(uploads::parts);
+      case LIST_MULTIPART_UPLOADS -> inBucket(uploads::uploads);
       case GET_OBJECT, HEAD_OBJECT -> inBucket(reads::get);
       case GET_OBJECT_ATTRIBUTES -> inBucket(reads::attributes);
       case DELETE_OBJECT -> inBucket(deletes::one);

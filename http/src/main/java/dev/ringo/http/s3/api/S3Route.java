@@ -51,9 +51,33 @@ enum S3Route {
               "x-amz-metadata-directive",
               "x-amz-tagging-directive",
               "x-amz-checksum-algorithm")),
+  CREATE_MULTIPART_UPLOAD(
+      APPEND,
+      newObject(object("POST", "uploads")).headers(UploadChecksum.ALGORITHM, UploadChecksum.TYPE)),
+  UPLOAD_PART(APPEND, object("PUT", "uploadId").parameters("partNumber").withBody()),
+  UPLOAD_PART_COPY(
+      APPEND,
+      copy(object("PUT", "uploadId"))
+          .parameters("partNumber")
+          .headers(MultipartRequests.COPY_RANGE)),
+  COMPLETE_MULTIPART_UPLOAD(
+      APPEND,
+      object("POST", "uploadId")
+          .withBody()
+          .headers("if-match", "if-none-match", UploadChecksum.TYPE, Completion.SIZE)),
+  ABORT_MULTIPART_UPLOAD(APPEND, object("DELETE", "uploadId")),
+  LIST_PARTS(READ, object("GET", "uploadId").parameters("max-parts", "part-number-marker")),
+  LIST_MULTIPART_UPLOADS(
+      READ,
+      bucket("GET", "uploads")
+          .parameters("prefix", "delimiter", "max-uploads", "encoding-type")
+          .parameters("key-marker", "upload-id-marker")),
   GET_OBJECT(READ, read(object("GET"))),
   HEAD_OBJECT(READ, read(object("HEAD"))),
-  GET_OBJECT_ATTRIBUTES(READ, version("GET", "attributes").headers("x-amz-object-attributes")),
+  GET_OBJECT_ATTRIBUTES(
+      READ,
+      version("GET", "attributes")
+          .headers("x-amz-object-attributes", "x-amz-max-parts", "x-amz-part-number-marker")),
   DELETE_OBJECT(WRITE, version("DELETE").headers("if-match", "x-amz-bypass-governance-retention")),
   DELETE_OBJECTS(
       WRITE, bucket("POST", "delete").withBody().headers("x-amz-bypass-governance-retention")),
@@ -115,7 +139,7 @@ enum S3Route {
 
   private static RequestShape read(RequestShape shape) {
     return shape
-        .parameters("versionId", "response-cache-control", "response-expires")
+        .parameters("versionId", "partNumber", "response-cache-control", "response-expires")
         .parameters("response-content-type", "response-content-language")
         .parameters("response-content-disposition", "response-content-encoding")
         .headers("if-match", "if-none-match", "if-modified-since", "if-unmodified-since")
