@@ -6,6 +6,7 @@ import com.typesafe.config.Config;
 import dev.ringo.format.Digests;
 import dev.ringo.rpc.tls.CertificateAuthority;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -27,15 +28,36 @@ final class MasterKey {
   /** Makes 40 hex digits, the length of AWS's secrets. */
   private static final int SECRET_BYTES = 20;
 
+  private static final int MIN_CHARACTERS = 32;
+
   private final byte[] key;
 
-  MasterKey(String material) {
+  private MasterKey(String material) {
     this.key = Digests.hmacSha256(material.strip().getBytes(UTF_8), "ringo s3 master key");
   }
 
-  /** Reads the configured key, or else takes another secret that all nodes share. */
+  /** Reads the file that the settings name, if any. Fails if it is unreadable or too short. */
+  static Optional<String> configured(Config config) {
+    String file = config.getString(FILE);
+    if (file.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      String text = Files.readString(Path.of(file)).strip();
+      if (text.length() < MIN_CHARACTERS) {
+        throw new IllegalArgumentException(
+            FILE + " = " + file + ": must contain at least " + MIN_CHARACTERS + " characters");
+      }
+      return Optional.of(text);
+    } catch (IOException e) {
+      throw new IllegalArgumentException(FILE + " = " + file + ": cannot be read: " + e, e);
+    }
+  }
+
+  /** Takes the configured key, or else another secret that all nodes share. */
   static Optional<MasterKey> of(Config config, TokenSettings tokens) {
-    return TokenSettings.secretIn(config, FILE)
+    return tokens
+        .masterKey()
         .or(() -> authorityKey(config))
         .or(tokens::adminSecret)
         .map(MasterKey::new);

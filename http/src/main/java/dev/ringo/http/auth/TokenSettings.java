@@ -13,10 +13,15 @@ import java.util.regex.Pattern;
  * @param isOn whether requests need a token
  * @param followsOthers whether requests also need a token once another node has tokens on
  * @param adminSecret the secret in {@code ringo.http.admin-token-file}
+ * @param masterKey the text in {@code ringo.http.s3.master-key-file}
  * @param directory the node's directory, for the first token of a new cluster
  */
 public record TokenSettings(
-    boolean isOn, boolean followsOthers, Optional<String> adminSecret, Optional<Path> directory) {
+    boolean isOn,
+    boolean followsOthers,
+    Optional<String> adminSecret,
+    Optional<String> masterKey,
+    Optional<Path> directory) {
 
   private static final String ON = "ringo.http.tokens";
   private static final String ADMIN = "ringo.http.admin-token-file";
@@ -36,32 +41,28 @@ public record TokenSettings(
           default ->
               throw new IllegalArgumentException(ON + " = " + mode + ": must be on, off or auto");
         };
-    Optional<String> secret = secretIn(config, ADMIN);
+    String file = config.getString(ADMIN);
+    Optional<String> secret = file.isEmpty() ? Optional.empty() : Optional.of(read(file));
     Optional<Path> directory =
         config.getBoolean("ringo.store.on-disk")
             ? Optional.of(Path.of(config.getString("ringo.journal.directory")))
             : Optional.empty();
-    return new TokenSettings(isOn, !isOn && mode.equals("auto"), secret, directory);
+    return new TokenSettings(
+        isOn, !isOn && mode.equals("auto"), secret, MasterKey.configured(config), directory);
   }
 
-  /** Reads the secret in the file that a setting names, if any. */
-  static Optional<String> secretIn(Config config, String key) {
-    String file = config.getString(key);
-    return file.isEmpty() ? Optional.empty() : Optional.of(read(key, file));
-  }
-
-  private static String read(String key, String file) {
+  private static String read(String file) {
     try {
       String secret = Files.readString(Path.of(file)).strip();
       if (SECRET.matcher(secret).matches()) {
         return secret;
       }
     } catch (IOException e) {
-      throw new IllegalArgumentException(key + " = " + file + ": cannot be read: " + e, e);
+      throw new IllegalArgumentException(ADMIN + " = " + file + ": cannot be read: " + e, e);
     }
     throw new IllegalArgumentException(
         ("%s = %s: the file must contain at least 32 printable ASCII characters without"
                 + " spaces, such as the output of 'openssl rand -hex 32'")
-            .formatted(key, file));
+            .formatted(ADMIN, file));
   }
 }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -28,11 +29,17 @@ final class RawHeads {
       Pattern.compile("(?i)\ncontent-length:[ \t]*0+[ \t]*\r\n");
   private static final String VERSION = " HTTP/1.1\r\n";
 
+  /**
+   * Fits the largest head and the network reads that the parser takes ahead. It is reached only if
+   * a client keeps sending requests that a closing connection discards.
+   */
+  private static final int MAX_QUEUED_BYTES = 384 * 1024;
+
   private record Range(int from, int to) {}
 
   private final List<Range> marked = new ArrayList<>();
 
-  /** Holds the heads of at most one network read, as the parser asks for no more until then. */
+  private final AtomicInteger queuedBytes = new AtomicInteger();
   private final Queue<String> heads = new ConcurrentLinkedQueue<>();
 
   /** Notes where a head is in the next bytes. */
@@ -46,6 +53,9 @@ final class RawHeads {
     int offset = 0;
     for (Range range : marked) {
       String head = bytes.slice(range.from(), range.to()).decodeString(ISO_8859_1);
+      if (queuedBytes.addAndGet(head.length()) > MAX_QUEUED_BYTES) {
+        throw new IllegalStateException("too many unread requests on a connection");
+      }
       heads.add(head);
       replaced =
           replaced
@@ -59,7 +69,9 @@ final class RawHeads {
 
   /** Gives the next request its head. */
   HttpRequest attach(HttpRequest request) {
-    return request.addAttribute(ATTRIBUTE, heads.remove());
+    String head = heads.remove();
+    queuedBytes.addAndGet(-head.length());
+    return request.addAttribute(ATTRIBUTE, head);
   }
 
   private static String substitute(String head) {

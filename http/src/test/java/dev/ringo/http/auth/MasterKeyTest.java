@@ -1,0 +1,49 @@
+package dev.ringo.http.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import dev.ringo.rpc.tls.CertificateAuthority;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class MasterKeyTest {
+
+  private static final Token TOKEN = new Token("hash", Map.of(), 0, 0, 0, 0);
+  private static final String FILE = "ringo.http.s3.master-key-file";
+
+  @TempDir private Path directory;
+
+  private static Optional<String> secretWith(String setting, Object path) {
+    Config config =
+        ConfigFactory.parseMap(Map.of(setting, path.toString())).withFallback(ConfigFactory.load());
+    return MasterKey.of(config, TokenSettings.of(config)).map(key -> key.secretAccessKey(TOKEN));
+  }
+
+  @Test
+  void aCopyOfTheDefaultKeyKeepsTheSecrets() throws IOException {
+    new CertificateAuthority("", "-----BEGIN PRIVATE KEY-----\nonly for a test\n").write(directory);
+    Path admin = Files.writeString(directory.resolve("admin"), "a".repeat(32) + "\n");
+    assertThat(secretWith("ringo.http.admin-token-file", admin))
+        .isPresent()
+        .isEqualTo(secretWith(FILE, admin));
+    assertThat(secretWith("ringo.tls.directory", directory))
+        .isPresent()
+        .isEqualTo(secretWith(FILE, directory.resolve("ca.key")))
+        .isNotEqualTo(secretWith(FILE, admin));
+  }
+
+  @Test
+  void thereIsNoBuiltInOrShortKey() throws IOException {
+    assertThat(secretWith(FILE, "")).isEmpty();
+    Path weak = Files.writeString(directory.resolve("weak"), "short");
+    assertThatThrownBy(() -> secretWith(FILE, weak)).hasMessageContaining("at least 32");
+  }
+}

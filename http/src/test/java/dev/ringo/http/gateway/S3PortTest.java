@@ -1,0 +1,231 @@
+package dev.ringo.http.gateway;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ringo.format.Digests;
+import dev.ringo.http.exchange.Route;
+import dev.ringo.http.s3.signing.SdkSigner;
+import dev.ringo.http.s3.signing.SdkSigner.Mode;
+import dev.ringo.http.s3.signing.SdkSigner.Signed;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
+
+/** Access keys, bodies and connections on the S3 port of a node on disk. */
+final class S3PortTest {
+
+  private static final SdkSigner ADMIN = new SdkSigner("admin-token-file", "s".repeat(32));
+  private static final String BEARER = "Authorization: Bearer " + ADMIN.secret();
+
+  @TempDir private static Path directory;
+  private static RealNode node;
+
+  @BeforeAll
+  static void start() throws IOException {
+    node =
+        RealNode.with(
+            """
+        include "ringo-disk.conf"
+        ringo.journal.directory = "%s"
+        ringo.http { s3.port = 0, tokens = on, admin-token-file = "%s" }
+        """
+                .formatted(
+                    Files.createDirectory(directory.resolve("data")),
+                    Files.writeString(directory.resolve("token"), ADMIN.secret())));
+    node.eventually(
+        () -> assertThat(node.send("GET", Route.READY.path(), "").status()).isEqualTo(200));
+    node.eventually(() -> assertThat(send(ADMIN, "PUT", "/bucket").status()).isEqualTo(200));
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  private static Reply send(RealNode to, Signed request) {
+    try (Wire wire = new Wire(to.s3Address())) {
+      wire.send(request.bytes());
+      return wire.read();
+    }
+  }
+
+  private static Reply send(SdkSigner signer, String method, String target) {
+    return send(node, signer.sign(Mode.HASHED, method, target, ""));
+  }
+
+  private static SdkSigner key(String name, String query) throws IOException {
+    JsonNode token =
+        new ObjectMapper()
+            .readTree(node.send("POST", "/mon/tokens/" + name + "?s3&" + query, "", BEARER).text());
+    return new SdkSigner(
+        token.get("access_key_id").asText(), token.get("secret_access_key").asText());
+  }
+
+  private static void assertError(String code, Reply reply) {
+    assertThat(reply.text())
+        .contains("<Code>" + code + "</Code>", reply.header("x-amz-request-id").orElseThrow());
+  }
+
+  @Test
+  void anAccessKeyHasThePermissionsOfItsTokenUntilItIsRevoked() throws IOException {
+    SdkSigner reader = key("reader", "read=bucket");
+    Signed url = reader.sign(Mode.PRESIGNED, "GET", "/bucket", "");
+    assertThat(send(node, url).status()).isEqualTo(200);
+    assertError("AccessDenied", send(reader, "PUT", "/bucket/key"));
+    assertError("AccessDenied", send(reader, "GET", "/other/key"));
+    assertError(
+        "SignatureDoesNotMatch", send(new SdkSigner(ADMIN.keyId(), reader.secret()), "GET", "/"));
+
+    node.send("DELETE", "/mon/tokens/reader", "", BEARER);
+    node.eventually(() -> assertError("InvalidAccessKeyId", send(node, url)));
+    assertThat(send(key("reader", "read=bucket"), "GET", "/bucket").status()).isEqualTo(200);
+    assertThat(send(node, url).status()).isEqualTo(403);
+  }
+
+  @Test
+  void anAccessKeyExpiresAndIsRateLimited() throws IOException {
+    SdkSigner brief = key("brief", "read=bucket&expires=1s");
+    SdkSigner slow = key("slow", "read=bucket&bytes=1");
+    node.eventually(() -> assertError("SlowDown", send(slow, "GET", "/bucket")));
+    node.eventually(() -> assertThat(send(brief, "GET", "/bucket").text()).contains("has expired"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "HASHED, XAmzContentSHA256Mismatch",
+    "SIGNED_CHUNKS, SignatureDoesNotMatch",
+    "SIGNED_TRAILER, SignatureDoesNotMatch",
+    "UNSIGNED_TRAILER, BadDigest"
+  })
+  void aCorruptBodyStoresNothing(Mode mode, String code) {
+    for (int size : List.of(10, 600_000)) {
+      String target = "/bucket/" + mode + size;
+      String value = "v".repeat(size) + "!";
+      Signed put = ADMIN.sign(mode, "PUT", target, value);
+      assertError(code, send(node, new Signed(put.head(), put.body().replace('!', '?'))));
+      assertError("NoSuchKey", send(ADMIN, "GET", target));
+      assertThat(send(node, put).header("etag"))
+          .contains(
+              "\"" + HexFormat.of().formatHex(Digests.md5().digest(value.getBytes(UTF_8))) + "\"");
+      assertThat(send(ADMIN, "GET", target).text()).isEqualTo(value);
+    }
+    node.eventually(() -> assertThat(node.budgets.uploads().used()).isZero());
+    node.eventually(() -> assertThat(directory.resolve("data/incoming")).isEmptyDirectory());
+  }
+
+  @Test
+  void aTruncatedBodyStoresNothing() {
+    try (Wire wire = new Wire(node.s3Address())) {
+      wire.send(
+          new Signed(ADMIN.sign(Mode.PRESIGNED, "PUT", "/bucket/cut", "whole").head(), "who")
+              .bytes());
+      wire.endOutput();
+      assertError("IncompleteBody", wire.read());
+    }
+    assertError("NoSuchKey", send(ADMIN, "GET", "/bucket/cut"));
+  }
+
+  @Test
+  void onlyAnAuthorizedRequestIsAskedForItsBody() {
+    try (Wire wire = new Wire(node.s3Address())) {
+      wire.send(
+          ADMIN.sign(Mode.HASHED, "PUT", "/bucket/empty", "", "Expect: 100-continue").bytes());
+      assertThat(wire.read().status()).isEqualTo(100);
+      assertThat(wire.read().status()).isEqualTo(200);
+      assertError(
+          "AccessDenied",
+          wire.request("PUT", "/bucket/k", "Expect: 100-continue", "Content-Length: 9"));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {7, 100_000})
+  void pipelinedRequestsKeepTheirOwnHeads(int piece) {
+    String type = "TEXT/html;charset=\"utf-8\"";
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    for (int i = 0; i < 5; i++) {
+      String target = "/bucket/" + piece + "//../" + i;
+      all.writeBytes(
+          ADMIN
+              .sign(
+                  Mode.HASHED, "PUT", target, "GET / HTTP/1.1\r\n\r\n" + i, "Content-Type: " + type)
+              .bytes());
+      all.writeBytes("BREW /%zz HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(UTF_8));
+      all.writeBytes(ADMIN.sign(Mode.HASHED, "GET", target, "").bytes());
+    }
+    try (Wire wire = new Wire(node.s3Address())) {
+      byte[] bytes = all.toByteArray();
+      for (int from = 0; from < bytes.length; from += piece) {
+        wire.send(Arrays.copyOfRange(bytes, from, Math.min(from + piece, bytes.length)));
+      }
+      for (int i = 0; i < 5; i++) {
+        assertThat(wire.read().status()).isEqualTo(200);
+        assertError("InvalidURI", wire.read());
+        Reply got = wire.read();
+        assertThat(got.text()).endsWith("\n" + i);
+        assertThat(got.header("content-type")).contains(type);
+        assertThat(got.header("content-security-policy").orElseThrow()).contains("sandbox");
+      }
+    }
+  }
+
+  @Test
+  @ResourceLock("ringo.audit")
+  void requestsAreCountedAndAuditedWithoutTheirSignatures() {
+    Logger audit = (Logger) LoggerFactory.getLogger("ringo.audit");
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    audit.addAppender(log);
+    audit.setLevel(Level.INFO);
+    send(node, ADMIN.sign(Mode.PRESIGNED, "PUT", "/audited", ""));
+    audit.setLevel(null);
+    audit.detachAppender(log);
+    assertThat(List.copyOf(log.list))
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .contains("admin-token-file s3:CreateBucket /audited: 200");
+    assertThat(node.send("GET", Route.METRICS.path(), "", BEARER).text())
+        .contains("route=\"s3:CreateBucket\"");
+  }
+
+  @Test
+  void withoutTokensAnyCredentialsWorkButNotForOtherSites() {
+    SdkSigner any = new SdkSigner("a/b", "c");
+    try (RealNode open = RealNode.with("ringo.http.s3.port = 0")) {
+      open.eventually(
+          () ->
+              assertThat(send(open, any.sign(Mode.HASHED, "PUT", "/open", "")).status())
+                  .isEqualTo(200));
+      assertThat(send(open, any.sign(Mode.SIGNED_TRAILER, "PUT", "open.localhost/k", "v")).status())
+          .isEqualTo(200);
+      assertError(
+          "AccessDenied", send(open, any.sign(Mode.PRESIGNED, "GET", "example.com/open/k", "")));
+      assertError(
+          "AccessDenied",
+          send(
+              open,
+              any.sign(Mode.PRESIGNED, "DELETE", "/open/k", "", "Origin: https://example.com")));
+      assertThat(send(open, any.sign(Mode.PRESIGNED, "GET", "127.0.0.1/open/k", "")).text())
+          .isEqualTo("v");
+    }
+  }
+}
