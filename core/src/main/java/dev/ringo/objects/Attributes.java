@@ -157,6 +157,14 @@ public record Attributes(Map<String, String> values) {
     return new Attributes(changed);
   }
 
+  /** Whether the entry replaces the tags of a version, and nothing else. */
+  boolean updatesOnlyTags() {
+    return kind() == EntryKind.UPDATE
+        && values.containsKey(REPLACES_TAGS)
+        && Set.of(KIND, TARGET, ORIGIN, REPLACES_TAGS)
+            .containsAll(withTags(Map.of()).values.keySet());
+  }
+
   /** Returns the attributes of a version after an update. */
   Attributes updatedBy(Attributes update) {
     Attributes base = update.values.containsKey(REPLACES_TAGS) ? withTags(Map.of()) : this;

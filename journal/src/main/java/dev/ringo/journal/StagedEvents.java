@@ -26,6 +26,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * methods do not block; {@link #discard} may be called at any time, by any thread.
  */
 public final class StagedEvents {
+  private final JournalFiles files;
   private final Committer committer;
   private final EventConverter converter;
   private final String persistenceId;
@@ -44,10 +45,11 @@ public final class StagedEvents {
   private boolean isSynced;
   private long end;
   private long highest;
+  private long deletedTo;
 
   /** Prepares to add events to an actor that has recovered, and has at least one event. */
   public StagedEvents(ClassicActorSystemProvider system, String persistenceId) {
-    JournalFiles files = JournalFiles.get(system);
+    this.files = JournalFiles.get(system);
     this.committer = files.committer();
     this.converter = new EventConverter(system.classicSystem());
     this.persistenceId = persistenceId;
@@ -57,11 +59,24 @@ public final class StagedEvents {
     this.path = data.path().resolveSibling(DataFile.NAME + "-" + attempt + Disk.TEMP_SUFFIX);
   }
 
+  /**
+   * Prepares a file whose events replace all that an actor has now. The actor must have recovered,
+   * and have no write in flight.
+   */
+  public static StagedEvents replacingAll(ClassicActorSystemProvider system, String persistenceId) {
+    StagedEvents staged = new StagedEvents(system, persistenceId);
+    staged.base = staged.data.currentEnd();
+    staged.deletedTo = staged.base.highest();
+    return staged;
+  }
+
   /** Writes the next event. After a failure, only {@link #discard} may be called. */
   public void append(Object event) throws IOException {
     FileChannel out = channel();
     if (base == null) {
       copyExistingEvents(out);
+    } else if (end == 0) {
+      writeHeader(out);
     }
     highest++;
     Committer.Event encoded =
@@ -83,13 +98,18 @@ public final class StagedEvents {
     return file;
   }
 
-  private void copyExistingEvents(FileChannel out) throws IOException {
-    base = data.currentEnd();
+  private void writeHeader(FileChannel out) throws IOException {
     highest = base.highest();
     write(out, EventReader.firstFrame(id));
-    if (base.deletedTo() > 0) {
-      write(out, new Deletion(base.deletedTo(), base.deletedTo()).frame(end));
+    if (deletedTo > 0) {
+      write(out, new Deletion(deletedTo, deletedTo).frame(end));
     }
+  }
+
+  private void copyExistingEvents(FileChannel out) throws IOException {
+    base = data.currentEnd();
+    deletedTo = base.deletedTo();
+    writeHeader(out);
     try (FileChannel in = FileChannel.open(data.path(), StandardOpenOption.READ)) {
       Compaction events = Compaction.of(in, base.offset(), base.deletedTo(), highest);
       if (!events.isPossible() || !events.endsWith(highest)) {
@@ -121,8 +141,9 @@ public final class StagedEvents {
    * another event; that recovery waits for the installation.
    */
   public CompletionStage<Void> install() {
-    RecoveryPoint stagedEnd = new RecoveryPoint(id, end, highest, base.deletedTo());
-    return committer.run(() -> data.install(base, path, stagedEnd));
+    RecoveryPoint stagedEnd = new RecoveryPoint(id, end, highest, deletedTo);
+    // Looked up again, because the actor may have been passivated and activated since.
+    return committer.run(() -> files.of(persistenceId).install(base, path, stagedEnd));
   }
 
   /** Deletes the file unless it was installed, and makes further appends fail. May be repeated. */

@@ -49,6 +49,9 @@ public enum Feature {
 
   /** The announcement of states that earlier releases must not run in. */
   ROLLBACK_BLOCKS(2),
+
+  /** Proposals to compact the replicas of a bucket. */
+  COMPACTION(2),
   ;
 
   /** The feature level of this release. */

@@ -20,6 +20,7 @@ import dev.ringo.entity.HandOver;
 import dev.ringo.entity.Owners;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.journal.ConfigSection;
+import dev.ringo.maintenance.compaction.Compactor;
 import dev.ringo.maintenance.erasure.Eraser;
 import dev.ringo.maintenance.proof.RootRecorder;
 import dev.ringo.maintenance.repair.RepairService;
@@ -72,6 +73,7 @@ public final class RingoStore {
     LeaveRequests.start(system, () -> HandOver.get(system).leave());
     Owners.get(system);
     Eraser.start(system, host);
+    Compactor.start(system, host);
     TableSalvage.start(system, host);
     RejoinCheck.start(system);
     RootRecorder.start(system);

@@ -315,7 +315,9 @@ final class ReconcileScheduler {
   private boolean mustClose(ChunkId chunk, PublishedReplica replica) {
     return !replica.info().isTable()
         && !replica.isSealed()
-        && (expiry.mustClose(replica.info().domain(), chunk) || isLeftOpen(replica));
+        && (expiry.mustClose(replica.info().domain(), chunk)
+            || local.isSealRequested(chunk)
+            || isLeftOpen(replica));
   }
 
   /** Whether an open chunk is fenced, or has a successor although it has no seal. */

@@ -50,6 +50,12 @@ record IndexView(IndexCoverage.Snapshot coverage, Optional<IndexReader> reader)
     return search(index -> index.keys(from, isCovered.and(isChunkAccepted)));
   }
 
+  @Override
+  public Iterator<byte[]> listedKeys(byte[] prefix, byte[] from, LongPredicate isChunkAccepted) {
+    LongPredicate isCovered = chunk -> coverage.chunks.get((int) chunk);
+    return search(index -> index.listedKeys(prefix, from, isCovered.and(isChunkAccepted)));
+  }
+
   private <T> Iterator<T> search(Function<IndexReader, Iterator<T>> search) {
     return reader.map(search).orElse(Collections.emptyIterator());
   }

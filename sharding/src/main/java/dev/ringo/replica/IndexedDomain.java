@@ -86,7 +86,10 @@ public record IndexedDomain(
 
   LookupReply.Keys keys(Selection selection, ChunkSet live, int maxKeys, int maxBytes) {
     StoredLog.Found page =
-        selection.page(view.keys(selection.lowerBound(), live::contains), maxKeys, maxBytes);
+        selection.page(
+            view.listedKeys(selection.key(), selection.lowerBound(), live::contains),
+            maxKeys,
+            maxBytes);
     return new LookupReply.Keys(page.frames(), page.next() > 0);
   }
 

@@ -40,6 +40,8 @@ public final class LocalReplicaInventory implements Extension, PublishedReplicas
 
   private final NodeReplicas published = new NodeReplicas();
   private final NodeKeyIndex keyIndex = new NodeKeyIndex();
+  private final Set<ChunkId> toSeal = ConcurrentHashMap.newKeySet();
+  private final Object rewriteLock = new Object();
   private final OwnedLogs owned = new OwnedLogs();
   private final Set<ChunkId> suspect = ConcurrentHashMap.newKeySet();
   private final Map<ChunkId, Boolean> behind = new ConcurrentHashMap<>();
@@ -174,6 +176,22 @@ public final class LocalReplicaInventory implements Extension, PublishedReplicas
   /** Returns the replicas of tables whose values have to be saved before they are retired. */
   public Map<ChunkId, LosingReplica> losing() {
     return published.losing;
+  }
+
+  /** Returns the monitor that keeps compaction from copying entries that are being erased. */
+  public Object rewriteLock() {
+    return rewriteLock;
+  }
+
+  /** Has a chunk with a replica here sealed before it is full, so that it can be compacted. */
+  public void requestSeal(ChunkId chunk) {
+    toSeal.removeIf(earlier -> replicaOf(earlier).filter(it -> !it.isSealed()).isEmpty());
+    toSeal.add(chunk);
+    changed(chunk);
+  }
+
+  public boolean isSealRequested(ChunkId chunk) {
+    return toSeal.contains(chunk);
   }
 
   public OwnedLogs owned() {

@@ -15,12 +15,15 @@ import akka.persistence.typed.javadsl.Recovery;
 import akka.persistence.typed.javadsl.SignalHandler;
 import dev.ringo.journal.EntryFile;
 import dev.ringo.journal.FileJournal;
+import dev.ringo.journal.FileSnapshots;
+import dev.ringo.journal.StagedEvents;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.Protocol;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ReplicaLog;
 import dev.ringo.replication.ReplicaLog.Appended;
 import dev.ringo.replication.ReplicaLog.Event;
 import dev.ringo.ring.ChunkId;
@@ -32,6 +35,7 @@ import dev.ringo.storage.log.FileEntries;
 import dev.ringo.storage.log.PersistedEvent;
 import dev.ringo.storage.log.ReplicaSnapshot;
 import dev.ringo.storage.log.SealedIndexStore;
+import dev.ringo.storage.log.StoredLog;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,6 +64,9 @@ public final class Replica extends ReplicaActor<ReplicaState> {
           IndexDamaged,
           BlobPulled,
           Erased,
+          BeginRewrite,
+          InstallRewrite,
+          RewriteInstalled,
           AwaitAppends {}
 
   public record Claim(Protocol.Claim claim, ActorRef<ClaimReply> replyTo)
@@ -143,6 +150,22 @@ public final class Replica extends ReplicaActor<ReplicaState> {
     public static final Erased UNKNOWN = new Erased(Map.of(), 0);
   }
 
+  /** Asks a closed replica on disk for its state, from which the sender writes a new file. */
+  public record BeginRewrite(ActorRef<Rewrite> replyTo) implements Command {}
+
+  /**
+   * The state of a replica, and an empty file that can replace its own until its next event.
+   *
+   * @param committed see {@link ReplicaLog#everCommitted}
+   */
+  public record Rewrite(
+      ReplicaLog.Snapshot log, long committed, StoredLog entries, StagedEvents file) {}
+
+  /** Replaces the replica's file and restarts it. Replies whether the file was replaced. */
+  public record InstallRewrite(StagedEvents file, ActorRef<Boolean> replyTo) implements Command {}
+
+  private record RewriteInstalled(InstallRewrite request, boolean isInstalled) implements Command {}
+
   /** Stops the replica so that it restarts and replays its modified events. */
   public enum Reload implements Command {
     INSTANCE
@@ -154,7 +177,10 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   /** The replica is stopping, and its published state is final. */
   record Passivating(ChunkId chunk) {}
 
-  /** Makes the replica of a table's partition write a snapshot, as one of its files is damaged. */
+  /**
+   * Makes a replica write a snapshot, as a file of a table's partition is damaged, or that of a
+   * closed chunk was replaced.
+   */
   public enum RewriteSnapshot implements Command {
     INSTANCE
   }
@@ -193,6 +219,12 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   private Optional<PublishedReplica> passivated;
 
   private boolean isPassivating;
+
+  /** A rewrite that waits until the index of the old file has been written. */
+  private Optional<InstallRewrite> deferredRewrite = Optional.empty();
+
+  /** Whether the file is being replaced, so that the replica acts as if it had stopped. */
+  private boolean isInstallingRewrite;
 
   private Replica(
       ActorContext<Command> context,
@@ -274,7 +306,9 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   public CommandHandler<Command, PersistedEvent, ReplicaState> commandHandler() {
     CommandHandler<Command, PersistedEvent, ReplicaState> handler = handlers();
     return (state, command) ->
-        receiver.blocks(command) ? Effect().none() : handler.apply(state, command);
+        receiver.blocks(command) || (isInstallingRewrite && !(command instanceof RewriteInstalled))
+            ? Effect().none()
+            : handler.apply(state, command);
   }
 
   private Effect<PersistedEvent, ReplicaState> onTransfer(ReplicaState state, Transfer command) {
@@ -311,8 +345,47 @@ public final class Replica extends ReplicaActor<ReplicaState> {
         .onCommand(BlobPulled.class, this::onBlobPulled)
         .onCommand(Passivate.class, (state, request) -> onPassivate(request))
         .onCommand(Erased.class, this::onErased)
+        .onCommand(RewriteSnapshot.class, (state, request) -> onRewriteSnapshot(state))
+        .onCommand(BeginRewrite.class, this::onBeginRewrite)
+        .onCommand(InstallRewrite.class, (state, request) -> onInstallRewrite(request))
+        .onCommand(RewriteInstalled.class, this::onRewriteInstalled)
         .onCommand(AwaitAppends.class, (state, request) -> onAwaitAppends(request))
         .build();
+  }
+
+  private Effect<PersistedEvent, ReplicaState> onBeginRewrite(
+      ReplicaState state, BeginRewrite request) {
+    StagedEvents file = StagedEvents.replacingAll(context.getSystem(), persistenceId().id());
+    ReplicaLog log = state.log();
+    request.replyTo().tell(new Rewrite(log.snapshot(), log.everCommitted(), state.entries(), file));
+    return Effect().none();
+  }
+
+  private Effect<PersistedEvent, ReplicaState> onInstallRewrite(InstallRewrite request) {
+    if (index.orElseThrow().isBuilding()) {
+      deferredRewrite = Optional.of(request);
+      return Effect().none();
+    }
+    isInstallingRewrite = true;
+    // A snapshot has offsets in the old file.
+    context.pipeToSelf(
+        FileSnapshots.deleteBefore(context.getSystem(), persistenceId().id(), Long.MAX_VALUE)
+            .thenCompose(deleted -> request.file().install()),
+        (done, failure) -> new RewriteInstalled(request, failure == null));
+    return Effect().none();
+  }
+
+  private Effect<PersistedEvent, ReplicaState> onRewriteInstalled(
+      ReplicaState state, RewriteInstalled result) {
+    result.request().replyTo().tell(result.isInstalled());
+    return readWithoutIndex(state);
+  }
+
+  /** Akka takes a snapshot only after an event, so this repeats one that changes nothing. */
+  private Effect<PersistedEvent, ReplicaState> onRewriteSnapshot(ReplicaState state) {
+    return state.log().isClosed()
+        ? persist(Optional.of(new ReplicaLog.Closed(state.log().end())), this::publish)
+        : Effect().none();
   }
 
   private Effect<PersistedEvent, ReplicaState> onPassivate(Passivate request) {
@@ -449,6 +522,8 @@ public final class Replica extends ReplicaActor<ReplicaState> {
 
   private Effect<PersistedEvent, ReplicaState> onIndexBuilt(
       ReplicaState state, IndexBuilt message) {
+    deferredRewrite.ifPresent(context.getSelf()::tell);
+    deferredRewrite = Optional.empty();
     if (hasIndexErasedKeys) {
       return readWithoutIndex(state);
     }

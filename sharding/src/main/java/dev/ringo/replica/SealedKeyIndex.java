@@ -59,6 +59,11 @@ public interface SealedKeyIndex {
     /** Returns the distinct keys from a key on, in unsigned byte order, of the accepted chunks. */
     Iterator<byte[]> keys(byte[] from, LongPredicate isChunkAccepted);
 
+    /** Like {@link #keys}, but may omit the keys with a prefix that have only tombstones. */
+    default Iterator<byte[]> listedKeys(byte[] prefix, byte[] from, LongPredicate isChunkAccepted) {
+      return keys(from, isChunkAccepted);
+    }
+
     /**
      * Reads and verifies an entry with one disk read, without loading a passivated replica.
      *

@@ -1,6 +1,7 @@
 package dev.ringo.replica;
 
 import dev.ringo.format.EntryScan;
+import dev.ringo.format.EntryStub;
 import dev.ringo.format.Frame;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.EpochRuns;
@@ -69,7 +70,7 @@ public final class VerifiedPrefixes {
     for (Batch batch : batches) {
       EntryScan scan = new EntryScan(batch.bytes(), 0);
       for (long index = batch.first(); batch.kind() == Batch.Kind.DATA && scan.next(); index++) {
-        if (scan.frame().has(Frame.ERASED)) {
+        if (scan.frame().has(Frame.ERASED) && !EntryStub.isStub(scan.frame())) {
           found.put(index, Arrays.copyOfRange(batch.bytes(), scan.start(), scan.end()));
         }
       }

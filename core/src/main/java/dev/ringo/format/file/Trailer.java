@@ -5,6 +5,7 @@ import dev.ringo.format.FieldWriter;
 import dev.ringo.format.Frame;
 import java.nio.BufferUnderflowException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -83,6 +84,15 @@ public record Trailer(
     } catch (BufferUnderflowException e) {
       return Optional.empty();
     }
+  }
+
+  /** Whether bytes have, at an index, the beginning of a trailer that belongs at a file offset. */
+  public static boolean beginsAt(byte[] bytes, int index, long offset) {
+    int value = index + Frame.BODY_OFFSET;
+    return value + Long.BYTES <= bytes.length
+        && Frame.lengthAt(bytes, index) > 0
+        && new Frame(bytes, index).has(Frame.TRAILER)
+        && new FieldReader(Arrays.copyOfRange(bytes, value, value + Long.BYTES)).int64() == offset;
   }
 
   private static Trailer read(FieldReader in) {

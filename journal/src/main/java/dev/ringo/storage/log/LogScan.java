@@ -11,6 +11,7 @@ import dev.ringo.storage.log.StoredLog.Identities;
 import dev.ringo.storage.log.StoredLog.Identity;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.PrimitiveIterator;
@@ -107,6 +108,13 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
             ? slotsOf(hash, entries - 1).mapToObj(slot -> entryOf(slot, hash))
             : IntStream.range(0, entries).mapToObj(this::entryAt);
     return found.map(EntryScan::frame);
+  }
+
+  IntStream indexesOf(byte[] key, int entries) {
+    int hash = Frame.crcOf(key);
+    return slotsOf(hash, entries - 1)
+        .filter(slot -> Arrays.equals(key, readChecked(slot, entryOf(slot, hash).frame()::key)))
+        .map(slot -> slot + 1);
   }
 
   SortedMap<Long, byte[]> entriesOf(byte[] key, int entries, int max) {

@@ -384,6 +384,12 @@ public final class StoredLog implements LocalLog {
     return scan(LogScan.ONE_ENTRY).entriesOf(key, (int) upTo, max);
   }
 
+  /** Streams the indexes of a key's entries up to an index. Fails if one of them may be damaged. */
+  public IntStream indexesOf(byte[] key, long upTo) {
+    checkKeysAreKnown();
+    return scan(LogScan.ONE_ENTRY).indexesOf(key, (int) upTo);
+  }
+
   /** Whether the keys are sorted. If not, sorting is in progress. */
   public boolean hasSortedKeys(long upTo) {
     return keys().isReady(() -> scan(MAX_READ_BYTES), upTo);

@@ -4,6 +4,7 @@ import dev.ringo.format.DamagedEntryException;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 
@@ -69,6 +70,23 @@ public final class IndexReader {
 
   /** Returns the distinct keys of the accepted chunks in unsigned byte order, from a key on. */
   public Iterator<byte[]> keys(byte[] from, LongPredicate isChunkAccepted) {
+    return keys(from, isChunkAccepted, (record, posting) -> false);
+  }
+
+  /**
+   * Like {@link #keys(byte[], LongPredicate)}, but omits the keys with a prefix that have only
+   * tombstones. Those with other prefixes are returned, so that the caller can stop there.
+   */
+  public Iterator<byte[]> listedKeys(byte[] prefix, byte[] from, LongPredicate isChunkAccepted) {
+    IndexRecord start = IndexRecord.keysStartingWith(domain, prefix);
+    return keys(
+        from,
+        isChunkAccepted,
+        (record, posting) -> posting.isTombstone() && record.startsWith(start));
+  }
+
+  private Iterator<byte[]> keys(
+      byte[] from, LongPredicate isChunkAccepted, BiPredicate<IndexRecord, Posting> isOmitted) {
     return new Search<>(IndexRecord.prefix(domain, from), true) {
       @Override
       Optional<byte[]> advance(MergingCursor cursor, boolean isAtLastResult) {
@@ -81,7 +99,7 @@ public final class IndexReader {
           if (!isChunkAccepted.test(posting.chunk())) {
             bound = IndexRecord.prefix(domain, cursor.record().key()).append(posting.chunk() + 1);
             cursor.skipTo(bound);
-          } else if (scope.includes(posting)) {
+          } else if (scope.includes(posting) && !isOmitted.test(cursor.record(), posting)) {
             byte[] key = cursor.record().key();
             bound = IndexRecord.after(domain, key);
             return Optional.of(key);

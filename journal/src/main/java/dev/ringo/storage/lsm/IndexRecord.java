@@ -10,10 +10,13 @@ import java.util.Arrays;
  * <pre>
  *   domain (8 bytes) | key, 00 as 00 FF | 00 01 | chunk | index | offset | length | source (4 bytes)
  * </pre>
+ *
+ * <p>A tombstone has the byte {@code FF} before its source, which earlier releases ignore.
  */
 final class IndexRecord {
   private static final int KEY_END = 1;
   private static final int ESCAPED_ZERO = 0xff;
+  private static final int TOMBSTONE = 0xff;
 
   /** A number's first three bits count the bytes that follow; the other bits are big-endian. */
   private static final int FIRST_BYTE_BITS = 5;
@@ -36,6 +39,13 @@ final class IndexRecord {
     return prefix;
   }
 
+  /** Returns the prefix that the records of all keys with a prefix share. */
+  static IndexRecord keysStartingWith(long domain, byte[] keyPrefix) {
+    IndexRecord prefix = prefix(domain, keyPrefix);
+    prefix.length -= 2;
+    return prefix;
+  }
+
   /** Returns a bound between the records of a key and those of the next key. */
   static IndexRecord after(long domain, byte[] key) {
     IndexRecord bound = prefix(domain, key);
@@ -47,6 +57,9 @@ final class IndexRecord {
     setKey(domain, key);
     append(posting.chunk()).append(posting.index());
     append(posting.offset()).append(posting.length());
+    if (posting.isTombstone()) {
+      appendBigEndian(TOMBSTONE, 1);
+    }
     appendBigEndian(posting.source(), Integer.BYTES);
   }
 
@@ -137,8 +150,14 @@ final class IndexRecord {
     int index = chunk + widthAt(chunk);
     int offset = index + widthAt(index);
     int size = offset + widthAt(offset);
+    boolean isTombstone = size + widthAt(size) + Integer.BYTES < length;
     return new Posting(
-        numberAt(chunk), numberAt(index), source(), numberAt(offset), (int) numberAt(size));
+        numberAt(chunk),
+        numberAt(index),
+        source(),
+        numberAt(offset),
+        (int) numberAt(size),
+        isTombstone);
   }
 
   private int keyEnd() {

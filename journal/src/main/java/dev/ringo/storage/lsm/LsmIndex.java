@@ -192,10 +192,17 @@ public final class LsmIndex {
       this.chunkNumber = chunkNumber;
     }
 
-    /** Adds an entry; see {@link Posting}. */
+    /** Adds an entry that is not a tombstone. */
     public void add(byte[] key, long index, long offset, int length) {
+      add(key, index, offset, length, false);
+    }
+
+    /** Adds an entry; see {@link Posting}. */
+    public void add(byte[] key, long index, long offset, int length, boolean isTombstone) {
       record.set(
-          source.domain(), key, new Posting(chunkNumber, index, source.id(), offset, length));
+          source.domain(),
+          key,
+          new Posting(chunkNumber, index, source.id(), offset, length, isTombstone));
       buffer.add(record);
       buffered++;
     }

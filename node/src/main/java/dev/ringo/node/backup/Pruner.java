@@ -155,14 +155,16 @@ final class Pruner {
       NavigableMap<Long, List<Piece>> before = byChunk(old);
       NavigableMap<Long, List<Piece>> after = byChunk(now);
       Expiry expiry = listing.expiryOf(now);
+      SupersededEntries superseded = new SupersededEntries(archive, now.pieces());
       return old.pieces().stream()
-          .filter(piece -> names.contains(piece.object()))
-          .filter(piece -> !piece.chunks().allMatch(expiry::has))
-          .filter(piece -> !isSameSealedChunk(around(piece, before), around(piece, after)))
-          .collect(Collectors.groupingBy(Piece::lastChunk))
-          .values()
-          .stream()
-          .allMatch(pieces -> haveAll(around(pieces.get(0), after), pieces, now));
+              .filter(piece -> names.contains(piece.object()))
+              .filter(piece -> !piece.chunks().allMatch(expiry::has))
+              .filter(piece -> !isSameSealedChunk(around(piece, before), around(piece, after)))
+              .collect(Collectors.groupingBy(Piece::lastChunk))
+              .values()
+              .stream()
+              .allMatch(pieces -> haveAll(around(pieces.get(0), after), pieces, now, superseded))
+          && superseded.verify();
     }
 
     /** Whether the newest backup has read the partitions of all entries of a piece. */
@@ -176,14 +178,23 @@ final class Pruner {
       }
     }
 
+    /** After a node was forgotten, missing entries may have been lost with it. */
+    private boolean mayBeCompacted(Part domain) {
+      return recoveries.equals(newest.history().recoveries()) && domain.bucketQuery().isPresent();
+    }
+
     private Archive source() throws IOException {
       Optional<Encryption> key =
           archive.isPlain(manifest) ? Optional.empty() : archive.encryption();
       return new Archive(archive.store(), key);
     }
 
-    /** Compares the entry ids in the pieces of about one chunk. */
-    private boolean haveAll(List<Piece> newer, List<Piece> older, Part domain) {
+    /**
+     * Compares the entry ids in the pieces of about one chunk. Those that compaction may have
+     * removed are left to {@code superseded}.
+     */
+    private boolean haveAll(
+        List<Piece> newer, List<Piece> older, Part domain, SupersededEntries superseded) {
       LongHashSet missing = new LongHashSet();
       try {
         BackupEntries.forEach(
@@ -195,7 +206,18 @@ final class Pruner {
               }
             });
         BackupEntries.forEach(archive, newer, entry -> missing.remove(entry.id().value()));
-        return missing.isEmpty();
+        if (missing.isEmpty() || !mayBeCompacted(domain)) {
+          return missing.isEmpty();
+        }
+        BackupEntries.forEach(
+            source(),
+            older,
+            entry -> {
+              if (missing.remove(entry.id().value())) {
+                superseded.add(entry);
+              }
+            });
+        return missing.isEmpty() && (!superseded.isFull() || superseded.verify());
       } catch (IOException | CommandFailure e) {
         return false;
       }

@@ -532,7 +532,13 @@ final class ClusterClient extends StatusClient implements Extension {
         ScanFailed::new,
         budget ->
             refreshPolicyIfStale(domain, options)
-                .thenCompose(any -> scans.page(domain, scan, max, options, budget)),
+                .thenCompose(any -> scans.page(domain, scan, max, options, budget))
+                .whenComplete(
+                    (page, failure) -> {
+                      if (catalog.policy(domain).marksBucket()) {
+                        RecentScans.get(system).onPage(domain, scan, page);
+                      }
+                    }),
         (outcome, nanos) -> {});
   }
 

@@ -181,7 +181,16 @@ public final class Eraser {
         NAME,
         Props.empty());
     eraser.erased.onNewErasure(domain -> eraser.wakeUps.release());
-    BackgroundTask.repeat(system, NAME, CHECK_INTERVAL, eraser.wakeUps, eraser::check);
+    BackgroundTask.repeat(
+        system,
+        NAME,
+        CHECK_INTERVAL,
+        eraser.wakeUps,
+        () -> {
+          synchronized (LocalReplicaInventory.get(system).rewriteLock()) {
+            eraser.check();
+          }
+        });
   }
 
   private Behavior<Command> onGetProgress(GetProgress request) {

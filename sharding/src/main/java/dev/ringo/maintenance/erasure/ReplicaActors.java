@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Coordinates a node's replicas with a thread that overwrites their entries. Blocks that thread.
  */
-record ReplicaActors(ActorSystem<?> system, ActorRef<ReplicaHost.Command> host) {
+public record ReplicaActors(ActorSystem<?> system, ActorRef<ReplicaHost.Command> host) {
 
   /** Time after which a replica is asked again, as it may have stopped without replying. */
   private static final long MIN_REPLY_MILLIS = 25;
@@ -30,7 +30,7 @@ record ReplicaActors(ActorSystem<?> system, ActorRef<ReplicaHost.Command> host) 
   private static final long DISK_TIMEOUT_MINUTES = 5;
 
   /** If the disk hangs, the step fails and is repeated. */
-  static <T> T await(CompletionStage<T> step) {
+  public static <T> T await(CompletionStage<T> step) {
     return await(step, DISK_TIMEOUT_MINUTES);
   }
 
@@ -38,7 +38,7 @@ record ReplicaActors(ActorSystem<?> system, ActorRef<ReplicaHost.Command> host) 
     return step.toCompletableFuture().copy().orTimeout(minutes, TimeUnit.MINUTES).join();
   }
 
-  void tell(ChunkId chunk, Replica.Command command) {
+  public void tell(ChunkId chunk, Replica.Command command) {
     host.tell(new ReplicaHost.ForReplica(chunk, command));
   }
 
@@ -47,7 +47,7 @@ record ReplicaActors(ActorSystem<?> system, ActorRef<ReplicaHost.Command> host) 
    * erasures, and has no file with erased keys. If the replica stops in the meantime, its successor
    * replies.
    */
-  void awaitAppends(ChunkId chunk) {
+  public void awaitAppends(ChunkId chunk) {
     boolean hasReplied = false;
     long restartDeadline = System.nanoTime() + RESTART_TIMEOUT.toNanos();
     for (long millis = MIN_REPLY_MILLIS;

@@ -1,13 +1,17 @@
 package dev.ringo.maintenance.repair;
 
 import dev.ringo.format.EntryScan;
+import dev.ringo.format.EntryStub;
 import dev.ringo.format.Frame;
+import dev.ringo.format.file.Trailer;
+import dev.ringo.journal.EntryFile;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replication.Batch;
 import dev.ringo.storage.log.Damage;
 import dev.ringo.storage.log.StoredLog;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
@@ -60,8 +64,34 @@ final class Repair {
       isFirst = false;
     }
     boolean isGapComplete = isGap && next > damage.last();
-    boolean fits = isGapComplete ? bytes.size() == damage.bytes() : bytes.size() <= damage.bytes();
+    boolean fits =
+        isGapComplete
+            ? EntryStub.fit(bytes(), damage.bytes()).isPresent()
+            : bytes.size() <= damage.bytes() || EntryStub.minLength(bytes()) <= damage.bytes();
     return !isFirst && fits;
+  }
+
+  /**
+   * Gives fetched placeholders the lengths that they have in this replica, which may be more or
+   * less compacted than their source. Returns false if the entries do not fit.
+   */
+  boolean fitInto(EntryFile data) {
+    Optional<byte[]> fitted = EntryStub.fit(bytes(), isGap ? damage.bytes() : entryLength(data));
+    if (fitted.isPresent()) {
+      bytes.reset();
+      bytes.writeBytes(fitted.get());
+    }
+    return fitted.isPresent();
+  }
+
+  /** An entry has its original length, unless the next entry or a trailer begins earlier. */
+  private int entryLength(EntryFile data) {
+    int max = Math.min(damage.bytes(), EntryStub.originalLength(bytes()));
+    byte[] existing = data.read(damage.offset(), max + Frame.OVERHEAD + Long.BYTES);
+    return IntStream.range(EntryStub.BYTES, max)
+        .filter(at -> Trailer.beginsAt(existing, at, damage.offset() + at))
+        .findFirst()
+        .orElse(max);
   }
 
   /** Discards the fetched entries before another replica is tried. */

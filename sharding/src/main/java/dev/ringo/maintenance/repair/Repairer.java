@@ -217,9 +217,12 @@ final class Repairer {
 
   /** Overwrites the damage with the fetched entries; returns the reason if that fails now. */
   private Optional<String> write(Repair repair, String id, long file, BooleanSupplier isValid) {
-    byte[] after = repair.bytes();
     long offset = repair.damage().offset();
     try (EntryFile data = EntryFile.of(system, id)) {
+      if (!repair.fitInto(data)) {
+        return Optional.of("the entries are longer than those that they would replace");
+      }
+      byte[] after = repair.bytes();
       byte[] existing = data.read(offset, after.length + Frame.OVERHEAD);
       if (!repair.mayOverwrite(existing)) {
         return Optional.of("it would overwrite another frame, or pass the end of the file");

@@ -142,7 +142,9 @@ final class ReplicaScrub {
   private Optional<PublishedReplica> current() {
     boolean isTerminated = system.whenTerminated().isCompleted();
     return Optional.ofNullable(resources.published().get(chunk))
-        .filter(latest -> latest.replica().equals(replica.replica()) && !isTerminated);
+        .filter(latest -> latest.replica().equals(replica.replica()) && !isTerminated)
+        // Compaction moves the frames.
+        .filter(latest -> !replica.isClosed() || latest.dataFileId() == replica.dataFileId());
   }
 
   /** Reads the next part, and pauses; returns false if everything was read. */

@@ -1,0 +1,84 @@
+package dev.ringo.objects;
+
+import dev.ringo.format.EntryId;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Finds the entries of a key that compaction may remove. The key's {@link ObjectHistory} is the
+ * same without any subset of them, so replicas and backups need not agree on which they still have.
+ * For that, the last entry that supersedes others always stays. Pure; not thread-safe.
+ */
+public final class DeadEntries {
+  private static final int MAX_TAGGED_VERSIONS = 100_000;
+
+  private final ObjectHistory history = new ObjectHistory();
+  private final PartLiveness parts = new PartLiveness();
+
+  /** The last entry that replaced the tags of each version, by the version's origin. */
+  private final Map<EntryId, EntryId> lastTags = new HashMap<>();
+
+  private Optional<EntryId> lastDeletion = Optional.empty();
+
+  /** Computed when it is first needed after an entry. */
+  private Optional<Predicate<ObjectEntry>> deadParts = Optional.empty();
+
+  /** Whether an entry only removes or updates others, so that it is no reason to list its key. */
+  public static boolean isTombstone(Attributes entry) {
+    return switch (entry.kind()) {
+      case REMOVAL, DELETION, UPDATE, ABORT -> true;
+      case VALUE, MANIFEST, MARKER, PART, UPLOAD -> false;
+    };
+  }
+
+  /** Whether appending an entry can make any entry dead. */
+  public static boolean maySupersede(Attributes entry) {
+    return entry.isNullVersion()
+        || (entry.kind() != EntryKind.VALUE && entry.kind() != EntryKind.MARKER);
+  }
+
+  /** Applies the key's next entry. */
+  public void add(ObjectEntry entry) {
+    history.add(entry);
+    parts.add(entry);
+    deadParts = Optional.empty();
+    if (entry.kind() == EntryKind.DELETION) {
+      lastDeletion = Optional.of(entry.id());
+    }
+    taggedBy(entry)
+        .filter(target -> lastTags.size() < MAX_TAGGED_VERSIONS || lastTags.containsKey(target))
+        .ifPresent(target -> lastTags.put(target, entry.id()));
+  }
+
+  /** Other updates, such as those of locks, can decide whether a removal takes effect. */
+  private static Optional<EntryId> taggedBy(ObjectEntry entry) {
+    return entry.attributes().target().filter(any -> entry.attributes().updatesOnlyTags());
+  }
+
+  /** Whether an entry that was added is dead. False if the key has too many versions to tell. */
+  public boolean contains(ObjectEntry entry) {
+    try {
+      return switch (entry.kind()) {
+        case VALUE, MARKER -> !history.isLive(entry);
+        case DELETION -> isOther(lastDeletion, entry);
+        case UPDATE -> isOther(taggedBy(entry).map(lastTags::get), entry);
+        case PART, UPLOAD -> isDeadPart(entry);
+        // A dead manifest is the evidence that its parts are dead.
+        case MANIFEST, REMOVAL, ABORT -> false;
+      };
+    } catch (ObjectException e) {
+      return false;
+    }
+  }
+
+  private boolean isDeadPart(ObjectEntry entry) {
+    deadParts = deadParts.or(() -> Optional.of(parts.deadGiven(history)));
+    return deadParts.orElseThrow().test(entry);
+  }
+
+  private static boolean isOther(Optional<EntryId> last, ObjectEntry entry) {
+    return last.filter(id -> !id.equals(entry.id())).isPresent();
+  }
+}

@@ -1,0 +1,107 @@
+package dev.ringo.objects;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Metadata;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+final class DeadEntriesTest {
+  private static final Attributes PUT = Attributes.of(EntryKind.VALUE);
+  private static final Attributes DELETE = Attributes.of(EntryKind.DELETION);
+
+  private final List<ObjectEntry> log = new ArrayList<>();
+
+  private ObjectEntry append(Attributes attributes) {
+    ObjectEntry entry =
+        new ObjectEntry(new EntryId(log.size() + 1L), 0, 0, attributes.applyTo(Metadata.NONE));
+    log.add(entry);
+    return entry;
+  }
+
+  private static List<ObjectEntry> deadIn(List<ObjectEntry> entries) {
+    DeadEntries dead = new DeadEntries();
+    entries.forEach(dead::add);
+    return entries.stream().filter(dead::contains).toList();
+  }
+
+  @Test
+  void onlyTheLastDeletionOfAKeyStays() {
+    for (int i = 0; i < 3; i++) {
+      append(PUT.asNullVersion());
+      append(DELETE);
+    }
+    assertThat(deadIn(log)).isEqualTo(log.subList(0, 5));
+  }
+
+  @Test
+  void versionsAndNativeValuesOutliveAnOverwriteAndADeleteMarker() {
+    append(Attributes.NONE);
+    ObjectVersion version = new ObjectVersion(append(PUT));
+    append(PUT.asNullVersion());
+    append(Attributes.of(EntryKind.MARKER));
+    assertThat(deadIn(log)).isEmpty();
+    append(Attributes.removalOf(version));
+    assertThat(deadIn(log)).containsExactly(version.entry());
+  }
+
+  @Test
+  void replacedTagsAreDeadButOtherUpdatesStay() {
+    ObjectVersion version = new ObjectVersion(append(PUT));
+    Attributes tags = Attributes.NONE.withTags(Map.of("a", "b")).asUpdateOf(version);
+    ObjectEntry replaced = append(tags);
+    append(tags.with("other", "1"));
+    append(tags);
+    assertThat(deadIn(log)).containsExactly(replaced);
+  }
+
+  @Test
+  void partsDieWithTheirManifestOrAnAbortWhichBothStay() {
+    Attributes part = Attributes.of(EntryKind.PART);
+    ObjectEntry completed = append(part.with("upload", "A"));
+    ObjectEntry aborted = append(part.with("upload", "B"));
+    append(part.with("upload", "C"));
+    append(Attributes.of(EntryKind.MANIFEST).with("upload", "A").asNullVersion());
+    append(Attributes.of(EntryKind.ABORT).with("upload", "B"));
+    assertThat(deadIn(log)).containsExactly(aborted);
+    append(DELETE);
+    assertThat(deadIn(log)).containsExactly(completed, aborted);
+  }
+
+  @Test
+  void anySubsetOfWhatWasEverDeadCanBeMissing() {
+    for (int seed = 0; seed < 300; seed++) {
+      Random random = new Random(seed);
+      Set<ObjectEntry> everDead = new HashSet<>();
+      log.clear();
+      for (int step = 0; step < 25; step++) {
+        append(randomEntry(random));
+        List<ObjectEntry> read =
+            log.stream().filter(it -> !everDead.contains(it) || random.nextBoolean()).toList();
+        assertThat(ObjectHistory.of(read).versions())
+            .as("seed %d", seed)
+            .isEqualTo(ObjectHistory.of(log).versions());
+        everDead.addAll(deadIn(read));
+      }
+    }
+  }
+
+  private Attributes randomEntry(Random random) {
+    List<Attributes> choices = new ArrayList<>(List.of(Attributes.NONE, DELETE));
+    for (EntryKind kind : List.of(EntryKind.VALUE, EntryKind.MARKER)) {
+      choices.add(Attributes.of(kind));
+      choices.add(Attributes.of(kind).asNullVersion());
+    }
+    for (ObjectVersion version : ObjectHistory.of(log).versions()) {
+      choices.add(Attributes.removalOf(version));
+      choices.add(Attributes.NONE.withTags(Map.of("t" + log.size(), "v")).asUpdateOf(version));
+    }
+    return choices.get(random.nextInt(choices.size()));
+  }
+}

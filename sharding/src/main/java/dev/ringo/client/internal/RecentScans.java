@@ -1,0 +1,51 @@
+package dev.ringo.client.internal;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.ringo.client.Scan;
+import dev.ringo.client.ScanCursor;
+import dev.ringo.client.ScanResult;
+import dev.ringo.extension.OnePerSystem;
+import dev.ringo.ring.DomainName;
+import java.util.Collections;
+import java.util.Set;
+
+/**
+ * The ends of the scans of buckets that this member has served recently. A scan does not see an
+ * overwrite after its end, so compaction must leave it the earlier value. Thread-safe.
+ */
+public final class RecentScans implements Extension {
+  private static final ExtensionId<RecentScans> ID = new OnePerSystem<>(RecentScans::new);
+  private static final int MAX_SCANS = 100_000;
+
+  private record Snapshot(DomainName bucket, ScanCursor end) {}
+
+  private final Set<Snapshot> snapshots;
+
+  private RecentScans(ActorSystem<?> system) {
+    snapshots =
+        Collections.newSetFromMap(
+            Caffeine.newBuilder()
+                .expireAfterWrite(system.settings().config().getDuration("ringo.compaction.delay"))
+                .maximumSize(MAX_SCANS)
+                .<Snapshot, Boolean>build()
+                .asMap());
+  }
+
+  public static RecentScans get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  void onPage(DomainName bucket, Scan scan, ScanResult result) {
+    Scan rest = result instanceof ScanResult.Page page ? page.more().orElse(scan) : scan;
+    rest.end().ifPresent(end -> snapshots.add(new Snapshot(bucket, end)));
+  }
+
+  /** Whether a scan that ends before a position may still be running. */
+  public boolean anyEndsBefore(DomainName bucket, ScanCursor position) {
+    return snapshots.stream()
+        .anyMatch(it -> it.bucket().equals(bucket) && it.end().compareTo(position) < 0);
+  }
+}

@@ -1,0 +1,281 @@
+package dev.ringo.maintenance.compaction;
+
+import dev.ringo.catalog.Catalog;
+import dev.ringo.catalog.CatalogEntry;
+import dev.ringo.client.Failure;
+import dev.ringo.client.ReadException;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.ScanCursor;
+import dev.ringo.cluster.ClusterClock;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.TrustedTime;
+import dev.ringo.format.file.EventReader;
+import dev.ringo.journal.FileJournal;
+import dev.ringo.maintenance.erasure.ReplicaActors;
+import dev.ringo.objects.CompactionRule;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replication.DueQueue;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.ring.DomainName;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compacts this node's replicas of one bucket. An entry is removed only if two searches, a delay
+ * apart, both find it dead. Blocks; not thread-safe.
+ *
+ * <pre>
+ *   estimate is worthwhile ──> search ──delay──> search again ──> all nodes agree ──> rewrite
+ * </pre>
+ */
+final class BucketCompaction {
+  private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
+  private static final int MAX_PLANS = 256;
+
+  /** The entries of a replica that were dead when the bucket ended at a position. */
+  private record Plan(ReplicaId replica, BitSet dead, ScanCursor end) {}
+
+  private final ReplicaActors actors;
+  private final ClusterView view;
+  private final Catalog catalog;
+  private final LocalReplicaInventory local;
+  private final CompactionRule rule;
+  private final DomainName bucket;
+  private final GarbageLedger ledger;
+  private final KeyHistories histories;
+  private final GarbageTracker tracker;
+  private final long originNanos = System.nanoTime();
+  private final Map<Long, Plan> plans = new HashMap<>();
+
+  /** When each plan is carried out, or a failed search is repeated, in elapsed nanoseconds. */
+  private final DueQueue<Long> due = new DueQueue<>();
+
+  /** The part of each estimate that {@link #holds} protect. */
+  private final Map<Long, Long> heldBytes = new HashMap<>();
+
+  private List<ByteBuffer> holds = List.of();
+  private boolean isBehind;
+  private long openChunk;
+  private long openedAt;
+
+  BucketCompaction(
+      ReplicaActors actors, CompactionRule rule, DomainName bucket, Optional<Path> file) {
+    this.actors = actors;
+    this.view = ClusterView.get(actors.system());
+    this.catalog = Catalog.get(actors.system());
+    this.local = LocalReplicaInventory.get(actors.system());
+    this.rule = rule;
+    this.bucket = bucket;
+    this.ledger = new GarbageLedger(file, newestChunk());
+    this.histories = new KeyHistories(RingoClient.get(actors.system()), bucket);
+    this.tracker = new GarbageTracker(histories, local, ledger);
+    this.openChunk = newestChunk().chunk();
+    this.openedAt = -rule.delay().toNanos();
+    local.ofDomain(bucket).keySet().forEach(ledger::track);
+  }
+
+  GarbageLedger ledger() {
+    return ledger;
+  }
+
+  private long now() {
+    return System.nanoTime() - originNanos;
+  }
+
+  private ScanCursor newestChunk() {
+    return new ScanCursor(catalog.find(bucket).map(CatalogEntry::chunks).orElse(1L) - 1, 1);
+  }
+
+  /**
+   * Accounts for new entries, and seals the open chunk if it is due.
+   *
+   * @param end of the bucket, if that is known without a read
+   */
+  void poll(Optional<ScanCursor> end) {
+    ScanCursor before = ledger.cursor();
+    if (end.filter(it -> it.compareTo(before) <= 0).isEmpty()) {
+      follow();
+    }
+    if (newestChunk().chunk() != openChunk) {
+      openChunk = newestChunk().chunk();
+      openedAt = now();
+    }
+    Duration age = Duration.ofNanos(now() - openedAt);
+    long garbage = ledger.of(openChunk) % GarbageLedger.UNKNOWN;
+    replica(openChunk)
+        .filter(it -> garbage > 0 && !it.isSealed() && mayRemove())
+        .filter(it -> rule.shouldSeal(garbage, logBytes(it), age, before.equals(ledger.cursor())))
+        .ifPresent(it -> local.requestSeal(it.info().id()));
+  }
+
+  private void follow() {
+    try {
+      isBehind = tracker.advance();
+    } catch (ReadException e) {
+      Failure.Reason reason = e.failure().reason();
+      if (reason == Failure.Reason.INVALID
+          || (reason == Failure.Reason.DAMAGED && ledger.cursor().compareTo(newestChunk()) < 0)) {
+        ledger.resetTo(newestChunk());
+      }
+      throw e;
+    }
+  }
+
+  /** Searches and compacts at most one replica each. Returns whether more work may be waiting. */
+  boolean step() {
+    if (isBehind) {
+      follow();
+    }
+    if (!mayRemove()) {
+      return isBehind;
+    }
+    if (!holds.equals(currentHolds())) {
+      holds = currentHolds();
+      heldBytes.clear();
+      ledger.markAllChanged();
+    }
+    List<Long> ready = due.poll(now(), 1);
+    ready.forEach(chunk -> attempt(chunk, () -> carryOut(chunk)));
+    return planNext() || !ready.isEmpty() || isBehind;
+  }
+
+  private List<ByteBuffer> currentHolds() {
+    return catalog.policy(bucket).holds().stream().map(ByteBuffer::wrap).toList();
+  }
+
+  /** A missing node may know of a lock, or have entries that change what is dead. */
+  private boolean mayRemove() {
+    Instant reached =
+        ClusterClock.get(actors.system()).trusted().map(TrustedTime::reached).orElse(Instant.EPOCH);
+    return view.missing().isEmpty()
+        && catalog.removalPause().isEmpty()
+        && !catalog.isDeleted(bucket)
+        && !reached.isBefore(catalog.policy(bucket).lockEnd());
+  }
+
+  /** Runs a step for a chunk. A failure must not hold up the other chunks. */
+  private void attempt(long chunk, Runnable step) {
+    try {
+      step.run();
+    } catch (RuntimeException e) {
+      LOG.info("Chunk {} of {} cannot be compacted now: {}", chunk, bucket, e.toString());
+      due.schedule(chunk, now() + rule.delay().toNanos());
+    }
+  }
+
+  private Optional<PublishedReplica> replica(long chunk) {
+    return Optional.ofNullable(local.ofDomain(bucket).get(chunk));
+  }
+
+  /** A replica that returns after a forced recovery is merged by the ids of the entries. */
+  private boolean isCompactable(PublishedReplica replica) {
+    return replica.isClosed() && !replica.mayBeIncomplete() && !catalog.isRemoved(replica.info());
+  }
+
+  private long logBytes(PublishedReplica replica) {
+    return local.areInMemory()
+        ? replica.entries().entryBytes()
+        : FileJournal.directory(actors.system())
+            .resolve(replica.info().id().directoryName())
+            .resolve(EventReader.DATA_FILE)
+            .toFile()
+            .length();
+  }
+
+  private boolean planNext() {
+    while (plans.size() < MAX_PLANS) {
+      Optional<Long> changed = ledger.pollChanged();
+      if (changed.isEmpty()) {
+        break;
+      }
+      long chunk = changed.get();
+      long garbage = ledger.of(chunk) - heldBytes.getOrDefault(chunk, 0L);
+      Optional<PublishedReplica> replica = replica(chunk);
+      if (replica.isEmpty()) {
+        ledger.forget(chunk);
+      } else if (garbage > 0
+          && !plans.containsKey(chunk)
+          && isCompactable(replica.get())
+          && CompactionRule.isWorthwhile(garbage, logBytes(replica.get()))) {
+        attempt(chunk, () -> plan(chunk, replica.get()));
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void plan(long chunk, PublishedReplica replica) {
+    GarbageSearch.Garbage garbage = search(replica, new BitSet());
+    boolean isRequested = ledger.of(chunk) >= GarbageLedger.REQUESTED;
+    if (CompactionRule.isWorthwhile(garbage.bytes(), isRequested ? 0 : logBytes(replica))) {
+      plans.put(chunk, new Plan(replica.replica(), garbage.indexes(), tracker.end()));
+      due.remove(chunk);
+      due.schedule(chunk, now() + rule.delay().toNanos());
+    } else {
+      record(chunk, garbage);
+    }
+  }
+
+  private GarbageSearch.Garbage search(PublishedReplica replica, BitSet planned) {
+    return new GarbageSearch(histories, replica, catalog.policy(bucket), planned).run();
+  }
+
+  private void record(long chunk, GarbageSearch.Garbage garbage) {
+    ledger.set(chunk, garbage.bytes() + garbage.heldBytes());
+    heldBytes.put(chunk, garbage.heldBytes());
+    heldBytes.remove(chunk, 0L);
+  }
+
+  private void carryOut(long chunk) {
+    Plan plan = plans.get(chunk);
+    Optional<PublishedReplica> replica =
+        replica(chunk)
+            .filter(it -> plan != null && it.replica().equals(plan.replica()) && isCompactable(it));
+    if (replica.isEmpty() || (isApproved(chunk, plan) && compact(replica.get(), plan))) {
+      plans.remove(chunk);
+      ledger.track(chunk);
+    } else {
+      due.schedule(chunk, now() + rule.pollInterval().toNanos());
+    }
+  }
+
+  private boolean compact(PublishedReplica replica, Plan plan) {
+    long chunk = replica.info().number();
+    RetentionPolicy policy = catalog.policy(bucket);
+    GarbageSearch.Garbage garbage = search(replica, plan.dead());
+    BitSet dead = garbage.indexes();
+    dead.and(plan.dead());
+    try {
+      if (!dead.isEmpty()
+          && !new ReplicaRewrite(actors, replica, dead)
+              .run(() -> isApproved(chunk, plan) && catalog.policy(bucket).equals(policy))) {
+        return false;
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    LOG.debug("Removed {} dead entries from chunk {} of {}", dead.cardinality(), chunk, bucket);
+    record(chunk, garbage);
+    return true;
+  }
+
+  /** Whether all nodes agree, and the policy that they have allows it. */
+  private boolean isApproved(long chunk, Plan plan) {
+    return Compactor.propose(view, bucket, chunk, plan.end())
+        && ReplicaActors.await(catalog.refreshPolicy(bucket))
+        && mayRemove();
+  }
+}

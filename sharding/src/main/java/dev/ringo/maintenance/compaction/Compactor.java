@@ -1,0 +1,239 @@
+package dev.ringo.maintenance.compaction;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.Props;
+import akka.actor.typed.javadsl.Behaviors;
+import com.typesafe.config.Config;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.catalog.CatalogEntry;
+import dev.ringo.client.DomainEnd;
+import dev.ringo.client.ReadException;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.ScanCursor;
+import dev.ringo.client.internal.RecentScans;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.Feature;
+import dev.ringo.extension.PermanentActor;
+import dev.ringo.journal.ConfigSection;
+import dev.ringo.journal.FileJournal;
+import dev.ringo.maintenance.erasure.ReplicaActors;
+import dev.ringo.objects.CompactionRule;
+import dev.ringo.replica.BackgroundTask;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.ReplicaHost;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.rpc.ControlMessage;
+import java.io.File;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a {@link BucketCompaction} for each bucket with replicas on this node, on one thread that
+ * pauses for as long as it has worked. Other domains are never read.
+ */
+public final class Compactor {
+  private static final String NAME = "ringo-compactor";
+  private static final String DIRECTORY = "compaction";
+  private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(5);
+  private static final int BUCKETS_PER_REQUEST = 500;
+
+  /**
+   * Asks whether a replica may be compacted now, and has the receiver compact its own.
+   *
+   * @param end the removed entries are superseded by entries before this position
+   */
+  public record Propose(DomainName bucket, long chunk, ScanCursor end, ActorRef<Vote> replyTo)
+      implements ControlMessage {}
+
+  /** The reply to {@link Propose}. */
+  public record Vote(boolean approved) implements ControlMessage {}
+
+  private final ActorSystem<?> system;
+  private final ReplicaActors actors;
+  private final ClusterView view;
+  private final Catalog catalog;
+  private final LocalReplicaInventory local;
+  private final CompactionRule rule;
+  private final Map<DomainName, BucketCompaction> buckets = new HashMap<>();
+  private final Set<DomainName> changedDomains = ConcurrentHashMap.newKeySet();
+  private final Set<ChunkId> changedChunks = ConcurrentHashMap.newKeySet();
+  private final Set<ChunkInfo> requested = ConcurrentHashMap.newKeySet();
+  private long nextPollNanos = System.nanoTime();
+
+  private Compactor(ActorSystem<?> system, ActorRef<ReplicaHost.Command> host) {
+    this.system = system;
+    this.actors = new ReplicaActors(system, host);
+    this.view = ClusterView.get(system);
+    this.catalog = Catalog.get(system);
+    this.local = LocalReplicaInventory.get(system);
+    Config config = system.settings().config().getConfig("ringo.compaction");
+    ConfigSection settings = new ConfigSection(config, "ringo.compaction");
+    this.rule = new CompactionRule(settings.positive("delay"), config.getBytes("seal-garbage"));
+  }
+
+  /** Starts the compactor of a node that stores replicas. */
+  public static void start(ActorSystem<?> system, ActorRef<ReplicaHost.Command> host) {
+    Compactor compactor = new Compactor(system, host);
+    PermanentActor.start(
+        system,
+        Behaviors.receive(Propose.class).onAnyMessage(compactor::onPropose).build(),
+        NAME,
+        Props.empty());
+    compactor.catalog.subscribe(compactor.changedDomains::add);
+    compactor.local.subscribe(compactor.changedChunks::add);
+    Semaphore wakeUps = new Semaphore(0);
+    system.getWhenTerminated().thenRun(wakeUps::release);
+    BackgroundTask.repeatWhenDue(
+        system, NAME, compactor.rule.pollInterval(), wakeUps, compactor::run);
+  }
+
+  /** Sends a {@link Propose} to all nodes, and returns whether all approve. Blocks. */
+  static boolean propose(ClusterView view, DomainName bucket, long chunk, ScanCursor end) {
+    List<CompletionStage<Optional<Vote>>> votes =
+        view.membership().addresses().keySet().stream()
+            .map(
+                node ->
+                    view.<Propose, Vote>ask(
+                        node,
+                        NAME,
+                        replyTo -> new Propose(bucket, chunk, end, replyTo),
+                        REPLY_TIMEOUT))
+            .toList();
+    return !votes.isEmpty()
+        && votes.stream()
+            .allMatch(vote -> ReplicaActors.await(vote).filter(Vote::approved).isPresent());
+  }
+
+  /** A replica that is catching up may have received entries whose blobs it has yet to pull. */
+  private Behavior<Propose> onPropose(Propose request) {
+    Optional<PublishedReplica> replica =
+        local.replicaOf(ChunkId.of(request.chunk(), request.bucket()));
+    boolean isApproved =
+        replica.map(PublishedReplica::isClosed).orElse(true)
+            && !RecentScans.get(system).anyEndsBefore(request.bucket(), request.end());
+    if (isApproved && request.replyTo().path().address().hasGlobalScope()) {
+      replica.ifPresent(it -> requested.add(it.info()));
+    }
+    request.replyTo().tell(new Vote(isApproved));
+    return Behaviors.same();
+  }
+
+  private Duration run() {
+    long start = System.nanoTime();
+    handleChanges();
+    if (buckets.isEmpty() || !view.allSupport(Feature.COMPACTION)) {
+      return rule.pollInterval();
+    }
+    if (start - nextPollNanos >= 0) {
+      nextPollNanos = start + rule.pollInterval().toNanos();
+      poll();
+    }
+    Set<DomainName> busy = new HashSet<>();
+    buckets.forEach(
+        (name, bucket) -> {
+          attempt(
+              name,
+              () -> {
+                if (bucket.step()) {
+                  busy.add(name);
+                }
+              });
+          if (!system.whenTerminated().isCompleted()) {
+            bucket.ledger().save();
+          }
+        });
+    return busy.isEmpty() ? rule.pollInterval() : Duration.ofNanos(System.nanoTime() - start);
+  }
+
+  private void handleChanges() {
+    BackgroundTask.drain(changedDomains, this::update);
+    BackgroundTask.drain(
+        changedChunks,
+        chunk ->
+            local
+                .replicaOf(chunk)
+                .map(PublishedReplica::info)
+                .ifPresent(
+                    info ->
+                        update(info.domain()).ifPresent(ledger -> ledger.track(info.number()))));
+    BackgroundTask.drain(
+        requested,
+        info ->
+            update(info.domain())
+                .ifPresent(ledger -> ledger.set(info.number(), GarbageLedger.REQUESTED)));
+  }
+
+  /** Starts or ends the compaction of a domain, and returns its ledger if it has one. */
+  private Optional<GarbageLedger> update(DomainName domain) {
+    if (catalog.policy(domain).marksBucket()
+        && !catalog.isDeleted(domain)
+        && !local.ofDomain(domain).isEmpty()) {
+      return Optional.of(
+          buckets
+              .computeIfAbsent(
+                  domain, name -> new BucketCompaction(actors, rule, name, fileOf(name)))
+              .ledger());
+    } else if (buckets.remove(domain) != null) {
+      fileOf(domain).map(Path::toFile).ifPresent(File::delete);
+    }
+    return Optional.empty();
+  }
+
+  private Optional<Path> fileOf(DomainName bucket) {
+    return local.areInMemory()
+        ? Optional.empty()
+        : Optional.of(
+            FileJournal.directory(system)
+                .resolve(DIRECTORY)
+                .resolve(ChunkId.of(0, bucket).toString()));
+  }
+
+  /** Finds the buckets with new entries, without activating the others. */
+  private void poll() {
+    List<CatalogEntry> all =
+        buckets.keySet().stream().flatMap(name -> catalog.find(name).stream()).toList();
+    for (int from = 0; from < all.size(); from += BUCKETS_PER_REQUEST) {
+      List<CatalogEntry> page = all.subList(from, Math.min(all.size(), from + BUCKETS_PER_REQUEST));
+      Map<DomainName, DomainEnd> ends =
+          ReplicaActors.await(RingoClient.get(system).ends(page, REPLY_TIMEOUT));
+      for (CatalogEntry entry : page) {
+        Optional<ScanCursor> end =
+            Optional.ofNullable(ends.get(entry.domain())).map(DomainEnd::next);
+        attempt(entry.domain(), () -> buckets.get(entry.domain()).poll(end));
+      }
+    }
+    // Only a compacted replica can repair a stub.
+    local.damaged().stream()
+        .filter(PublishedReplica::isClosed)
+        .map(PublishedReplica::info)
+        .filter(info -> buckets.containsKey(info.domain()))
+        .forEach(info -> propose(view, info.domain(), info.number(), ScanCursor.START));
+  }
+
+  private void attempt(DomainName bucket, Runnable step) {
+    try {
+      if (!system.whenTerminated().isCompleted()) {
+        step.run();
+      }
+    } catch (ReadException e) {
+      LOG.debug("The compaction of {} will be retried: {}", bucket, e.toString());
+    }
+  }
+}

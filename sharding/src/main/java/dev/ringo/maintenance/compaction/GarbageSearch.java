@@ -1,0 +1,102 @@
+package dev.ringo.maintenance.compaction;
+
+import dev.ringo.client.Value;
+import dev.ringo.format.EntryScan;
+import dev.ringo.format.Frame;
+import dev.ringo.objects.CompactionRule;
+import dev.ringo.objects.DeadEntries;
+import dev.ringo.objects.ObjectEntry;
+import dev.ringo.replica.PublishedReplica;
+import dev.ringo.retention.RetentionPolicy;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** One search for the dead entries of a closed replica. Blocks, and throws if it cannot tell. */
+final class GarbageSearch {
+  /**
+   * The result of a search.
+   *
+   * @param indexes of the entries that may be removed
+   * @param bytes the garbage that they count as, without those whose removal is planned already
+   * @param heldBytes further garbage, under a legal hold
+   */
+  record Garbage(BitSet indexes, long bytes, long heldBytes) {}
+
+  private final KeyHistories histories;
+  private final PublishedReplica replica;
+  private final RetentionPolicy policy;
+  private final BitSet planned;
+  private final BitSet found = new BitSet();
+  private long bytes;
+  private long heldBytes;
+
+  /** Prepares a search. {@code planned} has the log indexes that are about to be removed. */
+  GarbageSearch(
+      KeyHistories histories, PublishedReplica replica, RetentionPolicy policy, BitSet planned) {
+    this.histories = histories;
+    this.replica = replica;
+    this.policy = policy;
+    this.planned = planned;
+  }
+
+  Garbage run() {
+    BitSet left = new BitSet();
+    left.set(1, Math.toIntExact(replica.seal()));
+    List<byte[]> keys = new ArrayList<>();
+    for (int index = left.nextSetBit(0); index >= 0; index = left.nextSetBit(index + 1)) {
+      Frame frame = replica.stored().entryAt(index).frame();
+      if (!frame.has(Frame.SKIP)) {
+        keys.add(frame.key());
+        replica.stored().indexesOf(frame.key(), replica.seal()).forEach(left::clear);
+      }
+      if (keys.size() == KeyHistories.PARALLELISM) {
+        histories.forEach(keys, this::judge);
+        keys.clear();
+      }
+    }
+    histories.forEach(keys, this::judge);
+    return new Garbage(found, bytes, heldBytes);
+  }
+
+  /**
+   * The history may come from a replica that is compacted already, so this one supplies its chunk.
+   */
+  private void judge(byte[] key, Stream<ObjectEntry> history) {
+    int[] indexes = replica.stored().indexesOf(key, replica.seal()).toArray();
+    Iterator<ObjectEntry> own = IntStream.of(indexes).mapToObj(this::entryAt).iterator();
+    DeadEntries dead = new DeadEntries();
+    history
+        .filter(entry -> entry.chunk() != replica.info().number())
+        .forEach(
+            entry -> {
+              if (entry.chunk() > replica.info().number()) {
+                own.forEachRemaining(dead::add);
+              }
+              dead.add(entry);
+            });
+    own.forEachRemaining(dead::add);
+    for (int index : indexes) {
+      ObjectEntry entry = entryAt(index);
+      if (!dead.contains(entry)) {
+        continue;
+      } else if (policy.holds(key)) {
+        heldBytes += CompactionRule.garbageOf(entry);
+      } else {
+        found.set(index);
+        bytes += planned.get(index) ? 0 : CompactionRule.garbageOf(entry);
+      }
+    }
+  }
+
+  private ObjectEntry entryAt(int index) {
+    EntryScan entry = replica.stored().entryAt(index);
+    if (entry.frame().has(Frame.SKIP)) {
+      throw new IllegalStateException("entry " + index + " was erased during the search");
+    }
+    return KeyHistories.entryOf(Value.of(entry, histories.bucket(), replica.info().number()));
+  }
+}

@@ -1,0 +1,60 @@
+package dev.ringo.maintenance.compaction;
+
+import dev.ringo.client.FailedResult;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.ReadException;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult;
+import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.maintenance.erasure.ReplicaActors;
+import dev.ringo.objects.ObjectEntry;
+import dev.ringo.ring.DomainName;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/** Reads all entries of many keys of a bucket. Blocks, and throws unless they are complete. */
+record KeyHistories(RingoClient client, DomainName bucket) {
+  static final GetOptions OPTIONS =
+      GetOptions.within(Duration.ofSeconds(20)).raw().skippingExpired();
+
+  /** The number of keys that are read concurrently. */
+  static final int PARALLELISM = 64;
+
+  /** Passes each key with its entries in log order, which are read as the stream is consumed. */
+  void forEach(List<byte[]> keys, BiConsumer<byte[], Stream<ObjectEntry>> consumer) {
+    for (int from = 0; from < keys.size(); from += PARALLELISM) {
+      List<byte[]> batch = keys.subList(from, Math.min(keys.size(), from + PARALLELISM));
+      List<CompletionStage<ValuesResult<Value>>> gets =
+          batch.stream().map(key -> client.get(bucket, key, OPTIONS)).toList();
+      for (int i = 0; i < batch.size(); i++) {
+        consumer.accept(batch.get(i), entriesOf(gets.get(i)));
+      }
+    }
+  }
+
+  private Stream<ObjectEntry> entriesOf(CompletionStage<ValuesResult<Value>> get) {
+    return Stream.iterate(
+            Optional.of(await(get)),
+            Optional::isPresent,
+            page -> page.flatMap(Found::more).map(client::next).map(KeyHistories::await))
+        .flatMap(page -> page.orElseThrow().values().stream())
+        .map(KeyHistories::entryOf);
+  }
+
+  private static Found<Value> await(CompletionStage<ValuesResult<Value>> get) {
+    Found<Value> page = (Found<Value>) FailedResult.orThrow(ReplicaActors.await(get));
+    if (page.incomplete().isPresent()) {
+      throw new ReadException(page.incomplete().get());
+    }
+    return page;
+  }
+
+  static ObjectEntry entryOf(Value value) {
+    return new ObjectEntry(value.entry(), value.chunkNumber(), value.length(), value.metadata());
+  }
+}

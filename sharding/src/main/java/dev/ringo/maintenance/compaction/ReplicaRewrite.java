@@ -1,0 +1,158 @@
+package dev.ringo.maintenance.compaction;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.AskPattern;
+import dev.ringo.format.EntryScan;
+import dev.ringo.format.EntryStub;
+import dev.ringo.journal.StagedEvents;
+import dev.ringo.maintenance.erasure.ReplicaActors;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.Replica;
+import dev.ringo.replica.ReplicaHost;
+import dev.ringo.replica.memory.NodeMemory;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.ReplicaLog;
+import dev.ringo.replication.ReplicaLog.Appended;
+import dev.ringo.replication.ReplicaLog.Claimed;
+import dev.ringo.replication.ReplicaLog.Closed;
+import dev.ringo.replication.ReplicaSetAt;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.storage.blob.BlobFiles;
+import dev.ringo.storage.log.LocalLog;
+import dev.ringo.storage.log.PersistedEvent;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/**
+ * Replaces the dead entries of a closed replica by stubs. On disk, a new data file atomically
+ * replaces the old one, and the blobs are deleted after that. Blocks its thread.
+ */
+final class ReplicaRewrite {
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
+
+  private final ActorSystem<?> system;
+  private final ReplicaActors actors;
+  private final LocalReplicaInventory local;
+  private final PublishedReplica replica;
+  private final ChunkId chunk;
+  private final BitSet dead;
+  private final Set<String> deadBlobs = new HashSet<>();
+  private final Set<String> liveBlobs = new HashSet<>();
+
+  /** Prepares to remove the entries whose log indexes are set in {@code dead}. */
+  ReplicaRewrite(ReplicaActors actors, PublishedReplica replica, BitSet dead) {
+    this.system = actors.system();
+    this.actors = actors;
+    this.local = LocalReplicaInventory.get(system);
+    this.replica = replica;
+    this.chunk = replica.info().id();
+    this.dead = dead;
+  }
+
+  /**
+   * Rewrites the replica, and returns whether it did.
+   *
+   * @param mayProceed is evaluated just before the entries are removed
+   */
+  boolean run(BooleanSupplier mayProceed) throws IOException {
+    synchronized (local.rewriteLock()) {
+      boolean isDone = local.areInMemory() ? rewriteMemory(mayProceed) : rewriteFile(mayProceed);
+      actors.awaitAppends(chunk);
+      if (!local.areInMemory()) {
+        actors.tell(chunk, Replica.RewriteSnapshot.INSTANCE);
+      }
+      return isDone;
+    }
+  }
+
+  private boolean rewriteMemory(BooleanSupplier mayProceed) {
+    if (!mayProceed.getAsBoolean()) {
+      return false;
+    }
+    NodeMemory.get(system).replaceBatches(Replica.persistenceIdOf(chunk).id(), this::compact);
+    actors.tell(chunk, Replica.Reload.INSTANCE);
+    return true;
+  }
+
+  private boolean rewriteFile(BooleanSupplier mayProceed) throws IOException {
+    BlobFiles blobs = local.blobs().orElseThrow().files();
+    Replica.Rewrite rewrite = ask(Replica.BeginRewrite::new);
+    try {
+      if (!replica.replica().equals(rewrite.log().self()) || !rewrite.log().closed()) {
+        return false;
+      }
+      write(rewrite, blobs);
+      deadBlobs.removeAll(liveBlobs);
+      if (!deadBlobs.isEmpty()) {
+        // After a crash, the orphan cleaner deletes them.
+        blobs.unchecked().add(chunk);
+      }
+      if (!mayProceed.getAsBoolean()
+          || !this.<Boolean>ask(replyTo -> new Replica.InstallRewrite(rewrite.file(), replyTo))) {
+        return false;
+      }
+      deadBlobs.forEach(name -> blobs.delete(chunk, name));
+      return true;
+    } finally {
+      // Also keeps an installation that has timed out from happening later.
+      ReplicaActors.await(rewrite.file().discard());
+    }
+  }
+
+  /** Writes events that lead to the replica's state. Fails at a damaged entry. */
+  private void write(Replica.Rewrite rewrite, BlobFiles blobs) throws IOException {
+    ReplicaLog.Snapshot state = rewrite.log();
+    StagedEvents file = rewrite.file();
+    ReplicaSetAt firstSet = state.replicaSet().get(state.replicaSet().size() - 1);
+    file.append(
+        new PersistedEvent(new Claimed(state.self(), state.promised(), state.info(), firstSet)));
+    for (long done = 0; done < state.log().last(); ) {
+      List<Batch> page =
+          rewrite.entries().read(done + 1, state.log().last(), LocalLog.MAX_READ_BYTES);
+      long last = page.get(page.size() - 1).last();
+      blobs.checkSpaceFor(LocalLog.MAX_READ_BYTES);
+      file.append(
+          new PersistedEvent(
+              new Appended(done, compact(page), Math.min(last, rewrite.committed()))));
+      done = last;
+    }
+    file.append(new PersistedEvent(new Closed(state.end())));
+    file.sync();
+  }
+
+  private List<Batch> compact(List<Batch> batches) {
+    return batches.stream().map(it -> it.kind() == Batch.Kind.DATA ? compact(it) : it).toList();
+  }
+
+  private Batch compact(Batch batch) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    EntryScan scan = new EntryScan(batch.bytes(), 0);
+    for (long index = batch.first(); scan.next(); index++) {
+      boolean isDead =
+          dead.get(Math.toIntExact(index)) && replica.log().epochAt(index).equals(batch.epoch());
+      scan.blobRef().ifPresent(blob -> (isDead ? deadBlobs : liveBlobs).add(blob.name()));
+      byte[] entry = scan.toByteArray();
+      bytes.writeBytes(isDead || EntryStub.isStub(scan.frame()) ? EntryStub.of(entry) : entry);
+    }
+    return new Batch(
+        batch.epoch(), batch.first(), batch.count(), batch.kind(), bytes.toByteArray());
+  }
+
+  private <T> T ask(Function<ActorRef<T>, Replica.Command> request) {
+    return ReplicaActors.await(
+        AskPattern.<ReplicaHost.Command, T>ask(
+            actors.host(),
+            replyTo -> new ReplicaHost.ForReplica(chunk, request.apply(replyTo)),
+            REPLY_TIMEOUT,
+            system.scheduler()));
+  }
+}

@@ -1,0 +1,2 @@
+/** Reclaims the space of deleted and overwritten objects in buckets. */
+package dev.ringo.maintenance.compaction;

@@ -1,0 +1,241 @@
+package dev.ringo.maintenance.compaction;
+
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.typed.ActorSystem;
+import dev.ringo.bucket.ObjectStore;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.Scan;
+import dev.ringo.client.ScanCursor;
+import dev.ringo.client.ScanResult;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult;
+import dev.ringo.client.internal.Content;
+import dev.ringo.client.internal.LocalCluster;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.format.EntryStub;
+import dev.ringo.format.Frame;
+import dev.ringo.format.Metadata;
+import dev.ringo.format.file.Disk;
+import dev.ringo.journal.FileCheck;
+import dev.ringo.journal.FileJournal;
+import dev.ringo.maintenance.erasure.ReplicaActors;
+import dev.ringo.objects.Bucket;
+import dev.ringo.objects.WriteOptions;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.NodeDirectory;
+import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.Replica;
+import dev.ringo.replica.ReplicaHost;
+import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import dev.ringo.storage.log.StoredLog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Replicas that are compacted to different degrees. The background compaction is not yet due. */
+final class ReplicaRewriteTest {
+  private static final int PUTS = 10;
+  private static final int VALUE_BYTES = 2_000;
+  private static final byte[] KEY = LocalCluster.bytes("key");
+  private static final Map<String, Object> SETTINGS =
+      Map.of("ringo.domain.chunk-size", PUTS * VALUE_BYTES, "ringo.compaction.delay", "1 day");
+
+  @TempDir private static Path root;
+  private static LocalCluster cluster;
+
+  @BeforeAll
+  static void start() throws IOException {
+    cluster = LocalCluster.start(0, 0, SETTINGS);
+    cluster.join(NodeDirectory.create(root, NodeId.random()));
+    cluster.join(NodeDirectory.create(root, NodeId.random()));
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  private static void eventually(ThrowingRunnable check) {
+    Awaitility.await().atMost(AWAIT_TIMEOUT).ignoreExceptions().untilAsserted(check);
+  }
+
+  /** Returns a bucket whose first chunk has only dead values. */
+  private static DomainName fill(ActorSystem<?> system, String name) throws Exception {
+    ObjectStore store = new ObjectStore(system, AWAIT_TIMEOUT);
+    await(store.buckets().create(DomainName.of(name), List.of()));
+    Bucket bucket = await(store.buckets().find(DomainName.of(name)));
+    for (int i = 0; i <= PUTS; i++) {
+      if (i == PUTS) {
+        closed(system, bucket.name());
+      }
+      await(
+          store.put(
+              bucket,
+              "key",
+              Content.of(new byte[VALUE_BYTES]),
+              Metadata.NONE,
+              WriteOptions.DEFAULT));
+    }
+    return bucket.name();
+  }
+
+  private static PublishedReplica closed(ActorSystem<?> system, DomainName bucket) {
+    return Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .pollDelay(Duration.ZERO)
+        .until(
+            () ->
+                LocalReplicaInventory.get(system)
+                    .replicaOf(ChunkId.of(0, bucket))
+                    .filter(PublishedReplica::isClosed),
+            Optional::isPresent)
+        .orElseThrow();
+  }
+
+  private static ReplicaActors actors(ActorSystem<?> system) {
+    ClusterView view = ClusterView.get(system);
+    return new ReplicaActors(
+        system,
+        view.<ReplicaHost.Command>actorOn(view.self().orElseThrow().id(), ReplicaHost.NAME)
+            .orElseThrow());
+  }
+
+  private static BitSet compact(ActorSystem<?> system, DomainName bucket) {
+    PublishedReplica replica = closed(system, bucket);
+    BitSet dead =
+        new GarbageSearch(
+                new KeyHistories(RingoClient.get(system), bucket),
+                replica,
+                RetentionPolicy.NONE,
+                new BitSet())
+            .run()
+            .indexes();
+    eventually(
+        () ->
+            assertThat(new ReplicaRewrite(actors(system), replica, dead).run(() -> true)).isTrue());
+    assertThat(closed(system, bucket).entries().entries()).isZero();
+    return dead;
+  }
+
+  /** Zeroes the start of an entry, and waits until all frames of the file are intact again. */
+  private static void assertRepaired(
+      ActorSystem<?> system, DomainName bucket, int index, boolean reloads) throws IOException {
+    ChunkId chunk = ChunkId.of(0, bucket);
+    Path data = FileJournal.directory(system).resolve(chunk.directoryName()).resolve("data");
+    StoredLog log = closed(system, bucket).stored();
+    byte[] stub = EntryStub.of(log.entryAt(index).toByteArray());
+    try (FileChannel file = FileChannel.open(data, StandardOpenOption.WRITE)) {
+      Disk.writeAll(file, log.offsetOf(index), ByteBuffer.allocate(Frame.OVERHEAD));
+    }
+    if (reloads) {
+      actors(system).tell(chunk, Replica.Erased.UNKNOWN);
+      actors(system).awaitAppends(chunk);
+    }
+    eventually(
+        () ->
+            assertThat(EntryStub.of(closed(system, bucket).stored().entryAt(index).toByteArray()))
+                .isEqualTo(stub));
+    assertThat(FileCheck.part(system, chunk.directoryName(), 0, Integer.MAX_VALUE).damaged())
+        .isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCompactedReplicaRepairsAnother(boolean reloads) throws Exception {
+    DomainName bucket = fill(cluster.system(0), "repaired-" + reloads);
+    closed(cluster.system(1), bucket);
+    BitSet dead = compact(cluster.system(0), bucket);
+    assertThat(dead.cardinality()).isEqualTo(PUTS);
+    assertRepaired(cluster.system(1), bucket, dead.nextSetBit(0), reloads);
+  }
+
+  @Test
+  void aStubIsRepaired() throws Exception {
+    DomainName bucket = fill(cluster.system(0), "stubs");
+    BitSet dead = compact(cluster.system(0), bucket);
+    assertThat(compact(cluster.system(1), bucket)).isEqualTo(dead);
+    assertRepaired(cluster.system(1), bucket, dead.nextSetBit(0), false);
+  }
+
+  @Test
+  void aRewriteThatMayNotProceedLeavesNoTrace() throws Exception {
+    ActorSystem<?> system = cluster.system(0);
+    DomainName bucket = fill(system, "refused");
+    PublishedReplica replica = closed(system, bucket);
+    BitSet all = new BitSet();
+    all.set(1, (int) replica.seal());
+    assertThat(new ReplicaRewrite(actors(system), replica, all).run(() -> false)).isFalse();
+    assertThat(closed(system, bucket).entries().entries()).isEqualTo(PUTS);
+    assertThat(FileJournal.directory(system).resolve(replica.info().id().directoryName()))
+        .isDirectoryNotContaining("glob:**/data-*");
+  }
+
+  @Test
+  void aScanOnAnyNodeKeepsTheValuesThatWereOverwrittenAfterItsEnd() throws Exception {
+    DomainName bucket = fill(cluster.system(0), "scanned");
+    closed(cluster.system(1), bucket);
+    ScanResult page =
+        await(
+            RingoClient.get(cluster.system(1))
+                .entries(bucket, Scan.of(ScanCursor.START), 1, KeyHistories.OPTIONS));
+    ScanCursor end = ((ScanResult.Page) page).more().flatMap(Scan::end).orElseThrow();
+    ClusterView view = ClusterView.get(cluster.system(0));
+    eventually(() -> assertThat(Compactor.propose(view, bucket, 0, end)).isTrue());
+    assertThat(Compactor.propose(view, bucket, 0, new ScanCursor(end.chunk(), end.index() + 1)))
+        .isFalse();
+  }
+
+  @Test
+  void aReplicaInMemoryIsCompacted() throws Exception {
+    try (LocalCluster memory = LocalCluster.start(1, 0, SETTINGS)) {
+      DomainName bucket = fill(memory.system(0), "memory");
+      compact(memory.system(0), bucket);
+      ValuesResult<Value> left =
+          await(RingoClient.get(memory.system(0)).get(bucket, KEY, KeyHistories.OPTIONS));
+      assertThat(((ValuesResult.Found<Value>) left).values())
+          .map(Value::chunkNumber)
+          .containsExactly(1L);
+    }
+  }
+
+  @Test
+  void aLedgerSurvivesARestartAndADamagedOneCausesASearch(@TempDir Path directory)
+      throws IOException {
+    Optional<Path> file = Optional.of(directory.resolve("ledger"));
+    GarbageLedger saved = new GarbageLedger(file, ScanCursor.START);
+    saved.add(0, 7);
+    saved.moveTo(new ScanCursor(1, 5));
+    saved.save();
+    GarbageLedger loaded = new GarbageLedger(file, new ScanCursor(3, 1));
+    loaded.track(0);
+    assertThat(loaded.of(0)).isEqualTo(7);
+    assertThat(loaded.cursor()).isEqualTo(saved.cursor());
+
+    Files.writeString(file.get(), Files.readString(file.get()).replace('7', '0'));
+    GarbageLedger rebuilt = new GarbageLedger(file, new ScanCursor(3, 1));
+    rebuilt.track(0);
+    assertThat(rebuilt.of(0)).isEqualTo(GarbageLedger.UNKNOWN);
+  }
+}

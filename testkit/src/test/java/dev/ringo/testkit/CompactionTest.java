@@ -1,0 +1,191 @@
+package dev.ringo.testkit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.bucket.ObjectStore;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.KeysResult;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.ValueResult;
+import dev.ringo.client.internal.Content;
+import dev.ringo.format.Metadata;
+import dev.ringo.format.file.EntryReader;
+import dev.ringo.journal.FileJournal;
+import dev.ringo.maintenance.proof.Proofs;
+import dev.ringo.node.Main;
+import dev.ringo.objects.Attributes;
+import dev.ringo.objects.Bucket;
+import dev.ringo.objects.EntryKind;
+import dev.ringo.objects.WriteOptions;
+import dev.ringo.proof.ChunkRoot;
+import dev.ringo.proof.GrowthProof;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.storage.blob.BlobFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compaction of buckets on three nodes on disk. */
+final class CompactionTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
+  private static final GetOptions RAW = GetOptions.within(TIMEOUT).raw();
+  private static final int NODES = 3;
+  private static final int BLOB_BYTES = 300_000;
+
+  @AutoClose private static RingoCluster cluster;
+  private static ObjectStore store;
+  private static RingoClient client;
+
+  @BeforeAll
+  static void start() {
+    cluster =
+        RingoCluster.startOnDisk(
+            NODES, "ringo.compaction.delay=300ms", "ringo.compaction.seal-garbage=250000");
+    cluster.awaitHealthy();
+    store = new ObjectStore(cluster.system(0), TIMEOUT);
+    client = cluster.client(0);
+  }
+
+  private static <T> T join(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().join();
+  }
+
+  private static void eventually(ThrowingRunnable check) {
+    Awaitility.await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(check);
+  }
+
+  private static Bucket create(String name) {
+    join(store.buckets().create(DomainName.of(name), List.of()));
+    return join(store.buckets().find(DomainName.of(name)));
+  }
+
+  private static byte[] content(int length) {
+    byte[] bytes = new byte[length];
+    new Random(length).nextBytes(bytes);
+    return bytes;
+  }
+
+  private static void put(Bucket bucket, String key, int length) {
+    join(store.put(bucket, key, Content.of(content(length)), Metadata.NONE, WriteOptions.DEFAULT));
+  }
+
+  private static void delete(Bucket bucket, String key) {
+    join(store.delete(bucket, key, Optional.empty(), WriteOptions.DEFAULT));
+  }
+
+  private static Optional<byte[]> get(Bucket bucket, String key) {
+    return join(store.get(bucket, key, Optional.empty()))
+        .map(it -> ((ValueResult.Found<byte[]>) join(client.bytes(it.value(), RAW))).value());
+  }
+
+  private static Path firstChunk(Bucket bucket, int node) {
+    return FileJournal.directory(cluster.system(node))
+        .resolve(ChunkId.of(0, bucket.name()).directoryName());
+  }
+
+  private static void assertBlobs(Bucket bucket, int count) throws IOException {
+    for (int node = 0; node < NODES; node++) {
+      assertThat(BlobFiles.blobsIn(firstChunk(bucket, node))).hasSize(count);
+    }
+  }
+
+  private static void ringo(Object... command) {
+    String[] arguments =
+        Stream.concat(Stream.of(command), Stream.of("--url", cluster.node(0).gateway()))
+            .map(Object::toString)
+            .toArray(String[]::new);
+    assertThat(Main.ringo(arguments).execute(arguments)).as(String.join(" ", arguments)).isZero();
+  }
+
+  @Test
+  void spaceReturnsAndProofsAndListingsStillWork() throws IOException {
+    Bucket bucket = create("churn");
+    for (int i = 0; i < 30; i++) {
+      put(bucket, "hot", 1_000 + i);
+      put(bucket, "gone-" + i, 1_000);
+      delete(bucket, "gone-" + i);
+    }
+    put(bucket, "large", BLOB_BYTES);
+    Proofs proofs = Proofs.get(cluster.system(0));
+    ChunkRoot before = join(proofs.since(bucket.name(), 0, 1, TIMEOUT)).signed().state().log();
+    put(bucket, "large", BLOB_BYTES + 1);
+
+    eventually(() -> assertBlobs(bucket, 1));
+    for (int node = 0; node < NODES; node++) {
+      assertThat(Files.size(firstChunk(bucket, node).resolve("data"))).isLessThan(15_000);
+    }
+    assertThat(get(bucket, "hot")).contains(content(1_029));
+    assertThat(get(bucket, "large")).contains(content(BLOB_BYTES + 1));
+    assertThat(get(bucket, "gone-0")).isEmpty();
+    eventually(
+        () ->
+            assertThat(
+                    ((KeysResult.Keys)
+                            join(client.keys(bucket.name(), new byte[0], new byte[0], 100, RAW)))
+                        .page()
+                        .keys())
+                .map(key -> new String(key, UTF_8))
+                .containsExactly("hot", "large"));
+    GrowthProof growth = join(proofs.since(bucket.name(), 0, before.entries(), TIMEOUT));
+    assertThat(growth.isValid()).isTrue();
+    assertThat(growth.earlier()).isEqualTo(before);
+
+    assertThat(EntryReader.blobNamesOf(firstChunk(bucket, 1))).hasSize(1);
+  }
+
+  @Test
+  void aLockAndAHoldKeepDeadValuesUntilTheyEnd() throws IOException {
+    Bucket locked = create("locked");
+    Bucket held = create("held");
+    ringo("retention", "locked", "--lock", "2099-01-01");
+    ringo("retention", "held", "--hold", "evidence");
+    Metadata deletion = Attributes.of(EntryKind.DELETION).applyTo(Metadata.NONE);
+    for (Bucket bucket : List.of(locked, held)) {
+      put(bucket, "evidence", BLOB_BYTES);
+      put(bucket, "other", BLOB_BYTES);
+      for (String key : List.of("evidence", "other")) {
+        // Like a deletion that came just before the lock.
+        join(store.log().append(bucket.name(), key.getBytes(UTF_8), Content.EMPTY, deletion));
+      }
+    }
+    eventually(() -> assertBlobs(held, 1));
+    ringo("retention", "held", "--release", "evidence");
+    eventually(() -> assertBlobs(held, 0));
+    assertBlobs(locked, 2);
+    ringo("retention", "locked", "--lock", "off");
+    eventually(() -> assertBlobs(locked, 0));
+  }
+
+  @Test
+  void backupsOfACompactedBucketAreRestoredAndPruned(@TempDir Path target) throws IOException {
+    Bucket bucket = create("saved");
+    put(bucket, "kept", 10);
+    put(bucket, "gone", BLOB_BYTES);
+    ringo("backup", target);
+    delete(bucket, "gone");
+    eventually(() -> assertBlobs(bucket, 0));
+
+    ringo("backup", target);
+    ringo("restore", target, "saved", "--as", "restored");
+    Bucket restored = join(store.buckets().find(DomainName.of("restored")));
+    assertThat(get(restored, "gone")).isEmpty();
+    assertThat(get(restored, "kept")).contains(content(10));
+
+    ringo("backup", target, "--full", "--keep", 1);
+    assertThat(target.resolve("backups").toFile().list()).hasSize(1);
+  }
+}
