@@ -107,7 +107,9 @@ record BackupPart(String file, long count, String keyFile, Erased erased, boolea
     if (manifest.incomplete().contains(source.path())) {
       parts.add(new MissingEntries(newest + " is missing entries of " + domain));
     }
-    return parts;
+    return dataset.fields().get("rules") instanceof Map<?, ?> policy && policy.containsKey("bucket")
+        ? BucketPart.of(parts)
+        : parts;
   }
 
   private static ErasureLedger readLedger(Path folder, String keyFile) throws IOException {

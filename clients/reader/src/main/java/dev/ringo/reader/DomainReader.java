@@ -68,9 +68,14 @@ public final class DomainReader {
     TimeSpan span = new TimeSpan(secondFrom(since), secondFrom(until));
     return new DomainReader(
         parts.stream()
-            .filter(part -> !(part instanceof ChunkPart chunk) || chunk.mayHave(span))
+            .filter(part -> mayHave(part, span))
             .<Part>map(part -> new TimedPart(part, span.since(), span.until()))
             .toList());
+  }
+
+  private static boolean mayHave(Part part, TimeSpan span) {
+    Part stored = part instanceof BucketPart bucket ? bucket.stored() : part;
+    return !(stored instanceof ChunkPart chunk) || chunk.mayHave(span);
   }
 
   /** Returns the first whole second that is not before a time. */

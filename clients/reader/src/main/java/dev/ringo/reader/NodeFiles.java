@@ -64,14 +64,17 @@ record NodeFiles(List<Path> nodes) {
     while (!replicasOf(internalName, last + 1).isEmpty()) {
       last++;
     }
+    List<String> directories = nodes.stream().map(Path::toString).toList();
     List<Part> parts = new ArrayList<>();
     for (long number = 0; number <= last; number++) {
       if (!policy.isExpired(number)) {
-        List<String> directories = nodes.stream().map(Path::toString).toList();
+
         parts.add(new ChunkPart(directories, internalName.latin1(), number, number == last));
       }
     }
-    return parts;
+    return policy.activatedFor(known.get(0).creation()).marksBucket()
+        ? BucketPart.of(parts)
+        : parts;
   }
 
   /** Returns the replicas of a chunk. */
