@@ -22,6 +22,11 @@ public final class PartLiveness {
   /** The ids of the uploads that were completed or aborted, oldest first. */
   private final Set<EntryId> ended = new LinkedHashSet<>();
 
+  /** Whether an upload is known to be completed or aborted. */
+  public boolean hasEnded(EntryId upload) {
+    return ended.contains(upload);
+  }
+
   /** Applies an entry of the key. */
   public void add(ObjectEntry entry) {
     if (entry.kind() == EntryKind.MANIFEST || entry.kind() == EntryKind.ABORT) {

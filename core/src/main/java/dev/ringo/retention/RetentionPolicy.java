@@ -429,6 +429,7 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
    */
   public Decision check(List<PolicyChange> changes) {
     if (changes.stream()
+        .filter(change -> !WriteFence.RULES.contains(change.rule()))
         .anyMatch(change -> change.onlyGrows() && change.value() < value(change.rule()))) {
       return Decision.LOCKED;
     }

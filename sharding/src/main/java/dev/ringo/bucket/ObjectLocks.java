@@ -1,5 +1,7 @@
 package dev.ringo.bucket;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import akka.actor.typed.ActorSystem;
 import dev.ringo.client.internal.LockTime;
 import dev.ringo.objects.Attributes;
@@ -30,13 +32,22 @@ public final class ObjectLocks {
 
   /** Enables object lock for good, and sets or removes the default retention. */
   public CompletionStage<Bucket> configure(Bucket bucket, Optional<DefaultRetention> rule) {
-    List<PolicyChange> changes = List.of(PolicyChange.OBJECT_LOCK, DefaultRetention.change(rule));
+    List<PolicyChange> changes =
+        List.of(PolicyChange.OBJECT_LOCK, Bucket.ALLOW_REMOVALS, DefaultRetention.change(rule));
     if (bucket.versioning() != Versioning.ENABLED) {
       return refuse("object lock needs versioning: enable it first");
     } else if (bucket.policy().check(changes) == Decision.OBJECT_LOCK) {
       return refuse("object lock excludes expiry: turn off the domain's keep and keep-size first");
     }
     return store.buckets().change(bucket, changes);
+  }
+
+  /** Returns the lock of a version, by default the current one. */
+  public CompletionStage<ObjectLock> get(Bucket bucket, String key, Optional<VersionId> version) {
+    return store
+        .log()
+        .history(bucket.name(), key.getBytes(UTF_8))
+        .thenApply(history -> ObjectLock.of(history.require(version)));
   }
 
   /** Sets or removes the retention of a version, by default the current one. */

@@ -47,10 +47,12 @@ import dev.ringo.format.Metadata;
 import dev.ringo.lookup.ChunkRange;
 import dev.ringo.lookup.ValueSearch.Mode;
 import dev.ringo.objects.Attributes;
+import dev.ringo.objects.DefaultRetention;
 import dev.ringo.replica.BlobNodes;
 import dev.ringo.replica.BlobReader;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -265,7 +267,13 @@ final class ClusterClient extends StatusClient implements Extension {
     }
     return hasAttributes
         ? completedFuture(new PutResult.NotStored(HAS_ATTRIBUTES))
-        : put.apply(options);
+        : put.apply(withDefaultRetention(catalog.policy(domain), options));
+  }
+
+  private static PutOptions withDefaultRetention(RetentionPolicy policy, PutOptions options) {
+    return policy.hasObjectLock()
+        ? options.withMetadata(DefaultRetention.apply(policy, options.metadata()))
+        : options;
   }
 
   @Override

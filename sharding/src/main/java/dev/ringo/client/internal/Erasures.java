@@ -45,6 +45,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -355,7 +356,27 @@ record Erasures(StatusClient client) {
         .thenCompose(created -> client.changePolicy(newest.domain(), marks, remaining(deadline)))
         .thenAccept(
             policy -> checkLocks((PolicyResult.Found) FailedResult.orThrow(policy), target.key()))
-        .thenCompose(allowed -> prepare(newest, target))
+        .thenCompose(allowed -> checkObjectLocks(newest.domain(), target, values, deadline))
+        .thenCompose(upTo -> commitEach(newest, target, upTo, deadline));
+  }
+
+  /** Returns the source of the epoch second up to which the target may be erased. */
+  private CompletionStage<LongSupplier> checkObjectLocks(
+      DomainName internalName, Target target, Existing values, long deadline) {
+    // Also for a version, because a retry of its put may have left a later copy of its blob.
+    LongSupplier latest = () -> Math.max(now(), values.newestSecond());
+    if (!client.catalog.policy(internalName).hasObjectLock()) {
+      return CompletableFuture.completedFuture(latest);
+    }
+    LockedErasure erasure = new LockedErasure(client, internalName, target.key(), deadline);
+    return target.version().isPresent()
+        ? erasure.removeVersion(target.version().get()).thenApply(removed -> latest)
+        : erasure.removeKey().thenApply(fenced -> () -> fenced);
+  }
+
+  private CompletionStage<TableItem<String, ErasedKey>> commitEach(
+      ChunkInfo newest, Target target, LongSupplier upTo, long deadline) {
+    return prepare(newest, target)
         .thenCompose(
             creations -> {
               // Nodes refuse the previous release only since they were prepared.
@@ -367,12 +388,11 @@ record Erasures(StatusClient client) {
                   CompletableFuture.completedFuture(null);
               for (long other : creations) {
                 if (other != newest.creation()) {
-                  last =
-                      last.thenCompose(before -> commit(domain, other, target, values, deadline));
+                  last = last.thenCompose(before -> commit(domain, other, target, upTo, deadline));
                 }
               }
               return last.thenCompose(
-                  before -> commit(domain, newest.creation(), target, values, deadline));
+                  before -> commit(domain, newest.creation(), target, upTo, deadline));
             });
   }
 
@@ -409,11 +429,10 @@ record Erasures(StatusClient client) {
   }
 
   private CompletionStage<TableItem<String, ErasedKey>> commit(
-      DomainName internalName, long creation, Target target, Existing values, long deadline) {
+      DomainName internalName, long creation, Target target, LongSupplier upTo, long deadline) {
     long now = now();
     String domain = internalName.latin1();
-    // Also for a version, because a retry of its put may have left a later copy of its blob.
-    ErasedKey fresh = new ErasedKey(domain, Math.max(now, values.newestSecond()), now);
+    ErasedKey fresh = new ErasedKey(domain, upTo.getAsLong(), now);
     String id = target.id(creation);
     return Eraser.table(client)
         .withWriteTimeout(remaining(deadline))

@@ -89,6 +89,10 @@ record BucketRequests(GatewayContext context, ObjectStore store) {
             body -> {
               List<PolicyChange> rules = new ArrayList<>();
               regionIn(body).map(Bucket::regionRule).ifPresent(rules::add);
+              if (Arguments.flag(
+                  LockHeaders.BUCKET_ENABLED, request.header(LockHeaders.BUCKET_ENABLED))) {
+                rules.add(PolicyChange.OBJECT_LOCK);
+              }
               return createIfAbsent(request, rules)
                   .thenApply(
                       done ->
@@ -183,7 +187,7 @@ record BucketRequests(GatewayContext context, ObjectStore store) {
   }
 
   CompletionStage<HttpResponse> delete(S3Request request, Bucket bucket) {
-    throw S3Error.NOT_IMPLEMENTED.exception("DeleteBucket is not supported.");
+    return store.deleteBucket(bucket).thenApply(done -> S3Replies.NO_CONTENT);
   }
 
   CompletionStage<HttpResponse> getVersioning(S3Request request, Bucket bucket) {

@@ -54,8 +54,9 @@ final class Conditions {
   static WriteOptions ofWrite(S3Request request, Bucket bucket, Optional<String> match) {
     // In a native domain, only administrators can erase, and this API must not widen that.
     WriteOptions options =
-        WriteOptions.DEFAULT.withMayDestroy(
-            request.may(bucket.isNative() ? Permission.ADMIN : Permission.WRITE));
+        WriteOptions.DEFAULT
+            .withGovernanceBypass(LockHeaders.bypassesGovernance(request))
+            .withMayDestroy(request.may(bucket.isNative() ? Permission.ADMIN : Permission.WRITE));
     Optional<String> noneMatch = request.header("if-none-match");
     if (match.isEmpty() && noneMatch.isEmpty()) {
       return options;

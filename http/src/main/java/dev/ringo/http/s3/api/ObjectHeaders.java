@@ -11,6 +11,7 @@ import dev.ringo.format.Metadata;
 import dev.ringo.http.exchange.VerbatimHeader;
 import dev.ringo.http.s3.exchange.S3Request;
 import dev.ringo.objects.Attributes;
+import dev.ringo.objects.Bucket;
 import dev.ringo.objects.ObjectVersion;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -36,9 +37,10 @@ final class ObjectHeaders {
 
   private ObjectHeaders() {}
 
-  /** Returns the metadata of a new object, including its tags. */
-  static Metadata ofNewObject(S3Request request) {
-    return withTags(metadataIn(request), Tags.inHeader(request));
+  /** Returns the metadata of a new object, including its tags and its lock. */
+  static Metadata ofNewObject(S3Request request, Bucket bucket) {
+    return LockHeaders.addTo(
+        withTags(metadataIn(request), Tags.inHeader(request)), request, bucket);
   }
 
   static Metadata withTags(Metadata metadata, Map<String, String> tags) {
@@ -114,6 +116,7 @@ final class ObjectHeaders {
         .user()
         .forEach(
             (name, value) -> headers.add(RawHeader.create(USER_PREFIX + name, encodedWord(value))));
+    headers.addAll(LockHeaders.of(version));
     int tags = version.attributes().tags().size();
     if (tags > 0) {
       headers.add(RawHeader.create("x-amz-tagging-count", Integer.toString(tags)));

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionStage;
 record ObjectWrites(GatewayContext context, ObjectStore store) {
 
   CompletionStage<HttpResponse> put(S3Request request, Bucket bucket) {
-    Metadata metadata = ObjectHeaders.ofNewObject(request);
+    Metadata metadata = ObjectHeaders.ofNewObject(request, bucket);
     WriteOptions options = Conditions.ofWrite(request, bucket);
     return request
         .body()
@@ -59,7 +59,7 @@ record ObjectWrites(GatewayContext context, ObjectStore store) {
       throw S3Error.INVALID_REQUEST.exception(
           "A copy of an object onto itself must replace its metadata or its checksum.");
     }
-    Metadata metadata =
+    Metadata tagged =
         ObjectHeaders.withTags(
             replacesMetadata
                 ? ObjectHeaders.metadataIn(request)
@@ -67,6 +67,7 @@ record ObjectWrites(GatewayContext context, ObjectStore store) {
             replaces(request, "x-amz-tagging-directive")
                 ? Tags.inHeader(request)
                 : original.attributes().tags());
+    Metadata metadata = LockHeaders.addTo(tagged, request, bucket);
     WriteOptions options = Conditions.ofWrite(request, bucket);
     Optional<ChecksumAlgorithm> algorithm =
         requested.or(() -> ObjectChecksum.of(original.attributes()).map(Checksum::algorithm));

@@ -27,6 +27,7 @@ public final class S3Api implements S3Handler {
   private final UploadListings uploads;
   private final ObjectDeletes deletes;
   private final TagRequests tags;
+  private final LockRequests locks;
   private final AclRequests acls;
 
   public S3Api(GatewayContext context) {
@@ -41,6 +42,7 @@ public final class S3Api implements S3Handler {
     this.multipart = new MultipartRequests(context, writer);
     this.uploads = new UploadListings(store, context.budgets().replies());
     this.deletes = new ObjectDeletes(writer, context.materializer());
+    this.locks = new LockRequests(writer);
     this.tags = new TagRequests(writer);
     this.acls = new AclRequests(store);
   }
@@ -88,6 +90,12 @@ public final class S3Api implements S3Handler {
       case GET_OBJECT_ATTRIBUTES -> inBucket(reads::attributes);
       case DELETE_OBJECT -> inBucket(deletes::one);
       case DELETE_OBJECTS -> inBucket(deletes::many);
+      case GET_OBJECT_LOCK_CONFIGURATION -> inBucket(locks::getConfiguration);
+      case PUT_OBJECT_LOCK_CONFIGURATION -> inBucket(locks::putConfiguration);
+      case GET_OBJECT_RETENTION -> inBucket(locks::getRetention);
+      case PUT_OBJECT_RETENTION -> inBucket(locks::putRetention);
+      case GET_OBJECT_LEGAL_HOLD -> inBucket(locks::getLegalHold);
+      case PUT_OBJECT_LEGAL_HOLD -> inBucket(locks::putLegalHold);
       case GET_OBJECT_TAGGING -> inBucket(tags::getOfObject);
       case PUT_OBJECT_TAGGING -> inBucket(tags::putOfObject);
       case DELETE_OBJECT_TAGGING -> inBucket(tags::deleteOfObject);

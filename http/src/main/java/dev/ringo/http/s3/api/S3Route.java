@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /** The supported operations, each with the permission that it needs and the options that it has. */
 enum S3Route {
   LIST_BUCKETS(service("GET").parameters("prefix", "max-buckets", "continuation-token")),
-  CREATE_BUCKET(ADMIN, bucket("PUT").withBody().headers("x-amz-acl")),
+  CREATE_BUCKET(ADMIN, bucket("PUT").withBody().headers("x-amz-acl", LockHeaders.BUCKET_ENABLED)),
   HEAD_BUCKET(bucket("HEAD")),
   DELETE_BUCKET(ADMIN, bucket("DELETE")),
   GET_BUCKET_LOCATION(bucket("GET", "location")),
@@ -82,6 +82,12 @@ enum S3Route {
   DELETE_OBJECTS(
       WRITE, bucket("POST", "delete").withBody().headers("x-amz-bypass-governance-retention")),
 
+  GET_OBJECT_LOCK_CONFIGURATION(READ, bucket("GET", "object-lock")),
+  PUT_OBJECT_LOCK_CONFIGURATION(ADMIN, bucket("PUT", "object-lock").withBody()),
+  GET_OBJECT_RETENTION(READ, version("GET", "retention")),
+  PUT_OBJECT_RETENTION(WRITE, version("PUT", "retention").withBody().headers(LockHeaders.BYPASS)),
+  GET_OBJECT_LEGAL_HOLD(READ, version("GET", "legal-hold")),
+  PUT_OBJECT_LEGAL_HOLD(WRITE, version("PUT", "legal-hold").withBody()),
   GET_OBJECT_TAGGING(READ, version("GET", "tagging")),
   PUT_OBJECT_TAGGING(WRITE, version("PUT", "tagging").withBody()),
   DELETE_OBJECT_TAGGING(WRITE, version("DELETE", "tagging")),
@@ -123,8 +129,9 @@ enum S3Route {
   }
 
   private static RequestShape newObject(RequestShape shape) {
-    return shape.headers(
-        ObjectHeaders.USER_PREFIX, "x-amz-tagging", "x-amz-acl", "x-amz-storage-class");
+    return shape
+        .headers(ObjectHeaders.USER_PREFIX, "x-amz-tagging", "x-amz-acl", "x-amz-storage-class")
+        .headers(LockHeaders.MODE, LockHeaders.UNTIL, LockHeaders.HOLD);
   }
 
   private static RequestShape copy(RequestShape shape) {
