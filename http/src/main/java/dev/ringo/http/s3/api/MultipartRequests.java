@@ -47,7 +47,7 @@ record MultipartRequests(GatewayContext context, ObjectStore store) {
   }
 
   CompletionStage<HttpResponse> create(S3Request request, Bucket bucket) {
-    Metadata metadata = ObjectHeaders.ofNewObject(request);
+    Metadata metadata = ObjectHeaders.ofNewObject(request, bucket);
     Optional<UploadChecksum> checksum = UploadChecksum.requestedBy(request);
     Attributes attributes = Initiator.addTo(Attributes.of(metadata), request);
     return store
