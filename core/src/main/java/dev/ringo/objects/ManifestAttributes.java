@@ -19,7 +19,7 @@ public record ManifestAttributes(Attributes attributes) {
   private static final String UNUSED = "unused";
   private static final CrcPolynomial CRC_32 = new CrcPolynomial(0xedb88320L, Integer.SIZE);
 
-  /** Adds what follows from the parts to an object's attributes. */
+  /** Adds what follows from the parts to an object's attributes. An ETag that it has is kept. */
   static Attributes of(Attributes object, List<UploadedPart> parts, Stream<EntryId> unused) {
     long crc = 0;
     for (UploadedPart part : parts) {
@@ -27,7 +27,8 @@ public record ManifestAttributes(Attributes attributes) {
     }
     return object
         .withSize(parts.stream().mapToLong(UploadedPart::size).sum())
-        .withEtag(etagOf(parts.stream().map(UploadedPart::etag).toList()))
+        .withEtag(
+            object.etag().orElseGet(() -> etagOf(parts.stream().map(UploadedPart::etag).toList())))
         .with(CRC, HexFormat.of().toHexDigits((int) crc))
         .with(
             UNUSED,

@@ -1,39 +1,34 @@
 package dev.ringo.http.s3.api;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
-import akka.http.javadsl.model.ContentTypes;
-import akka.http.javadsl.model.HttpEntities;
 import akka.http.javadsl.model.HttpHeader;
-import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
-import akka.http.javadsl.model.RequestEntity;
 import akka.http.javadsl.model.headers.RawHeader;
+import akka.stream.javadsl.Source;
+import akka.util.ByteString;
 import dev.ringo.bucket.ObjectStore;
-import dev.ringo.client.internal.Content;
+import dev.ringo.client.ReadException;
 import dev.ringo.client.internal.StoredObject;
+import dev.ringo.format.Digests;
 import dev.ringo.http.exchange.ByteRange;
 import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.Permission;
-import dev.ringo.http.exchange.Refusal;
 import dev.ringo.http.exchange.Uploads;
 import dev.ringo.http.s3.exchange.Checksum;
 import dev.ringo.http.s3.exchange.ChecksumAlgorithm;
+import dev.ringo.http.s3.exchange.ContentStream;
 import dev.ringo.http.s3.exchange.S3Body;
 import dev.ringo.http.s3.exchange.S3Error;
+import dev.ringo.http.s3.exchange.S3Exception;
 import dev.ringo.http.s3.exchange.S3Request;
+import dev.ringo.http.s3.exchange.SpooledContent;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.ObjectVersion;
 import dev.ringo.objects.VersionId;
 import dev.ringo.objects.Versioning;
 import dev.ringo.ring.DomainName;
-import dev.ringo.storage.blob.SpooledBlob;
 import java.security.MessageDigest;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -112,48 +107,39 @@ record CopySource(Bucket bucket, String key, boolean isCurrent, StoredObject obj
       throw S3Error.ENTITY_TOO_LARGE.exception(
           "One request can copy at most " + max + " bytes. Copy the object in smaller parts.");
     }
-    RequestEntity entity =
-        range.isEmpty()
-            ? HttpEntities.EMPTY
-            : HttpEntities.create(
-                ContentTypes.APPLICATION_OCTET_STREAM,
-                range.length(),
-                context.client().stream(object.value(), range.from(), range.to()));
-    Optional<MessageDigest> digest = algorithm.map(ChecksumAlgorithm::newDigest);
-    Uploads.Coding digesting =
-        new Uploads.Coding(
-            OptionalLong.of(range.length()),
-            bytes -> {
-              digest.ifPresent(sum -> bytes.getByteBuffers().forEach(sum::update));
-              return bytes;
-            });
-    Uploads.Store store =
+    ContentStream content = stream(context, range, algorithm);
+    return SpooledContent.receive(
+        new Uploads(context),
+        content.bytes(),
+        content.length(),
+        target,
         upload -> {
-          byte[] md5 = HexFormat.of().parseHex(new Content(upload.bytes(), upload.file()).md5());
-          Optional<Checksum> checksum =
-              algorithm.map(name -> Checksum.of(name, digest.orElseThrow().digest()));
-          return completedFuture(new S3Body.Payload(upload, range.length(), md5, checksum))
-              .thenCompose(consumer)
-              .whenComplete(
-                  (reply, failure) -> {
-                    if (failure != null) {
-                      upload.file().ifPresent(SpooledBlob::delete);
-                    }
-                  });
-        };
-    return new Uploads(context)
-        .receive(HttpRequest.PUT("/").withEntity(entity), digesting, target, store)
-        .thenApply(CopySource::checkComplete);
+          ContentStream.Verified digests = content.verify().get();
+          return consumer.apply(
+              new S3Body.Payload(upload, content.length(), digests.md5(), digests.checksum()));
+        });
   }
 
-  /** A source that ends early is the cluster's fault, unlike a request body that does. */
-  private static HttpResponse checkComplete(HttpResponse reply) {
-    if (reply
-        .getAttribute(Refusal.ATTRIBUTE)
-        .filter(Set.of(Refusal.TRUNCATED, Refusal.TOO_SLOW)::contains)
-        .isPresent()) {
-      throw S3Error.SERVICE_UNAVAILABLE.exception("The source could not be read. Try again.");
-    }
-    return reply;
+  /** Streams a range, and computes its checksum if an algorithm is given. */
+  ContentStream stream(
+      GatewayContext context, ByteRange range, Optional<ChecksumAlgorithm> algorithm) {
+    MessageDigest md5 = Digests.md5();
+    Optional<MessageDigest> checksum = algorithm.map(ChecksumAlgorithm::newDigest);
+    Source<ByteString, ?> bytes =
+        Source.lazySource(() -> context.client().stream(object.value(), range.from(), range.to()))
+            .mapError(Throwable.class, failure -> S3Exception.of(ReadException.failureOf(failure)))
+            .map(
+                data -> {
+                  data.getByteBuffers().forEach(md5::update);
+                  checksum.ifPresent(sum -> data.getByteBuffers().forEach(sum::update));
+                  return data;
+                });
+    return new ContentStream(
+        range.length(),
+        bytes,
+        () ->
+            new ContentStream.Verified(
+                md5.digest(),
+                algorithm.map(name -> Checksum.of(name, checksum.orElseThrow().digest()))));
   }
 }

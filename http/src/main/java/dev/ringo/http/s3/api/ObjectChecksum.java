@@ -2,7 +2,6 @@ package dev.ringo.http.s3.api;
 
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.headers.RawHeader;
-import dev.ringo.format.Metadata;
 import dev.ringo.http.s3.exchange.Checksum;
 import dev.ringo.http.s3.exchange.ChecksumAlgorithm;
 import dev.ringo.http.s3.xml.XmlWriter;
@@ -17,12 +16,6 @@ final class ObjectChecksum {
   private static final String NAME = "checksum";
 
   private ObjectChecksum() {}
-
-  static Metadata addTo(Metadata metadata, Optional<Checksum> checksum) {
-    return checksum.isEmpty()
-        ? metadata
-        : addTo(Attributes.of(metadata), checksum).applyTo(metadata);
-  }
 
   static Attributes addTo(Attributes attributes, Optional<Checksum> checksum) {
     return checksum

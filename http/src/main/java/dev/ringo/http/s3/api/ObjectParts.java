@@ -112,10 +112,12 @@ record ObjectParts(GatewayContext context, StoredObject object) {
     return ObjectChecksum.of(object.version().attributes());
   }
 
+  /** Ignores the parts of a {@link SplitWrite}, whose ETag has no part count. */
   private Optional<PartReader> reader() {
     return object
         .value()
         .multipart()
+        .filter(parts -> object.version().etag().contains("-"))
         .map(parts -> PartReader.of(Adapter.toTyped(context.materializer().system()), parts));
   }
 }

@@ -1,6 +1,7 @@
 package dev.ringo.http.s3.api;
 
 import akka.http.javadsl.model.HttpResponse;
+import dev.ringo.bucket.MultipartUploads.Completed;
 import dev.ringo.bucket.ObjectStore;
 import dev.ringo.client.internal.Content;
 import dev.ringo.format.Metadata;
@@ -8,6 +9,7 @@ import dev.ringo.http.exchange.ByteRange;
 import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.s3.exchange.Checksum;
 import dev.ringo.http.s3.exchange.ChecksumAlgorithm;
+import dev.ringo.http.s3.exchange.ContentStream;
 import dev.ringo.http.s3.exchange.S3Body;
 import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Request;
@@ -17,29 +19,34 @@ import dev.ringo.objects.Bucket;
 import dev.ringo.objects.ObjectVersion;
 import dev.ringo.objects.VersionId;
 import dev.ringo.objects.WriteOptions;
+import java.time.Duration;
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** Serves PutObject and CopyObject. */
 record ObjectWrites(GatewayContext context, ObjectStore store) {
 
+  /** Below the shortest default read timeout of the AWS SDKs, 30 seconds. */
+  private static final Duration MAX_SILENCE = Duration.ofSeconds(20);
+
   CompletionStage<HttpResponse> put(S3Request request, Bucket bucket) {
     Metadata metadata = ObjectHeaders.ofNewObject(request, bucket);
     WriteOptions options = Conditions.ofWrite(request, bucket);
-    return request
-        .body()
-        .object(
-            bucket.name(),
-            payload ->
-                write(request, bucket, payload, metadata, options)
-                    .thenApply(
-                        id ->
-                            S3Replies.OK
-                                .addHeader(S3Replies.etag(etagOf(payload)))
-                                .addHeaders(S3Replies.newVersion(id))
-                                .addHeaders(ObjectChecksum.headers(payload.checksum()))));
+    NewObject object = new NewObject(bucket, request.key(), metadata, options);
+    S3Body body = request.body();
+    return SplitWrite.isNeeded(context, body.declaredLength())
+        ? SplitWrite.run(context, store, object, body.stream()).thenApply(ObjectWrites::stored)
+        : body.object(
+            bucket.name(), payload -> write(object, payload).thenApply(ObjectWrites::stored));
+  }
+
+  private static HttpResponse stored(Completed put) {
+    return S3Replies.OK
+        .addHeader(S3Replies.etag(put.attributes().etag().orElseThrow()))
+        .addHeaders(S3Replies.newVersion(put.version()))
+        .addHeaders(ObjectChecksum.headers(ObjectChecksum.of(put.attributes())));
   }
 
   CompletionStage<HttpResponse> copy(S3Request request, Bucket bucket) {
@@ -71,28 +78,16 @@ record ObjectWrites(GatewayContext context, ObjectStore store) {
     WriteOptions options = Conditions.ofWrite(request, bucket);
     Optional<ChecksumAlgorithm> algorithm =
         requested.or(() -> ObjectChecksum.of(original.attributes()).map(Checksum::algorithm));
-    if (CopyInParts.suits(original.size(), context.client().limits())) {
-      return new CopyInParts(context, store, bucket, source, algorithm)
-          .run(request.key(), metadata, options)
-          .thenApply(
-              copy ->
-                  copied(
-                          copy.attributes().etag().orElseThrow(),
-                          ObjectChecksum.of(copy.attributes()),
-                          copy.version())
-                      .addHeaders(source.headers()));
+    NewObject object = new NewObject(bucket, request.key(), metadata, options);
+    ByteRange all = new ByteRange(0, original.size());
+    Function<Completed, HttpResponse> reply = copy -> copied(copy).addHeaders(source.headers());
+    if (SplitWrite.isNeeded(context, all.length())) {
+      CompletionStage<Completed> copy =
+          SplitWrite.run(context, store, object, source.stream(context, all, algorithm));
+      return SlowReply.keepAlive(copy.thenApply(reply), MAX_SILENCE, context.materializer());
     }
     return source.receive(
-        context,
-        new ByteRange(0, original.size()),
-        bucket.name(),
-        algorithm,
-        payload ->
-            write(request, bucket, payload, metadata, options)
-                .thenApply(
-                    id ->
-                        copied(etagOf(payload), payload.checksum(), id)
-                            .addHeaders(source.headers())));
+        context, all, bucket.name(), algorithm, payload -> write(object, payload).thenApply(reply));
   }
 
   private static boolean replaces(S3Request request, String directive) {
@@ -103,29 +98,30 @@ record ObjectWrites(GatewayContext context, ObjectStore store) {
     };
   }
 
-  private static HttpResponse copied(String etag, Optional<Checksum> sum, VersionId id) {
+  private static HttpResponse copied(Completed copy) {
+    VersionId id = copy.version();
     long seconds = id.isNull() ? Instant.now().getEpochSecond() : id.entry().seconds();
     XmlWriter xml =
         XmlWriter.document("CopyObjectResult")
-            .add("ETag", S3Replies.quoted(etag))
+            .add("ETag", S3Replies.quoted(copy.attributes().etag().orElseThrow()))
             .add("LastModified", Instant.ofEpochSecond(seconds));
-    sum.ifPresent(checksum -> ObjectChecksum.write(xml, checksum));
+    ObjectChecksum.of(copy.attributes()).ifPresent(checksum -> ObjectChecksum.write(xml, checksum));
     return S3Replies.xml(xml).addHeaders(S3Replies.newVersion(id));
   }
 
-  private CompletionStage<VersionId> write(
-      S3Request request,
-      Bucket bucket,
-      S3Body.Payload payload,
-      Metadata metadata,
-      WriteOptions options) {
+  private CompletionStage<Completed> write(NewObject object, S3Body.Payload payload) {
     Content content = new Content(payload.upload().bytes(), payload.upload().file());
-    Metadata tagged = Attributes.of(metadata).withEtag(etagOf(payload)).applyTo(metadata);
-    return store.put(
-        bucket, request.key(), content, ObjectChecksum.addTo(tagged, payload.checksum()), options);
-  }
-
-  private static String etagOf(S3Body.Payload payload) {
-    return HexFormat.of().formatHex(payload.md5());
+    Attributes attributes =
+        NewObject.withDigests(
+            Attributes.of(object.metadata()),
+            new ContentStream.Verified(payload.md5(), payload.checksum()));
+    return store
+        .put(
+            object.bucket(),
+            object.key(),
+            content,
+            attributes.applyTo(object.metadata()),
+            object.options())
+        .thenApply(id -> new Completed(id, attributes));
   }
 }

@@ -26,7 +26,7 @@ final class S3Replies {
   /** The owner of all buckets and objects, as tokens have permissions but own nothing. */
   static final String OWNER = "ringo";
 
-  private static final ContentType XML = ContentTypes.parse("application/xml");
+  static final ContentType XML = ContentTypes.parse("application/xml");
 
   private S3Replies() {}
 

@@ -39,6 +39,12 @@ public interface S3Body {
       Optional<ChecksumAlgorithm> algorithm,
       Function<Payload, CompletionStage<HttpResponse>> consumer);
 
+  /** Returns the declared length of the content in bytes, or 0 if there is no valid one. */
+  long declaredLength();
+
+  /** Returns content with a declared length as a stream, which the caller must verify. */
+  ContentStream stream();
+
   /** Receives a document, which may be empty, into memory. */
   CompletionStage<HttpResponse> document(
       int maxBytes, Function<byte[], CompletionStage<HttpResponse>> consumer);

@@ -1,7 +1,5 @@
 package dev.ringo.http.s3.exchange;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import akka.http.javadsl.model.ContentType;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpHeader;
@@ -10,15 +8,12 @@ import akka.http.javadsl.model.headers.RawHeader;
 import dev.ringo.client.Failure;
 import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.Refusal;
-import java.io.StringWriter;
+import dev.ringo.http.s3.xml.XmlWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.regex.Pattern;
-import javax.xml.stream.XMLOutputFactory;
-import javax.xml.stream.XMLStreamException;
-import javax.xml.stream.XMLStreamWriter;
 
 /** Ends a request with an S3 error, whether it is thrown or fails a stage. Has no stack trace. */
 public final class S3Exception extends RuntimeException {
@@ -81,29 +76,14 @@ public final class S3Exception extends RuntimeException {
 
   /** Returns the reply, with S3's {@code Error} document. */
   public HttpResponse reply(String requestId) {
-    StringWriter text = new StringWriter();
-    try {
-      XMLStreamWriter xml = XMLOutputFactory.newDefaultFactory().createXMLStreamWriter(text);
-      xml.writeStartDocument("UTF-8", "1.0");
-      xml.writeStartElement("Error");
-      element(xml, "Code", error.code());
-      element(xml, "Message", UNPRINTABLE.matcher(getMessage()).replaceAll("?"));
-      element(xml, "RequestId", requestId);
-      xml.writeEndDocument();
-      xml.close();
-    } catch (XMLStreamException e) {
-      throw new IllegalStateException("cannot write XML to memory", e);
-    }
+    XmlWriter xml =
+        XmlWriter.error()
+            .add("Code", error.code())
+            .add("Message", UNPRINTABLE.matcher(getMessage()).replaceAll("?"))
+            .add("RequestId", requestId);
     return HttpResponse.create()
         .withStatus(error.status())
         .addHeaders(headers)
-        .withEntity(XML, text.toString().getBytes(UTF_8));
-  }
-
-  private static void element(XMLStreamWriter xml, String name, String text)
-      throws XMLStreamException {
-    xml.writeStartElement(name);
-    xml.writeCharacters(text);
-    xml.writeEndElement();
+        .withEntity(XML, xml.toBytes());
   }
 }

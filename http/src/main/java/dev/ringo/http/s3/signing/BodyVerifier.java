@@ -6,6 +6,7 @@ import dev.ringo.format.Digests;
 import dev.ringo.http.exchange.Uploads;
 import dev.ringo.http.s3.exchange.Checksum;
 import dev.ringo.http.s3.exchange.ChecksumAlgorithm;
+import dev.ringo.http.s3.exchange.ContentStream;
 import dev.ringo.http.s3.exchange.S3Body;
 import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Exception;
@@ -34,7 +35,6 @@ final class BodyVerifier {
   private static final Pattern SHA_256 = Pattern.compile("\\p{XDigit}{64}");
   private static final Pattern MD5 = Pattern.compile("[A-Za-z0-9+/]{22}==");
   private static final Pattern LENGTH = Pattern.compile("\\d{1,18}");
-  private static final int MD5_BYTES = 16;
 
   private final Optional<AwsChunkedDecoder> chunks;
   private final OptionalLong length;
@@ -116,6 +116,12 @@ final class BodyVerifier {
     return Optional.ofNullable(value);
   }
 
+  /** See {@link S3Body#declaredLength}. */
+  static long declaredLength(Map<String, String> headers) {
+    String text = headers.getOrDefault(DECODED_LENGTH, headers.getOrDefault("content-length", ""));
+    return LENGTH.matcher(text).matches() ? Long.parseLong(text) : 0;
+  }
+
   /** Returns the declared length of the decoded body in bytes. */
   OptionalLong length() {
     return length;
@@ -142,6 +148,18 @@ final class BodyVerifier {
 
   /** Verifies the complete decoded body, or throws an S3 error. Reuses the digests of a blob. */
   S3Body.Payload verify(Uploads.Upload upload) {
+    Optional<BlobRef> blob = upload.file().map(SpooledBlob::value);
+    ContentStream.Verified digests =
+        blob.isPresent()
+            ? verify(blob.get().md5(), () -> blob.get().sha256().orElseThrow())
+            : verify(
+                Digests.md5().digest(upload.bytes()),
+                () -> Digests.sha256().digest(upload.bytes()));
+    return new S3Body.Payload(upload, received, digests.md5(), digests.checksum());
+  }
+
+  /** Verifies the complete decoded body by its digests, or throws an S3 error. */
+  ContentStream.Verified verify(byte[] actualMd5, Supplier<byte[]> actualSha256) {
     if (failure.isPresent()) {
       throw failure.get();
     }
@@ -150,21 +168,13 @@ final class BodyVerifier {
     if (received != length.orElse(received)) {
       throw wrongLength();
     }
-    Optional<BlobRef> blob = upload.file().map(SpooledBlob::value);
     if (sha256.isPresent()) {
-      byte[] actual =
-          blob.isPresent()
-              ? blob.get().sha256().orElseThrow()
-              : Digests.sha256().digest(upload.bytes());
-      if (!Arrays.equals(actual, HexFormat.of().parseHex(sha256.get()))) {
+
+      if (!Arrays.equals(actualSha256.get(), HexFormat.of().parseHex(sha256.get()))) {
         throw S3Error.CONTENT_SHA256_MISMATCH.exception(
             "The body does not match x-amz-content-sha256.");
       }
     }
-    byte[] actualMd5 =
-        blob.isPresent()
-            ? Arrays.copyOf(blob.get().link(), MD5_BYTES)
-            : Digests.md5().digest(upload.bytes());
     if (md5.isPresent() && !Arrays.equals(actualMd5, Base64.getDecoder().decode(md5.get()))) {
       throw S3Error.BAD_DIGEST.exception("The body does not match Content-MD5.");
     }
@@ -174,7 +184,7 @@ final class BodyVerifier {
       throw S3Error.BAD_DIGEST.exception(
           "The body does not match its " + algorithm.orElseThrow() + " checksum.");
     }
-    return new S3Body.Payload(upload, received, actualMd5, checksum);
+    return new ContentStream.Verified(actualMd5, checksum);
   }
 
   private static S3Exception wrongLength() {

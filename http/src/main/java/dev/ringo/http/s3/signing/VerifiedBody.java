@@ -1,28 +1,32 @@
 package dev.ringo.http.s3.signing;
 
+import akka.NotUsed;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
+import akka.stream.javadsl.Source;
+import akka.util.ByteString;
+import dev.ringo.format.Digests;
 import dev.ringo.http.exchange.Refusal;
+import dev.ringo.http.exchange.StreamedBody;
 import dev.ringo.http.exchange.Uploads;
 import dev.ringo.http.s3.exchange.Checksum;
 import dev.ringo.http.s3.exchange.ChecksumAlgorithm;
+import dev.ringo.http.s3.exchange.ContentStream;
 import dev.ringo.http.s3.exchange.S3Body;
 import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Exception;
+import dev.ringo.http.s3.exchange.SpooledContent;
 import dev.ringo.ring.DomainName;
-import dev.ringo.storage.blob.SpooledBlob;
+import java.security.MessageDigest;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Receives a body within the gateway's limits, and hands it over once it is verified. */
 public final class VerifiedBody implements S3Body {
-
-  private static final int SERVER_ERROR = 500;
 
   private final Uploads uploads;
   private final HttpRequest request;
@@ -56,33 +60,56 @@ public final class VerifiedBody implements S3Body {
       throw S3Error.MISSING_CONTENT_LENGTH.exception("An upload needs a Content-Length.");
     }
     BodyVerifier verifier = new BodyVerifier(headers, algorithm, chain);
-    return uploads
-        .receive(
-            request,
-            begin(verifier),
-            domain,
-            upload ->
-                CompletableFuture.completedFuture(upload)
-                    .thenApply(verifier::verify)
-                    .thenCompose(consumer)
-                    .whenComplete(
-                        (reply, failure) -> {
-                          if (failure != null) {
-                            upload.file().ifPresent(file -> release(file, failure));
-                          }
-                        }))
-        .thenApply(VerifiedBody::unlessRefused);
+    return SpooledContent.receive(
+        uploads,
+        request,
+        begin(verifier),
+        domain,
+        upload -> consumer.apply(verifier.verify(upload)));
   }
 
-  private void release(SpooledBlob file, Throwable failure) {
-    if (S3Exception.causing(failure)
-        .filter(known -> known.error().status() < SERVER_ERROR)
-        .isPresent()) {
-      uploads.discard(file);
-    } else {
-      // The put may still succeed and need the file, which is left to the orphan cleaner.
-      file.listener().onEnd();
-    }
+  @Override
+  public long declaredLength() {
+    return BodyVerifier.declaredLength(headers);
+  }
+
+  @Override
+  public ContentStream stream() {
+    BodyVerifier verifier = new BodyVerifier(headers, Optional.empty(), chain);
+    long length =
+        verifier
+            .length()
+            .orElseThrow(
+                () ->
+                    S3Error.MISSING_CONTENT_LENGTH.exception(
+                        "A large upload needs an x-amz-decoded-content-length."));
+    StreamedBody body = new StreamedBody(request);
+    MessageDigest md5 = Digests.md5();
+    MessageDigest sha256 = Digests.sha256();
+    Source<ByteString, ?> bytes =
+        body.parts()
+            .mapMaterializedValue(
+                started -> {
+                  isRead = true;
+                  return NotUsed.getInstance();
+                })
+            .mapError(Throwable.class, failure -> S3Exception.of(Refusal.TRUNCATED))
+            .map(
+                encoded -> {
+                  ByteString data = verifier.decode(encoded);
+                  data.getByteBuffers().forEach(md5::update);
+                  data.getByteBuffers().forEach(sha256::update);
+                  return data;
+                });
+    return new ContentStream(
+        length,
+        bytes,
+        () -> {
+          if (body.readError(null).isPresent()) {
+            throw S3Exception.of(Refusal.TRUNCATED);
+          }
+          return verifier.verify(md5.digest(), sha256::digest);
+        });
   }
 
   @Override
@@ -110,19 +137,11 @@ public final class VerifiedBody implements S3Body {
             begin(verifier),
             maxBytes,
             upload -> consumer.apply(verifier.verify(upload).upload().bytes()))
-        .thenApply(VerifiedBody::unlessRefused);
+        .thenApply(SpooledContent::unlessRefused);
   }
 
   private Uploads.Coding begin(BodyVerifier verifier) {
     isRead = true;
     return new Uploads.Coding(verifier.length(), verifier::decode);
-  }
-
-  private static HttpResponse unlessRefused(HttpResponse reply) {
-    Optional<Refusal> refusal = reply.getAttribute(Refusal.ATTRIBUTE);
-    if (refusal.isPresent()) {
-      throw S3Exception.of(refusal.get());
-    }
-    return reply;
   }
 }

@@ -16,12 +16,13 @@ import java.util.Optional;
  */
 public final class XmlWriter {
 
+  public static final String DECLARATION = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n";
+
   private static final String NAMESPACE = "http://s3.amazonaws.com/doc/2006-03-01/";
   private static final DateTimeFormatter TIMESTAMP =
       new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
-  private final StringBuilder xml =
-      new StringBuilder("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
+  private final StringBuilder xml = new StringBuilder(DECLARATION);
   private final Deque<String> open = new ArrayDeque<>();
 
   private XmlWriter() {}

@@ -1,0 +1,418 @@
+package dev.ringo.http.gateway;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ringo.format.Digests;
+import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.http.exchange.Route;
+import dev.ringo.http.s3.signing.SdkSigner;
+import dev.ringo.http.s3.signing.SdkSigner.Mode;
+import dev.ringo.http.s3.signing.SdkSigner.Signed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The S3 operations on buckets and objects, on a node on disk. */
+final class S3OperationsTest {
+
+  private static final SdkSigner ADMIN = new SdkSigner("admin-token-file", "s".repeat(32));
+  private static final String BEARER = "Authorization: Bearer " + ADMIN.secret();
+  private static final String VERSIONING =
+      "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>";
+  private static final String TAGGING =
+      "<Tagging><TagSet><Tag><Key>k</Key><Value>v</Value></Tag></TagSet></Tagging>";
+  private static final String SOURCE = "x-amz-copy-source: ";
+
+  @TempDir private static Path directory;
+  private static RealNode node;
+
+  @BeforeAll
+  static void start() throws IOException {
+    node =
+        RealNode.with(
+            """
+    include "ringo-disk.conf"
+    ringo.journal.directory = "%s"
+    ringo.value.max = 5 MiB
+    ringo.http { s3.port = 0, tokens = on, admin-token-file = "%s" }
+    """
+                .formatted(
+                    Files.createDirectory(directory.resolve("data")),
+                    Files.writeString(directory.resolve("token"), ADMIN.secret())));
+    node.eventually(
+        () -> assertThat(node.send("GET", Route.READY.path(), "").status()).isEqualTo(200));
+    node.eventually(() -> put("/plain", ""));
+    put("/versioned", "");
+    put("/versioned?versioning", VERSIONING);
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  private static Reply send(Signed request) {
+    try (Wire wire = new Wire(node.s3Address())) {
+      wire.send(request.bytes());
+      return request.head().startsWith("HEAD") ? wire.readHead() : wire.read();
+    }
+  }
+
+  private static Reply send(
+      SdkSigner key, String method, String target, String body, String... headers) {
+    return send(key.sign(Mode.HASHED, method, target, body, headers));
+  }
+
+  private static Reply get(String target, String... headers) {
+    return send(ADMIN, "GET", target, "", headers);
+  }
+
+  private static Reply put(String target, String body, String... headers) {
+    return ok(send(ADMIN, "PUT", target, body, headers));
+  }
+
+  private static Reply ok(Reply reply) {
+    assertThat(reply.status()).as(reply::text).isBetween(200, 299);
+    return reply;
+  }
+
+  private static void assertError(String code, Reply reply) {
+    assertThat(texts("Code", reply)).as(reply::toString).containsExactly(code);
+  }
+
+  private static List<String> texts(String element, Reply reply) {
+    return Pattern.compile("<" + element + ">([^<]*)")
+        .matcher(reply.text())
+        .results()
+        .map(match -> match.group(1))
+        .toList();
+  }
+
+  private static String etagOf(String value) {
+    return "\"" + HexFormat.of().formatHex(Digests.md5().digest(value.getBytes(ISO_8859_1))) + "\"";
+  }
+
+  private static SdkSigner key(String name, String permissions) throws IOException {
+    Reply token = ok(node.send("POST", "/mon/tokens/" + name + "?s3&" + permissions, "", BEARER));
+    return new SdkSigner(
+        name, new ObjectMapper().readTree(token.text()).get("secret_access_key").asText());
+  }
+
+  @Test
+  void aBucketKeepsItsConfigurationAndIsDeletedOnlyWhenEmpty() {
+    String region =
+        "<CreateBucketConfiguration><LocationConstraint>north</LocationConstraint></CreateBucketConfiguration>";
+    assertError("InvalidBucketName", send(ADMIN, "PUT", "/Upper", ""));
+    assertError("BucketAlreadyOwnedByYou", send(ADMIN, "PUT", "/plain", region));
+    put("/brief", region);
+    put("/brief?tagging", TAGGING);
+    put("/brief/key", "value");
+    put("/brief", region);
+    assertThat(get("/brief?location").text()).contains(">north<");
+    assertThat(texts("Value", get("/brief?tagging"))).containsExactly("v");
+    assertError("BucketNotEmpty", send(ADMIN, "DELETE", "/brief", ""));
+    ok(send(ADMIN, "DELETE", "/brief/key", ""));
+    ok(send(ADMIN, "DELETE", "/brief", ""));
+    assertError("NoSuchBucket", get("/brief"));
+    put("/brief", "");
+    assertError("NoSuchTagSet", get("/brief?tagging"));
+    put("/brief/key", "v".repeat(600_000));
+    assertThat(get("/brief/key").bytes()).hasSize(600_000);
+  }
+
+  @Test
+  void anUnsupportedOptionIsRefusedAndChangesNothing() {
+    put("/plain/kept", "old");
+    for (String header :
+        List.of(
+            "x-amz-acl: public-read",
+            "x-amz-grant-read: id=a",
+            "x-amz-storage-class: GLACIER",
+            "x-amz-server-side-encryption: AES256",
+            "x-amz-write-offset-bytes: 3",
+            "Content-Range: bytes 3-5/6",
+            "If-Unmodified-Since: Thu, 01 Jan 1970 00:00:00 GMT")) {
+      assertError("NotImplemented", send(ADMIN, "PUT", "/plain/kept", "new", header));
+    }
+    for (String target :
+        List.of(
+            "?policy",
+            "?lifecycle",
+            "?cors",
+            "?website",
+            "/kept?acl",
+            "/kept?renameObject",
+            "/kept?tagging&acl")) {
+      assertError("NotImplemented", send(ADMIN, "PUT", "/plain" + target, "new"));
+      assertError("NotImplemented", send(ADMIN, "DELETE", "/plain" + target, ""));
+    }
+    put("/plain/kept?acl", "", "x-amz-acl: private");
+    assertThat(get("/plain/kept?x-id=GetObject").text()).isEqualTo("old");
+  }
+
+  @Test
+  void aKeyThatMayOnlyAppendNeitherReadsNorDestroys() throws IOException {
+    SdkSigner shipper = key("shipper", "append=plain");
+    assertThat(texts("Name", send(shipper, "GET", "/", ""))).containsExactly("plain");
+    ok(send(shipper, "GET", "/plain?location", ""));
+    ok(send(shipper, "PUT", "/plain/log", "first"));
+    for (Reply reply :
+        List.of(
+            send(shipper, "PUT", "/plain/log", "second"),
+            send(shipper, "DELETE", "/plain/log", ""),
+            send(shipper, "POST", "/plain?delete", ""),
+            send(shipper, "PUT", "/plain/log?tagging", TAGGING),
+            send(shipper, "PUT", "/plain?versioning", VERSIONING),
+            send(shipper, "PUT", "/plain/stolen", "", SOURCE + "plain/log"),
+            send(shipper, "PUT", "/plain/log", "", "If-Match: guess"),
+            send(shipper, "GET", "/versioned?location", ""))) {
+      assertError("AccessDenied", reply);
+    }
+    assertThat(get("/plain/log").text()).isEqualTo("first");
+  }
+
+  @Test
+  void onlyAnAdministratorRemovesAValueOfANativeDomain() throws IOException {
+    ok(node.send("POST", "/mon/data/my_domain?create", "", BEARER));
+    ok(node.send("POST", "/mon/data/my_domain/key", "value", BEARER));
+    put("/my_domain", "");
+    assertThat(texts("Status", get("/my_domain?versioning"))).containsExactly("Enabled");
+    String version =
+        "/my_domain/key?versionId=" + get("/my_domain/key").headers().get("x-amz-version-id");
+    assertError("AccessDenied", send(key("writer", "write=my_domain"), "DELETE", version, ""));
+    assertThat(get(version).header("etag")).contains(etagOf("value"));
+    ok(send(ADMIN, "DELETE", version, ""));
+    assertError("NoSuchVersion", get(version));
+  }
+
+  @Test
+  void aCopyInheritsMetadataAndTagsUnlessTheyAreReplaced() {
+    put(
+        "/plain/a%2Bb%3F",
+        "value",
+        "Content-Type: text/Plain;x=1",
+        "Cache-Control: no-store",
+        "x-amz-meta-by: Ada",
+        "x-amz-tagging: a=b+c");
+    String source = SOURCE + "/plain/a%2Bb%3F";
+    put("/versioned/copy", "", source);
+    assertThat(send(ADMIN, "HEAD", "/versioned/copy", "").headers())
+        .containsAllEntriesOf(
+            Map.of(
+                "content-type",
+                "text/Plain;x=1",
+                "cache-control",
+                "no-store",
+                "x-amz-meta-by",
+                "Ada",
+                "content-length",
+                "5",
+                "etag",
+                etagOf("value")));
+    assertThat(texts("Value", get("/versioned/copy?tagging"))).containsExactly("b c");
+    put(
+        "/versioned/copy",
+        "",
+        source,
+        "x-amz-metadata-directive: REPLACE",
+        "x-amz-tagging-directive: REPLACE");
+    assertThat(ok(get("/versioned/copy")).headers())
+        .doesNotContainKeys("cache-control", "x-amz-meta-by", "x-amz-tagging-count");
+    assertError(
+        "PreconditionFailed",
+        send(ADMIN, "PUT", "/plain/none", "", source, "x-amz-copy-source-if-match: other"));
+  }
+
+  @Test
+  void aQueryOverridesHeadersButCannotAddAny() {
+    put("/plain/file", "value");
+    String target = "/plain/file?response-content-disposition=";
+    assertThat(get(target + "%E2%82%AC").headers().get("content-disposition").getBytes(ISO_8859_1))
+        .isEqualTo("€".getBytes(UTF_8));
+    assertError("InvalidArgument", get(target + "a%0D%0ASet-Cookie:b"));
+  }
+
+  @Test
+  void aRangeOmitsTheChecksumOfTheObject() {
+    put("/plain/digits", "123456789", "x-amz-checksum-crc32: y/Q5Jg==");
+    String mode = "x-amz-checksum-mode: ENABLED";
+    assertThat(get("/plain/digits", mode).header("x-amz-checksum-crc32")).contains("y/Q5Jg==");
+    Reply tail = get("/plain/digits", mode, "Range: bytes=7-" + Long.MAX_VALUE);
+    assertThat(tail.status()).isEqualTo(206);
+    assertThat(tail.text()).isEqualTo("89");
+    assertThat(tail.headers())
+        .containsEntry("content-range", "bytes 7-8/9")
+        .doesNotContainKey("x-amz-checksum-crc32");
+    assertThat(get("/plain/digits", "Range: bytes=7-", "If-Range: \"old\"").text())
+        .isEqualTo("123456789");
+    assertError("InvalidRange", get("/plain/digits", "Range: bytes=9-"));
+  }
+
+  @Test
+  void conditionsGuardReadsWritesAndDeletions() {
+    String target = "/plain/guarded";
+    String isFirst = "If-Match: " + etagOf("1");
+    assertError("NoSuchKey", send(ADMIN, "PUT", target, "1", isFirst));
+    put(target, "1", "If-None-Match: *");
+    assertError("PreconditionFailed", send(ADMIN, "PUT", target, "2", "If-None-Match: *"));
+    assertThat(get(target, "If-None-Match: W/" + etagOf("1")).status()).isEqualTo(304);
+    ok(get(target, isFirst, "If-Unmodified-Since: Thu, 01 Jan 1970 00:00:00 GMT"));
+    put(target, "2", isFirst);
+    for (String method : List.of("GET", "PUT", "DELETE")) {
+      assertError("PreconditionFailed", send(ADMIN, method, target, "", isFirst));
+    }
+    assertThat(get(target).text()).isEqualTo("2");
+  }
+
+  @Test
+  void aListingContinuesAfterACommonPrefix() {
+    List.of("a%20%2B%01", "b/1", "b/2", "c").forEach(key -> put("/plain/list/" + key, ""));
+    String query = "/plain?prefix=list/&delimiter=/&max-keys=2&encoding-type=url";
+    Reply first = get(query + "&list-type=2");
+    assertThat(texts("Key", first)).containsExactly("list/a%20%2B%01");
+    assertThat(texts("CommonPrefixes><Prefix", first)).containsExactly("list/b/");
+    for (Reply second :
+        List.of(
+            get(
+                query
+                    + "&list-type=2&continuation-token="
+                    + texts("NextContinuationToken", first).get(0)),
+            get(query + "&marker=" + texts("NextMarker", get(query)).get(0)))) {
+      assertThat(texts("Key", second)).containsExactly("list/c");
+      assertThat(second.text()).contains("<IsTruncated>false").doesNotContain("CommonPrefixes");
+    }
+  }
+
+  @Test
+  void removingADeleteMarkerBringsTheObjectBack() {
+    String id = put("/versioned/key", "value").headers().get("x-amz-version-id");
+    String marker = send(ADMIN, "DELETE", "/versioned/key", "").headers().get("x-amz-version-id");
+    assertError("NoSuchKey", get("/versioned/key"));
+    assertError("MethodNotAllowed", get("/versioned/key?versionId=" + marker));
+    assertThat(texts("VersionId", get("/versioned?versions&prefix=key")))
+        .containsExactly(marker, id);
+    String object = "<Object><Key>key</Key><VersionId>%s</VersionId></Object>";
+    assertError(
+        "MalformedXML",
+        send(
+            ADMIN,
+            "POST",
+            "/versioned?delete",
+            "<Delete>" + object.formatted(id) + "<Object/></Delete>"));
+    Reply mixed =
+        ok(
+            send(
+                ADMIN,
+                "POST",
+                "/versioned?delete",
+                "<Delete>" + object.formatted("bad") + object.formatted(marker) + "</Delete>"));
+    assertError("InvalidArgument", mixed);
+    assertThat(texts("DeleteMarkerVersionId", mixed)).containsExactly(marker);
+    assertThat(get("/versioned/key").text()).isEqualTo("value");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "HASHED, XAmzContentSHA256Mismatch",
+    "SIGNED_TRAILER, SignatureDoesNotMatch",
+    "UNSIGNED_TRAILER, BadDigest"
+  })
+  void anObjectAboveTheValueLimitIsStoredOnlyAfterItsVerification(Mode mode, String code) {
+    String target = "/plain/large-" + mode;
+    String value = "1234567".repeat(800_000) + "!";
+    Signed put = ADMIN.sign(mode, "PUT", target, value, "x-amz-meta-by: Ada");
+    assertError(code, send(new Signed(put.head(), put.body().replace('!', '?'))));
+    assertError("NoSuchKey", get(target));
+    Reply stored = ok(send(put));
+    assertThat(stored.header("etag")).contains(etagOf(value));
+    put(target + "-copy", "", SOURCE + target);
+    Reply copy = ok(get(target + "-copy", "x-amz-checksum-mode: ENABLED"));
+    assertThat(etagOf(copy.latin1())).isEqualTo(etagOf(value));
+    assertThat(copy.headers())
+        .containsEntry("etag", etagOf(value))
+        .containsEntry("x-amz-meta-by", "Ada");
+    assertThat(copy.header("x-amz-checksum-crc32c"))
+        .isEqualTo(stored.header("x-amz-checksum-crc32c"));
+    assertThat(send(ADMIN, "HEAD", target + "?partNumber=1", "").header("content-length"))
+        .contains("5600001");
+    assertThat(texts("UploadId", ok(get("/plain?uploads")))).isEmpty();
+    node.eventually(() -> assertThat(node.budgets.uploads().used()).isZero());
+  }
+
+  @Test
+  void malformedArgumentsCauseNoServerError() {
+    put("/plain/fuzz", "value");
+    List<String> pieces =
+        List.of(
+            "%",
+            "%FF",
+            "%00",
+            "/",
+            "plain/",
+            "?versionId=",
+            "=",
+            "&",
+            "-",
+            ",",
+            "\"",
+            "0",
+            "1",
+            "9".repeat(20),
+            "bytes=",
+            "<",
+            "null",
+            "A".repeat(1100));
+    Random random = new Random(58);
+    for (int run = 0; run < 25; run++) {
+      String text =
+          random
+              .ints(1 + random.nextInt(4), 0, pieces.size())
+              .mapToObj(pieces::get)
+              .collect(Collectors.joining());
+      List<Reply> replies = new ArrayList<>();
+      for (String query :
+          List.of(
+              "?continuation-token",
+              "?max-buckets",
+              "plain?prefix",
+              "plain?marker",
+              "plain?delimiter",
+              "plain?max-keys",
+              "plain?list-type=2&continuation-token",
+              "plain?versions&key-marker=fuzz&version-id-marker",
+              "plain/fuzz?versionId")) {
+        replies.add(get("/" + query + "=" + PercentEncoding.encode(text)));
+      }
+      for (String header : List.of("Range: ", "If-Match: ", "If-Modified-Since: ")) {
+        replies.add(get("/plain/fuzz", header + text));
+      }
+      for (String header : List.of(SOURCE, "x-amz-tagging: ", "Content-Type: ")) {
+        replies.add(send(ADMIN, "PUT", "/plain/fuzz", "value", header + text));
+      }
+      replies.add(send(ADMIN, "PUT", "/plain/fuzz?tagging", TAGGING.replace("k", text)));
+      replies.add(
+          send(
+              ADMIN,
+              "POST",
+              "/plain?delete",
+              "<Delete><Object><Key>" + text + "</Key></Object></Delete>"));
+      assertThat(replies).as(text).allMatch(reply -> reply.status() < 500);
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package dev.ringo.http.s3.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.ActorSystem;
+import akka.http.javadsl.model.HttpResponse;
+import akka.stream.Materializer;
+import akka.util.ByteString;
+import com.typesafe.config.ConfigFactory;
+import dev.ringo.http.s3.xml.XmlElement;
+import dev.ringo.http.s3.xml.XmlWriter;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+final class SlowReplyTest {
+
+  private static final ActorSystem SYSTEM =
+      ActorSystem.create("slow", ConfigFactory.parseString("akka.actor.provider = local"));
+  private static final Materializer STREAMS = Materializer.matFromSystem(SYSTEM);
+
+  private final CompletableFuture<HttpResponse> result = new CompletableFuture<>();
+
+  @AfterAll
+  static void stop() {
+    SYSTEM.terminate();
+  }
+
+  /** Reads the reply, and lets the operation end only after a space has arrived. */
+  private byte[] bodyAfter(Runnable end) {
+    return SlowReply.keepAlive(result, Duration.ofMillis(10), STREAMS)
+        .thenCompose(
+            reply ->
+                reply
+                    .entity()
+                    .getDataBytes()
+                    .runFold(
+                        ByteString.emptyByteString(),
+                        (body, piece) -> {
+                          if (piece.utf8String().equals(" ")) {
+                            end.run();
+                          }
+                          return body.concat(piece);
+                        },
+                        STREAMS))
+        .toCompletableFuture()
+        .join()
+        .toArray();
+  }
+
+  @Test
+  void aLateResultFollowsTheSpaces() {
+    byte[] body =
+        bodyAfter(() -> result.complete(S3Replies.xml(XmlWriter.document("Result").text("done"))));
+    assertThat(XmlElement.parse(body, "Result").text()).isEqualTo("done");
+  }
+
+  @Test
+  void aLateFailureIsAnErrorDocument() {
+    byte[] body = bodyAfter(() -> result.completeExceptionally(Conditions.failed()));
+    assertThat(XmlElement.parse(body, "Error").text("Code")).contains("PreconditionFailed");
+  }
+}
