@@ -60,6 +60,7 @@ public record ProvenEntry(
           scan.end() == whole.length
               && scan.frame().isIntact()
               && !scan.frame().has(Frame.SKIP)
+              && kindOf(scan).hasContent()
               // An erased frame only states its hash, so a forged one could claim any hash.
               && !Frame.at(whole, 0).has(Frame.ERASED)
               && (isReference(scan)
@@ -74,8 +75,17 @@ public record ProvenEntry(
 
   /** Whether an entry has only the digests of its content. */
   private static boolean isReference(EntryScan entry) {
-    return entry.isBlob()
-        || Attributes.of(MetadataCodec.fromEntry(entry)).kind() == EntryKind.MANIFEST;
+    return entry.isBlob() || kindOf(entry) == EntryKind.MANIFEST;
+  }
+
+  /** Whether a whole entry is a value of its key, unlike a part or a delete marker in a bucket. */
+  public static boolean hasContent(byte[] entry) {
+    EntryScan scan = new EntryScan(entry, 0);
+    return scan.next() && kindOf(scan).hasContent();
+  }
+
+  private static EntryKind kindOf(EntryScan entry) {
+    return Attributes.of(MetadataCodec.fromEntry(entry)).kind();
   }
 
   private static boolean isComplete(byte[] entry) {

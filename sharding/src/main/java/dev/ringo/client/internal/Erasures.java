@@ -29,6 +29,7 @@ import dev.ringo.format.file.Erasure;
 import dev.ringo.maintenance.erasure.ErasedKey;
 import dev.ringo.maintenance.erasure.Eraser;
 import dev.ringo.objects.Attributes;
+import dev.ringo.objects.Bucket;
 import dev.ringo.replica.RollbackGuard;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
@@ -52,6 +53,8 @@ import java.util.stream.Stream;
 
 /** Commits erasures of keys and versions, and reports their progress on the nodes. */
 record Erasures(StatusClient client) {
+
+  private static final int COMMIT_PARALLELISM = 16;
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
@@ -156,15 +159,20 @@ record Erasures(StatusClient client) {
     Failure missing =
         new Failure(Failure.Reason.NO_SUCH_VERSION, "the key has no version " + version);
     return client
-        .getVersion(newest.domain(), target.key(), version, GetOptions.within(remaining(deadline)))
+        .getVersion(
+            newest.domain(), target.key(), version, GetOptions.within(remaining(deadline)).raw())
         .thenApply(result -> (ValuesResult.Found<Value>) FailedResult.orThrow(result))
         .thenCompose(
             found ->
-                found.values().isEmpty()
+                found.values().stream().noneMatch(Erasures::hasContent)
                     ? find(target.id(newest.creation()), deadline)
                         .thenApply(
                             it -> it.map(any -> 0).orElseThrow(() -> new ReadException(missing)))
                     : CompletableFuture.completedFuture(1));
+  }
+
+  private static boolean hasContent(Value value) {
+    return Attributes.of(value.metadata()).kind().hasContent();
   }
 
   private void checkLocks(PolicyResult.Found found, byte[] key) {
@@ -263,10 +271,7 @@ record Erasures(StatusClient client) {
               found.values().stream().mapToLong(value -> value.entry().seconds()).max().orElse(0);
           Existing all =
               new Existing(
-                  before.values()
-                      + found.values().stream()
-                          .filter(value -> Attributes.of(value.metadata()).kind().hasContent())
-                          .count(),
+                  before.values() + found.values().stream().filter(Erasures::hasContent).count(),
                   Math.max(before.newestSecond(), newest),
                   before.isExact() && found.incomplete().isEmpty());
           if (found.more().isEmpty()) {
@@ -357,7 +362,35 @@ record Erasures(StatusClient client) {
         .thenAccept(
             policy -> checkLocks((PolicyResult.Found) FailedResult.orThrow(policy), target.key()))
         .thenCompose(allowed -> checkObjectLocks(newest.domain(), target, values, deadline))
-        .thenCompose(upTo -> commitEach(newest, target, upTo, deadline));
+        .thenCompose(
+            upTo ->
+                commitUploads(newest, target, deadline)
+                    .thenCompose(done -> commitEach(newest, target, upTo, deadline)));
+  }
+
+  /** Erases what multipart uploads have stored for the target, while a retry can still find it. */
+  private CompletionStage<?> commitUploads(ChunkInfo newest, Target target, long deadline) {
+    Bucket bucket = new Bucket(newest.domain(), client.catalog.policy(newest.domain()));
+    if (!bucket.policy().marksBucket()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    UploadRemains remains =
+        new UploadRemains(ObjectLog.of(client.system, remaining(deadline).dividedBy(2)), bucket);
+    return Source.completionStage(
+            target
+                .version()
+                .map(id -> remains.ofVersion(target.key(), id))
+                .orElseGet(() -> remains.ofKey(target.key())))
+        .mapConcat(all -> all)
+        .mapAsync(
+            COMMIT_PARALLELISM,
+            found ->
+                commitEach(
+                    newest,
+                    new Target(found.key(), found.version()),
+                    () -> Math.max(now(), found.newestSecond()),
+                    deadline))
+        .run(client.system);
   }
 
   /** Returns the source of the epoch second up to which the target may be erased. */

@@ -55,6 +55,9 @@ public final class ObjectLog {
   /** JSON takes at most this many times {@link Metadata#size}, with short names or escapes. */
   private static final int MAX_JSON_EXPANSION = 8;
 
+  /** The timeout of an append grows by the time to replicate its content at this rate. */
+  private static final int MIN_BYTES_PER_SECOND = 1 << 20;
+
   private final ClusterClient client;
   private final GetOptions options;
 
@@ -329,7 +332,9 @@ public final class ObjectLog {
               "metadata and tags are limited to " + MAX_METADATA_BYTES + " bytes of JSON"));
     }
     Puts puts = client.puts();
-    PutOptions put = PutOptions.within(options.timeout()).withMetadata(metadata);
+    PutOptions put =
+        PutOptions.within(options.timeout().plusSeconds(content.length() / MIN_BYTES_PER_SECOND))
+            .withMetadata(metadata);
     return content
         .file()
         .map(file -> puts.deleteAfter(puts.put(domain, key, file, put, precondition), file))

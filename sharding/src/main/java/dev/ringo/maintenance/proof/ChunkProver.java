@@ -253,7 +253,8 @@ final class ChunkProver {
     long bytes = 0;
     Map<Long, byte[]> first = replica.stored().entriesOf(key, entries, MAX_VALUES + 1);
     for (Map.Entry<Long, byte[]> found : first.entrySet()) {
-      if (!erased.without(replica.info(), List.of(found.getValue()), false).isEmpty()) {
+      if (!erased.without(replica.info(), List.of(found.getValue()), false).isEmpty()
+          && ProvenEntry.hasContent(found.getValue())) {
         List<byte[]> path = MerkleTree.inclusion(hashes, found.getKey() - 1, entries);
         ProvenEntry value = ProvenEntry.of(found.getKey(), found.getValue(), path);
         bytes += bytesOf(value);

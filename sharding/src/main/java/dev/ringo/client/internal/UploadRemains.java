@@ -1,0 +1,85 @@
+package dev.ringo.client.internal;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
+import dev.ringo.objects.Attributes;
+import dev.ringo.objects.Bucket;
+import dev.ringo.objects.EntryKind;
+import dev.ringo.objects.ObjectEntry;
+import dev.ringo.objects.Upload;
+import dev.ringo.objects.VersionId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Finds the entries of multipart uploads that an erasure in a bucket has to include. */
+record UploadRemains(ObjectLog log, Bucket bucket) {
+
+  /**
+   * A further erasure.
+   *
+   * @param version empty for the whole key
+   * @param newestSecond the highest epoch second in the ids that it covers
+   */
+  record Found(byte[] key, Optional<EntryId> version, long newestSecond) {}
+
+  /** The erasure of a key covers its parts, but the index key also has its name and metadata. */
+  CompletionStage<List<Found>> ofKey(byte[] key) {
+    byte[] indexKey = Upload.indexKey(key);
+    if (indexKey.length > Frame.MAX_KEY_BYTES) {
+      return completedFuture(List.of());
+    }
+    AtomicLong newest = new AtomicLong();
+    // In doubt it is erased. Expired entries may still be in backups.
+    return log.forEach(
+            bucket.name(),
+            indexKey,
+            value -> newest.accumulateAndGet(value.entry().seconds(), Math::max))
+        .handle(
+            (done, failure) ->
+                failure == null && newest.get() == 0 && bucket.policy().first() == 0
+                    ? List.of()
+                    : List.of(new Found(indexKey, Optional.empty(), newest.get())));
+  }
+
+  /** If a version is a manifest, removes it, and returns the start and the parts of its upload. */
+  CompletionStage<List<Found>> ofVersion(byte[] key, EntryId version) {
+    return log.find(bucket.name(), key, version)
+        .thenCompose(
+            found ->
+                found
+                    .map(ObjectLog::entryOf)
+                    .filter(entry -> entry.kind() == EntryKind.MANIFEST)
+                    .map(manifest -> ofManifest(key, manifest))
+                    .orElse(completedFuture(List.of())));
+  }
+
+  private CompletionStage<List<Found>> ofManifest(byte[] key, ObjectEntry manifest) {
+    List<Found> found = new ArrayList<>();
+    // If the erasure is interrupted, the object must not stay listed without some of its parts.
+    return log.decide(
+            bucket.name(),
+            key,
+            history -> history.find(new VersionId(manifest.origin())).map(Attributes::removalOf))
+        .thenCompose(removed -> collect(Upload.indexKey(key), EntryKind.UPLOAD, manifest, found))
+        .thenCompose(done -> collect(key, EntryKind.PART, manifest, found))
+        .thenApply(done -> found);
+  }
+
+  private CompletionStage<Void> collect(
+      byte[] key, EntryKind kind, ObjectEntry manifest, List<Found> found) {
+    return log.forEach(
+        bucket.name(),
+        key,
+        value -> {
+          ObjectEntry entry = ObjectLog.entryOf(value);
+          if (entry.kind() == kind && Upload.idOf(entry).equals(Upload.idOf(manifest))) {
+            found.add(new Found(key, Optional.of(entry.id()), entry.id().seconds()));
+          }
+        });
+  }
+}
