@@ -192,6 +192,7 @@ paths:
         - $ref: '#/components/parameters/hold'
         - $ref: '#/components/parameters/release'
         - $ref: '#/components/parameters/bucket'
+        - $ref: '#/components/parameters/objectLock'
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
@@ -1186,6 +1187,12 @@ components:
       in: query
       name: bucket
       description: For a restore, the configuration of an S3 bucket, as in the field `bucket` of its policy
+      schema:
+        type: string
+    objectLock:
+      in: query
+      name: object-lock
+      description: For a restore, `true` enables S3's object lock. This cannot be undone
       schema:
         type: string
     release:

@@ -272,6 +272,19 @@ assertThat(bucket.tags()).isEqualTo(Map.of("team", "a+b c"));
 assertThat(all(domain().values("key"))).containsExactly("null", large);
 }
 
+@Test void aRestoredBucketHasItsObjectLock(@TempDir Path target) {
+await(store(0).buckets().change(bucket, List.of(PolicyChange.OBJECT_LOCK)));
+VersionId version = put("key", "value");
+ringo("backup", target);
+delete("key", Optional.of(version));
+await(store(0).deleteBucket(bucket));
+
+ringo("restore", target, name);
+use(name.toString());
+assertThat(get("key")).contains("value");
+assertThat(bucket.policy().hasObjectLock()).isTrue();
+}
+
 @Test void erasingAVersionDoesNotBringBackTheOneThatItReplaced() {
 put("key", "old");
 put("key", "new");

@@ -27,13 +27,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A part of a bucket. Omits the entries that have no content, and assembles multipart objects,
+ * A part of a bucket. Omits dead versions and the entries that have no content, and assembles multipart objects,
  * whose bytes may be in earlier parts.
  *
  * @param all the parts of the bucket as they are stored
  * @param index of this one among them
+ * @param dead see {@link DeadVersions#in}
  */
-record BucketPart(List<Part> all, int index) implements Part {
+record BucketPart(List<Part> all, int index, long[] dead) implements Part {
 
   /** The field of an entry's metadata with its {@link Attributes}. */
   private static final String ATTRIBUTES = "object";
@@ -45,8 +46,9 @@ record BucketPart(List<Part> all, int index) implements Part {
 
   static List<Part> of(List<Part> stored) {
     List<Part> all = List.copyOf(stored);
+List<long[]> dead = DeadVersions.in(all);
     return IntStream.range(0, all.size())
-        .<Part>mapToObj(index -> new BucketPart(all, index))
+        .<Part>mapToObj(index -> new BucketPart(all, index, dead.get(index)))
         .toList();
   }
 
@@ -66,6 +68,7 @@ record BucketPart(List<Part> all, int index) implements Part {
           public Optional<Entry> next() {
             while (entries.hasNext()) {
               Entry entry = entries.next();
+if (Arrays.binarySearch(dead, DeadVersions.fingerprint(entry)) >= 0) { continue; }
               EntryKind kind = describe(entry).kind();
               if (kind == EntryKind.VALUE) {
                 return Optional.of(new Version(entry, entry::value));

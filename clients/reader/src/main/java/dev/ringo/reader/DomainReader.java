@@ -29,7 +29,7 @@ public final class DomainReader {
   }
 
   /**
-   * Finds a domain.
+   * Finds a domain. For an S3 bucket, this reads all entries to find the deleted objects.
    *
    * @param paths node directories, their parent directories, or one backup directory
    * @throws java.nio.file.NoSuchFileException if there is no such domain

@@ -48,7 +48,7 @@ public record RetentionRequests(RingoClient client) {
       return Operation.reply(Replies.INVALID_REQUEST);
     }
     List<PolicyChange> changes =
-        call.isGet() ? List.of() : changes(call.parameters(), "release", "bucket");
+        call.isGet() ? List.of() : changes(call.parameters(), "release", "bucket", "object-lock");
     Duration timeout = call.timeout(Timeouts::create);
     return () ->
         client.changePolicy(domain.get(), changes, timeout).thenApply(RetentionRequests::reply);
@@ -84,7 +84,8 @@ public record RetentionRequests(RingoClient client) {
             Bucket::parseSettings,
             "the field 'bucket' of a retention policy")
         .ifPresent(changes::addAll);
-    return changes;
+    parameters.read("object-lock", parameters.latin1("object-lock"), text -> Optional.of(text).filter("true"::equals), "'true', because object lock cannot be disabled").ifPresent(any -> changes.addAll(List.of(PolicyChange.MARK_BUCKET, PolicyChange.OBJECT_LOCK)));
+return changes;
   }
 
   private static <T> Optional<T> read(
@@ -154,7 +155,8 @@ public record RetentionRequests(RingoClient client) {
     if (policy.marksBucket()) {
       fields.put("bucket", Bucket.formatSettings(policy));
     }
-    fields.put("expired", policy.first());
+    if (policy.hasObjectLock()) { fields.put("object-lock", true); }
+fields.put("expired", policy.first());
     policy
         .reasonOf(policy.checkRemoval(Optional.empty(), found.now()), Optional.empty())
         .ifPresent(reason -> fields.put("deletion", "refused: " + reason));

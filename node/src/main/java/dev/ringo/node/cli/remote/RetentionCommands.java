@@ -91,7 +91,7 @@ public final class RetentionCommands {
     Map<?, ?> policy = (path.endsWith("?") ? gateway.get(path) : gateway.post(path)).map();
     json.report(
         policy.entrySet().stream()
-            .map(rule -> "%-11s%s".formatted(rule.getKey(), rule.getValue()))
+            .map(rule -> "%-10s %s".formatted(rule.getKey(), rule.getValue()))
             .collect(Collectors.joining("\n")),
         policy);
     if (hold != null && !gateway.request("HEAD", Paths.item(domain, hold) + "?single").isFound()) {
