@@ -51,6 +51,12 @@ class FileTest(unittest.TestCase):
             self.assertEqual([None, Metadata()], [e.metadata for e in ringo_reader(self.data, damaged=told.append)])
             self.assertEqual(1, len(told))
 
+    def test_a_delete_marker_is_not_taken_for_a_value(self) -> None:
+        marker = frame(b"", b'{"object":{"kind":"MARKER"}}', 2 | 16 | 1024 | 131072, 0, 0)
+        self.write(event(journal(), marker, frame(b"a", b"")))
+        with self.assertRaisesRegex(ValueError, "S3 bucket"):
+            self.read()
+
     def test_each_damaged_byte_takes_its_entry_and_no_other(self) -> None:
         files = {
             "journal": event(event(journal(), frame(b"a", b"1")), frame(b"b", b"22"), frame(b"c", b"3")),

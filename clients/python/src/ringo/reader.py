@@ -122,7 +122,7 @@ class _DataFile:
                     self._report_at(offset, problem)
                     metadata = None
                 elif header.flags & _METADATA:
-                    metadata = decode_metadata(parse_json(value))
+                    metadata = self._decode_metadata(value)
                 else:
                     content = self._read_blob(offset, value) if header.flags & _BLOB else value
                     if content is not None:
@@ -130,6 +130,13 @@ class _DataFile:
             if not header.flags & _CONTINUED:
                 metadata = Metadata()
             offset = end
+
+    def _decode_metadata(self, value: bytes) -> Optional[Metadata]:
+        fields = parse_json(value)
+        if "object" in fields:
+            # The entries that delete an object, or hold its parts, may be on other nodes.
+            raise ValueError(f"{self._path} belongs to an S3 bucket; read it with Ringo.open_entries")
+        return decode_metadata(fields)
 
     def _report_at(self, offset: int, what: str) -> None:
         self._report(f"{self._path}, byte {offset}: {what}")
@@ -256,6 +263,7 @@ def ringo_reader(
     :raises CutOff: the stream is incomplete; with ``next`` to resume from
     :raises Damaged: a file is corrupt (see ``damaged``), or a stream is (raised immediately)
     :raises OSError: a file cannot be read
+    :raises ValueError: a file has entries of the S3 API
     """
     if not isinstance(source, (str, os.PathLike)):
         if domain is not None:

@@ -1,308 +1,394 @@
 package dev.ringo.testkit;
 
-import java.util.ArrayList;
-import dev.ringo.objects.Attributes;
-import org.junit.jupiter.api.AutoClose;
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
-import dev.ringo.objects.Bucket;
-import java.util.concurrent.CompletionStage;
-import dev.ringo.client.internal.Content;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import dev.ringo.bucket.ListQuery;
+import dev.ringo.bucket.ObjectPage;
+import dev.ringo.bucket.ObjectStore;
+import dev.ringo.client.Codec;
 import dev.ringo.client.CreateOptions;
+import dev.ringo.client.Domain;
 import dev.ringo.client.DomainEntry;
-import dev.ringo.ring.DomainName;
-import java.time.Duration;
-import dev.ringo.format.EntryId;
-import dev.ringo.objects.EntryKind;
 import dev.ringo.client.EraseResult;
 import dev.ringo.client.Failure;
 import dev.ringo.client.GetOptions;
-import java.io.IOException;
-import java.util.List;
-import dev.ringo.bucket.ListQuery;
-import dev.ringo.node.Main;
-import java.util.Map;
-import dev.ringo.format.Metadata;
-import dev.ringo.objects.ObjectException;
-import dev.ringo.bucket.ObjectPage;
-import dev.ringo.objects.ObjectVersion;
-import java.util.Optional;
-import java.util.OptionalInt;
-import java.nio.file.Path;
-import dev.ringo.retention.PolicyChange;
 import dev.ringo.client.PutResult;
 import dev.ringo.client.ReadException;
-import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.client.RingoClient;
-import dev.ringo.replica.RollbackGuard;
 import dev.ringo.client.Scan;
 import dev.ringo.client.ScanCursor;
 import dev.ringo.client.ScanResult;
-import akka.stream.javadsl.Sink;
-import akka.stream.javadsl.Source;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
-import java.util.concurrent.TimeUnit;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.ringo.client.ValueResult;
+import dev.ringo.client.internal.Content;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Metadata;
+import dev.ringo.node.Main;
+import dev.ringo.objects.Attributes;
+import dev.ringo.objects.Bucket;
+import dev.ringo.objects.EntryKind;
+import dev.ringo.objects.ObjectException;
+import dev.ringo.objects.ObjectVersion;
 import dev.ringo.objects.VersionId;
 import dev.ringo.objects.Versioning;
 import dev.ringo.objects.WriteOptions;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import dev.ringo.bucket.ObjectStore;
-import dev.ringo.client.Domain;
-import dev.ringo.client.Codec;
 import dev.ringo.reader.DomainReader;
+import dev.ringo.replica.RollbackGuard;
+import dev.ringo.retention.PolicyChange;
+import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.ring.DomainName;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Buckets on three nodes with small chunks. Writes and reads go through different nodes. */
 final class ObjectStoreTest {
 
-private static final Duration TIMEOUT = Duration.ofSeconds(60);
-private static final GetOptions GETS = GetOptions.within(TIMEOUT);
-private static final Optional<VersionId> CURRENT = Optional.empty();
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final GetOptions GETS = GetOptions.within(TIMEOUT);
+  private static final Optional<VersionId> CURRENT = Optional.empty();
 
-@AutoClose private static RingoCluster cluster;
+  @AutoClose private static RingoCluster cluster;
 
-private DomainName name;
-private Bucket bucket;
+  private DomainName name;
+  private Bucket bucket;
 
-@BeforeAll static void start() { cluster = RingoCluster.startOnDisk(3, "ringo.domain.chunk-size=64KiB"); }
+  @BeforeAll
+  static void start() {
+    cluster = RingoCluster.startOnDisk(3, "ringo.domain.chunk-size=64KiB");
+  }
 
-@BeforeEach void createBucket(TestInfo test) {
-name = DomainName.of(test.getTestMethod().orElseThrow().getName());
-assertThat(await(store(0).buckets().create(name, List.of()))).isTrue();
-use(name.toString());
-}
+  @BeforeEach
+  void createBucket(TestInfo test) {
+    name = DomainName.of(test.getTestMethod().orElseThrow().getName());
+    assertThat(await(store(0).buckets().create(name, List.of()))).isTrue();
+    use(name.toString());
+  }
 
-private void use(String domain) {
-name = DomainName.of(domain);
-bucket = await(store(1).buckets().find(name));
-}
+  private void use(String domain) {
+    name = DomainName.of(domain);
+    bucket = await(store(1).buckets().find(name));
+  }
 
-private static ObjectStore store(int node) { return new ObjectStore(cluster.system(node), TIMEOUT); }
+  private static ObjectStore store(int node) {
+    return new ObjectStore(cluster.system(node), TIMEOUT);
+  }
 
-private static <T> T await(CompletionStage<T> stage) { return stage.toCompletableFuture().orTimeout(2, TimeUnit.MINUTES).join(); }
+  private static <T> T await(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().orTimeout(2, TimeUnit.MINUTES).join();
+  }
 
-private static <T> List<T> all(Source<T, ?> source) { return await(source.runWith(Sink.seq(), cluster.system(0))); }
+  private static <T> List<T> all(Source<T, ?> source) {
+    return await(source.runWith(Sink.seq(), cluster.system(0)));
+  }
 
-private Domain<String, String> domain() { return cluster.client(2).domain(name, Codec.utf8(), Codec.utf8()); }
+  private Domain<String, String> domain() {
+    return cluster.client(2).domain(name, Codec.utf8(), Codec.utf8());
+  }
 
-private CompletionStage<VersionId> put(int node, String key, String text, WriteOptions options) {
-return store(node).put(bucket, key, Content.of(text.getBytes(UTF_8)), Metadata.NONE, options);
-}
+  private CompletionStage<VersionId> put(int node, String key, String text, WriteOptions options) {
+    return store(node).put(bucket, key, Content.of(text.getBytes(UTF_8)), Metadata.NONE, options);
+  }
 
-private VersionId put(String key, String text) { return await(put(0, key, text, WriteOptions.DEFAULT)); }
+  private VersionId put(String key, String text) {
+    return await(put(0, key, text, WriteOptions.DEFAULT));
+  }
 
-private VersionId putNative(String key, String text) { return new VersionId(((PutResult.Stored) await(domain().put(key, text))).entry()); }
+  private VersionId putNative(String key, String text) {
+    return new VersionId(((PutResult.Stored) await(domain().put(key, text))).entry());
+  }
 
-private ObjectStore.Deleted delete(String key, Optional<VersionId> version) { return await(store(0).delete(bucket, key, version, WriteOptions.DEFAULT)); }
+  private ObjectStore.Deleted delete(String key, Optional<VersionId> version) {
+    return await(store(0).delete(bucket, key, version, WriteOptions.DEFAULT));
+  }
 
-private Optional<String> get(String key) {
-return await(store(1).get(bucket, key, CURRENT)).filter(it -> !it.version().isDeleteMarker()).map(it -> new String(it.value().bytes(), UTF_8));
-}
+  private Optional<String> get(String key) {
+    return await(store(1).get(bucket, key, CURRENT))
+        .filter(it -> !it.version().isDeleteMarker())
+        .map(it -> new String(it.value().bytes(), UTF_8));
+  }
 
-private void enableVersioning() { await(store(2).buckets().setVersioning(bucket, true)); }
+  private void enableVersioning() {
+    await(store(2).buckets().setVersioning(bucket, true));
+  }
 
-private void fillChunk() {
-put("filler", "x".repeat(70_000));
-delete("filler", CURRENT);
-}
+  private void fillChunk() {
+    put("filler", "x".repeat(70_000));
+    delete("filler", CURRENT);
+  }
 
-/** Lists in pages of one item. */
-private List<String> list(String prefix, String delimiter) {
-List<String> names = new ArrayList<>();
-Optional<ListQuery.Marker> next = Optional.of(ListQuery.Marker.START);
-while (next.isPresent()) {
-ObjectPage page = await(store(1).list(bucket, new ListQuery(prefix, delimiter, next.get(), 1)));
-page.items().forEach(item -> names.add(item.key()));
-names.addAll(page.commonPrefixes());
-next = page.next();
-}
-return names;
-}
+  /** Lists in pages of one item. */
+  private List<String> list(String prefix, String delimiter) {
+    List<String> names = new ArrayList<>();
+    Optional<ListQuery.Marker> next = Optional.of(ListQuery.Marker.START);
+    while (next.isPresent()) {
+      ObjectPage page =
+          await(store(1).list(bucket, new ListQuery(prefix, delimiter, next.get(), 1)));
+      page.items().forEach(item -> names.add(item.key()));
+      names.addAll(page.commonPrefixes());
+      next = page.next();
+    }
+    return names;
+  }
 
-private ObjectPage versions(ListQuery.Marker after, int max) { return await(store(1).listVersions(bucket, new ListQuery("", "", after, max))); }
+  private ObjectPage versions(ListQuery.Marker after, int max) {
+    return await(store(1).listVersions(bucket, new ListQuery("", "", after, max)));
+  }
 
-@Test void bothApisHideOverwrittenAndDeletedObjects() {
-put("kept", "old");
-put("gone", "old");
-VersionId deleted = putNative("gone", "native");
-fillChunk();
-put("kept", "new");
-await(store(0).setTags(bucket, "kept", CURRENT, Map.of("a", "b")));
-delete("gone", CURRENT);
+  @Test
+  void bothApisHideOverwrittenAndDeletedObjects() {
+    put("kept", "old");
+    put("gone", "old");
+    VersionId deleted = putNative("gone", "native");
+    fillChunk();
+    put("kept", "new");
+    await(store(0).setTags(bucket, "kept", CURRENT, Map.of("a", "b")));
+    delete("gone", CURRENT);
 
-assertThat(get("kept")).contains("new");
-assertThat(get("gone")).isEmpty();
-assertThat(all(domain().values("kept"))).containsExactly("new");
-assertThat(await(domain().getOne("kept"))).isEqualTo(new ValueResult.Found<>("new"));
-assertThat(await(domain().getLatest("kept"))).isEqualTo(new ValueResult.Found<>("new"));
-assertThat(all(domain().versions("kept").map(it -> it.metadata()))).containsExactly(Metadata.NONE);
-assertThat(all(domain().values("gone"))).isEmpty();
-assertThat(all(domain().values("filler"))).isEmpty();
-assertThat(List.of(await(domain().getOne("gone")), await(domain().getLatest("gone")), await(domain().getVersion("gone", deleted.entry())))).containsOnly(new ValueResult.Missing<>());
-assertThat(all(domain().keys("", Optional.empty(), 1))).containsExactly("kept");
-assertThat(all(domain().entries().map(DomainEntry::value))).containsExactly("new");
-}
+    assertThat(get("kept")).contains("new");
+    assertThat(get("gone")).isEmpty();
+    assertThat(all(domain().values("kept"))).containsExactly("new");
+    assertThat(await(domain().getOne("kept"))).isEqualTo(new ValueResult.Found<>("new"));
+    assertThat(await(domain().getLatest("kept"))).isEqualTo(new ValueResult.Found<>("new"));
+    assertThat(all(domain().versions("kept").map(it -> it.metadata())))
+        .containsExactly(Metadata.NONE);
+    assertThat(all(domain().values("gone"))).isEmpty();
+    assertThat(all(domain().values("filler"))).isEmpty();
+    assertThat(
+            List.of(
+                await(domain().getOne("gone")),
+                await(domain().getLatest("gone")),
+                await(domain().getVersion("gone", deleted.entry()))))
+        .containsOnly(new ValueResult.Missing<>());
+    assertThat(all(domain().keys("", Optional.empty(), 1))).containsExactly("kept");
+    assertThat(all(domain().entries().map(DomainEntry::value))).containsExactly("new");
+  }
 
-@Test void aScanKeepsAnObjectThatIsOverwrittenMeanwhile() {
-put("a", "first");
-put("b", "old");
-RingoClient client = cluster.client(1);
-ScanResult.Page page = (ScanResult.Page) await(client.entries(name, Scan.of(ScanCursor.START), 1, GETS));
-put("b", "new");
-page = (ScanResult.Page) await(client.entries(name, page.more().orElseThrow(), 10, GETS));
-assertThat(page.entries()).extracting(it -> new String(it.value().bytes(), UTF_8)).endsWith("old");
-}
+  @Test
+  void aScanKeepsAnObjectThatIsOverwrittenMeanwhile() {
+    put("a", "first");
+    put("b", "old");
+    RingoClient client = cluster.client(1);
+    ScanResult.Page page =
+        (ScanResult.Page) await(client.entries(name, Scan.of(ScanCursor.START), 1, GETS));
+    put("b", "new");
+    page = (ScanResult.Page) await(client.entries(name, page.more().orElseThrow(), 10, GETS));
+    assertThat(page.entries())
+        .extracting(it -> new String(it.value().bytes(), UTF_8))
+        .endsWith("old");
+  }
 
-@Test void listingsSkipDeletedKeysAndEmptiedFolders() {
-List.of("a", "b/1", "b/2", "c/1", "d", "e//..", "é").forEach(key -> put(key, key));
-await(cluster.client(0).domain(name).put(new byte[] {'a', (byte) 0xc0}, new byte[1]));
-fillChunk();
-List.of("b/1", "c/1", "d").forEach(key -> delete(key, CURRENT));
-assertThat(list("", "/")).containsExactly("a", "b/", "e/", "é");
-assertThat(list("b", "")).containsExactly("b/2");
-list("", "").forEach(key -> delete(key, CURRENT));
-assertThat(list("", "")).isEmpty();
-assertThat(await(store(0).hasVersions(bucket))).as("a key that is not UTF-8").isTrue();
-}
+  @Test
+  void listingsSkipDeletedKeysAndEmptiedFolders() {
+    List.of("a", "b/1", "b/2", "c/1", "d", "e//..", "é").forEach(key -> put(key, key));
+    await(cluster.client(0).domain(name).put(new byte[] {'a', (byte) 0xc0}, new byte[1]));
+    fillChunk();
+    List.of("b/1", "c/1", "d").forEach(key -> delete(key, CURRENT));
+    assertThat(list("", "/")).containsExactly("a", "b/", "e/", "é");
+    assertThat(list("b", "")).containsExactly("b/2");
+    list("", "").forEach(key -> delete(key, CURRENT));
+    assertThat(list("", "")).isEmpty();
+    assertThat(await(store(0).hasVersions(bucket))).as("a key that is not UTF-8").isTrue();
+  }
 
-@Test void versionsCanBeRemovedWhileTheyAreListed() {
-VersionId first = put("key", "1");
-enableVersioning();
-VersionId second = put("key", "2");
-VersionId marker = delete("key", CURRENT).version().orElseThrow();
-assertThat(get("key")).isEmpty();
-assertThat(all(domain().values("key"))).containsExactly("1", "2");
+  @Test
+  void versionsCanBeRemovedWhileTheyAreListed() {
+    VersionId first = put("key", "1");
+    enableVersioning();
+    VersionId second = put("key", "2");
+    VersionId marker = delete("key", CURRENT).version().orElseThrow();
+    assertThat(get("key")).isEmpty();
+    assertThat(all(domain().values("key"))).containsExactly("1", "2");
 
-ObjectPage page = versions(ListQuery.Marker.START, 2);
-assertThat(page.items()).extracting(it -> it.version().id()).containsExactly(marker, second);
-delete("key", Optional.of(second));
-assertThat(versions(page.next().orElseThrow(), 2).items()).extracting(it -> it.version().id()).containsExactly(first);
-assertThat(delete("key", Optional.of(marker)).isDeleteMarker()).isTrue();
-assertThat(get("key")).contains("1");
-}
+    ObjectPage page = versions(ListQuery.Marker.START, 2);
+    assertThat(page.items()).extracting(it -> it.version().id()).containsExactly(marker, second);
+    delete("key", Optional.of(second));
+    assertThat(versions(page.next().orElseThrow(), 2).items())
+        .extracting(it -> it.version().id())
+        .containsExactly(first);
+    assertThat(delete("key", Optional.of(marker)).isDeleteMarker()).isTrue();
+    assertThat(get("key")).contains("1");
+  }
 
-@Test void exactlyOneConcurrentCompareAndSetWins() {
-put("key", "start");
-for (int round = 0; round < 5; round++) {
-Optional<String> etag = await(store(0).get(bucket, "key", CURRENT)).map(it -> it.version().etag());
-WriteOptions ifMatch = WriteOptions.DEFAULT.withCondition(current -> {
-if (!current.map(ObjectVersion::etag).equals(etag)) { throw new ObjectException(ObjectException.Reason.PRECONDITION_FAILED, "changed"); } });
-List<CompletionStage<Optional<String>>> puts = new ArrayList<>();
-for (int writer = 0; writer < 9; writer++) {
-String text = round + "/" + writer;
-puts.add(put(writer % 3, "key", text, ifMatch).handle((id, failure) -> Optional.ofNullable(id).map(any -> text)));
-}
-List<String> winners = puts.stream().flatMap(put -> await(put).stream()).toList();
-assertThat(winners).containsExactly(get("key").orElseThrow());
-}
-}
+  @Test
+  void exactlyOneConcurrentCompareAndSetWins() {
+    put("key", "start");
+    for (int round = 0; round < 5; round++) {
+      Optional<String> etag =
+          await(store(0).get(bucket, "key", CURRENT)).map(it -> it.version().etag());
+      WriteOptions ifMatch =
+          WriteOptions.DEFAULT.withCondition(
+              current -> {
+                if (!current.map(ObjectVersion::etag).equals(etag)) {
+                  throw new ObjectException(ObjectException.Reason.PRECONDITION_FAILED, "changed");
+                }
+              });
+      List<CompletionStage<Optional<String>>> puts = new ArrayList<>();
+      for (int writer = 0; writer < 9; writer++) {
+        String text = round + "/" + writer;
+        puts.add(
+            put(writer % 3, "key", text, ifMatch)
+                .handle((id, failure) -> Optional.ofNullable(id).map(any -> text)));
+      }
+      List<String> winners = puts.stream().flatMap(put -> await(put).stream()).toList();
+      assertThat(winners).containsExactly(get("key").orElseThrow());
+    }
+  }
 
-@Test void neitherAnAppenderNorAWriterUnderAHoldDestroysAVersion() {
-WriteOptions appendOnly = WriteOptions.DEFAULT.withMayDestroy(false);
-await(put(0, "key", "kept", appendOnly));
-assertCannotDestroy(appendOnly, "may add versions");
-await(cluster.client(2).changePolicy(name, List.of(PolicyChange.hold("key".getBytes(UTF_8), true)), TIMEOUT));
-assertCannotDestroy(WriteOptions.DEFAULT, "legal hold");
-Metadata forged = Attributes.of(EntryKind.DELETION).applyTo(Metadata.NONE);
-assertThat(await(domain().put("key", "", forged))).isInstanceOf(PutResult.NotStored.class);
-assertThat(get("key")).contains("kept");
-}
+  @Test
+  void neitherAnAppenderNorAWriterUnderAHoldDestroysAVersion() {
+    WriteOptions appendOnly = WriteOptions.DEFAULT.withMayDestroy(false);
+    await(put(0, "key", "kept", appendOnly));
+    assertCannotDestroy(appendOnly, "may add versions");
+    await(
+        cluster
+            .client(2)
+            .changePolicy(name, List.of(PolicyChange.hold("key".getBytes(UTF_8), true)), TIMEOUT));
+    assertCannotDestroy(WriteOptions.DEFAULT, "legal hold");
+    Metadata forged = Attributes.of(EntryKind.DELETION).applyTo(Metadata.NONE);
+    assertThat(await(domain().put("key", "", forged))).isInstanceOf(PutResult.NotStored.class);
+    assertThat(get("key")).contains("kept");
+  }
 
-private void assertCannotDestroy(WriteOptions options, String message) {
-assertThatThrownBy(() -> await(put(0, "key", "other", options))).hasMessageContaining(message);
-for (Optional<VersionId> version : List.of(CURRENT, Optional.of(VersionId.NULL))) {
-assertThatThrownBy(() -> await(store(0).delete(bucket, "key", version, options))).hasMessageContaining(message);
-}
-}
+  private void assertCannotDestroy(WriteOptions options, String message) {
+    assertThatThrownBy(() -> await(put(0, "key", "other", options))).hasMessageContaining(message);
+    for (Optional<VersionId> version : List.of(CURRENT, Optional.of(VersionId.NULL))) {
+      assertThatThrownBy(() -> await(store(0).delete(bucket, "key", version, options)))
+          .hasMessageContaining(message);
+    }
+  }
 
-@Test void aNativeDomainKeepsItsValuesAsVersions() {
-await(cluster.client(0).domain("native").create());
-assertThat(await(store(0).buckets().create(DomainName.of("native"), List.of()))).isFalse();
-use("native");
-assertThat(bucket.policy()).isEqualTo(RetentionPolicy.NONE);
-VersionId first = putNative("key", "abc");
-assertThat(versions(ListQuery.Marker.START, 1).items().get(0).version().etag()).isEqualTo("900150983cd24fb0d6963f7d28e17f72");
-put("key", "2");
-put("key", "3");
-delete("key", CURRENT);
-assertThat(all(domain().values("key"))).containsExactly("abc", "2", "3");
-delete("key", Optional.of(first));
-assertThat(await(domain().getOne("key"))).isEqualTo(new ValueResult.Found<>("2"));
-}
+  @Test
+  void aNativeDomainKeepsItsValuesAsVersions() {
+    await(cluster.client(0).domain("native").create());
+    assertThat(await(store(0).buckets().create(DomainName.of("native"), List.of()))).isFalse();
+    use("native");
+    assertThat(bucket.policy()).isEqualTo(RetentionPolicy.NONE);
+    VersionId first = putNative("key", "abc");
+    assertThat(versions(ListQuery.Marker.START, 1).items().get(0).version().etag())
+        .isEqualTo("900150983cd24fb0d6963f7d28e17f72");
+    put("key", "2");
+    put("key", "3");
+    delete("key", CURRENT);
+    assertThat(all(domain().values("key"))).containsExactly("abc", "2", "3");
+    delete("key", Optional.of(first));
+    assertThat(await(domain().getOne("key"))).isEqualTo(new ValueResult.Found<>("2"));
+  }
 
-@Test void onlyIndexedDomainsAreBuckets() {
-await(cluster.client(0).domain("log").create(new CreateOptions(OptionalInt.empty(), false, true, TIMEOUT)));
-assertThatThrownBy(() -> use("log")).hasMessageContaining("noindex");
-assertThatThrownBy(() -> use("absent")).satisfies(thrown -> assertThat(ReadException.failureOf(thrown).reason()).isEqualTo(Failure.Reason.NO_SUCH_DOMAIN));
-assertThat(all(store(2).buckets().list(Optional.empty()).map(Bucket::name))).contains(bucket.name()).doesNotContain(DomainName.of("log"));
-}
+  @Test
+  void onlyIndexedDomainsAreBuckets() {
+    await(
+        cluster
+            .client(0)
+            .domain("log")
+            .create(new CreateOptions(OptionalInt.empty(), false, true, TIMEOUT)));
+    assertThatThrownBy(() -> use("log")).hasMessageContaining("noindex");
+    assertThatThrownBy(() -> use("absent"))
+        .satisfies(
+            thrown ->
+                assertThat(ReadException.failureOf(thrown).reason())
+                    .isEqualTo(Failure.Reason.NO_SUCH_DOMAIN));
+    assertThat(all(store(2).buckets().list(Optional.empty()).map(Bucket::name)))
+        .contains(bucket.name())
+        .doesNotContain(DomainName.of("log"));
+  }
 
-@Test void aBucketBlocksARollback() {
-Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> assertThat(RollbackGuard.get(cluster.system(2)).reason()).contains("a domain is an S3 bucket"));
-}
+  @Test
+  void aBucketBlocksARollback() {
+    Awaitility.await()
+        .atMost(TIMEOUT)
+        .untilAsserted(
+            () ->
+                assertThat(RollbackGuard.get(cluster.system(2)).reason())
+                    .contains("a domain is an S3 bucket"));
+  }
 
-@Test void aRestoreKeepsVersionsDeletionsAndTheConfiguration(@TempDir Path target) throws IOException {
-put("gone", "deleted");
-delete("gone", CURRENT);
-put("key", "overwritten");
-put("key", "null");
-enableVersioning();
-await(store(0).buckets().setTags(bucket, Map.of("team", "a+b c")));
-delete("key", Optional.of(putNative("key", "removed")));
-String large = "x".repeat(300_000);
-put("key", large);
-await(store(0).setTags(bucket, "key", CURRENT, Map.of("a", "b")));
-delete("key", CURRENT);
-List<String> before = describeVersions();
+  @Test
+  void aRestoreKeepsVersionsDeletionsAndTheConfiguration(@TempDir Path target) throws IOException {
+    put("gone", "deleted");
+    delete("gone", CURRENT);
+    put("key", "overwritten");
+    put("key", "null");
+    enableVersioning();
+    await(store(0).buckets().setTags(bucket, Map.of("team", "a+b c")));
+    delete("key", Optional.of(putNative("key", "removed")));
+    String large = "x".repeat(300_000);
+    put("key", large);
+    await(store(0).setTags(bucket, "key", CURRENT, Map.of("a", "b")));
+    delete("key", CURRENT);
+    List<String> before = describeVersions();
 
-ringo("backup", target);
-assertThat(DomainReader.open(name.toString(), target).entries().map(it -> it.value().length)).containsExactly(4, large.length());
-ringo("restore", target, name, "--as", "restored");
-use("restored");
+    ringo("backup", target);
+    assertThat(DomainReader.open(name.toString(), target).entries().map(it -> it.value().length))
+        .containsExactly(4, large.length());
+    ringo("restore", target, name, "--as", "restored");
+    use("restored");
 
-assertThat(describeVersions()).hasSize(3).isEqualTo(before);
-assertThat(bucket.versioning()).isEqualTo(Versioning.ENABLED);
-assertThat(bucket.tags()).isEqualTo(Map.of("team", "a+b c"));
-assertThat(all(domain().values("key"))).containsExactly("null", large);
-}
+    assertThat(describeVersions()).hasSize(3).isEqualTo(before);
+    assertThat(bucket.versioning()).isEqualTo(Versioning.ENABLED);
+    assertThat(bucket.tags()).isEqualTo(Map.of("team", "a+b c"));
+    assertThat(all(domain().values("key"))).containsExactly("null", large);
+  }
 
-@Test void aRestoredBucketHasItsObjectLock(@TempDir Path target) {
-await(store(0).buckets().change(bucket, List.of(PolicyChange.OBJECT_LOCK)));
-VersionId version = put("key", "value");
-ringo("backup", target);
-delete("key", Optional.of(version));
-await(store(0).deleteBucket(bucket));
+  @Test
+  void aRestoredBucketHasItsObjectLock(@TempDir Path target) {
+    await(store(0).buckets().change(bucket, List.of(PolicyChange.OBJECT_LOCK)));
+    VersionId version = put("key", "value");
+    ringo("backup", target);
+    delete("key", Optional.of(version));
+    await(store(0).deleteBucket(bucket));
 
-ringo("restore", target, name);
-use(name.toString());
-assertThat(get("key")).contains("value");
-assertThat(bucket.policy().hasObjectLock()).isTrue();
-}
+    ringo("restore", target, name);
+    use(name.toString());
+    assertThat(get("key")).contains("value");
+    assertThat(bucket.policy().hasObjectLock()).isTrue();
+  }
 
-@Test void erasingAVersionDoesNotBringBackTheOneThatItReplaced() {
-put("key", "old");
-put("key", "new");
-byte[] key = "key".getBytes(UTF_8);
-EntryId id = all(domain().versions("key")).get(0).id();
-assertThat(await(cluster.client(0).eraseVersion(name, key, id, TIMEOUT))).isInstanceOf(EraseResult.Erased.class);
-assertThat(get("key")).isEmpty();
+  @Test
+  void erasingAVersionDoesNotBringBackTheOneThatItReplaced() {
+    put("key", "old");
+    put("key", "new");
+    byte[] key = "key".getBytes(UTF_8);
+    EntryId id = all(domain().versions("key")).get(0).id();
+    assertThat(await(cluster.client(0).eraseVersion(name, key, id, TIMEOUT)))
+        .isInstanceOf(EraseResult.Erased.class);
+    assertThat(get("key")).isEmpty();
 
-EntryId tombstone = await(store(0).log().newest(name, key)).orElseThrow().entry();
-assertThat(await(cluster.client(0).eraseVersion(name, key, tombstone, TIMEOUT))).isInstanceOf(EraseResult.NotErased.class);
-}
+    EntryId tombstone = await(store(0).log().newest(name, key)).orElseThrow().entry();
+    assertThat(await(cluster.client(0).eraseVersion(name, key, tombstone, TIMEOUT)))
+        .isInstanceOf(EraseResult.NotErased.class);
+  }
 
-private List<String> describeVersions() {
-return versions(ListQuery.Marker.START, 100).items().stream().map(ObjectPage.Item::version).map(it -> it.id() + " " + it.etag() + " " + it.attributes().tags()).toList();
-}
+  private List<String> describeVersions() {
+    return versions(ListQuery.Marker.START, 100).items().stream()
+        .map(ObjectPage.Item::version)
+        .map(it -> it.id() + " " + it.etag() + " " + it.attributes().tags())
+        .toList();
+  }
 
-private static void ringo(Object... command) {
-String[] arguments = Stream.concat(Stream.of(command), Stream.of("--url", cluster.node(0).gateway())).map(Object::toString).toArray(String[]::new);
-assertThat(Main.ringo(arguments).execute(arguments)).isZero();
-}
+  private static void ringo(Object... command) {
+    String[] arguments =
+        Stream.concat(Stream.of(command), Stream.of("--url", cluster.node(0).gateway()))
+            .map(Object::toString)
+            .toArray(String[]::new);
+    assertThat(Main.ringo(arguments).execute(arguments)).isZero();
+  }
 }

@@ -27,8 +27,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A part of a bucket. Omits dead versions and the entries that have no content, and assembles multipart objects,
- * whose bytes may be in earlier parts.
+ * A part of a bucket. Omits dead versions and the entries that have no content, and assembles
+ * multipart objects, whose bytes may be in earlier parts.
  *
  * @param all the parts of the bucket as they are stored
  * @param index of this one among them
@@ -46,7 +46,7 @@ record BucketPart(List<Part> all, int index, long[] dead) implements Part {
 
   static List<Part> of(List<Part> stored) {
     List<Part> all = List.copyOf(stored);
-List<long[]> dead = DeadVersions.in(all);
+    List<long[]> dead = DeadVersions.in(all);
     return IntStream.range(0, all.size())
         .<Part>mapToObj(index -> new BucketPart(all, index, dead.get(index)))
         .toList();
@@ -68,7 +68,9 @@ List<long[]> dead = DeadVersions.in(all);
           public Optional<Entry> next() {
             while (entries.hasNext()) {
               Entry entry = entries.next();
-if (Arrays.binarySearch(dead, DeadVersions.fingerprint(entry)) >= 0) { continue; }
+              if (Arrays.binarySearch(dead, DeadVersions.fingerprint(entry)) >= 0) {
+                continue;
+              }
               EntryKind kind = describe(entry).kind();
               if (kind == EntryKind.VALUE) {
                 return Optional.of(new Version(entry, entry::value));

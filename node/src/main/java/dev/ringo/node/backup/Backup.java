@@ -221,10 +221,11 @@ record Backup(
     }
 
     boolean hasObjectLock() {
-return options.get(RETENTION_FIELD) instanceof Map<?, ?> policy && policy.containsKey("object-lock");
-}
+      return options.get(RETENTION_FIELD) instanceof Map<?, ?> policy
+          && policy.containsKey("object-lock");
+    }
 
-/** Returns the query that configures the domain as a bucket, if it was one. */
+    /** Returns the query that configures the domain as a bucket, if it was one. */
     Optional<String> bucketQuery() {
       return options.get(RETENTION_FIELD) instanceof Map<?, ?> policy
               && policy.get("bucket") instanceof String settings

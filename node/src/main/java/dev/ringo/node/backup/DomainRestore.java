@@ -95,9 +95,11 @@ final class DomainRestore {
       while (true) {
         try {
           send();
-// Last, because a bucket with object lock accepts no restored entries.
-if (part.hasObjectLock() && name.equals(part.path())) { gateway.post(Paths.RETENTION + name + "?object-lock=true").text(); }
-return restored;
+          // Last, because a bucket with object lock accepts no restored entries.
+          if (part.hasObjectLock() && name.equals(part.path())) {
+            gateway.post(Paths.RETENTION + name + "?object-lock=true").text();
+          }
+          return restored;
         } catch (CommandFailure e) {
           retries.backOff(e);
           done = stored();

@@ -30,6 +30,7 @@ import dev.ringo.maintenance.erasure.ErasedKey;
 import dev.ringo.maintenance.erasure.Eraser;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
+import dev.ringo.objects.VersionId;
 import dev.ringo.replica.RollbackGuard;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
@@ -399,12 +400,29 @@ record Erasures(StatusClient client) {
     // Also for a version, because a retry of its put may have left a later copy of its blob.
     LongSupplier latest = () -> Math.max(now(), values.newestSecond());
     if (!client.catalog.policy(internalName).hasObjectLock()) {
-      return CompletableFuture.completedFuture(latest);
+      return removeNullVersion(internalName, target, deadline).thenApply(removed -> latest);
     }
     LockedErasure erasure = new LockedErasure(client, internalName, target.key(), deadline);
     return target.version().isPresent()
         ? erasure.removeVersion(target.version().get()).thenApply(removed -> latest)
         : erasure.removeKey().thenApply(fenced -> () -> fenced);
+  }
+
+  /** Without a removal, erasing a bucket's null version would uncover the one that it replaced. */
+  private CompletionStage<?> removeNullVersion(
+      DomainName internalName, Target target, long deadline) {
+    if (target.version().isEmpty() || !client.catalog.policy(internalName).marksBucket()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return ObjectLog.of(client.system, remaining(deadline))
+        .decide(
+            internalName,
+            target.key(),
+            history ->
+                history
+                    .find(VersionId.NULL)
+                    .filter(version -> version.entry().id().equals(target.version().get()))
+                    .map(Attributes::removalOf));
   }
 
   private CompletionStage<TableItem<String, ErasedKey>> commitEach(

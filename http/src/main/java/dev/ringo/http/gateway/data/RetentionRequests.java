@@ -84,8 +84,20 @@ public record RetentionRequests(RingoClient client) {
             Bucket::parseSettings,
             "the field 'bucket' of a retention policy")
         .ifPresent(changes::addAll);
-    parameters.read("object-lock", parameters.latin1("object-lock"), text -> Optional.of(text).filter("true"::equals), "'true', because object lock cannot be disabled").ifPresent(any -> changes.addAll(List.of(PolicyChange.MARK_BUCKET, PolicyChange.OBJECT_LOCK)));
-return changes;
+    parameters
+        .read(
+            "object-lock",
+            parameters.latin1("object-lock"),
+            text -> Optional.of(text).filter("true"::equals),
+            "'true', because object lock cannot be disabled")
+        .ifPresent(
+            any ->
+                changes.addAll(
+                    List.of(
+                        PolicyChange.MARK_BUCKET,
+                        Bucket.ALLOW_REMOVALS,
+                        PolicyChange.OBJECT_LOCK)));
+    return changes;
   }
 
   private static <T> Optional<T> read(
@@ -155,8 +167,10 @@ return changes;
     if (policy.marksBucket()) {
       fields.put("bucket", Bucket.formatSettings(policy));
     }
-    if (policy.hasObjectLock()) { fields.put("object-lock", true); }
-fields.put("expired", policy.first());
+    if (policy.hasObjectLock()) {
+      fields.put("object-lock", true);
+    }
+    fields.put("expired", policy.first());
     policy
         .reasonOf(policy.checkRemoval(Optional.empty(), found.now()), Optional.empty())
         .ifPresent(reason -> fields.put("deletion", "refused: " + reason));
