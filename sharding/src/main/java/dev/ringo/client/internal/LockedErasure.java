@@ -39,10 +39,6 @@ final class LockedErasure {
       new Failure(
           Failure.Reason.BUSY,
           "the key was written during its erasure, or has timestamps in the future: try again later");
-  private static final Failure UPLOADING =
-      new Failure(
-          Failure.Reason.LOCKED,
-          "the key has a multipart upload, which may become a locked version: abort it first");
 
   private final StatusClient client;
   private final DomainName domain;
@@ -92,7 +88,7 @@ final class LockedErasure {
    */
   CompletionStage<Long> removeKey() {
     return time()
-        .thenCompose(now -> read().thenCompose(state -> removeAll(state.history.versions(), now)))
+        .thenCompose(now -> read().thenCompose(state -> removeAll(state.history.versions(), now).thenCompose(removed -> abortAll(state.openUploads))))
         .thenCompose(removed -> read())
         .thenCompose(state -> fence(state.newestSecond))
         .thenCompose(
@@ -100,7 +96,7 @@ final class LockedErasure {
                 read()
                     .thenApply(
                         state -> {
-                          if (state.newestSecond > second || state.history.current().isPresent()) {
+                          if (state.newestSecond > second || state.history.current().isPresent() || !state.openUploads.isEmpty()) {
                             throw new ReadException(IN_USE);
                           }
                           return second;
@@ -118,7 +114,12 @@ final class LockedErasure {
         .run(client.system);
   }
 
-  private CompletionStage<Void> remove(EntryId entry, LockTime now) {
+  /** An upload could otherwise become a locked version whose parts are erased. */
+private CompletionStage<Done> abortAll(Set<EntryId> uploads) {
+return Source.from(uploads).mapAsync(1, upload -> log().append(domain, key, Content.EMPTY, Upload.endOf(upload))).run(client.system);
+}
+
+private CompletionStage<Void> remove(EntryId entry, LockTime now) {
     return log()
         .decide(
             domain,
@@ -151,12 +152,7 @@ final class LockedErasure {
     return log()
         .forEach(domain, key, value -> state.add(ObjectLog.entryOf(value)))
         .thenApply(
-            done -> {
-              if (!state.openUploads.isEmpty()) {
-                throw new ReadException(UPLOADING);
-              }
-              return state;
-            });
+            done -> state);
   }
 
   private ObjectLog log() {
