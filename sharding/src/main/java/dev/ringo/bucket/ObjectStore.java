@@ -190,14 +190,19 @@ public final class ObjectStore {
                         now -> new ObjectWriter(log, current, key.getBytes(UTF_8), options, now)));
   }
 
+  /** A bucket that was restored under another name has retentions, but no object lock. */
   private CompletionStage<ObjectWriter> withLockTime(ObjectWriter writer) {
-    return writer.bucket().policy().hasObjectLock()
-        ? LockTime.read(system, log.options().timeout())
-            .thenApply(
-                now ->
-                    new ObjectWriter(
-                        log, writer.bucket(), writer.key(), writer.options(), now.reached()))
-        : completedFuture(writer);
+    Duration wait =
+        writer.bucket().policy().hasObjectLock() ? log.options().timeout() : Duration.ZERO;
+    return LockTime.read(system, wait)
+        .thenApply(
+            now ->
+                new ObjectWriter(
+                    log,
+                    writer.bucket(),
+                    writer.key(),
+                    writer.options(),
+                    now.reached().or(writer::now)));
   }
 
   /** Only a domain with a lock needs the clocks of the other nodes. */

@@ -1,166 +1,243 @@
 package dev.ringo.testkit;
 
-import org.junit.jupiter.api.BeforeEach;
-import dev.ringo.client.RingoClient;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import org.awaitility.Awaitility;
-import dev.ringo.client.internal.Content;
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import dev.ringo.client.PutResult;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.Optional;
-import dev.ringo.client.EraseResult;
-import dev.ringo.objects.ObjectException;
-import dev.ringo.objects.ObjectLock;
-import dev.ringo.objects.Attributes;
-import dev.ringo.objects.WriteOptions;
-import dev.ringo.objects.DefaultRetention;
-import java.time.Duration;
-import dev.ringo.client.FailedResult;
-import java.time.Instant;
-import java.util.concurrent.CompletionStage;
 import static org.assertj.core.api.Assertions.assertThat;
-import dev.ringo.retention.WriteFence;
-import dev.ringo.objects.VersionId;
-import dev.ringo.retention.PolicyChange;
-import java.util.concurrent.CompletableFuture;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import dev.ringo.ring.DomainName;
-import org.junit.jupiter.api.AutoClose;
-import java.util.concurrent.TimeUnit;
+
+import dev.ringo.bucket.ObjectStore;
+import dev.ringo.client.EraseResult;
+import dev.ringo.client.FailedResult;
+import dev.ringo.client.Failure;
 import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.internal.Content;
 import dev.ringo.client.internal.Fences;
 import dev.ringo.format.EntryId;
-import dev.ringo.objects.Bucket;
-import dev.ringo.objects.Retention;
 import dev.ringo.format.Metadata;
+import dev.ringo.objects.Attributes;
+import dev.ringo.objects.Bucket;
+import dev.ringo.objects.DefaultRetention;
+import dev.ringo.objects.ObjectException;
+import dev.ringo.objects.ObjectLock;
+import dev.ringo.objects.Retention;
+import dev.ringo.objects.VersionId;
+import dev.ringo.objects.WriteOptions;
+import dev.ringo.retention.PolicyChange;
+import dev.ringo.retention.WriteFence;
+import dev.ringo.ring.DomainName;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.Period;
+import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
-import dev.ringo.bucket.ObjectStore;
-import dev.ringo.client.Failure;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 /** Object lock and the deletion of buckets, against requests through other nodes and APIs. */
 final class ObjectLocksTest {
-private static final Duration TIMEOUT = Duration.ofSeconds(60);
-private static final Optional<VersionId> CURRENT = Optional.empty();
-private static final byte[] KEY = "key".getBytes(UTF_8);
-private static final Metadata HELD = new ObjectLock(Optional.empty(), Optional.of(true), 0).applyTo(Attributes.NONE).applyTo(Metadata.NONE);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final Optional<VersionId> CURRENT = Optional.empty();
+  private static final byte[] KEY = "key".getBytes(UTF_8);
+  private static final Metadata HELD =
+      new ObjectLock(Optional.empty(), Optional.of(true), 0)
+          .applyTo(Attributes.NONE)
+          .applyTo(Metadata.NONE);
 
-@AutoClose private static RingoCluster cluster;
+  @AutoClose private static RingoCluster cluster;
 
-private DomainName name;
-private Bucket bucket;
+  private DomainName name;
+  private Bucket bucket;
 
-@BeforeAll static void start() { cluster = RingoCluster.start(3, "ringo.domain.chunk-size=64KiB"); }
+  @BeforeAll
+  static void start() {
+    cluster = RingoCluster.start(3, "ringo.domain.chunk-size=64KiB");
+  }
 
-@BeforeEach void createBucket() {
-name = DomainName.of(UUID.randomUUID().toString());
-await(store(0).buckets().create(name, List.of(PolicyChange.OBJECT_LOCK)));
-bucket = await(store(0).buckets().find(name));
-}
+  @BeforeEach
+  void createBucket() {
+    name = DomainName.of(UUID.randomUUID().toString());
+    await(store(0).buckets().create(name, List.of(PolicyChange.OBJECT_LOCK)));
+    bucket = await(store(0).buckets().find(name));
+  }
 
-private static ObjectStore store(int node) { return new ObjectStore(cluster.system(node), TIMEOUT); }
+  private static ObjectStore store(int node) {
+    return new ObjectStore(cluster.system(node), TIMEOUT);
+  }
 
-private static RingoClient client() { return cluster.client(2); }
+  private static RingoClient client() {
+    return cluster.client(2);
+  }
 
-private static <T> T await(CompletionStage<T> stage) { return stage.toCompletableFuture().orTimeout(2, TimeUnit.MINUTES).join(); }
+  private static <T> T await(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().orTimeout(2, TimeUnit.MINUTES).join();
+  }
 
-private static boolean succeeds(CompletionStage<?> stage) {
-return await(stage.handle((result, failure) -> failure == null && !(result instanceof FailedResult)));
-}
+  private static boolean succeeds(CompletionStage<?> stage) {
+    return await(
+        stage.handle((result, failure) -> failure == null && !(result instanceof FailedResult)));
+  }
 
-private static void assertLocked(CompletionStage<?> request) {
-assertThat(await(request)).isInstanceOfSatisfying(FailedResult.class, it -> assertThat(it.failure().reason()).isEqualTo(Failure.Reason.LOCKED));
-}
+  private static void assertLocked(CompletionStage<?> request) {
+    assertThat(await(request))
+        .isInstanceOfSatisfying(
+            FailedResult.class,
+            it -> assertThat(it.failure().reason()).isEqualTo(Failure.Reason.LOCKED));
+  }
 
-private static void assertRefused(CompletionStage<?> request, ObjectException.Reason reason) {
-assertThatThrownBy(() -> await(request)).cause().isInstanceOfSatisfying(ObjectException.class, it -> assertThat(it.reason()).isEqualTo(reason));
-}
+  private static void assertRefused(CompletionStage<?> request, ObjectException.Reason reason) {
+    assertThatThrownBy(() -> await(request))
+        .cause()
+        .isInstanceOfSatisfying(
+            ObjectException.class, it -> assertThat(it.reason()).isEqualTo(reason));
+  }
 
-private VersionId put(Metadata metadata) { return await(store(0).put(bucket, "key", Content.of(KEY), metadata, WriteOptions.DEFAULT)); }
+  private VersionId put(Metadata metadata) {
+    return await(store(0).put(bucket, "key", Content.of(KEY), metadata, WriteOptions.DEFAULT));
+  }
 
-private CompletionStage<PutResult> putNative() { return client().put(name, KEY, KEY, PutOptions.within(TIMEOUT)); }
+  private CompletionStage<PutResult> putNative() {
+    return client().put(name, KEY, KEY, PutOptions.within(TIMEOUT));
+  }
 
-private CompletionStage<?> remove(VersionId version) { return store(1).delete(bucket, "key", Optional.of(version), WriteOptions.DEFAULT); }
+  private CompletionStage<?> remove(VersionId version) {
+    return store(1).delete(bucket, "key", Optional.of(version), WriteOptions.DEFAULT);
+  }
 
-private boolean exists(VersionId version) { return await(store(1).get(bucket, "key", Optional.of(version))).isPresent(); }
+  private boolean exists(VersionId version) {
+    return await(store(1).get(bucket, "key", Optional.of(version))).isPresent();
+  }
 
-@Test void theNativeApiCannotDestroyAHeldVersion() {
-VersionId unlocked = put(Metadata.NONE);
-VersionId held = put(Metadata.NONE);
-await(store(0).locks().setLegalHold(bucket, "key", CURRENT, true));
-EntryId hold = await(store(0).log().newest(name, KEY)).orElseThrow().entry();
-Metadata removal = Attributes.removalOf(await(store(0).get(bucket, "key", CURRENT)).orElseThrow().version()).applyTo(Metadata.NONE);
+  @Test
+  void theNativeApiCannotDestroyAHeldVersion() {
+    VersionId unlocked = put(Metadata.NONE);
+    VersionId held = put(Metadata.NONE);
+    await(store(0).locks().setLegalHold(bucket, "key", CURRENT, true));
+    EntryId hold = await(store(0).log().newest(name, KEY)).orElseThrow().entry();
+    Metadata removal =
+        Attributes.removalOf(await(store(0).get(bucket, "key", CURRENT)).orElseThrow().version())
+            .applyTo(Metadata.NONE);
 
-assertLocked(client().erase(name, KEY, TIMEOUT));
-assertLocked(client().eraseVersion(name, KEY, held.entry(), TIMEOUT));
-assertThat(succeeds(client().eraseVersion(name, KEY, hold, TIMEOUT))).isFalse();
-assertLocked(client().delete(name, TIMEOUT));
-assertLocked(client().changePolicy(name, List.of(PolicyChange.retentionBytes(1)), TIMEOUT));
-assertLocked(client().put(name, KEY, KEY, PutOptions.within(TIMEOUT).withId(EntryId.at(hold.seconds())).withMetadata(removal)));
-assertRefused(store(1).deleteBucket(bucket), ObjectException.Reason.BUCKET_NOT_EMPTY);
-assertThat(List.of(unlocked, held)).allMatch(this::exists);
+    assertLocked(client().erase(name, KEY, TIMEOUT));
+    assertLocked(client().eraseVersion(name, KEY, held.entry(), TIMEOUT));
+    assertThat(succeeds(client().eraseVersion(name, KEY, hold, TIMEOUT))).isFalse();
+    assertLocked(client().delete(name, TIMEOUT));
+    assertLocked(client().changePolicy(name, List.of(PolicyChange.retentionBytes(1)), TIMEOUT));
+    assertLocked(
+        client()
+            .put(
+                name,
+                KEY,
+                KEY,
+                PutOptions.within(TIMEOUT)
+                    .withId(EntryId.at(hold.seconds()))
+                    .withMetadata(removal)));
+    assertRefused(store(1).deleteBucket(bucket), ObjectException.Reason.BUCKET_NOT_EMPTY);
+    assertThat(List.of(unlocked, held)).allMatch(this::exists);
 
-await(store(0).locks().setLegalHold(bucket, "key", CURRENT, false));
-assertThat(await(client().erase(name, KEY, TIMEOUT))).isInstanceOf(EraseResult.Erased.class);
-assertThat(await(store(0).log().newest(name, KEY))).isEmpty();
-assertThat(exists(put(HELD))).isTrue();
-}
+    await(store(0).locks().setLegalHold(bucket, "key", CURRENT, false));
+    assertThat(await(client().erase(name, KEY, TIMEOUT))).isInstanceOf(EraseResult.Erased.class);
+    assertThat(await(store(0).log().newest(name, KEY))).isEmpty();
+    assertThat(exists(put(HELD))).isTrue();
+  }
 
-@Test void theDefaultRetentionCoversBothApis() {
-await(store(0).locks().configure(bucket, Optional.of(new DefaultRetention(Retention.Mode.COMPLIANCE, Period.ofDays(1)))));
+  @Test
+  void theDefaultRetentionCoversBothApis() {
+    await(
+        store(0)
+            .locks()
+            .configure(
+                bucket,
+                Optional.of(new DefaultRetention(Retention.Mode.COMPLIANCE, Period.ofDays(1)))));
 
-assertRefused(remove(put(Metadata.NONE)), ObjectException.Reason.DENIED);
-assertRefused(remove(new VersionId(((PutResult.Stored) await(putNative())).entry())), ObjectException.Reason.DENIED);
-}
+    assertRefused(remove(put(Metadata.NONE)), ObjectException.Reason.DENIED);
+    assertRefused(
+        remove(new VersionId(((PutResult.Stored) await(putNative())).entry())),
+        ObjectException.Reason.DENIED);
+  }
 
-@Test void exactlyOneOfAHoldAndARemovalSucceeds() {
-for (int round = 0; round < 10; round++) {
-VersionId version = put(Metadata.NONE);
-CompletionStage<?> removal = round == 0 ? client().eraseVersion(name, KEY, version.entry(), TIMEOUT) : remove(version);
-boolean isHeld = succeeds(store(0).locks().setLegalHold(bucket, "key", Optional.of(version), true));
+  @Test
+  void exactlyOneOfAHoldAndARemovalSucceeds() {
+    for (int round = 0; round < 10; round++) {
+      VersionId version = put(Metadata.NONE);
+      CompletionStage<?> removal =
+          round == 0 ? client().eraseVersion(name, KEY, version.entry(), TIMEOUT) : remove(version);
+      boolean isHeld =
+          succeeds(store(0).locks().setLegalHold(bucket, "key", Optional.of(version), true));
 
-assertThat(succeeds(removal)).isNotEqualTo(isHeld);
-assertThat(exists(version)).isEqualTo(isHeld);
-}
-}
+      assertThat(succeeds(removal)).isNotEqualTo(isHeld);
+      assertThat(exists(version)).isEqualTo(isHeld);
+    }
+  }
 
-@Test void aLockedPutSurvivesAnErasureThatHasPassedItsCheck() {
-VersionId unlocked = put(Metadata.NONE);
-CompletionStage<?> erasure = client().erase(name, KEY, TIMEOUT);
-Awaitility.await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(5)).until(() -> !exists(unlocked));
-VersionId held = put(HELD);
-await(erasure);
+  @Test
+  void aLockedPutSurvivesAnErasureThatHasPassedItsCheck() {
+    VersionId unlocked = put(Metadata.NONE);
+    CompletionStage<?> erasure = client().erase(name, KEY, TIMEOUT);
+    Awaitility.await()
+        .atMost(TIMEOUT)
+        .pollInterval(Duration.ofMillis(5))
+        .until(() -> !exists(unlocked));
+    VersionId held = put(HELD);
+    await(erasure);
 
-assertThat(exists(held)).isTrue();
-}
+    assertThat(exists(held)).isTrue();
+  }
 
-@Test void newEntriesGetIdsAfterTheFence() {
-long second = Instant.now().getEpochSecond() + 30;
-await(store(0).buckets().change(bucket, List.of(WriteFence.refuseIdsUpTo(second))));
+  @Test
+  void newEntriesGetIdsAfterTheFence() {
+    long second = Instant.now().getEpochSecond() + 30;
+    await(store(0).buckets().change(bucket, List.of(WriteFence.refuseIdsUpTo(second))));
 
-assertThat(put(HELD).entry().seconds()).isGreaterThan(second);
-}
+    assertThat(put(HELD).entry().seconds()).isGreaterThan(second);
+  }
 
-@Test void aPutAfterTheEmptinessCheckAbortsAStalledDeletion() {
-await(remove(await(store(0).put(bucket, "key", Content.of(new byte[70_000]), Metadata.NONE, WriteOptions.DEFAULT))));
+  @Test
+  void aPutAfterTheEmptinessCheckAbortsAStalledDeletion() {
+    await(
+        remove(
+            await(
+                store(0)
+                    .put(
+                        bucket,
+                        "key",
+                        Content.of(new byte[70_000]),
+                        Metadata.NONE,
+                        WriteOptions.DEFAULT))));
 
-CompletionStage<Boolean> deletion = Fences.of(cluster.system(0)).deleteIfEmpty(name, TIMEOUT, () -> putNative().thenApply(FailedResult::orThrow).thenApply(stored -> true));
+    CompletionStage<Boolean> deletion =
+        Fences.of(cluster.system(0))
+            .deleteIfEmpty(
+                name,
+                TIMEOUT,
+                () -> putNative().thenApply(FailedResult::orThrow).thenApply(stored -> true));
 
-assertThat(await(deletion)).isFalse();
-await(remove(await(store(1).get(bucket, "key", CURRENT)).orElseThrow().version().id()));
-await(store(1).deleteBucket(bucket));
-assertThat(await(putNative())).matches(FailedResult::isNoSuchDomain);
-}
+    assertThat(await(deletion)).isFalse();
+    await(remove(await(store(1).get(bucket, "key", CURRENT)).orElseThrow().version().id()));
+    await(store(1).deleteBucket(bucket));
+    assertThat(await(putNative())).matches(FailedResult::isNoSuchDomain);
+  }
 
-@Test void aPutThatMeetsTheFenceIsNeverAcknowledgedAndLost() {
-CompletableFuture<Boolean> fenced = new CompletableFuture<>();
-CompletionStage<PutResult> put = fenced.thenCompose(any -> putNative());
+  @Test
+  void aPutThatMeetsTheFenceIsNeverAcknowledgedAndLost() {
+    CompletableFuture<Boolean> fenced = new CompletableFuture<>();
+    CompletionStage<PutResult> put = fenced.thenCompose(any -> putNative());
 
-boolean isDeleted = await(Fences.of(cluster.system(0)).deleteIfEmpty(name, TIMEOUT, () -> completedFuture(fenced.complete(true))).exceptionally(revoked -> false));
+    boolean isDeleted =
+        await(
+            Fences.of(cluster.system(0))
+                .deleteIfEmpty(name, TIMEOUT, () -> completedFuture(fenced.complete(true)))
+                .exceptionally(revoked -> false));
 
-assertThat(isDeleted && succeeds(put)).isFalse();
-assertThat(succeeds(store(1).buckets().find(name))).isNotEqualTo(isDeleted);
-}
+    assertThat(isDeleted && succeeds(put)).isFalse();
+    assertThat(succeeds(store(1).buckets().find(name))).isNotEqualTo(isDeleted);
+  }
 }

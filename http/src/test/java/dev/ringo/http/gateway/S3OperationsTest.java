@@ -14,6 +14,8 @@ import dev.ringo.http.s3.signing.SdkSigner.Signed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -164,6 +166,38 @@ final class S3OperationsTest {
     }
     put("/plain/kept?acl", "", "x-amz-acl: private");
     assertThat(get("/plain/kept?x-id=GetObject").text()).isEqualTo("old");
+  }
+
+  @Test
+  void onlyAnAdministratorLiftsALock() throws IOException {
+    SdkSigner writer = key("locker", "write=locked");
+    String until = Instant.now().plus(Duration.ofDays(1)).toString();
+    String[] lock = {
+      "x-amz-object-lock-mode: GOVERNANCE",
+      "x-amz-object-lock-retain-until-date: " + until,
+      "x-amz-object-lock-legal-hold: ON"
+    };
+    String bypass = "x-amz-bypass-governance-retention: true";
+    String release = "<LegalHold><Status>OFF</Status></LegalHold>";
+    put("/locked", "", "x-amz-bucket-object-lock-enabled: true");
+    assertError("InvalidRequest", send(ADMIN, "PUT", "/plain/unlockable", "", lock));
+    assertError("InvalidArgument", send(ADMIN, "PUT", "/locked/key", "", lock[0]));
+    ok(send(writer, "PUT", "/locked/key", "value", lock));
+    String version = "/locked/key?versionId=" + texts("VersionId", get("/locked?versions")).get(0);
+    put("/locked/copy", "", SOURCE + "locked/key", lock[2]);
+
+    assertThat(texts("Status", get("/locked/copy?legal-hold"))).containsExactly("ON");
+    assertError("NoSuchObjectLockConfiguration", get("/locked/copy?retention"));
+    assertThat(texts("RetainUntilDate", get("/locked/key?retention"))).containsExactly(until);
+    assertError("AccessDenied", send(ADMIN, "DELETE", version, "", bypass));
+    assertError("AccessDenied", send(writer, "PUT", "/locked/key?legal-hold", release));
+    put("/locked/key?legal-hold", release);
+    assertError(
+        "AccessDenied", send(writer, "PUT", "/locked/key?retention", "<Retention/>", bypass));
+    assertError("AccessDenied", send(writer, "DELETE", version, "", bypass));
+    assertError("AccessDenied", send(ADMIN, "DELETE", version, ""));
+    ok(send(ADMIN, "DELETE", version, "", bypass));
+    assertError("NoSuchKey", get("/locked/key"));
   }
 
   @Test

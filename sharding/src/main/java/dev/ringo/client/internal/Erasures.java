@@ -69,6 +69,9 @@ record Erasures(StatusClient client) {
           Failure.Reason.UPGRADING,
           "a node of an earlier release cannot erase one version: finish the upgrade");
 
+  private static final Failure NEWLY_LOCKED =
+      new Failure(Failure.Reason.LOCKED, "object lock was enabled during the erasure: try again");
+
   private static final Failure UNINDEXED =
       new Failure(
           Failure.Reason.INVALID, "a noindex domain cannot find a version: erase the whole key");
@@ -400,7 +403,15 @@ record Erasures(StatusClient client) {
     // Also for a version, because a retry of its put may have left a later copy of its blob.
     LongSupplier latest = () -> Math.max(now(), values.newestSecond());
     if (!client.catalog.policy(internalName).hasObjectLock()) {
-      return removeNullVersion(internalName, target, deadline).thenApply(removed -> latest);
+      return removeNullVersion(internalName, target, deadline)
+          .thenApply(
+              removed ->
+                  () -> {
+                    if (client.catalog.policy(internalName).hasObjectLock()) {
+                      throw new ReadException(NEWLY_LOCKED);
+                    }
+                    return latest.getAsLong();
+                  });
     }
     LockedErasure erasure = new LockedErasure(client, internalName, target.key(), deadline);
     return target.version().isPresent()

@@ -88,7 +88,13 @@ final class LockedErasure {
    */
   CompletionStage<Long> removeKey() {
     return time()
-        .thenCompose(now -> read().thenCompose(state -> removeAll(state.history.versions(), now).thenCompose(removed -> abortAll(state.openUploads))))
+        .thenCompose(
+            now ->
+                read()
+                    .thenCompose(
+                        state ->
+                            removeAll(state.history.versions(), now)
+                                .thenCompose(removed -> abortAll(state.openUploads))))
         .thenCompose(removed -> read())
         .thenCompose(state -> fence(state.newestSecond))
         .thenCompose(
@@ -96,7 +102,9 @@ final class LockedErasure {
                 read()
                     .thenApply(
                         state -> {
-                          if (state.newestSecond > second || state.history.current().isPresent() || !state.openUploads.isEmpty()) {
+                          if (state.newestSecond > second
+                              || state.history.current().isPresent()
+                              || !state.openUploads.isEmpty()) {
                             throw new ReadException(IN_USE);
                           }
                           return second;
@@ -115,11 +123,13 @@ final class LockedErasure {
   }
 
   /** An upload could otherwise become a locked version whose parts are erased. */
-private CompletionStage<Done> abortAll(Set<EntryId> uploads) {
-return Source.from(uploads).mapAsync(1, upload -> log().append(domain, key, Content.EMPTY, Upload.endOf(upload))).run(client.system);
-}
+  private CompletionStage<Done> abortAll(Set<EntryId> uploads) {
+    return Source.from(uploads)
+        .mapAsync(1, upload -> log().append(domain, key, Content.EMPTY, Upload.endOf(upload)))
+        .run(client.system);
+  }
 
-private CompletionStage<Void> remove(EntryId entry, LockTime now) {
+  private CompletionStage<Void> remove(EntryId entry, LockTime now) {
     return log()
         .decide(
             domain,
@@ -151,8 +161,7 @@ private CompletionStage<Void> remove(EntryId entry, LockTime now) {
     KeyState state = new KeyState();
     return log()
         .forEach(domain, key, value -> state.add(ObjectLog.entryOf(value)))
-        .thenApply(
-            done -> state);
+        .thenApply(done -> state);
   }
 
   private ObjectLog log() {
