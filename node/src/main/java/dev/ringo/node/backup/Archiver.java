@@ -481,7 +481,7 @@ final class Archiver {
   private EntrySource open(Part part, DomainPosition from, String query) {
     String limited = unavailable.get() < MAX_AWAITED ? query : query + "&timeout=5000";
     return new DomainEntries(
-        gateway, Paths.DOMAINS + "/" + part.path(), from, false, limited + "&raw", retries());
+        gateway, Paths.DOMAINS + "/" + part.path() + "?raw", from, false, limited, retries());
   }
 
   private Retries retries() {

@@ -230,7 +230,7 @@ final class DomainRestore {
     long missing = 0;
     try (DomainEntries entries =
         new DomainEntries(
-            gateway, path, DomainPosition.at(expired + ":1"), false, "&skip-expired&raw")) {
+            gateway, path + "?raw", DomainPosition.at(expired + ":1"), false, "&skip-expired")) {
       for (Optional<Entry> next = entries.next(); next.isPresent(); next = entries.next()) {
         first = first.isPresent() ? first : next.map(Entry::id);
         missing -= erased.test(next.get()) ? 0 : 1;
@@ -269,7 +269,11 @@ final class DomainRestore {
       long from = Math.max(1, last - back);
       try (DomainEntries entries =
           new DomainEntries(
-              gateway, path, DomainPosition.at(chunk + ":" + from), false, "&skip-expired&raw")) {
+              gateway,
+              path + "?raw",
+              DomainPosition.at(chunk + ":" + from),
+              false,
+              "&skip-expired")) {
         for (Optional<Entry> next = entries.next(); next.isPresent(); next = entries.next()) {
           found = Optional.of(next.get().id());
         }

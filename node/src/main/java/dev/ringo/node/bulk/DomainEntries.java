@@ -44,6 +44,7 @@ public final class DomainEntries implements EntrySource {
   /**
    * Prepares to read a domain. The first {@link #next} connects.
    *
+   * @param path of the domain, with {@code ?raw} to read a bucket as it is stored
    * @param follow whether to wait for further entries at the end
    * @param query further parameters, each with an ampersand before it
    */
@@ -189,7 +190,12 @@ public final class DomainEntries implements EntrySource {
   private EntryStream open() throws IOException {
     Request request =
         gateway
-            .get(path + "?from=" + cursor + (follow ? "&follow" : "") + query)
+            .get(
+                path
+                    + (path.contains("?") ? "&from=" : "?from=")
+                    + cursor
+                    + (follow ? "&follow" : "")
+                    + query)
             .with("Accept", "application/octet-stream");
     if (follow) {
       request.within(IDLE_TIMEOUT);

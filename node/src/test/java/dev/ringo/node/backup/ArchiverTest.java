@@ -89,7 +89,7 @@ final class ArchiverTest {
     read.writeBytes(position("{\"end\":true,\"next\":\"0:132\"}"));
     gateway.on("GET /mon/retention/d", 200, "{}");
     gateway.on(
-        "GET /mon/data/d?from=0:1",
+        "GET /mon/data/d?raw&from=0:1",
         exchange -> FakeGateway.answer(exchange, 200, read.toByteArray()));
     assertThat(collected(DOMAIN).pieces())
         .extracting(Backup.Piece::entries, Backup.Piece::next)
@@ -114,13 +114,13 @@ final class ArchiverTest {
             Duration.ofSeconds(3),
             new ReusablePieces(Generation.since(Instant.EPOCH), last, notes));
     gateway.on("GET /mon/retention/d", 200, "{}");
-    gateway.on("GET /mon/data/d?from=0:2", 500, "{\"message\":\"damaged\"}");
+    gateway.on("GET /mon/data/d?raw&from=0:2", 500, "{\"message\":\"damaged\"}");
     Backup.Part part = archiver.known(DOMAIN);
     assertThatThrownBy(() -> archiver.complete(part, Expiry.NONE))
         .hasMessageStartingWith("damaged (at 0:");
     assertThat(part.pieces()).containsExactly(exact, inexact);
     byte[] read = new Entries().entry("b", "2").entry("c", "3").end("0:4").bytes();
-    gateway.on("GET /mon/data/d?from=0:2", exchange -> FakeGateway.answer(exchange, 200, read));
+    gateway.on("GET /mon/data/d?raw&from=0:2", exchange -> FakeGateway.answer(exchange, 200, read));
     assertThat(collected(DOMAIN).pieces())
         .extracting(Backup.Piece::entries, Backup.Piece::next)
         .containsExactly(tuple(1L, exact.next()), tuple(2L, DomainPosition.at("0:4")));
@@ -138,11 +138,12 @@ final class ArchiverTest {
     gateway.on("GET /mon/retention/d", 200, "{}");
     for (String to : List.of("", "&to=1")) {
       gateway.on(
-          "GET /mon/data/d?from=0:1" + to, exchange -> FakeGateway.answer(exchange, 200, read));
-      gateway.on("GET /mon/data/d?from=0:3" + to, 500, "{\"message\":\"damaged\"}");
+          "GET /mon/data/d?raw&from=0:1" + to, exchange -> FakeGateway.answer(exchange, 200, read));
+      gateway.on("GET /mon/data/d?raw&from=0:3" + to, 500, "{\"message\":\"damaged\"}");
     }
     byte[] later = new Entries().entry("c", "3").end("1:2").bytes();
-    gateway.on("GET /mon/data/d?from=1:1", exchange -> FakeGateway.answer(exchange, 200, later));
+    gateway.on(
+        "GET /mon/data/d?raw&from=1:1", exchange -> FakeGateway.answer(exchange, 200, later));
     for (int chunks : List.of(1, 2)) {
       Backup.Part part =
           archiver.known(Json.object("path", "d", "creation", "c1", "chunks", chunks));
@@ -159,7 +160,7 @@ final class ArchiverTest {
   @Timeout(50)
   @Test
   void onlyTheFirstUnavailableDomainsAreWaitedFor() throws IOException {
-    String read = "GET /mon/data/d?from=0:1";
+    String read = "GET /mon/data/d?raw&from=0:1";
     gateway.on("GET /mon/retention/d", 200, "{}");
     for (String request : List.of(read, read + "&timeout=5000")) {
       gateway.on(request, 503, "{\"code\":\"timeout\",\"message\":\"no answer\"}");
@@ -177,7 +178,7 @@ final class ArchiverTest {
   /** Their domains would fail in each backup, forever. */
   @Test
   void lostValuesDoNotShortenRetriesOfOtherDomains() throws IOException {
-    String read = "GET /mon/data/d?from=0:1";
+    String read = "GET /mon/data/d?raw&from=0:1";
     gateway.on("GET /mon/retention/d", 200, "{}");
     gateway.on(read, 503, "{\"code\":\"damaged\",\"message\":\"damaged\"}");
     for (int i = 0; i < 12; i++) {
@@ -187,12 +188,12 @@ final class ArchiverTest {
   }
 
   private void reply(String query, byte[] entries) {
-    gateway.on("GET /mon/data/d?from=" + query, get -> FakeGateway.answer(get, 200, entries));
+    gateway.on("GET /mon/data/d?raw&from=" + query, get -> FakeGateway.answer(get, 200, entries));
   }
 
   @Test
   void theEntriesAroundLostValuesAreCollected() throws IOException {
-    gateway.on("GET /mon/data/d?from=0:1", 503, "{\"code\":\"damaged\",\"message\":\"lost\"}");
+    gateway.on("GET /mon/data/d?raw&from=0:1", 503, "{\"code\":\"damaged\",\"message\":\"lost\"}");
     byte[] withBlob = new Entries().entry("b", "2").entry("c", new byte[1 << 19]).bytes();
     reply("0:2", Arrays.copyOf(withBlob, 1000));
     reply("0:2&limit=1", new Entries().entry("b", "2").end("0:3").bytes());

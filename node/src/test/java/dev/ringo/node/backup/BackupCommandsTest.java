@@ -86,7 +86,7 @@ final class BackupCommandsTest {
     Entries entries = new Entries();
     Stream.of(keys).forEach(key -> entries.entry(key, key));
     byte[] bytes = entries.end(next).bytes();
-    gateway.on("GET /mon/data/d?from=" + from, get -> FakeGateway.answer(get, 200, bytes));
+    gateway.on("GET /mon/data/d?raw&from=" + from, get -> FakeGateway.answer(get, 200, bytes));
   }
 
   private CommandRun run(String command, String... more) {
@@ -354,7 +354,7 @@ final class BackupCommandsTest {
     String failure =
         "{\"end\":false,\"code\":\"incomplete\",\"message\":\"away\",\"next\":\"1:2\"}";
     byte[] prefix = new Entries().entry("b", "b").position(failure).bytes();
-    gateway.on("GET /mon/data/d?from=1:1&to=2", get -> FakeGateway.answer(get, 200, prefix));
+    gateway.on("GET /mon/data/d?raw&from=1:1&to=2", get -> FakeGateway.answer(get, 200, prefix));
     CommandRun run = tryBackup();
     assertThat(run.code()).isEqualTo(ExitCode.FAILED);
     assertThat(run.err()).contains("missing entries of d: ", "(at 1:2)");

@@ -98,7 +98,7 @@ final class IncrementalBackupTest {
     Path object = Files.createDirectory(directory.resolve("objects")).resolve(OBJECT);
     Files.setLastModifiedTime(Files.write(object, new byte[1]), FileTime.fromMillis(0));
     list(parts, chunks);
-    String from = "?from=" + (chunks - 1) + ":3";
+    String from = "?raw&from=" + (chunks - 1) + ":3";
     byte[] entry = new Entries().entry("k", "v").end((chunks - 1) + ":4").bytes();
     byte[] barrier = new Entries().end((chunks - 1) + ":4").bytes();
     gateway.on("GET /mon/data/d0" + from, get -> FakeGateway.answer(get, 200, entry));

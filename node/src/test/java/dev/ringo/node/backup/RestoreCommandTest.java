@@ -89,7 +89,7 @@ final class RestoreCommandTest {
   /** Lists only the domain {@code e}, which has no new entries. */
   private void listOnlyE() {
     cluster.list(domain("e") + "{\"end\":true,\"domains\":1}\n");
-    read("e?from=0:2", new Entries().end("0:2"));
+    read("e?raw&from=0:2", new Entries().end("0:2"));
   }
 
   private void read(String query, Entries entries) {
@@ -100,7 +100,7 @@ final class RestoreCommandTest {
   private void entry(String domain, String key) {
     byte[] entries = new Entries().entry(key, "value").end("0:2").bytes();
     gateway.on(
-        "GET /mon/data/" + domain + "?from=0:1",
+        "GET /mon/data/" + domain + "?raw&from=0:1",
         exchange -> FakeGateway.answer(exchange, 200, entries));
   }
 
@@ -139,9 +139,9 @@ final class RestoreCommandTest {
   @Test
   void onlyABackupWithMetadataHasAFormatThatEarlierReleasesRefuse() throws IOException {
     assertThat(newestManifest()).startsWith("{\"format\":1,");
-    read("e?from=0:2", new Entries().end("0:2"));
-    read("d?from=0:2", new Entries().type("a/b").entry("a", "1").entry("b", "2").end("0:4"));
-    read("d?from=0:4", new Entries().end("0:4"));
+    read("e?raw&from=0:2", new Entries().end("0:2"));
+    read("d?raw&from=0:2", new Entries().type("a/b").entry("a", "1").entry("b", "2").end("0:4"));
+    read("d?raw&from=0:4", new Entries().end("0:4"));
     for (int backup = 0; backup < 2; backup++) {
       assertThat(run("backup").code()).isZero();
       assertThat(newestManifest()).startsWith("{\"format\":2,");
@@ -151,10 +151,10 @@ final class RestoreCommandTest {
   @Test
   void entriesThatMayLackMetadataReplaceNoBackupAndAreReadAgain() throws IOException {
     Entries typed = new Entries().type("a/b").entry("old", "value").end("0:2");
-    read("d?from=0:1", typed);
+    read("d?raw&from=0:1", typed);
     assertThat(keptAfterBackup("--full")).isEqualTo(1);
     gateway.on(
-        "GET /mon/data/d?from=0:1",
+        "GET /mon/data/d?raw&from=0:1",
         get -> {
           get.getResponseHeaders().remove("Ringo-Metadata-Status");
           FakeGateway.answer(get, 200, new Entries().entry("old", "value").end("0:2").bytes());
@@ -162,8 +162,8 @@ final class RestoreCommandTest {
     assertThat(keptAfterBackup("--full")).isEqualTo(2);
     assertThat(run("restore").err()).contains("d may lack metadata");
 
-    read("d?from=0:1", typed);
-    read("e?from=0:2", new Entries().end("0:2"));
+    read("d?raw&from=0:1", typed);
+    read("e?raw&from=0:2", new Entries().end("0:2"));
     assertThat(keptAfterBackup()).isEqualTo(1);
     assertThat(newestManifest()).contains("\"metadata\":true").doesNotContain("metadata_unknown");
   }
@@ -182,7 +182,7 @@ final class RestoreCommandTest {
         "GET /mon/domains/domain?detail&name=d",
         200,
         "[{\"chunk\":0,\"last\":1,\"num_entries\":1}]");
-    read("d?from=0:1&skip-expired", new Entries().entry("newer", "value").end("0:2"));
+    read("d?raw&from=0:1&skip-expired", new Entries().entry("newer", "value").end("0:2"));
     CommandRun run = run("restore");
     assertThat(run.code()).isEqualTo(ExitCode.FAILED);
     assertThat(run.err()).contains("d: it contains other data");
@@ -193,10 +193,11 @@ final class RestoreCommandTest {
   @Test
   void unreadableDataIsReportedAndOtherDataIsBackedUp() {
     String broken = "{\"code\":\"internal\",\"message\":\"broken\"}";
-    gateway.on("GET /mon/data/d?from=0:2", 500, broken);
+    gateway.on("GET /mon/data/d?raw&from=0:2", 500, broken);
     gateway.on("GET /mon/table/t", 500, broken);
     byte[] entries = new Entries().entry("new", "value").end("0:3").bytes();
-    gateway.on("GET /mon/data/e?from=0:2", exchange -> FakeGateway.answer(exchange, 200, entries));
+    gateway.on(
+        "GET /mon/data/e?raw&from=0:2", exchange -> FakeGateway.answer(exchange, 200, entries));
     CommandRun backup = run("backup");
     assertThat(backup.code()).isEqualTo(ExitCode.FAILED);
     assertThat(backup.err()).contains("is missing entries of d: broken (at 0:2); t: broken");
@@ -284,7 +285,7 @@ final class RestoreCommandTest {
   /** A lost value stays lost, so the target would grow without a limit. */
   @Test
   void oldBackupsAreRemovedAfterAValueIsLost() {
-    gateway.on("GET /mon/data/d?from=0:2", 500, "{\"message\":\"broken\"}");
+    gateway.on("GET /mon/data/d?raw&from=0:2", 500, "{\"message\":\"broken\"}");
     assertThat(keptAfterBackup()).isEqualTo(1);
     assertThat(run("restore").out()).contains("d, 1 entries");
   }
@@ -293,8 +294,8 @@ final class RestoreCommandTest {
   void theLastBackupThatHasALostValueStays() {
     byte[] nothingNew = new Entries().end("0:2").bytes();
     gateway.on(
-        "GET /mon/data/e?from=0:2", exchange -> FakeGateway.answer(exchange, 200, nothingNew));
-    gateway.on("GET /mon/data/d?from=0:1", 500, "{\"message\":\"broken\"}");
+        "GET /mon/data/e?raw&from=0:2", exchange -> FakeGateway.answer(exchange, 200, nothingNew));
+    gateway.on("GET /mon/data/d?raw&from=0:1", 500, "{\"message\":\"broken\"}");
     gateway.on("GET /mon/erasures", 200, "{\"end\":true,\"time\":\"2026-12-21T00:00:01Z\"}\n");
     assertThat(keptAfterBackup("--full")).isEqualTo(2);
     assertThat(keptAfterBackup()).isEqualTo(2);
@@ -362,7 +363,7 @@ final class RestoreCommandTest {
     cluster.list(domain("e") + "{\"end\":true,\"domains\":1}\n");
     run("backup", "--full");
     list(FakeCluster.idOf("t"));
-    gateway.on("GET /mon/data/d?from=0:1", 500, "{\"message\":\"broken\"}");
+    gateway.on("GET /mon/data/d?raw&from=0:1", 500, "{\"message\":\"broken\"}");
     gateway.on("GET /mon/erasures", 200, "{\"end\":true,\"time\":\"2026-12-21T00:00:02Z\"}\n");
     assertThat(keptAfterBackup("--full")).isEqualTo(2);
     assertThat(directory.resolve("backups").resolve(first)).exists();
@@ -391,8 +392,8 @@ final class RestoreCommandTest {
   void theFirstBackupWithAKeyUsesNoPlainFile() throws IOException {
     String key = Files.writeString(directory.resolve("key"), "k".repeat(40)).toString();
     gateway.on("GET /mon/erasures", 200, "{\"end\":true,\"time\":\"2026-12-21T00:00:01Z\"}\n");
-    read("d?from=0:2", new Entries().end("0:2"));
-    read("e?from=0:2", new Entries().end("0:2"));
+    read("d?raw&from=0:2", new Entries().end("0:2"));
+    read("e?raw&from=0:2", new Entries().end("0:2"));
     CommandRun first = run("backup", "--key-file", key);
     assertThat(first.out()).contains("4 entries read");
     assertThat(first.err()).contains("not encrypted");
@@ -495,7 +496,7 @@ final class RestoreCommandTest {
   @Test
   void theLastBackupWithTheValuesOfASuspendedErasureIsNotPruned() {
     erase(0xc1, "old", ",\"suspended\":true");
-    read("d?from=0:1", new Entries().end("0:2"));
+    read("d?raw&from=0:1", new Entries().end("0:2"));
     assertThat(keptAfterBackup("--full")).isEqualTo(2);
     erase(0xc1, "old", ",\"done\":[\"n\"]");
     assertThat(keptAfterBackup("--full")).isOne();
@@ -504,7 +505,7 @@ final class RestoreCommandTest {
   @Test
   void anInterruptedTakeoverDoesNotExtendTheOtherClustersBackup() {
     cluster.moveTo("other:1");
-    gateway.on("GET /mon/data/d?from=0:1", 403, "{\"code\":\"forbidden\",\"message\":\"\"}");
+    gateway.on("GET /mon/data/d?raw&from=0:1", 403, "{\"code\":\"forbidden\",\"message\":\"\"}");
     assertThat(run("backup", "--take-over").code()).isNotZero();
     entry("d", "new");
     assertThat(run("backup").err()).contains("--take-over");
@@ -649,14 +650,15 @@ final class RestoreCommandTest {
 
   /** Backs up a, b and c in {@code d}, and then leaves the domain with only some of them. */
   private void restoredInPart(String... keys) {
-    read("d?from=0:1", new Entries().entry("a", "1").entry("b", "2").entry("c", "3").end("0:4"));
+    read(
+        "d?raw&from=0:1", new Entries().entry("a", "1").entry("b", "2").entry("c", "3").end("0:4"));
     assertThat(run("backup", "--full").code()).isZero();
     gateway.on("POST /mon/data/d?create", 200, "[\"error\",\"domain already exists\"]");
     String replicas = "[{\"chunk\":0,\"last\":%1$d,\"num_entries\":%1$d}]".formatted(keys.length);
     gateway.on("GET /mon/domains/domain?detail&name=d", 200, replicas);
     Entries entries = new Entries();
     Stream.of(keys).forEach(key -> entries.entry(key, "1"));
-    read("d?from=0:1&skip-expired", entries.end("0:9"));
+    read("d?raw&from=0:1&skip-expired", entries.end("0:9"));
   }
 
   /** A restore omits the entries of a damaged object, and continues with the next object. */
@@ -686,7 +688,7 @@ final class RestoreCommandTest {
   void expiredAndErasedEntriesAreNoGap() {
     restoredInPart("b", "c");
     gateway.on("GET /mon/retention/d", 200, "{\"expired\":1}");
-    read("d?from=1:1&skip-expired", new Entries().entry("b", "2").entry("c", "3").end("1:3"));
+    read("d?raw&from=1:1&skip-expired", new Entries().entry("b", "2").entry("c", "3").end("1:3"));
     assertThat(run("restore", "d").out()).isEqualTo("restored: d, 0 entries\n");
     gateway.on("GET /mon/retention/d", 200, "{\"expired\":0}");
     erase(0xc1, "a");
