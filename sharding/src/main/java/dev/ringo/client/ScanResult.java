@@ -16,19 +16,16 @@ public sealed interface ScanResult {
 
     /**
      * Returns the bytes before the value in a {@link Frame} that contains the value inline, even if
-     * it is stored as a blob.
+     * it is stored as a blob. For a {@linkplain #isLong long} value, the length in the header is 0.
      */
     public byte[] beforeValue() {
-      if (value.length() > Integer.MAX_VALUE) {
-        throw new ReadException(
-            new Failure(
-                Failure.Reason.INVALID,
-                "the object "
-                    + value.entry()
-                    + " has 2 GiB or more, which a frame cannot hold: get it by its key, and continue the scan from "
-                    + next));
-      }
-      return Frame.beforeValue(value.entry(), 0, key, (int) value.length(), value.crc());
+      int length = isLong() ? 0 : (int) value.length();
+      return Frame.beforeValue(value.entry(), 0, key, length, value.crc());
+    }
+
+    /** Whether the value is too long for a frame, as only an object with parts can be. */
+    public boolean isLong() {
+      return value.length() > Integer.MAX_VALUE - Frame.OVERHEAD - key.length;
     }
   }
 

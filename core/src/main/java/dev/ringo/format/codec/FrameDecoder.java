@@ -6,6 +6,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.zip.CRC32;
 
@@ -53,7 +54,7 @@ public final class FrameDecoder {
       EntryId id,
       boolean isUserData,
       byte[] key,
-      int valueLength,
+      long valueLength,
       InputStream value) {}
 
   private FrameDecoder() {}
@@ -105,6 +106,16 @@ public final class FrameDecoder {
    */
   public static Streamed stream(InputStream in, Function<String, RuntimeException> onInvalid)
       throws IOException {
+    return stream(in, OptionalLong.empty(), onInvalid);
+  }
+
+  /**
+   * Like {@link #stream(InputStream, Function)}, with the length of the user's value if the header
+   * cannot hold it.
+   */
+  public static Streamed stream(
+      InputStream in, OptionalLong longValue, Function<String, RuntimeException> onInvalid)
+      throws IOException {
     byte[] bytes = in.readNBytes(Frame.BODY_OFFSET);
     Frame header = new Frame(bytes, 0);
     if (bytes.length < Frame.BODY_OFFSET
@@ -118,9 +129,10 @@ public final class FrameDecoder {
     }
     byte[] prefix = Arrays.copyOf(bytes, bytes.length + key.length);
     System.arraycopy(key, 0, prefix, bytes.length, key.length);
-    InputStream value = new VerifiedValue(in, header, onInvalid);
-    return new Streamed(
-        prefix, header.id(), !header.has(Frame.SKIP), key, header.valueLength(), value);
+    long length =
+        header.has(Frame.SKIP) ? header.valueLength() : longValue.orElse(header.valueLength());
+    InputStream value = new VerifiedValue(in, header, length, onInvalid);
+    return new Streamed(prefix, header.id(), !header.has(Frame.SKIP), key, length, value);
   }
 
   private static final class VerifiedValue extends InputStream {
@@ -129,14 +141,15 @@ public final class FrameDecoder {
     private final Function<String, RuntimeException> onInvalid;
     private final CRC32 crc = new CRC32();
     private final int expectedCrc;
-    private int remaining;
+    private long remaining;
 
-    VerifiedValue(InputStream in, Frame header, Function<String, RuntimeException> onInvalid)
+    VerifiedValue(
+        InputStream in, Frame header, long length, Function<String, RuntimeException> onInvalid)
         throws IOException {
       this.in = in;
       this.onInvalid = onInvalid;
       expectedCrc = header.valueCrc();
-      remaining = header.valueLength();
+      remaining = length;
       verifyIfComplete();
     }
 
@@ -151,7 +164,7 @@ public final class FrameDecoder {
       if (remaining == 0) {
         return length == 0 ? 0 : -1;
       }
-      int size = in.read(target, offset, Math.min(remaining, length));
+      int size = in.read(target, offset, (int) Math.min(remaining, length));
       if (size < 0) {
         throw onInvalid.apply("value");
       }

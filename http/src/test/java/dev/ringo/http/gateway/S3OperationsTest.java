@@ -6,17 +6,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.ringo.format.Digests;
+import dev.ringo.format.Frame;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.exchange.Route;
 import dev.ringo.http.s3.signing.SdkSigner;
 import dev.ringo.http.s3.signing.SdkSigner.Mode;
 import dev.ringo.http.s3.signing.SdkSigner.Signed;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -280,6 +283,87 @@ final class S3OperationsTest {
     assertThat(get(target + "%E2%82%AC").headers().get("content-disposition").getBytes(ISO_8859_1))
         .isEqualTo("€".getBytes(UTF_8));
     assertError("InvalidArgument", get(target + "a%0D%0ASet-Cookie:b"));
+  }
+
+  private static String beginUpload(SdkSigner key, String object, String... headers) {
+    return object
+        + "?uploadId="
+        + texts("UploadId", ok(send(key, "POST", object + "?uploads", "", headers))).get(0);
+  }
+
+  private static String partList(String... parts) {
+    StringBuilder xml = new StringBuilder("<CompleteMultipartUpload>");
+    for (int i = 0; i < parts.length; i++) {
+      xml.append(
+          "<Part><PartNumber>%s</PartNumber><ETag>%s</ETag></Part>"
+              .formatted(i + 1, etagOf(parts[i])));
+    }
+    return xml + "</CompleteMultipartUpload>";
+  }
+
+  @Test
+  void anUploadIsCompletedOnlyAsItsClientDescribesIt() {
+    String first = "x".repeat(5 << 20);
+    byte[] whole = (first + "234").getBytes(UTF_8);
+    String checksum =
+        "x-amz-checksum-crc32: "
+            + Base64.getEncoder()
+                .encodeToString(ByteBuffer.allocate(4).putInt(Frame.crcOf(whole)).array());
+    put("/plain/source", "12345");
+    String upload =
+        beginUpload(
+            ADMIN,
+            "/versioned/joined",
+            "x-amz-checksum-algorithm: CRC32",
+            "x-amz-checksum-type: FULL_OBJECT");
+    put(
+        upload + "&partNumber=2",
+        "",
+        SOURCE + "plain/source",
+        "x-amz-copy-source-range: bytes=1-3");
+    put(upload + "&partNumber=1", first);
+    assertThat(texts("IsTruncated", get(upload + "&max-parts=1"))).containsExactly("true");
+    assertThat(texts("Size", get(upload + "&part-number-marker=1"))).containsExactly("3");
+
+    String parts = partList(first, "234");
+    assertError("InvalidArgument", send(ADMIN, "PUT", upload + "&partNumber=10001", ""));
+    assertError("InvalidPartOrder", send(ADMIN, "POST", upload, parts.replace(">1<", ">3<")));
+    assertError(
+        "InvalidPart",
+        send(
+            ADMIN,
+            "POST",
+            upload,
+            parts.replace("</Part>", "<ChecksumCRC32>AAAAAA==</ChecksumCRC32></Part>")));
+    assertError("BadDigest", send(ADMIN, "POST", upload, partList(first), checksum));
+    assertError("InvalidRequest", send(ADMIN, "POST", upload, parts, "x-amz-mp-object-size: 3"));
+    assertError("NoSuchKey", get("/versioned/joined"));
+    ok(send(ADMIN, "POST", upload, parts, checksum));
+    assertError("NoSuchUpload", send(ADMIN, "POST", upload, partList(first)));
+
+    assertThat(get("/versioned/joined").bytes()).isEqualTo(whole);
+    Reply second = get("/versioned/joined?partNumber=2");
+    assertThat(second.text()).isEqualTo("234");
+    assertThat(second.headers()).containsEntry("x-amz-mp-parts-count", "2");
+  }
+
+  @Test
+  void aKeyThatMayOnlyAppendChangesOnlyItsOwnUploads() throws IOException {
+    SdkSigner uploader = key("uploader", "append=plain");
+    String foreign = beginUpload(ADMIN, "/plain/shared");
+    put(foreign + "&partNumber=1", "theirs");
+    assertError("AccessDenied", send(uploader, "PUT", foreign + "&partNumber=1", "mine"));
+    assertError("AccessDenied", send(uploader, "POST", foreign, partList("theirs")));
+    assertError("AccessDenied", send(uploader, "DELETE", foreign, ""));
+    ok(send(ADMIN, "POST", foreign, partList("theirs")));
+
+    String own = beginUpload(uploader, "/plain/shared");
+    ok(send(uploader, "PUT", own + "&partNumber=1", "mine"));
+    assertError(
+        "AccessDenied", send(uploader, "PUT", own + "&partNumber=2", "", SOURCE + "plain/shared"));
+    assertError("AccessDenied", send(uploader, "POST", own, partList("mine")));
+    ok(send(uploader, "DELETE", own, ""));
+    assertThat(get("/plain/shared").text()).isEqualTo("theirs");
   }
 
   @Test

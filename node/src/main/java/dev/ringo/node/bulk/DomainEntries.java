@@ -196,7 +196,8 @@ public final class DomainEntries implements EntrySource {
                     + cursor
                     + (follow ? "&follow" : "")
                     + query)
-            .with("Accept", "application/octet-stream");
+            .with("Accept", "application/octet-stream")
+            .with("Ringo-Long-Values", "true");
     if (follow) {
       request.within(IDLE_TIMEOUT);
     }

@@ -9,7 +9,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 
 /** An entry of a domain. The head is its frames up to the value. The value can be read once. */
-public record Entry(byte[] head, EntryId id, byte[] key, int length, InputStream value) {
+public record Entry(byte[] head, EntryId id, byte[] key, long length, InputStream value) {
 
   /** Returns the value's metadata, whose frame begins the head if there is any. */
   public Metadata metadata() {

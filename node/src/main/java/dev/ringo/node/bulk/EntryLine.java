@@ -45,7 +45,7 @@ public final class EntryLine {
 
   /** Writes an entry of a domain in the human-readable format. Does not hold blobs in memory. */
   static void write(
-      EntryId id, byte[] key, Metadata metadata, InputStream value, int length, OutputStream out)
+      EntryId id, byte[] key, Metadata metadata, InputStream value, long length, OutputStream out)
       throws IOException {
     write(
         out,
@@ -58,7 +58,7 @@ public final class EntryLine {
             write("value", value.readAllBytes(), json);
           } else {
             json.writeFieldName("value64");
-            json.writeBinary(value, length);
+            json.writeBinary(value, lengthOrUnknown(length));
           }
         });
   }
@@ -79,7 +79,7 @@ public final class EntryLine {
           json.writeNumberField("size", entry.length());
           write(entry.metadata(), json);
           json.writeFieldName("value");
-          json.writeBinary(entry.value(), entry.length());
+          json.writeBinary(entry.value(), lengthOrUnknown(entry.length()));
         });
   }
 
@@ -112,5 +112,10 @@ public final class EntryLine {
     } catch (CodecException e) {
       json.writeBinaryField(field + "64", bytes);
     }
+  }
+
+  /** For a negative length, Jackson reads to the end of the stream. */
+  private static int lengthOrUnknown(long bytes) {
+    return bytes > Integer.MAX_VALUE ? -1 : (int) bytes;
   }
 }

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The entries of a domain as frames (docs/disk-format.md) from a gateway. Frames without an entry
@@ -50,9 +51,10 @@ public final class EntryStream implements Closeable {
   public Optional<Entry> next() throws IOException {
     lastValue.transferTo(OutputStream.nullOutputStream());
     ByteArrayOutputStream head = new ByteArrayOutputStream(0);
+    OptionalLong longValue = OptionalLong.empty();
     while (true) {
-      Streamed frame = FrameDecoder.stream(stream, EntryStream::invalid);
-      int length = frame.valueLength();
+      Streamed frame = FrameDecoder.stream(stream, longValue, EntryStream::invalid);
+      long length = frame.valueLength();
       if (frame.isUserData()) {
         lastValue =
             length <= MAX_IN_MEMORY ? new ByteArrayInputStream(readValue(frame)) : frame.value();
@@ -69,8 +71,13 @@ public final class EntryStream implements Closeable {
         continue;
       }
       String position = new String(readValue(frame), StandardCharsets.UTF_8);
-      if (Arrays.equals(frame.key(), POSITION) && isEnd(Reply.map(position))) {
-        return Optional.empty();
+      if (Arrays.equals(frame.key(), POSITION)) {
+        Map<?, ?> fields = Reply.map(position);
+        if (fields.get("length") instanceof Number bytes) {
+          longValue = OptionalLong.of(bytes.longValue());
+        } else if (isEnd(fields)) {
+          return Optional.empty();
+        }
       }
     }
   }
@@ -95,7 +102,7 @@ public final class EntryStream implements Closeable {
 
   /** Reads a value with less copying than {@code readAllBytes}. */
   private static byte[] readValue(Streamed frame) throws IOException {
-    byte[] value = new byte[frame.valueLength()];
+    byte[] value = new byte[(int) frame.valueLength()];
     frame.value().readNBytes(value, 0, value.length);
     return value;
   }

@@ -210,7 +210,7 @@ public final class ReadCommands {
       return;
     }
     try (InputStream bytes = value.open()) {
-      EntryLine.write(entry.id(), entry.key(), entry.metadata(), bytes, (int) value.length(), out);
+      EntryLine.write(entry.id(), entry.key(), entry.metadata(), bytes, value.length(), out);
     }
   }
 }

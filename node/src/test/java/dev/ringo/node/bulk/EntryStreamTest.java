@@ -88,4 +88,15 @@ final class EntryStreamTest {
         .isInstanceOf(CommandFailure.class)
         .hasMessage("the gateway could not continue: No owner. It was at 0:2");
   }
+
+  @Test
+  void aPositionCanGiveTheLengthOfALongValue() throws IOException {
+    byte[] bytes =
+        new Entries().position("{\"length\":5000000000}").type("a/b").entry("long", "").bytes();
+    Entry entry = stream(bytes).next().orElseThrow();
+
+    assertThat(entry.length()).isEqualTo(5_000_000_000L);
+    assertThat(entry.metadata().type()).contains("a/b");
+    assertThatThrownBy(entry.value()::readAllBytes).satisfies(IS_TEMPORARY);
+  }
 }

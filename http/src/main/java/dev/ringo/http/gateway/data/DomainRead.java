@@ -121,7 +121,7 @@ final class DomainRead {
                   return nothing;
                 });
     return StreamedReply.chunked(
-        query.format() == EntryFormat.FRAMES ? Replies.BYTES : Replies.JSON_LINES,
+        query.format().hasFrames() ? Replies.BYTES : Replies.JSON_LINES,
         budget.holdDuring(pieces, bytes));
   }
 
@@ -155,6 +155,9 @@ final class DomainRead {
     }
     ScanResult.Page page = (ScanResult.Page) result;
     List<Entry> entries = page.entries();
+    if (!entries.stream().allMatch(query.format()::canEncode)) {
+      return upToLongValue(entries, before);
+    }
     long sent = before.sent() + entries.size();
     boolean limitReached = sent >= query.limit();
     if (limitReached || (page.more().isEmpty() && !query.follow())) {
@@ -166,7 +169,7 @@ final class DomainRead {
     CompletableFuture<ScanResult> nextPage = prefetch(page, query.limit() - sent);
     long lastSent = isQuiet ? before.lastSentNanos() : System.nanoTime();
     Position now = new Position(sent, page.next(), lastSent);
-    boolean includesPosition = !isQuiet && query.format() == EntryFormat.FRAMES;
+    boolean includesPosition = !isQuiet && query.format().hasFrames();
     long bytes = bytesOf(page);
     return new Page(
         encode(entries, includesPosition ? positionFields(now) : Map.of()),
@@ -220,6 +223,18 @@ final class DomainRead {
 
   private static Map<String, Object> positionFields(Position position) {
     return Map.of("next", position.next().toString());
+  }
+
+  private Page upToLongValue(List<Entry> entries, Position before) {
+    List<Entry> sent = entries.stream().takeWhile(query.format()::canEncode).toList();
+    Map<String, Object> end =
+        Failures.end(
+            new Failure(
+                Failure.Reason.INVALID,
+                "the next value is too long for a frame: read JSON lines, or skip it with from="
+                    + entries.get(sent.size()).next()));
+    end.put("next", (sent.isEmpty() ? before.next() : sent.get(sent.size() - 1).next()).toString());
+    return Page.last(encode(sent, end));
   }
 
   private Page failed(Failure failure, Position position) {

@@ -369,7 +369,7 @@ public final class DomainRequests {
     EntryFormat format =
         parameters.flag("versions")
             ? EntryFormat.VERSIONS
-            : call.wantsJson() ? EntryFormat.LINES : EntryFormat.FRAMES;
+            : call.wantsJson() ? EntryFormat.LINES : framesFor(call);
     Scan scan = parameters.scan();
     long limit = parameters.limit();
     boolean follow = parameters.flag("follow");
@@ -379,5 +379,11 @@ public final class DomainRequests {
     GetOptions options = parameters.flag("raw") ? call.getOptions().raw() : call.getOptions();
     DomainRead.Query requested = new DomainRead.Query(domain, format, scan, limit, follow, options);
     return withMetadataStatus(() -> new DomainRead(requested, context).respond(), true);
+  }
+
+  private static EntryFormat framesFor(Call call) {
+    return call.header("Ringo-Long-Values").filter("true"::equals).isPresent()
+        ? EntryFormat.LONG_FRAMES
+        : EntryFormat.FRAMES;
   }
 }

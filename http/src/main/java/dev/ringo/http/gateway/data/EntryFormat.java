@@ -19,17 +19,30 @@ enum EntryFormat {
   /** Lines with digests in place of the values. */
   VERSIONS,
   /** Ringo's on-disk format. A position is a frame that readers skip. */
-  FRAMES;
+  FRAMES,
+  /** Frames for a client that accepts long values, whose length is in the preceding position. */
+  LONG_FRAMES;
 
   private static final ByteString FRAME_END = ByteString.fromArrayUnsafe(Frame.afterValue());
 
+  boolean hasFrames() {
+    return this == FRAMES || this == LONG_FRAMES;
+  }
+
+  boolean canEncode(Entry entry) {
+    return this != FRAMES || !entry.isLong();
+  }
+
   Item itemOf(Entry entry) {
     Value value = entry.value();
-    if (this == FRAMES) {
+    if (hasFrames()) {
       ByteString head =
           ByteString.fromArrayUnsafe(MetadataCodec.toFrame(value.metadata()))
               .concat(ByteString.fromArrayUnsafe(entry.beforeValue()));
-      return new Item(head, value, FRAME_END);
+      return new Item(
+          entry.isLong() ? encodePosition(Map.of("length", value.length())).concat(head) : head,
+          value,
+          FRAME_END);
     }
     Map<String, Object> line = Replies.keyOf(entry.key());
     if (this == VERSIONS) {
@@ -60,7 +73,7 @@ enum EntryFormat {
   }
 
   ByteString encodePosition(Map<String, Object> fields) {
-    if (this != FRAMES) {
+    if (!hasFrames()) {
       return Replies.line(fields);
     }
     byte[] key = "ringo-position".getBytes(StandardCharsets.US_ASCII);
