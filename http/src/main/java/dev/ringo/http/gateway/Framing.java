@@ -63,10 +63,17 @@ final class Framing {
     TRAILERS
   }
 
-  /** An observer of valid heads. */
-  interface HeadListener {
-    /** Gets the range of a head in the bytes being read. It is negative for earlier bytes. */
-    void onHead(int from, int to);
+  /** An observer of the valid parts of requests, as ranges of the bytes being read. */
+  interface Listener {
+    Listener NONE = new Listener() {};
+
+    /** Gets a head, whose start is negative if it is in earlier bytes. */
+    default void onHead(int from, int to) {}
+
+    /** Gets at least one byte of a body. */
+    default void onData(int from, int to, boolean isChunked) {}
+
+    default void onChunkedBodyEnd() {}
   }
 
   private static final int MAX_HEAD_BYTES = 128 * 1024;
@@ -126,25 +133,28 @@ final class Framing {
    * complete head, or of the last complete line or piece of data in a body.
    */
   int read(byte[] bytes) {
-    return read(bytes, (from, to) -> {});
+    return read(bytes, Listener.NONE);
   }
 
-  int read(byte[] bytes, HeadListener listener) {
+  int read(byte[] bytes, Listener listener) {
     int passed = 0;
     int offset = 0;
     while (offset < bytes.length && fault == null) {
       if (data > 0) {
         int part = (int) Math.min(data, bytes.length - offset);
+        listener.onData(offset, offset + part, next == Line.CHUNK_END);
         data -= part;
         offset += part;
         passed = offset;
       } else {
-        boolean wasInHead = next == Line.HEADERS;
+        Line before = next;
         offset = readLine(bytes, offset);
         if (fault == null && partialLine.size() == 0 && next != Line.HEADERS) {
           passed = offset;
-          if (wasInHead) {
+          if (before == Line.HEADERS) {
             listener.onHead(offset - head, offset);
+          } else if (before == Line.TRAILERS && next == Line.REQUEST_LINE) {
+            listener.onChunkedBodyEnd();
           }
         }
       }

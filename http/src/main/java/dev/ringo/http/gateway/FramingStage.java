@@ -62,18 +62,16 @@ final class FramingStage extends FlowStage<ByteString, SslTlsInbound> {
         pull(in);
         return;
       }
-      int passed =
-          rawHeads.isEmpty()
-              ? framing.read(bytes.toArrayUnsafe())
-              : framing.read(
-                  bytes.toArrayUnsafe(),
-                  (from, to) -> rawHeads.get().mark(held.size() + from, held.size() + to));
       ByteString all = held.concat(bytes);
+      Optional<RawHeads.Rewriter> rewriter = rawHeads.map(raw -> raw.rewriter(all, held.size()));
+      int passed =
+          framing.read(
+              bytes.toArrayUnsafe(), rewriter.isPresent() ? rewriter.get() : Framing.Listener.NONE);
       ByteString checked =
           passed == 0 ? ByteString.emptyByteString() : all.dropRight(bytes.size() - passed);
       hold(all.drop(checked.size()), passed > 0);
-      if (rawHeads.isPresent()) {
-        checked = rawHeads.get().replaceMarked(checked);
+      if (rewriter.isPresent()) {
+        checked = rewriter.get().result();
       }
       Optional<Framing.Fault> fault = framing.fault().or(this::chargeHead);
       if (fault.isPresent()) {

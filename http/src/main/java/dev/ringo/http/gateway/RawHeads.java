@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import akka.http.javadsl.model.AttributeKey;
 import akka.http.javadsl.model.HttpRequest;
 import akka.util.ByteString;
-import java.util.ArrayList;
+import akka.util.ByteStringBuilder;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -35,36 +35,63 @@ final class RawHeads {
    */
   private static final int MAX_QUEUED_BYTES = 384 * 1024;
 
-  private record Range(int from, int to) {}
-
-  private final List<Range> marked = new ArrayList<>();
-
   private final AtomicInteger queuedBytes = new AtomicInteger();
   private final Queue<String> heads = new ConcurrentLinkedQueue<>();
 
-  /** Notes where a head is in the next bytes. */
-  void mark(int from, int to) {
-    marked.add(new Range(from, to));
+  /** Returns the rewriter for bytes of which {@link Framing} has read some before. */
+  Rewriter rewriter(ByteString bytes, int readBefore) {
+    return new Rewriter(bytes, readBefore);
   }
 
-  /** Takes the marked heads out of bytes, and inserts their substitutes. */
-  ByteString replaceMarked(ByteString bytes) {
-    ByteString replaced = ByteString.emptyByteString();
-    int offset = 0;
-    for (Range range : marked) {
-      String head = bytes.slice(range.from(), range.to()).decodeString(ISO_8859_1);
-      if (queuedBytes.addAndGet(head.length()) > MAX_QUEUED_BYTES) {
+  /**
+   * Builds the parser's input from one network read. Each piece of a chunked body becomes a chunk:
+   * Akka HTTP buffers whole chunks and limits them to 1 MiB, which those of S3 clients exceed.
+   */
+  final class Rewriter implements Framing.Listener {
+
+    private final ByteStringBuilder output = new ByteStringBuilder();
+    private final ByteString bytes;
+    private final int origin;
+
+    private Rewriter(ByteString bytes, int origin) {
+      this.bytes = bytes;
+      this.origin = origin;
+    }
+
+    @Override
+    public void onHead(int from, int to) {
+      if (queuedBytes.addAndGet(to - from) > MAX_QUEUED_BYTES) {
         throw new IllegalStateException("too many unread requests on a connection");
       }
+      String head = bytes.slice(origin + from, origin + to).decodeString(ISO_8859_1);
       heads.add(head);
-      replaced =
-          replaced
-              .concat(bytes.slice(offset, range.from()))
-              .concat(ByteString.fromString(substitute(head), ISO_8859_1));
-      offset = range.to();
+      write(substitute(head));
     }
-    marked.clear();
-    return replaced.concat(bytes.drop(offset));
+
+    @Override
+    public void onData(int from, int to, boolean isChunked) {
+      ByteString data = bytes.slice(origin + from, origin + to);
+      if (isChunked) {
+        write(Integer.toHexString(data.size()) + "\r\n");
+        output.putBytes(data.toArrayUnsafe());
+        write("\r\n");
+      } else {
+        output.append(data);
+      }
+    }
+
+    @Override
+    public void onChunkedBodyEnd() {
+      write("0\r\n\r\n");
+    }
+
+    private void write(String text) {
+      output.putBytes(text.getBytes(ISO_8859_1));
+    }
+
+    ByteString result() {
+      return output.result();
+    }
   }
 
   /** Gives the next request its head. */

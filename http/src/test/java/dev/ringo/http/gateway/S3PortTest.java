@@ -134,6 +134,21 @@ final class S3PortTest {
   }
 
   @Test
+  void httpChunksOfAnySizeAreStoredOnlyIfTheLastOneArrives() {
+    String value = "v".repeat(0x200000);
+    String head =
+        ADMIN
+            .sign(Mode.PRESIGNED, "PUT", "/bucket/chunks", "")
+            .head()
+            .replaceFirst("\r\n", "\r\nTransfer-Encoding: chunked\r\n");
+    String chunks = "1;a=b\r\n!\r\n200000\r\n" + value + "\r\n";
+    assertError("IncompleteBody", send(node, new Signed(head, chunks + "x\r\n")));
+    assertError("NoSuchKey", send(ADMIN, "GET", "/bucket/chunks"));
+    assertThat(send(node, new Signed(head, chunks + "0\r\n\r\n")).status()).isEqualTo(200);
+    assertThat(send(ADMIN, "GET", "/bucket/chunks").text()).isEqualTo("!" + value);
+  }
+
+  @Test
   void aTruncatedBodyStoresNothing() {
     try (Wire wire = new Wire(node.s3Address())) {
       wire.send(

@@ -62,6 +62,9 @@ public record SdkSigner(String keyId, String secret) {
     if (mode == Mode.SIGNED_TRAILER || mode == Mode.UNSIGNED_TRAILER) {
       signing.putProperty(AwsV4HttpSigner.CHECKSUM_ALGORITHM, DefaultChecksumAlgorithm.CRC32C);
     } else if (mode == Mode.PRESIGNED) {
+      if (body.isEmpty()) {
+        signing.request(request.removeHeader("Content-Length").build());
+      }
       signing
           .putProperty(AwsV4HttpSigner.AUTH_LOCATION, AwsV4HttpSigner.AuthLocation.QUERY_STRING)
           .putProperty(AwsV4HttpSigner.EXPIRATION_DURATION, Duration.ofHours(1));
