@@ -2,8 +2,8 @@ package dev.ringo.testkit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.ringo.bucket.ObjectStore;
+import dev.ringo.catalog.Catalog;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.KeysResult;
 import dev.ringo.client.RingoClient;
@@ -20,6 +20,8 @@ import dev.ringo.objects.EntryKind;
 import dev.ringo.objects.WriteOptions;
 import dev.ringo.proof.ChunkRoot;
 import dev.ringo.proof.GrowthProof;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.blob.BlobFiles;
@@ -171,6 +173,26 @@ final class CompactionTest {
   }
 
   @Test
+void aDeletionDoesNotExpireBeforeAChunkThatAHoldKeeps() {
+  Bucket bucket = create("expiring");
+  Bucket control = create("control");
+  ringo("retention", "expiring", "--hold", "evidence");
+  for (Bucket each : List.of(bucket, control)) {
+    put(each, "evidence", 20_000);
+    put(each, "gone", 1);
+    LocalReplicaInventory local = LocalReplicaInventory.get(cluster.system(0));
+    local.requestSeal(ChunkId.of(0, each.name()));
+    eventually(() -> assertThat(local.ofDomain(each.name())).containsKey(1L));
+    delete(each, "gone");
+    join(client.changePolicy(each.name(), List.of(PolicyChange.retentionTime(Duration.ofSeconds(1))), TIMEOUT));
+  }
+  Catalog catalog = Catalog.get(cluster.system(0));
+  eventually(() -> assertThat(catalog.policy(control.name()).first()).isEqualTo(2));
+  assertThat(catalog.policy(bucket.name()).first()).isZero();
+  assertThat(get(bucket, "gone")).isEmpty();
+}
+
+@Test
   void backupsOfACompactedBucketAreRestoredAndPruned(@TempDir Path target) throws IOException {
     Bucket bucket = create("saved");
     put(bucket, "kept", 10);
