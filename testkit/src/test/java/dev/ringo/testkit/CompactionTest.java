@@ -2,6 +2,7 @@ package dev.ringo.testkit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.ringo.bucket.ObjectStore;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.client.GetOptions;
@@ -173,26 +174,28 @@ final class CompactionTest {
   }
 
   @Test
-void aDeletionDoesNotExpireBeforeAChunkThatAHoldKeeps() {
-  Bucket bucket = create("expiring");
-  Bucket control = create("control");
-  ringo("retention", "expiring", "--hold", "evidence");
-  for (Bucket each : List.of(bucket, control)) {
-    put(each, "evidence", 20_000);
-    put(each, "gone", 1);
-    LocalReplicaInventory local = LocalReplicaInventory.get(cluster.system(0));
-    local.requestSeal(ChunkId.of(0, each.name()));
-    eventually(() -> assertThat(local.ofDomain(each.name())).containsKey(1L));
-    delete(each, "gone");
-    join(client.changePolicy(each.name(), List.of(PolicyChange.retentionTime(Duration.ofSeconds(1))), TIMEOUT));
+  void aDeletionDoesNotExpireBeforeAChunkThatAHoldKeeps() {
+    Bucket bucket = create("expiring");
+    Bucket control = create("control");
+    ringo("retention", "expiring", "--hold", "evidence");
+    for (Bucket each : List.of(bucket, control)) {
+      put(each, "evidence", 20_000);
+      put(each, "gone", 1);
+      LocalReplicaInventory local = LocalReplicaInventory.get(cluster.system(0));
+      local.requestSeal(ChunkId.of(0, each.name()));
+      eventually(() -> assertThat(local.ofDomain(each.name())).containsKey(1L));
+      delete(each, "gone");
+      join(
+          client.changePolicy(
+              each.name(), List.of(PolicyChange.retentionTime(Duration.ofSeconds(1))), TIMEOUT));
+    }
+    Catalog catalog = Catalog.get(cluster.system(0));
+    eventually(() -> assertThat(catalog.policy(control.name()).first()).isEqualTo(2));
+    assertThat(catalog.policy(bucket.name()).first()).isZero();
+    assertThat(get(bucket, "gone")).isEmpty();
   }
-  Catalog catalog = Catalog.get(cluster.system(0));
-  eventually(() -> assertThat(catalog.policy(control.name()).first()).isEqualTo(2));
-  assertThat(catalog.policy(bucket.name()).first()).isZero();
-  assertThat(get(bucket, "gone")).isEmpty();
-}
 
-@Test
+  @Test
   void backupsOfACompactedBucketAreRestoredAndPruned(@TempDir Path target) throws IOException {
     Bucket bucket = create("saved");
     put(bucket, "kept", 10);

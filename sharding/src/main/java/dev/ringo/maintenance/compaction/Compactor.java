@@ -234,6 +234,8 @@ public final class Compactor {
       }
     } catch (ReadException e) {
       LOG.debug("The compaction of {} will be retried: {}", bucket, e.toString());
-    } catch (RuntimeException e) { LOG.warn("The compaction of {} failed and will be retried: {}", bucket, e.toString()); }
+    } catch (RuntimeException e) {
+      LOG.warn("The compaction of {} failed and will be retried: {}", bucket, e.toString());
+    }
   }
 }

@@ -83,7 +83,8 @@ final class GarbageSearch {
       ObjectEntry entry = entryAt(index);
       if (!dead.contains(entry)) {
         continue;
-      } else if (policy.holds(key)) {
+      }
+      if (policy.holds(key)) {
         heldBytes += CompactionRule.garbageOf(entry);
       } else {
         found.set(index);

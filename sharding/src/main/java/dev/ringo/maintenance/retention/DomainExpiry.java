@@ -221,7 +221,9 @@ final class DomainExpiry {
     // have read a later time.
     TrustedTime dropped = time.get().plus(isGraceOver ? Duration.ZERO : GRACE);
     RetentionPolicy policy = catalog.policy(replica.info().domain());
-    if (isProtected(replica, policy, dropped) || (isGraceOver && hasHeldKey(replica, policy)) || holdsBackBucket(replica, policy)) {
+    if (isProtected(replica, policy, dropped)
+        || (isGraceOver && hasHeldKey(replica, policy))
+        || holdsBackBucket(replica, policy)) {
       decide(replica, replica.info().number(), true, policy);
       return false;
     }
@@ -379,7 +381,11 @@ final class DomainExpiry {
     if (number < policy.first()) {
       expireRetained(replica, policy);
     } else if (number == policy.first() && isDue(replica, policy)) {
-      if (holdsBackBucket(replica, policy)) { effects.examineAfter(RECHECK_INTERVAL); } else { decide(replica, number, hasHeldKey(replica, policy), policy); }
+      if (holdsBackBucket(replica, policy)) {
+        effects.examineAfter(RECHECK_INTERVAL);
+      } else {
+        decide(replica, number, hasHeldKey(replica, policy), policy);
+      }
     } else if (number > policy.first() && policy.holds().isEmpty()) {
       expireOldestIfLost(replica, policy);
     }
@@ -392,7 +398,8 @@ final class DomainExpiry {
     if ((search != null && search.isValidUnder(policy)) || !isDue(replica, policy)) {
       return;
     }
-    if (clock.trusted().filter(now -> !isProtected(replica, policy, now)).isEmpty() || holdsBackBucket(replica, policy)) {
+    if (clock.trusted().filter(now -> !isProtected(replica, policy, now)).isEmpty()
+        || holdsBackBucket(replica, policy)) {
       effects.examineAfter(RECHECK_INTERVAL);
     } else if (hasHeldKey(replica, policy)) {
       searched.put(replica.info().id(), new Search(policy, replica.stored().isDamaged()));
@@ -496,12 +503,17 @@ final class DomainExpiry {
     return Math.max(retentionBytes, oldest.entries().entryBytes() + retentionBytes / 2);
   }
 
-  /** Whether a bucket's chunk stays for a held key in it, or because an earlier one stays. The objects in a chunk would reappear if their deletions in later chunks expired first. */
-private static boolean holdsBackBucket(PublishedReplica replica, RetentionPolicy policy) {
-  return policy.marksBucket() && (policy.live(0, replica.info().number()).findAny().isPresent() || hasHeldKey(replica, policy));
-}
+  /**
+   * Whether a bucket's chunk stays for a held key in it, or because an earlier one stays. The
+   * objects in a chunk would reappear if their deletions in later chunks expired first.
+   */
+  private static boolean holdsBackBucket(PublishedReplica replica, RetentionPolicy policy) {
+    return policy.marksBucket()
+        && (policy.live(0, replica.info().number()).findAny().isPresent()
+            || hasHeldKey(replica, policy));
+  }
 
-private static boolean hasHeldKey(PublishedReplica replica, RetentionPolicy policy) {
+  private static boolean hasHeldKey(PublishedReplica replica, RetentionPolicy policy) {
     return policy.holds().stream().anyMatch(key -> has(replica, key));
   }
 

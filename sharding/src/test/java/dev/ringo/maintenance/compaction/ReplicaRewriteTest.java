@@ -172,6 +172,16 @@ final class ReplicaRewriteTest {
   }
 
   @Test
+  void anUncompactedEntryIsRepairedWhole() throws Exception {
+    DomainName bucket = fill(cluster.system(0), "whole");
+    PublishedReplica replica = closed(cluster.system(1), bucket);
+    int index = replica.stored().indexesOf(KEY, replica.seal()).findFirst().orElseThrow();
+    assertRepaired(cluster.system(1), bucket, index, false);
+    assertThat(closed(cluster.system(1), bucket).stored().entryAt(index).frame().value())
+        .hasSize(VALUE_BYTES);
+  }
+
+  @Test
   void aStubIsRepaired() throws Exception {
     DomainName bucket = fill(cluster.system(0), "stubs");
     BitSet dead = compact(cluster.system(0), bucket);
