@@ -11,19 +11,21 @@ import java.time.Instant;
 import java.time.Period;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class ObjectLockTest {
-  private static final Supplier<Instant> NOW = () -> Instant.ofEpochSecond(100);
-  private static final Supplier<Instant> NO_CLOCK =
-      () -> {
-        throw new IllegalStateException();
-      };
   private static final ObjectLock NONE = ObjectLock.of(Attributes.NONE);
   private static final Attributes VALUE = Attributes.of(EntryKind.VALUE);
 
   private long second;
+
+  private static Instant now() {
+    return Instant.ofEpochSecond(100);
+  }
+
+  private static Instant noClock() {
+    throw new IllegalStateException();
+  }
 
   private static Optional<Retention> governance(long until) {
     return Optional.of(new Retention(Retention.Mode.GOVERNANCE, Instant.ofEpochSecond(until)));
@@ -34,7 +36,7 @@ class ObjectLockTest {
   }
 
   private static ObjectLock locked(Optional<Retention> retention) {
-    return NONE.withRetention(retention, NO_CLOCK, false);
+    return NONE.withRetention(retention, ObjectLockTest::noClock, false);
   }
 
   private ObjectEntry entry(Attributes attributes) {
@@ -51,27 +53,27 @@ class ObjectLockTest {
 
   @Test
   void onlyGovernanceCanBeBypassed() {
-    locked(governance(101)).checkRemoval(NO_CLOCK, true);
-    locked(compliance(100)).checkRemoval(NOW, false);
-    assertThatThrownBy(() -> locked(governance(101)).checkRemoval(NOW, false))
+    locked(governance(101)).checkRemoval(ObjectLockTest::noClock, true);
+    locked(compliance(100)).checkRemoval(ObjectLockTest::now, false);
+    assertThatThrownBy(() -> locked(governance(101)).checkRemoval(ObjectLockTest::now, false))
         .isInstanceOf(ObjectException.class);
-    assertThatThrownBy(() -> locked(compliance(101)).checkRemoval(NOW, true))
+    assertThatThrownBy(() -> locked(compliance(101)).checkRemoval(ObjectLockTest::now, true))
         .isInstanceOf(ObjectException.class);
-    assertThatThrownBy(() -> NONE.withLegalHold(true).checkRemoval(NOW, true))
+    assertThatThrownBy(() -> NONE.withLegalHold(true).checkRemoval(ObjectLockTest::now, true))
         .isInstanceOf(ObjectException.class);
   }
 
   @Test
   void aComplianceRetentionCanOnlyBeExtendedAndEndsOnlyByATrustedClock() {
     ObjectLock lock = locked(compliance(200));
-    assertThat(lock.withRetention(compliance(201), NO_CLOCK, false).retention())
+    assertThat(lock.withRetention(compliance(201), ObjectLockTest::noClock, false).retention())
         .isEqualTo(compliance(201));
     for (Optional<Retention> weaker :
         List.of(compliance(199), governance(300), Optional.<Retention>empty())) {
-      assertThatThrownBy(() -> lock.withRetention(weaker, NOW, true))
+      assertThatThrownBy(() -> lock.withRetention(weaker, ObjectLockTest::now, true))
           .isInstanceOf(ObjectException.class);
     }
-    assertThatThrownBy(() -> lock.checkRemoval(NO_CLOCK, true))
+    assertThatThrownBy(() -> lock.checkRemoval(ObjectLockTest::noClock, true))
         .isInstanceOf(IllegalStateException.class);
   }
 
@@ -84,7 +86,8 @@ class ObjectLockTest {
     ObjectEntry value = entry(Attributes.of(DefaultRetention.apply(policy, Metadata.NONE)));
     ObjectLock lock = ObjectLock.of(fold(value).get(0));
     ObjectEntry hold = change(value, lock.withLegalHold(true));
-    ObjectEntry lift = change(value, lock.withRetention(Optional.empty(), NOW, true));
+    ObjectEntry lift =
+        change(value, lock.withRetention(Optional.empty(), ObjectLockTest::now, true));
 
     assertThat(ObjectLock.of(fold(value, hold).get(0)).retention())
         .isEqualTo(governance(1 + 365 * 86_400));

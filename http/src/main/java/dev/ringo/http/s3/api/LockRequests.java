@@ -25,6 +25,7 @@ record LockRequests(ObjectStore store) {
   private static final int MAX_YEARS = PolicyChange.MAX_COMPLIANCE_YEARS;
   private static final int MAX_DAYS = 365 * MAX_YEARS;
 
+  @SuppressWarnings("JavaPeriodGetDays") // The period has either days or years.
   CompletionStage<HttpResponse> getConfiguration(S3Request request, Bucket bucket) {
     if (!bucket.policy().hasObjectLock()) {
       throw S3Error.OBJECT_LOCK_CONFIGURATION_NOT_FOUND.exception(
