@@ -120,6 +120,7 @@ export default defineConfig({
       group('Run it', [
         'docs/run/index',
         'docs/run/add-and-remove-nodes',
+        'docs/run/replicas',
         'docs/run/restart-and-upgrade',
         'docs/run/kubernetes',
         'docs/run/replace-a-machine',

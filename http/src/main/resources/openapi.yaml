@@ -168,6 +168,37 @@ paths:
             application/json: {}
         default:
           $ref: '#/components/responses/Error'
+  /mon/replicas/{domain}:
+    get:
+      summary: Returns the replica count of a domain or table
+      parameters:
+        - $ref: '#/components/parameters/domain'
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: JSON with the count that applies in `replicas`
+          content:
+            text/plain: {}
+        default:
+          $ref: '#/components/responses/Error'
+    post:
+      summary: Changes the replica count of a domain or table
+      parameters:
+        - $ref: '#/components/parameters/domain'
+        - in: query
+          name: replicas
+          required: true
+          description: The total number of replicas, 1 to 100, or `all` for a table
+          schema:
+            type: string
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: JSON with the count that applies in `replicas`
+          content:
+            text/plain: {}
+        default:
+          $ref: '#/components/responses/Error'
   /mon/retention/{domain}:
     get:
       summary: Returns the retention policy of a domain
@@ -532,7 +563,8 @@ paths:
       summary: Returns the cluster's health state, a summary, counters and advice
       description: >-
         `index` has `indexed`, `pending`, `entries` and `bytes`, summed over the nodes. `rebuild` has `replicas_left`,
-        `bytes_left`, `bytes_per_second` and, while there is progress, `seconds_left`.
+        `bytes_left`, `bytes_per_second` and, while there is progress, `seconds_left`. While replica counts change, its
+        `count_changes` lists `domain`, `replicas` and `chunks_left`.
       parameters:
         - $ref: '#/components/parameters/timeout'
       responses:

@@ -65,7 +65,10 @@ public record ChunkInfo(
     return replicationFactor == ALL ? ALL : replicationFactor - 1;
   }
 
-  /** Returns the total number of replicas that the chunk should have, or {@link #ALL}. */
+  /**
+   * Returns the total number of replicas with which the domain or table was created, or {@link
+   * #ALL}. The catalog has the current count.
+   */
   public int replicationFactor() {
     return nrepl == ALL ? ALL : nrepl + 1;
   }

@@ -98,6 +98,9 @@ public class Ownership extends OwnershipState {
   /** See {@link #expectTwin}. */
   private boolean mayHaveTwin;
 
+  /** See {@link #onReplicaCount}. */
+  private int highestCount;
+
   /** Whether a replica that is gone may have been dropped after a move to an absent node. */
   private Predicate<ReplicaId> mayHaveMoved = replica -> false;
 
@@ -116,6 +119,7 @@ public class Ownership extends OwnershipState {
   public Ownership(Epoch epoch, ChunkInfo info, Quorum quorum, Effects effects) {
     super(epoch, quorum);
     this.info = info;
+    this.highestCount = info.replicationFactor();
     this.effects = effects;
     this.election = new Election(info, quorum.current().forced());
     this.rounds = new ReadRounds(quorum, effects);
@@ -150,6 +154,11 @@ public class Ownership extends OwnershipState {
    */
   public void expectTwin() {
     mayHaveTwin = true;
+  }
+
+  /** Records a replica count that applies to the chunk, or once did. */
+  public void onReplicaCount(int count) {
+    highestCount = Math.max(highestCount, count);
   }
 
   /** Opens replicators for replicas that have none. Their claims carry the given replica set. */
@@ -290,7 +299,7 @@ public class Ownership extends OwnershipState {
 
   /** Whether a forced recovery may have dropped committed entries. One of a pair has them all. */
   boolean mayHaveLostEntries() {
-    return info.replicationFactor() > 2 && !replicaSetAt().forced().equals(LogPosition.ORIGIN);
+    return highestCount > 2 && !replicaSetAt().forced().equals(LogPosition.ORIGIN);
   }
 
   /**
@@ -309,9 +318,11 @@ public class Ownership extends OwnershipState {
     long common = log().commonWith(other);
     // A log without user entries is reported as empty, so where it diverges is unknown.
     boolean isEmpty = common == other.last();
-    // No put follows such a recovery in its chunk.
+    // No put follows such a recovery in its chunk, unless the count was raised only afterwards.
     boolean endsWithRecovery =
-        mayHaveLostEntries() && (isEmpty || replicaSetAt().forced().index() <= common + 1);
+        info.replicationFactor() > 2
+            && mayHaveLostEntries()
+            && (isEmpty || replicaSetAt().forced().index() <= common + 1);
     return endsWithRecovery || isAllUpTo(common)
         ? Optional.empty()
         : Optional.of(isEmpty ? committed.epoch() : other.epochAt(common + 1));

@@ -29,6 +29,11 @@ public final class PreparedCreation {
   public interface Nodes extends Takeover.Nodes {
     /** Returns the id of a first replica on each node of the ring, in order of preference. */
     List<ReplicaId> candidates();
+
+    /** Returns the number of replicas that a new chunk should have. */
+    default int replicaCount(ChunkInfo info) {
+      return info.replicationFactor();
+    }
   }
 
   /**
@@ -123,7 +128,7 @@ public final class PreparedCreation {
     List<ReplicaId> chosen =
         nodes.candidates().stream()
             .sorted(Comparator.comparing(passedOver()::contains))
-            .limit(info.replicationFactor())
+            .limit(nodes.replicaCount(info))
             .map(candidate -> responsive.getOrDefault(candidate.node(), candidate))
             .toList();
     List<ReplicaId> silent = chosen.stream().filter(this::isSilent).toList();

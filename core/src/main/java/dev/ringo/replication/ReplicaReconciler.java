@@ -5,10 +5,12 @@ import dev.ringo.replication.ReplicaPlan.Change;
 import dev.ringo.replication.ReplicaPlan.DropLearner;
 import dev.ringo.replication.ReplicaPlan.Step;
 import dev.ringo.ring.NodeId;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -65,6 +67,19 @@ public final class ReplicaReconciler {
     /** Returns the nodes that the ring assigns to the replicas, in order of preference. */
     List<NodeId> placement();
 
+    /** Returns the replica count; empty if it is not known to have changed since the creation. */
+    default OptionalInt changedCount() {
+      return OptionalInt.empty();
+    }
+
+    /**
+     * Whether a majority of the nodes has just confirmed a replica count, so that one replica may
+     * be removed without a replacement. If not, starts to ask them.
+     */
+    default boolean confirmCount(int count) {
+      return true;
+    }
+
     /** Returns the store ids of the member nodes. */
     Map<NodeId, Long> stores();
 
@@ -103,9 +118,15 @@ public final class ReplicaReconciler {
   private long plannedAt;
 
   /**
+   * The size of the replica set without the replicas that this owner has added for moves. An
+   * inherited surplus counts, because it may be due to an increase that this node has missed.
+   */
+  private int retained = Integer.MAX_VALUE;
+
+  /**
    * Creates the reconciler of an ownership.
    *
-   * @param nrepl the replication factor minus one
+   * @param nrepl the replication factor at creation, minus one
    * @param maxLagTime the time after which a replica that is still missing an entry counts as slow
    */
   public ReplicaReconciler(Ownership ownership, int nrepl, long maxLagTime, Nodes nodes) {
@@ -124,12 +145,60 @@ public final class ReplicaReconciler {
     excuse();
     if (ownership.phase() == Ownership.Phase.SERVING && ownership.isReplicaSetCommitted()) {
       plannedAt = ownership.replicaSetAt().position().index();
+      int count = count();
+      updateRetained(count);
       Optional<Step> next = plan().next();
       if (next.isEmpty() && ownership.learners().isEmpty()) {
         nodes.onMovesFinished();
       }
-      next.filter(this::isDue).ifPresent(this::act);
+      next.filter(this::isDue)
+          .flatMap(step -> shrinks(step, count) ? confirmed(step, count) : Optional.of(step))
+          .ifPresent(this::act);
+      updateRetained(count);
     }
+  }
+
+  private int count() {
+    return nodes.changedCount().orElse(nrepl + 1);
+  }
+
+  private void updateRetained(int count) {
+    retained = Math.min(ownership.replicas().members().size(), Math.max(retained, count));
+  }
+
+  /** Whether a step removes an intact replica only because the set exceeds the count. */
+  private boolean shrinks(Step step, int count) {
+    return step instanceof Change change
+        && retained > count
+        && change.next().members().size() < retained
+        && ownership.replicas().members().stream()
+            .filter(replica -> !change.next().contains(replica))
+            .anyMatch(replica -> isOnMember(replica) && !ownership.isGone(replica));
+  }
+
+  private Optional<Step> confirmed(Step removal, int count) {
+    return (nodes.changedCount().isPresent() ? safeRemoval() : Optional.of(removal))
+        .filter(any -> nodes.confirmCount(count));
+  }
+
+  /**
+   * Removes a surplus replica, a lagging one first. Empty unless the assigned replicas and a
+   * majority of the smaller set are reachable and have all committed entries.
+   */
+  private Optional<Step> safeRemoval() {
+    ReplicaSet replicas = ownership.replicas();
+    List<NodeId> placement = nodes.placement();
+    Set<ReplicaId> inSync = new TreeSet<>(ownership.holding(ownership.committed()));
+    inSync.removeIf(replica -> nodes.isUnreachable(replica) || ownership.isGone(replica));
+    if (!inSync.stream().map(ReplicaId::node).toList().containsAll(placement)) {
+      return Optional.empty();
+    }
+    return replicas.members().stream()
+        .filter(replica -> !placement.contains(replica.node()))
+        .min(Comparator.comparing(inSync::contains))
+        .map(replicas::without)
+        .filter(next -> next.hasMajority(inSync))
+        .map(Change::new);
   }
 
   /** Whether all replicas are in place and up to date. */
@@ -276,7 +345,7 @@ public final class ReplicaReconciler {
             .filter(replica -> Long.valueOf(replica.store()).equals(stores.get(replica.node())))
             .filter(replica -> !ownership.isGone(replica))
             .count();
-    return present <= nrepl;
+    return present < count();
   }
 
   private void act(Step step) {

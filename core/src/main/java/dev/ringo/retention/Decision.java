@@ -17,6 +17,9 @@ public enum Decision {
   /** The total size of the domain's current and former held keys exceeds the limit. */
   TOO_MANY_HOLDS,
 
+  /** The replica count would be raised above the number of nodes. */
+  TOO_MANY_REPLICAS,
+
   /** Object lock forbids expiry, and the deletion of a domain that may have objects. */
   OBJECT_LOCK,
 

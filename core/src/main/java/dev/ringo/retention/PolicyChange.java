@@ -159,6 +159,11 @@ public record PolicyChange(String rule, long value) {
     return LIMITS.contains(rule);
   }
 
+  /** Whether this change sets a lock under which the {@link ReplicaCount} cannot be lowered. */
+  boolean protectsReplicas() {
+    return protects() && (equals(OBJECT_LOCK) || rule.equals(COMPLIANCE));
+  }
+
   /** Whether this change sets a lock or a hold. */
   public boolean protects() {
     return value > 0

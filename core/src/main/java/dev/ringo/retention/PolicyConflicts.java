@@ -60,6 +60,9 @@ public record PolicyConflicts(RetentionPolicy policy) {
         after = after.merge(writes(rule.getKey()).write(node, now.version(), now.value()));
       }
     }
+    if (changes.stream().anyMatch(PolicyChange::protectsReplicas)) {
+      after = new ReplicaCount(after).retain(node);
+    }
     boolean protects = changes.stream().anyMatch(PolicyChange::protects);
     if (protects) {
       after = after.merge(new ErasureOrder(policy).protectionBy(node));

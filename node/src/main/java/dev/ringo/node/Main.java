@@ -19,6 +19,7 @@ import dev.ringo.node.cli.proof.ProveCommand;
 import dev.ringo.node.cli.remote.ClusterCommands;
 import dev.ringo.node.cli.remote.DomainCommands;
 import dev.ringo.node.cli.remote.DomainsCommand;
+import dev.ringo.node.cli.remote.ReplicasCommand;
 import dev.ringo.node.cli.remote.RetentionCommands;
 import dev.ringo.node.cli.remote.TokenCommand;
 import dev.ringo.node.cli.remote.Versions;
@@ -75,7 +76,7 @@ public final class Main {
 
   private static final List<String> NAMES =
       List.of(
-          ("start start-nodes create-node invite config create retention delete put get head versions ls keys status"
+          ("start start-nodes create-node invite config create replicas retention delete put get head versions ls keys status"
                   + " erase erasures prove check-proof ring leave forget scrub clock domains table token cat tail import export"
                   + " backup backups verify-backup restore verify info completion")
               .split(" ", -1));
@@ -142,6 +143,7 @@ public final class Main {
       case "cat", "tail" -> method(ReadCommands.class, name);
       case "erase", "erasures" -> method(ErasureCommands.class, name);
       case "retention", RETENTION_ALIAS -> method(RetentionCommands.class, "retention");
+      case "replicas" -> method(ReplicasCommand.class, name);
       case "versions" -> method(Versions.class, name);
       case "clock" -> method(RetentionCommands.class, name);
       case "domains" -> method(DomainsCommand.class, name);

@@ -205,7 +205,7 @@ public final class Catalog extends CatalogView implements Extension {
       throw new IllegalArgumentException("the page size must be at least 1, not " + max);
     }
     return isStoredLocally()
-        ? completedFuture(page(after, max))
+        ? completedFuture(listing(after, max))
         : this.<List<CatalogEntry>>askAny(
                 replyTo -> new CatalogHost.ListDomains(after, max, replyTo),
                 timeout,
@@ -455,6 +455,49 @@ public final class Catalog extends CatalogView implements Extension {
    */
   public CompletionStage<Boolean> openFence(DomainName internalName) {
     return localChanges().openFence(internalName);
+  }
+
+  ReplicaCountChanges countChanges() {
+    return new ReplicaCountChanges(this, shared.orElseThrow(), nodes);
+  }
+
+  /** The result of reading a replica count. It is 0 unless the outcome is {@link Decision#DONE}. */
+  public record Count(Decision outcome, int replicas) {}
+
+  /** Reads the replica count of a domain or table from a majority of the nodes. Never fails. */
+  public CompletionStage<Count> readReplicaCount(DomainName visibleName, Duration timeout) {
+    return isStoredLocally()
+        ? countChanges().read(visibleName)
+        : this.<Count>askAny(
+                replyTo -> new CatalogHost.GetReplicaCount(visibleName, replyTo),
+                timeout,
+                ATTEMPT_TIMEOUT)
+            .thenApply(reply -> reply.orElse(new Count(Decision.UNAVAILABLE, 0)));
+  }
+
+  /**
+   * Changes the replica count of a domain or table, and updates {@link #changedCount}. Never fails.
+   */
+  public CompletionStage<Decision> setReplicaCount(
+      DomainName visibleName, int count, Duration timeout) {
+    return isStoredLocally()
+        ? countChanges().set(visibleName, count, Optional.empty())
+        : requestChange(
+            visibleName,
+            internalName -> {
+              long basedOn = counts(internalName).version();
+              return replyTo ->
+                  new CatalogHost.SetReplicaCount(internalName, count, basedOn, replyTo);
+            },
+            timeout);
+  }
+
+  /**
+   * Brings {@link #replicaCount} up to date, and returns whether replicas may be removed on its
+   * basis. For storage nodes only. Never fails.
+   */
+  public CompletionStage<Boolean> confirmReplicaCount(DomainName internalName) {
+    return countChanges().confirm(internalName);
   }
 
   /** Sends a change with the domain's current internal name, so that it is safe to resend. */

@@ -4,12 +4,14 @@ import static dev.ringo.catalog.Catalog.DECISION_TIMEOUT;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.cluster.ddata.GSet;
+import akka.cluster.ddata.typed.javadsl.Replicator.WriteConsistency;
 import akka.cluster.ddata.typed.javadsl.Replicator.WriteMajority;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.PolicyConflicts;
+import dev.ringo.retention.ReplicaCount;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.retention.WriteFence;
 import dev.ringo.ring.DomainName;
@@ -34,7 +36,7 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
   private static final Logger LOG = LoggerFactory.getLogger(Catalog.class);
 
   /** Looks up a domain or table on a majority of the nodes, and checks its kind. */
-  private CompletionStage<Decision> lookUp(DomainName visibleName, boolean isTable) {
+  CompletionStage<Decision> lookUp(DomainName visibleName, boolean isTable) {
     return catalog
         .refreshName(catalog.current(visibleName), DECISION_TIMEOUT)
         .thenCompose(
@@ -336,7 +338,12 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
 
   private RetentionPolicy created(RetentionPolicy before, ChunkInfo first) {
     RetentionPolicy active = before.activatedFor(first.creation());
-    return catalog.mayBeSplit() ? active.conflicts().created(self(), first.creation()) : active;
+    return catalog.mayBeSplit()
+        ? new ReplicaCount(active)
+            .created(first, self())
+            .conflicts()
+            .created(self(), first.creation())
+        : active;
   }
 
   /** Applies and logs an expiry, unless the policy on which it is based has changed. */
@@ -367,10 +374,17 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
 
   /** Merges the result of a function into a policy. The function runs in the replicator. */
   CompletionStage<Boolean> update(DomainName internalName, UnaryOperator<RetentionPolicy> change) {
+    return update(internalName, new WriteMajority(DECISION_TIMEOUT), change);
+  }
+
+  CompletionStage<Boolean> update(
+      DomainName internalName,
+      WriteConsistency consistency,
+      UnaryOperator<RetentionPolicy> change) {
     return shared.update(
         SharedKeys.POLICIES.of(internalName.baseName()),
         PolicySet.EMPTY,
-        new WriteMajority(DECISION_TIMEOUT),
+        consistency,
         DECISION_TIMEOUT,
         policies -> {
           // Only the view has the rules of a creation that has not been completed.

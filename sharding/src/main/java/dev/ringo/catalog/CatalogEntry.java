@@ -54,6 +54,11 @@ public record CatalogEntry(
         domain, nrepl, keycache, noindex, creation, chunks, table, Optional.of(name));
   }
 
+  CatalogEntry withReplicas(int count) {
+    return new CatalogEntry(
+        domain, ChunkInfo.nreplOf(count), keycache, noindex, creation, chunks, table, alias);
+  }
+
   /** Returns the name to use in requests. */
   public DomainName visibleName() {
     return alias.orElseGet(domain::baseName);
@@ -70,7 +75,10 @@ public record CatalogEntry(
         info.isTable());
   }
 
-  /** Returns the total number of replicas of each chunk, or {@link ChunkInfo#ALL}. */
+  /**
+   * Returns the total number of replicas of each chunk, or {@link ChunkInfo#ALL}. This is the
+   * current count in a {@linkplain Catalog#list listing}, and otherwise the count at creation.
+   */
   public int replicationFactor() {
     return firstChunk().replicationFactor();
   }

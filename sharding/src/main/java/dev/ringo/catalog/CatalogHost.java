@@ -39,6 +39,8 @@ final class CatalogHost {
           Delete,
           ChangePolicy,
           StagePolicy,
+          GetReplicaCount,
+          SetReplicaCount,
           CompleteCreation,
           LearnDeletion,
           DataChanged {
@@ -51,7 +53,7 @@ final class CatalogHost {
       implements Command, ControlMessage {
     @Override
     public void run(Catalog catalog) {
-      replyTo.tell(new DomainList(catalog.page(after, Math.min(max, MAX_LISTED))));
+      replyTo.tell(new DomainList(catalog.listing(after, Math.min(max, MAX_LISTED))));
     }
   }
 
@@ -122,6 +124,31 @@ final class CatalogHost {
           .localChanges()
           .change(visibleName, isExact, changes, basedOn)
           .thenAccept(decision -> replyTo.tell(new Outcome(decision)));
+    }
+  }
+
+  /** See {@link Catalog#readReplicaCount}. */
+  record GetReplicaCount(DomainName visibleName, ActorRef<Reply<Catalog.Count>> replyTo)
+      implements Command, ControlMessage {
+    @Override
+    public void run(Catalog catalog) {
+      catalog.countChanges().read(visibleName).thenApply(CountReply::new).thenAccept(replyTo::tell);
+    }
+  }
+
+  record CountReply(Catalog.Count value) implements Reply<Catalog.Count> {}
+
+  /** See {@link ReplicaCountChanges#set}. */
+  record SetReplicaCount(
+      DomainName internalName, int count, long basedOn, ActorRef<Reply<Decision>> replyTo)
+      implements Command, ControlMessage {
+    @Override
+    public void run(Catalog catalog) {
+      catalog
+          .countChanges()
+          .set(internalName, count, Optional.of(basedOn))
+          .thenApply(Outcome::new)
+          .thenAccept(replyTo::tell);
     }
   }
 

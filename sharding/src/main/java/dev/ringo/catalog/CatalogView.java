@@ -1,6 +1,7 @@
 package dev.ringo.catalog;
 
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.retention.ReplicaCount;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.ChunkId;
@@ -12,11 +13,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -43,6 +46,11 @@ class CatalogView {
   /** The internal names of the domains that the S3 API has created or changed. */
   private final Set<DomainName> buckets = ConcurrentHashMap.newKeySet();
 
+  /** The replica counts that were changed after the creation, by internal name. */
+  private final Map<DomainName, Integer> changedCounts = new ConcurrentHashMap<>();
+
+  private final AtomicLong countsVersion = new AtomicLong();
+
   private final Map<ChunkId, DomainName> byChunk = new ConcurrentHashMap<>();
   private final List<Consumer<ChunkId>> chunkListeners = new ArrayList<>();
 
@@ -66,7 +74,46 @@ class CatalogView {
     return !buckets.isEmpty();
   }
 
+  /** Returns this member's view of the number of replicas that a chunk should have. */
+  public int replicaCount(ChunkInfo chunk) {
+    return changedCount(chunk.domain()).orElse(chunk.replicationFactor());
+  }
+
+  /** See {@link ReplicaCount#changed}. */
+  public OptionalInt changedCount(DomainName internalName) {
+    Integer count = changedCounts.get(internalName);
+    return count == null ? OptionalInt.empty() : OptionalInt.of(count);
+  }
+
+  /** Returns the current and the former replica counts of a domain or table. */
+  public ReplicaCount counts(DomainName internalName) {
+    return new ReplicaCount(policy(internalName));
+  }
+
+  /** Returns a number that increases after any {@link #changedCount} has changed. */
+  public long countsVersion() {
+    return countsVersion.get();
+  }
+
+  /** Whether a domain or table has another replica count than at its creation. */
+  public boolean hasChangedCounts() {
+    return changedCounts.keySet().stream()
+        .map(this::counts)
+        .anyMatch(ReplicaCount::differsFromInitial);
+  }
+
+  private void updateCount(DomainName internalName) {
+    OptionalInt count =
+        isDeleted(internalName) ? OptionalInt.empty() : counts(internalName).changed();
+    if (!count.equals(changedCount(internalName))) {
+      count.ifPresentOrElse(
+          it -> changedCounts.put(internalName, it), () -> changedCounts.remove(internalName));
+      countsVersion.incrementAndGet();
+    }
+  }
+
   private void changed(DomainName internalName) {
+    updateCount(internalName);
     if (policy(internalName).marksBucket() && !isDeleted(internalName)) {
       buckets.add(internalName);
     } else {
@@ -386,6 +433,13 @@ class CatalogView {
         .map(it -> isDisplaced(it.domain()) ? it.withAlias(aliasOf(it.domain())) : it)
         .filter(entry -> after.map(name -> follows(entry, name)).orElse(true))
         .limit(max)
+        .toList();
+  }
+
+  /** Like {@link #page}, with the current replica counts in place of those at creation. */
+  List<CatalogEntry> listing(Optional<DomainName> after, int max) {
+    return page(after, max).stream()
+        .map(entry -> entry.withReplicas(replicaCount(entry.firstChunk())))
         .toList();
   }
 

@@ -98,6 +98,21 @@ public interface RingoClient {
   CompletionStage<PolicyResult> changePolicy(
       DomainName domain, List<PolicyChange> changes, Duration timeout);
 
+  /** Returns the number of replicas that each chunk of a domain or table should have. */
+  CompletionStage<ReplicaCountResult> replicaCount(DomainName name, Duration timeout);
+
+  /**
+   * Changes the replica count of a domain or table. Completes when a majority of the known nodes
+   * has stored it. Replicas are then added or removed in the background, which {@link #health}
+   * shows. A decrease is refused with {@link Failure.Reason#LOCKED} under a compliance lock or
+   * object lock.
+   *
+   * @param replicas 1 to 100, or for a table {@link TableOptions#ALL_NODES}. Other counts, and an
+   *     increase above the number of nodes, are refused with {@link Failure.Reason#INVALID}
+   */
+  CompletionStage<ReplicaCountResult> setReplicaCount(
+      DomainName name, int replicas, Duration timeout);
+
   /** Returns a table with bytes as keys and values, without checking whether it exists. */
   default Table<byte[], byte[]> table(DomainName name) {
     return table(name, Codec.bytes(), Codec.bytes());

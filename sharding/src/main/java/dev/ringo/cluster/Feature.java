@@ -52,6 +52,9 @@ public enum Feature {
 
   /** Proposals to compact the replicas of a bucket. */
   COMPACTION(2),
+
+  /** Changes of the replica count of a domain or table. */
+  REPLICA_COUNTS(2),
   ;
 
   /** The feature level of this release. */

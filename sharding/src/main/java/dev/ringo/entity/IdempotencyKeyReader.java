@@ -64,7 +64,7 @@ final class IdempotencyKeyReader implements EarlierIdempotencyKeys.Source {
         failures > 0
             ? targets.get(failures % targets.size())
             : targets.stream()
-                .limit(chunk.replicationFactor())
+                .limit(Catalog.get(system).replicaCount(chunk))
                 .filter(candidate -> !candidate.node().equals(lastUnresponsive))
                 .findFirst()
                 .orElse(targets.get(0));

@@ -69,6 +69,8 @@ final class ReconcileScheduler {
       List<String> missing,
       Set<Voter> awaited,
       long forgetVersion,
+      long countsVersion,
+      boolean mayLowerCounts,
       boolean mayRebalance) {}
 
   /** The first report of a suspect replica, and the epoch that it followed then. */
@@ -167,6 +169,8 @@ final class ReconcileScheduler {
             view.missing(),
             view.awaitedStores(),
             view.known().forgetVersion(),
+            catalog.countsVersion(),
+            catalog.countsVersion() > 0 && view.reachesMajorityOfKnownNodes(),
             mayRebalance());
     if (!state.equals(examinedState) || now() >= nextPass) {
       examineAll(state);
@@ -200,7 +204,8 @@ final class ReconcileScheduler {
             replica -> view.absence(replica.node(), replica.store()),
             replica -> view.isDead(replica.node(), replica.store()),
             state.awaited(),
-            state.mayRebalance());
+            state.mayRebalance(),
+            replica -> attainableCount(replica, state));
     // If the pass fails, the next run repeats it.
     examinedState = null;
     nextPass = Long.MAX_VALUE;
@@ -214,6 +219,14 @@ final class ReconcileScheduler {
     }
     List.copyOf(suspects.keySet()).forEach(this::examine);
     examinedState = state;
+  }
+
+  /** Without a majority, owners cannot apply a lower count, so they are not woken for it. */
+  private int attainableCount(PublishedReplica replica, ClusterState state) {
+    int count = catalog.replicaCount(replica.info());
+    return state.mayLowerCounts() || catalog.changedCount(replica.info().domain()).isEmpty()
+        ? count
+        : Math.max(count, replica.replicas().members().size());
   }
 
   private void handleEvents() {
@@ -296,7 +309,12 @@ final class ReconcileScheduler {
   }
 
   private Optional<Need> needOfLost(ChunkId chunk) {
-    int factor = catalog.findByChunk(chunk).map(CatalogEntry::replicationFactor).orElse(0);
+    int factor =
+        catalog
+            .findByChunk(chunk)
+            .map(CatalogEntry::firstChunk)
+            .map(catalog::replicaCount)
+            .orElse(0);
     boolean isWanted = rule.membership().ring().placement(chunk, factor).contains(self);
     return isSuspect(chunk, Epoch.NONE, isWanted ? LOSS_NANOS : SUSPECT_NANOS)
         ? Optional.of(new Need(Math.max(1, factor - 1), Role.WITNESS, false, 0))

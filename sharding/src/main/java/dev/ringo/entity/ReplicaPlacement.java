@@ -1,6 +1,7 @@
 package dev.ringo.entity;
 
 import akka.actor.typed.ActorRef;
+import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Connectivity;
 import dev.ringo.membership.KnownNode;
@@ -14,6 +15,7 @@ import dev.ringo.ring.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -34,6 +36,8 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   private final OwnerSettings.Reconciliation settings;
   private final MovePermits permits;
   private final Runnable wakeOwner;
+  private final Catalog catalog;
+  private final CountConfirmation confirmation;
   private final ReplicaReconciler reconciler;
 
   /** Whether a replica move holds one of the node's permits, and since when. */
@@ -53,6 +57,8 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
     this.permits = chunk.limits().moves();
     ActorRef<OwnerMessage> owner = chunk.actor().getSelf();
     this.wakeOwner = () -> owner.tell(ChunkOwner.Tick.INSTANCE);
+    this.catalog = Catalog.get(chunk.actor().getSystem());
+    this.confirmation = new CountConfirmation(catalog, info, wakeOwner);
     this.reconciler =
         new ReplicaReconciler(ownership, info.nrepl(), settings.stragglerAfter().toNanos(), this);
   }
@@ -63,6 +69,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
       onMovesFinished();
     }
     awaitsPing = false;
+    ownership.onReplicaCount(catalog.counts(info.domain()).highestOf(info));
     reconciler.tick();
     if (!hasLaggingReplica()) {
       laggingSinceNanos = OptionalLong.empty();
@@ -196,7 +203,17 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
 
   @Override
   public List<NodeId> placement() {
-    return view.membership().ring().placement(info.id(), info.replicationFactor());
+    return view.membership().ring().placement(info.id(), catalog.replicaCount(info));
+  }
+
+  @Override
+  public OptionalInt changedCount() {
+    return catalog.changedCount(info.domain());
+  }
+
+  @Override
+  public boolean confirmCount(int count) {
+    return confirmation.tryConsume(count);
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.ringo.entity;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
+import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
 import dev.ringo.membership.Voter;
@@ -24,11 +25,13 @@ import java.util.stream.Stream;
 final class SurveyedNodes implements PreparedCreation.Nodes {
 
   private final ClusterView view;
+  private final Catalog catalog;
   private final ChunkId chunk;
   private final ActorRef<ReplicaHost.FindReplicaReply> replyAdapter;
 
   SurveyedNodes(ActorContext<OwnerMessage> context, ChunkId chunk) {
     this.view = ClusterView.get(context.getSystem());
+    this.catalog = Catalog.get(context.getSystem());
     this.chunk = chunk;
     this.replyAdapter =
         context.messageAdapter(ReplicaHost.FindReplicaReply.class, ChunkOwner.SurveyReplied::new);
@@ -66,7 +69,7 @@ final class SurveyedNodes implements PreparedCreation.Nodes {
 
   @Override
   public List<NodeId> placement(ChunkInfo info) {
-    return view.membership().ring().placement(chunk, info.replicationFactor());
+    return view.membership().ring().placement(chunk, replicaCount(info));
   }
 
   @Override
@@ -75,6 +78,11 @@ final class SurveyedNodes implements PreparedCreation.Nodes {
     return membership.ring().placement(chunk, ChunkInfo.ALL).stream()
         .map(node -> new ReplicaId(node, membership.stores().get(node), 0))
         .toList();
+  }
+
+  @Override
+  public int replicaCount(ChunkInfo info) {
+    return catalog.replicaCount(info);
   }
 
   @Override

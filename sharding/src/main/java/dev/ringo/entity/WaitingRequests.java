@@ -117,14 +117,14 @@ final class WaitingRequests {
    * the catalog does not list. Creating it again would hide its values.
    */
   private boolean mayExistOnUnseenNodes(ChunkInfo info, Optional<CatalogEntry> listed) {
+    int replicas = catalog.counts(info.domain()).lowestOf(info);
     if (!info.isTable() && !view.lastNodes().isEmpty()) {
       return listed.filter(entry -> entry.chunks() > info.number()).isEmpty();
     } else if (listed.isEmpty()) {
       // An existing domain of this name may have fewer replicas than the new one.
-      return view.mayBeMissingDomains(info.isTable() ? info.replicationFactor() : 1);
+      return view.mayBeMissingDomains(info.isTable() ? replicas : 1);
     }
-    return listed.get().chunks() <= info.number()
-        && view.mayBeMissingDomains(info.replicationFactor());
+    return listed.get().chunks() <= info.number() && view.mayBeMissingDomains(replicas);
   }
 
   /**

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
  * @param isDead whether the process of a replica is known to have exited
  * @param awaitedStores the absent stores that may return
  * @param mayRebalance whether fully replicated chunks may move between nodes that are not leaving
+ * @param replicaCount the number of replicas that the chunk of a replica should have
  */
 record WakeRule(
     Membership membership,
@@ -35,7 +37,8 @@ record WakeRule(
     Function<ReplicaId, Duration> absence,
     Predicate<ReplicaId> isDead,
     Set<Voter> awaitedStores,
-    boolean mayRebalance) {
+    boolean mayRebalance,
+    ToIntFunction<PublishedReplica> replicaCount) {
 
   /**
    * Returns what the chunk needs; empty if nothing can be done until the replica or the cluster
@@ -88,7 +91,7 @@ record WakeRule(
   private Optional<Need> placementNeedOf(
       PublishedReplica replica, List<ReplicaId> survivors, boolean hasMajority) {
     List<ReplicaId> members = replica.replicas().members();
-    int factor = replica.info().replicationFactor();
+    int factor = replicaCount.applyAsInt(replica);
     List<NodeId> placement = membership.ring().placement(replica.info().id(), factor);
     if (survivors.size() == members.size() && areOn(survivors, placement)) {
       // True of nearly all replicas, each time that the cluster changes.
@@ -115,7 +118,7 @@ record WakeRule(
                 Set.of(),
                 awaited)
             .next();
-    if (step.isEmpty() || lacksSpareNode(replica.info(), survivors, placement)) {
+    if (step.isEmpty() || lacksSpareNode(replica.info(), factor, survivors, placement)) {
       return Optional.empty();
     }
     boolean isMove =
@@ -142,10 +145,10 @@ record WakeRule(
    * needs an operator.
    */
   private boolean lacksSpareNode(
-      ChunkInfo chunk, List<ReplicaId> survivors, List<NodeId> placement) {
+      ChunkInfo chunk, int factor, List<ReplicaId> survivors, List<NodeId> placement) {
     return settings.onDisk()
         && !chunk.isTable()
-        && placement.size() < chunk.replicationFactor()
+        && placement.size() < factor
         && areOn(survivors, placement);
   }
 

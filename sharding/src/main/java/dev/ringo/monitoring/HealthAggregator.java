@@ -8,6 +8,7 @@ import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.StoreHealth;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
 import java.util.Comparator;
@@ -51,11 +52,13 @@ final class HealthAggregator {
   private final ChunkPresence incompleteIds = new ChunkPresence();
 
   private final RebuildMeter rebuild = new RebuildMeter();
+  private final Map<DomainName, CountProgress> resizing = new HashMap<>();
   private final SizeTotals sizes;
   private Topology topology = new Topology(Ring.of(Map.of(), 1), Map.of());
   private Set<ChunkId> unread = Set.of();
   private Set<ChunkId> behind = Set.of();
   private long refreshedNanos;
+  private long countsVersion;
 
   HealthAggregator(NodeId self, HealthSource source) {
     this.self = self;
@@ -72,7 +75,10 @@ final class HealthAggregator {
   void refresh(Topology seen, long nowNanos) {
     // A stopping node no longer sees itself, but the others count on it while it answers them.
     Topology current = topology.reaches(self) && !seen.reaches(self) ? topology : seen;
-    Set<ChunkId> due = new HashSet<>((current.isSameAs(topology) ? unsettled : replicas).keySet());
+    long version = source.countsVersion();
+    boolean isSame = current.isSameAs(topology) && version == countsVersion;
+    countsVersion = version;
+    Set<ChunkId> due = new HashSet<>((isSame ? unsettled : replicas).keySet());
     topology = current;
     due.addAll(unread);
     unread = source.unread();
@@ -160,6 +166,13 @@ final class HealthAggregator {
 
   private void addToTotals(ReplicaHealth health, int sign) {
     health.flags().forEach(flag -> counts.merge(flag, sign, Integer::sum));
+    if (health.is(Flag.RESIZING)) {
+      DomainName domain = health.info().domain();
+      CountProgress share = new CountProgress(domain, health.targetReplicas(), sign);
+      if (resizing.merge(domain, share, CountProgress::plus).chunksLeft() == 0) {
+        resizing.remove(domain);
+      }
+    }
     if (health.is(Flag.REPRESENTATIVE)) {
       targets.merge(health.targetReplicas(), sign, Integer::sum);
       targets.remove(health.targetReplicas(), 0);
@@ -214,7 +227,7 @@ final class HealthAggregator {
         incomplete.isEmpty() ? AbsentChunks.NONE : incompleteIds.snapshot(),
         Outage.NONE,
         index,
-        rebuild.sample(refreshedNanos),
+        rebuild.sample(refreshedNanos).with(CountProgress.sum(resizing.values().stream())),
         Optional.empty());
   }
 

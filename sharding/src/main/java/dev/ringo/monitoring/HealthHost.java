@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -206,6 +207,16 @@ public final class HealthHost {
     @Override
     public boolean isExpired(ChunkInfo chunk) {
       return catalog.isRemoved(chunk);
+    }
+
+    @Override
+    public OptionalInt changedCount(ChunkInfo chunk) {
+      return catalog.changedCount(chunk.domain());
+    }
+
+    @Override
+    public long countsVersion() {
+      return catalog.countsVersion();
     }
 
     @Override

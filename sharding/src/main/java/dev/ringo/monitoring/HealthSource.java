@@ -4,6 +4,7 @@ import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.ChunkId;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 
 /** The state of a node from which its health is computed. No method blocks. */
@@ -16,6 +17,16 @@ interface HealthSource {
   boolean isKnown(ChunkId chunk);
 
   boolean isExpired(ChunkInfo chunk);
+
+  /** Returns a chunk's replica count; empty if it has not changed since the creation. */
+  default OptionalInt changedCount(ChunkInfo chunk) {
+    return OptionalInt.empty();
+  }
+
+  /** Returns a number that increases after any {@link #changedCount} has changed. */
+  default long countsVersion() {
+    return 0;
+  }
 
   /** Whether a replica has lagged for longer than replication normally takes. */
   boolean isLagging(PublishedReplica replica);

@@ -2,6 +2,7 @@ package dev.ringo.monitoring;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -12,10 +13,24 @@ import java.util.Optional;
  * @param bytes size of their entries
  * @param bytesPerSecond the rate at which replicas were completed in the last 30 seconds; 0 until
  *     there is enough progress to measure it
+ * @param countChanges the first 20 changes of replica counts that are in progress
  */
-public record RebuildProgress(long replicas, long bytes, long bytesPerSecond) {
+public record RebuildProgress(
+    long replicas, long bytes, long bytesPerSecond, List<CountProgress> countChanges) {
 
   public static final RebuildProgress NONE = new RebuildProgress(0, 0, 0);
+
+  public RebuildProgress {
+    countChanges = Objects.requireNonNullElse(countChanges, List.of());
+  }
+
+  public RebuildProgress(long replicas, long bytes, long bytesPerSecond) {
+    this(replicas, bytes, bytesPerSecond, List.of());
+  }
+
+  RebuildProgress with(List<CountProgress> changes) {
+    return new RebuildProgress(replicas, bytes, bytesPerSecond, changes);
+  }
 
   /** Returns the time left at the current rate; empty if there is no progress. */
   public Optional<Duration> timeLeft() {
@@ -36,6 +51,7 @@ public record RebuildProgress(long replicas, long bytes, long bytesPerSecond) {
     return new RebuildProgress(
         shares.stream().mapToLong(RebuildProgress::replicas).sum(),
         bytes,
-        2 * measuredBytes >= bytes ? rate : 0);
+        2 * measuredBytes >= bytes ? rate : 0,
+        CountProgress.sum(shares.stream().flatMap(share -> share.countChanges.stream())));
   }
 }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 
 /**
@@ -35,6 +36,8 @@ record ReplicaHealth(
     UNDER_REPLICATED,
     /** The represented chunk is open and has no reachable majority. */
     UNAVAILABLE,
+    /** The represented chunk has a changed replica count, and a replica set of another size. */
+    RESIZING,
     /** The represented chunk underwent forced recovery. */
     FORCED,
     /** The replica is a voter, or a learner with a reachable source. */
@@ -53,11 +56,12 @@ record ReplicaHealth(
   static ReplicaHealth of(
       ChunkId chunk, PublishedReplica replica, Topology topology, HealthSource source) {
     ChunkInfo info = replica.info();
+    OptionalInt changedCount = source.changedCount(info);
+    int count = changedCount.orElse(info.replicationFactor());
     ReplicaSet replicas = replica.replicas();
-    List<NodeId> placement = topology.ring().placement(chunk, info.replicationFactor());
+    List<NodeId> placement = topology.ring().placement(chunk, count);
     List<ReplicaId> reachable = replicas.members().stream().filter(topology::reaches).toList();
-    int target =
-        info.replicationFactor() == ChunkInfo.ALL ? placement.size() : info.replicationFactor();
+    int target = count == ChunkInfo.ALL ? placement.size() : count;
     boolean isAssigned = placement.contains(replica.replica().node());
     boolean isVoter = replicas.contains(replica.replica());
     boolean isLagging = source.isLagging(replica);
@@ -72,6 +76,8 @@ record ReplicaHealth(
             case REPRESENTATIVE -> represents;
             case UNDER_REPLICATED -> represents && reachable.size() < target;
             case UNAVAILABLE -> represents && isBlocked;
+            case RESIZING ->
+                represents && changedCount.isPresent() && replicas.members().size() != target;
             case FORCED -> represents && !info.isTable() && replica.hadForcedRecovery();
             case USEFUL -> isVoter || !reachable.isEmpty();
             case INCOMPLETE -> isVoter && (isLagging || isOutdated);

@@ -1,6 +1,7 @@
 package dev.ringo.replica;
 
 import akka.actor.typed.ActorSystem;
+import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryScan;
@@ -71,9 +72,11 @@ final class DropCheck {
         && (mayBeDamagedElsewhere(replica, remaining) || ifProtected(replica).isPresent());
   }
 
-  private static boolean mayBeDamagedElsewhere(PublishedReplica replica, Remaining remaining) {
+  /** A replica that is dropped for a lower count has no replacement. */
+  private boolean mayBeDamagedElsewhere(PublishedReplica replica, Remaining remaining) {
     return replica.stored().isOnDisk()
-        && remaining.holders().size() < replica.info().replicationFactor();
+        && remaining.holders().size()
+            < Catalog.get(system).counts(replica.info().domain()).highestOf(replica.info());
   }
 
   private Optional<ErasureConflicts> ifProtected(PublishedReplica replica) {

@@ -200,8 +200,12 @@ public final class RollbackGuard implements Extension {
   private static boolean wasResolvedAlone(PublishedReplica replica) {
     return replica.promised().isFinal()
         && !replica.info().isTable()
-        && replica.info().replicationFactor() > 1
         && replica.replicas().members().size() == 1;
+  }
+
+  private boolean concernsNoOtherNode(ChunkInfo chunk) {
+    return catalog.isRemoved(chunk)
+        || (catalog.replicaCount(chunk) == 1 && !unresolved.containsKey(chunk.id()));
   }
 
   /** Returns false while this store is ahead and has not saved that. */
@@ -213,7 +217,7 @@ public final class RollbackGuard implements Extension {
     boolean isAhead =
         (wasAhead && !health.hasReadAll(chunk -> local.replicaOf(chunk).isPresent()))
             || ((wasAhead || !hasMajority)
-                && !fenced.values().stream().allMatch(catalog::isRemoved));
+                && !fenced.values().stream().allMatch(this::concernsNoOtherNode));
     view.setAhead(isAhead);
     return wasAhead || !isAhead;
   }
@@ -292,6 +296,8 @@ public final class RollbackGuard implements Extension {
       return Optional.of(VERSION_ERASURE);
     } else if (catalog.hasBuckets()) {
       return Optional.of("a domain is an S3 bucket");
+    } else if (catalog.hasChangedCounts()) {
+      return Optional.of("a replica count was changed");
     }
     return before.filter(any -> !isLoaded);
   }

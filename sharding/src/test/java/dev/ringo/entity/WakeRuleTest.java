@@ -56,7 +56,8 @@ final class WakeRuleTest {
         replica -> Duration.ofSeconds(isDead.test(replica) ? absentSeconds : 0),
         isDead,
         IntStream.of(awaited).mapToObj(i -> new Voter(node(i), STORE)).collect(Collectors.toSet()),
-        mayRebalance);
+        mayRebalance,
+        replica -> replica.info().replicationFactor());
   }
 
   /** Returns what the surviving holders find, for each chunk that was placed on some nodes. */

@@ -2,6 +2,7 @@ package dev.ringo.httpclient;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
@@ -11,6 +12,9 @@ import java.util.Map;
  * <p>Calls block, and retry automatically until they get a response or time out.
  */
 public final class Ringo {
+
+  /** The replica count of a table that is on every node. */
+  public static final int ALL_NODES = 0xffff;
 
   private final Gateways gateways;
   private final Settings settings;
@@ -61,6 +65,38 @@ public final class Ringo {
   /** The nodes in the order of the ring. */
   public List<?> nodes() throws ReadException {
     return json("/mon/ring/nodes", List.class);
+  }
+
+  /** The total number of replicas that a domain or table should have, or {@link #ALL_NODES}. */
+  public int replicaCount(String name) throws ReadException {
+    return gateways.call(countRequest("GET", name), settings.readTimeout(), Ringo::countOf);
+  }
+
+  /**
+   * Changes the replica count of a domain or table. Replicas are added or removed in the
+   * background, which {@link #health} shows.
+   *
+   * @param replicas 1 to 100, or for a table {@link #ALL_NODES}
+   * @return the count that applies, which differs only if a concurrent change has won
+   * @throws ReadException with the code {@code locked} for a decrease under a compliance lock or
+   *     object lock. After a timeout or a broken connection, the change may still take effect
+   */
+  public int setReplicaCount(String name, int replicas) throws ReadException {
+    String count = replicas == ALL_NODES ? "all" : Integer.toString(replicas);
+    return gateways.call(
+        countRequest("POST", name).with("replicas", count).once(),
+        settings.writeTimeout(),
+        Ringo::countOf);
+  }
+
+  private static GatewayRequest countRequest(String method, String name) {
+    return GatewayRequest.of(
+        method, "/mon/replicas/" + GatewayRequest.segment(name.getBytes(UTF_8)));
+  }
+
+  private static int countOf(GatewayResponse reply) throws IOException {
+    Object count = ((Map<?, ?>) Json.parse(reply.readAllBytes())).get("replicas");
+    return "all".equals(count) ? ALL_NODES : ((Number) count).intValue();
   }
 
   private <T> T json(String path, Class<T> type) throws ReadException {

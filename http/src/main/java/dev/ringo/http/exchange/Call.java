@@ -38,6 +38,7 @@ public record Call(
   public static final String TOKENS = "/mon/tokens";
   public static final String ERASURES = "/mon/erasures";
   public static final String RETENTION = "/mon/retention";
+  public static final String REPLICA_COUNT = "/mon/replicas";
   public static final String PROOFS = "/mon/proofs";
 
   /** The parameter that restores entries with their ids, which requires the admin permission. */

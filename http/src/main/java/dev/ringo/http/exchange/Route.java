@@ -31,6 +31,7 @@ public enum Route {
   /** Writes that a gateway of an earlier release would misread on {@link #VALUES}. */
   VERSIONS("/mon/versions/<domain>/<key>", POST, DELETE),
   RETENTION("/mon/retention/<domain>", GET, HEAD, POST),
+  REPLICA_COUNT("/mon/replicas/<domain>", GET, HEAD, POST),
   STATE("/mon/proofs/<domain>", GET, HEAD),
   PROOF("/mon/proofs/<domain>/<key>", GET, HEAD),
   TABLE("/mon/table/<table>", GET, HEAD, POST, DELETE),
@@ -103,6 +104,8 @@ public enum Route {
       return VERSIONS;
     } else if (isNamed(path, Call.RETENTION) && !hasMore(path, Call.RETENTION)) {
       return RETENTION;
+    } else if (isNamed(path, Call.REPLICA_COUNT) && !hasMore(path, Call.REPLICA_COUNT)) {
+      return REPLICA_COUNT;
     } else if (isNamed(path, Call.PROOFS)) {
       return hasMore(path, Call.PROOFS) ? PROOF : STATE;
     } else if (isNamed(path, Call.TABLES)) {
@@ -164,6 +167,7 @@ public enum Route {
       case VALUES, VERSIONS ->
           ofName(call, call.dataPrefix(), removesOrRestores(call) ? ADMIN : APPEND);
       case RETENTION -> ofName(call, Call.RETENTION, ADMIN);
+      case REPLICA_COUNT -> ofName(call, Call.REPLICA_COUNT, ADMIN);
       case STATE, PROOF -> ofName(call, Call.PROOFS, ADMIN);
       case TABLE -> ofName(call, Call.TABLES, ADMIN);
       case ENTRY -> ofName(call, Call.TABLES, WRITE);

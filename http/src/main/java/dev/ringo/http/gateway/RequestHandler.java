@@ -23,6 +23,7 @@ import dev.ringo.http.exchange.VerbatimHeader;
 import dev.ringo.http.gateway.data.DomainRequests;
 import dev.ringo.http.gateway.data.ErasureRequests;
 import dev.ringo.http.gateway.data.ProofRequests;
+import dev.ringo.http.gateway.data.ReplicaCountRequests;
 import dev.ringo.http.gateway.data.RetentionRequests;
 import dev.ringo.http.gateway.data.TableRequests;
 import dev.ringo.http.management.ClusterManagement;
@@ -58,6 +59,7 @@ final class RequestHandler {
   private final DomainRequests domains;
   private final TableRequests tables;
   private final RetentionRequests retention;
+  private final ReplicaCountRequests replicaCounts;
   private final ErasureRequests erasures;
   private final ProofRequests proofs;
   private final Access access;
@@ -73,6 +75,7 @@ final class RequestHandler {
     this.domains = new DomainRequests(context);
     this.tables = new TableRequests(context);
     this.retention = new RetentionRequests(context.client());
+    this.replicaCounts = new ReplicaCountRequests(context.client());
     this.erasures = new ErasureRequests(context.client());
     this.proofs = new ProofRequests(system, context.budgets().replies());
     Tokens known = Tokens.get(system);
@@ -165,6 +168,7 @@ final class RequestHandler {
       case DOMAINS, DOMAIN, VALUES, VERSIONS -> domains.of(call);
       case TABLE, ENTRY -> tables.of(call);
       case RETENTION -> retention.of(call);
+      case REPLICA_COUNT -> replicaCounts.of(call);
       case STATE, PROOF -> proofs.of(call);
       case ERASURES -> erasures.list(call, () -> ClusterClock.get(system).now());
       case TOKENS, TOKEN -> tokens.of(call);

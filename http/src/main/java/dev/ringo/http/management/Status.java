@@ -209,7 +209,7 @@ public record Status(RingoClient client, boolean isInsecure) {
             .toList());
     reply.putAll(new RemovalReplies(client).healthFields(caller));
     reply.put("index", health.index());
-    reply.put("rebuild", rebuild(health.rebuild()));
+    reply.put("rebuild", rebuild(health.rebuild(), caller));
     health.certificate().ifPresent(first -> reply.put("certificate", certificate(first)));
     lastBackup.ifPresent(time -> reply.put("backup", backup(time)));
     if (isInsecure) {
@@ -235,13 +235,29 @@ public record Status(RingoClient client, boolean isInsecure) {
     return Replies.object("time", seconds(time), "age_seconds", LastBackup.ageOf(time));
   }
 
-  private static Map<String, Object> rebuild(RebuildProgress progress) {
+  private static Map<String, Object> rebuild(RebuildProgress progress, Caller caller) {
     Map<String, Object> fields =
         Replies.object(
             "replicas_left", progress.replicas(),
             "bytes_left", progress.bytes(),
             "bytes_per_second", progress.bytesPerSecond());
     progress.timeLeft().ifPresent(time -> fields.put("seconds_left", time.toSeconds()));
+    List<Map<String, Object>> changes =
+        progress.countChanges().stream()
+            .filter(change -> caller.mayRead(change.domain().baseName()))
+            .map(
+                change ->
+                    Replies.object(
+                        "domain",
+                        change.domain().baseName().toString(),
+                        "replicas",
+                        change.replicas(),
+                        "chunks_left",
+                        change.chunksLeft()))
+            .toList();
+    if (!changes.isEmpty()) {
+      fields.put("count_changes", changes);
+    }
     return fields;
   }
 

@@ -11,6 +11,7 @@ import dev.ringo.client.LeaveStatus;
 import dev.ringo.client.NodeReport;
 import dev.ringo.client.NodeStatus;
 import dev.ringo.client.RemovalStatus;
+import dev.ringo.client.ReplicaCountResult;
 import dev.ringo.client.internal.AbstractRingoClient;
 import dev.ringo.format.EntryId;
 import dev.ringo.maintenance.repair.Scrubber;
@@ -184,5 +185,16 @@ abstract class FakeStatus extends AbstractRingoClient {
 
   static <T> CompletionStage<T> done(T result) {
     return CompletableFuture.completedFuture(result);
+  }
+
+  @Override
+  public CompletionStage<ReplicaCountResult> replicaCount(DomainName name, Duration timeout) {
+    return done(new ReplicaCountResult.Count(3));
+  }
+
+  @Override
+  public CompletionStage<ReplicaCountResult> setReplicaCount(
+      DomainName name, int replicas, Duration timeout) {
+    return done(new ReplicaCountResult.Count(replicas));
   }
 }

@@ -10,11 +10,17 @@ import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure;
 import dev.ringo.client.PolicyResult;
 import dev.ringo.client.ReadException;
+import dev.ringo.client.ReplicaCountResult;
+import dev.ringo.client.ReplicaCountResult.Count;
+import dev.ringo.client.ReplicaCountResult.CountFailed;
 import dev.ringo.cluster.ClusterClock;
+import dev.ringo.cluster.Feature;
+import dev.ringo.replica.RollbackGuard;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,6 +37,11 @@ import java.util.function.Supplier;
 record DomainChanges(StatusClient client, Catalog catalog) {
 
   private static final Duration RETRY_BACKOFF = Duration.ofMillis(600);
+
+  private static final Failure NOT_UPGRADED =
+      new Failure(
+          Failure.Reason.UNAVAILABLE,
+          "a node runs an earlier release, in which replica counts are fixed");
 
   /** Runs the creation of a domain, which gets all of a policy or is not created. */
   CompletionStage<CreateResult> create(
@@ -127,6 +138,65 @@ record DomainChanges(StatusClient client, Catalog catalog) {
     return catalog
         .timeFor(internalName, Erasures.remaining(deadline))
         .thenApply(now -> new PolicyResult.Found(catalog.policy(internalName), now));
+  }
+
+  CompletionStage<ReplicaCountResult> replicaCount(DomainName name, Duration timeout) {
+    if (!catalog.isStoredLocally() && !client.view.allSupport(Feature.REPLICA_COUNTS)) {
+      return CompletableFuture.completedFuture(new CountFailed(NOT_UPGRADED));
+    }
+    return withRetries(
+        name,
+        System.nanoTime() + timeout.toNanos(),
+        remaining ->
+            catalog
+                .readReplicaCount(name, remaining)
+                .thenApply(
+                    read ->
+                        read.outcome() == Decision.DONE
+                            ? new Count(read.replicas())
+                            : new CountFailed(Refusals.of(read.outcome()))),
+        CountFailed::new);
+  }
+
+  CompletionStage<ReplicaCountResult> setReplicaCount(
+      DomainName name, int count, Duration timeout) {
+    Optional<Failure> invalid = validateCount(name, count);
+    if (invalid.isPresent()) {
+      return CompletableFuture.completedFuture(new CountFailed(invalid.get()));
+    }
+    return withRetries(
+        name,
+        System.nanoTime() + timeout.toNanos(),
+        remaining ->
+            catalog
+                .setReplicaCount(name, count, remaining)
+                .thenApply(outcome -> countAfter(outcome, catalog.current(name), count)),
+        CountFailed::new);
+  }
+
+  private ReplicaCountResult countAfter(Decision outcome, DomainName internalName, int requested) {
+    return outcome == Decision.DONE
+        ? new Count(catalog.changedCount(internalName).orElse(requested))
+        : new CountFailed(Refusals.ofCount(outcome, catalog.policy(internalName)));
+  }
+
+  private Optional<Failure> validateCount(DomainName name, int count) {
+    if (count < 1 || (count > ChunkInfo.MAX_REPLICAS && count != ChunkInfo.ALL)) {
+      return Optional.of(
+          new Failure(
+              Failure.Reason.INVALID,
+              "the replica count must be from 1 to %s, not %s"
+                  .formatted(ChunkInfo.MAX_REPLICAS, count)));
+    } else if (BuiltInTables.ALL.contains(name.baseName())
+        || BuiltInTables.TOKENS.equals(name.baseName())) {
+      return Optional.of(
+          new Failure(Failure.Reason.INVALID, "the replica count of a system table is fixed"));
+    }
+    boolean isUpgraded =
+        client.view.allSupport(Feature.REPLICA_COUNTS)
+            && !(catalog.isStoredLocally()
+                && RollbackGuard.get(client.system).knowsEarlierRelease());
+    return isUpgraded ? Optional.empty() : Optional.of(NOT_UPGRADED);
   }
 
   /**

@@ -29,6 +29,7 @@ import dev.ringo.replica.ErasedKeys;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.PutStatus;
+import dev.ringo.retention.ReplicaCount;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.storage.blob.IncomingBlob;
@@ -102,7 +103,12 @@ final class Puts {
     Membership members = view.membership();
     NodeId self = view.self().orElseThrow().id();
     return chunks.newest(domain).stream()
-        .flatMap(chunk -> members.ring().placement(chunk.id(), chunk.replicationFactor()).stream())
+        .flatMap(
+            chunk ->
+                members
+                    .ring()
+                    .placement(chunk.id(), new ReplicaCount(chunks.policy(domain)).of(chunk))
+                    .stream())
         .filter(node -> !node.equals(self) && members.reachable().contains(node))
         .toList();
   }

@@ -40,6 +40,10 @@ final class Refusals {
           new Failure(
               Reason.INVALID,
               "a domain's current and former held keys are limited to 64 KiB in total");
+      case TOO_MANY_REPLICAS ->
+          new Failure(
+              Reason.INVALID,
+              "the replica count cannot be raised above the number of nodes, and only a table can be on all nodes");
       case UNAVAILABLE ->
           new Failure(
               Reason.UNAVAILABLE, "a majority of the nodes must be reachable; nothing was changed");
@@ -55,5 +59,18 @@ final class Refusals {
     return catalog
         .removalPause()
         .map(reason -> new Failure(Reason.UNAVAILABLE, "nothing was changed: " + reason));
+  }
+
+  /** Returns the failure of a change of the replica count. */
+  static Failure ofCount(Decision outcome, RetentionPolicy policy) {
+    String refused = "the replica count cannot be lowered: ";
+    return switch (outcome) {
+      case LOCKED ->
+          new Failure(
+              Reason.LOCKED,
+              refused + "the domain is locked for compliance until " + policy.complianceEnd());
+      case OBJECT_LOCK -> new Failure(Reason.LOCKED, refused + "the bucket has object lock");
+      default -> of(outcome);
+    };
   }
 }

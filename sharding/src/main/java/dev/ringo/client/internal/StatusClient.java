@@ -16,6 +16,7 @@ import dev.ringo.client.NodeReport;
 import dev.ringo.client.NodeStatus;
 import dev.ringo.client.PolicyResult;
 import dev.ringo.client.RemovalStatus;
+import dev.ringo.client.ReplicaCountResult;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.ForgetNode;
@@ -191,6 +192,17 @@ abstract class StatusClient extends AbstractRingoClient {
   }
 
   @Override
+  public final CompletionStage<ReplicaCountResult> replicaCount(DomainName name, Duration timeout) {
+    return new DomainChanges(this, catalog).replicaCount(name, timeout);
+  }
+
+  @Override
+  public final CompletionStage<ReplicaCountResult> setReplicaCount(
+      DomainName name, int replicas, Duration timeout) {
+    return new DomainChanges(this, catalog).setReplicaCount(name, replicas, timeout);
+  }
+
+  @Override
   protected final CompletionStage<DeleteResult> delete(
       DomainName name, boolean isTable, Duration timeout) {
     return new DomainChanges(this, catalog).delete(name, isTable, timeout);
@@ -284,7 +296,7 @@ abstract class StatusClient extends AbstractRingoClient {
   private ChunkStatus describe(NodeId node, ReplicaList.ReplicaStatus replica) {
     Ring ring = view.membership().ring();
     ChunkId chunk = replica.info().id();
-    List<NodeId> placement = ring.placement(chunk, replica.info().replicationFactor());
+    List<NodeId> placement = ring.placement(chunk, catalog.replicaCount(replica.info()));
     return new ChunkStatus(
         view.nameOf(node),
         replica,

@@ -139,7 +139,7 @@ record TableCreation(
     if (!existing.isTable()) {
       return failed(Reason.OTHER_KIND, "a domain has this name: " + existing.domain());
     }
-    return new TableExists(existing.partitions(), existing.replicationFactor());
+    return new TableExists(existing.partitions(), catalog.replicaCount(existing));
   }
 
   private static CreateTableResult failed(Reason reason, String message) {

@@ -79,6 +79,16 @@ final class Chunk {
 
   /** Returns the nodes that should hold the replicas now. */
   List<NodeId> targetNodes() {
+    return world
+        .counts
+        .map(counts -> targetNodes.stream().limit(counts.count()).toList())
+        .orElse(targetNodes);
+  }
+
+  /**
+   * Returns the nodes in order of preference. If the count is fixed, these are only the targets.
+   */
+  List<NodeId> preferredNodes() {
     return targetNodes;
   }
 
@@ -86,7 +96,8 @@ final class Chunk {
   void rebalance() {
     List<NodeId> nodes =
         world.nodes.stream().filter(node -> !node.isRetired()).map(Node::id).toList();
-    targetNodes = world.pick(nodes, Math.min(world.scenario.replicas(), nodes.size()));
+    int count = world.counts.isPresent() ? nodes.size() : world.scenario.replicas();
+    targetNodes = world.pick(nodes, Math.min(count, nodes.size()));
   }
 
   /** Whether a store that can still return has a replica from before a forced recovery. */

@@ -9,6 +9,10 @@ import dev.ringo.replication.Quorum;
 import dev.ringo.replication.ReplicaLog;
 import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.replication.Rollover;
+import dev.ringo.retention.PolicyChange;
+import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.ring.NodeId;
+import java.util.List;
 import java.util.Optional;
 
 /** The rules of a simulation. A test breaks one of them to prove that the simulation detects it. */
@@ -88,5 +92,15 @@ public interface Rules {
   /** Whether a new owner learns the ids of earlier entries from the log. */
   default boolean deduplicationSurvivesTakeover() {
     return true;
+  }
+
+  /** Whether an owner reads the replica count from a majority before it shrinks a replica set. */
+  default boolean countIsConfirmed() {
+    return true;
+  }
+
+  default RetentionPolicy changePolicy(
+      RetentionPolicy seen, List<PolicyChange> changes, NodeId node) {
+    return seen.conflicts().change(changes, node);
   }
 }

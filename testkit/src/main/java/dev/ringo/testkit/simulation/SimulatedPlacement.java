@@ -8,6 +8,7 @@ import dev.ringo.ring.NodeId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 
 /**
@@ -24,6 +25,9 @@ final class SimulatedPlacement implements ReplicaReconciler.Nodes {
   private final SimulatedOwner owner;
   private final ReplicaReconciler reconciler;
 
+  /** The size of the smallest replica set with which this owner has served. */
+  private int smallestSet = Integer.MAX_VALUE;
+
   SimulatedPlacement(World world, Chunk chunk, SimulatedOwner owner) {
     this.world = world;
     this.chunk = chunk;
@@ -35,7 +39,14 @@ final class SimulatedPlacement implements ReplicaReconciler.Nodes {
 
   void tick() {
     ReplicaSet before = owner.ownership().replicas();
+    boolean wasServing = owner.ownership().phase() == Ownership.Phase.SERVING;
+    world.counts.ifPresent(
+        counts ->
+            owner.ownership().onReplicaCount(counts.viewOf(owner.node()).highestOf(chunk.info)));
     reconciler.tick();
+    if (wasServing) {
+      world.counts.ifPresent(counts -> checkRemoval(before, counts.count()));
+    }
     if (owner.isServing() && isReckless()) {
       changeAtRandom();
     }
@@ -44,6 +55,35 @@ final class SimulatedPlacement implements ReplicaReconciler.Nodes {
       world.counters.count(Counter.CHANGES_OF_REPLICAS);
       world.trace.log(() -> owner + " changes the replica set to " + now);
     }
+  }
+
+  /** Checks that an intact replica was removed only for a move, or for the count of a majority. */
+  private void checkRemoval(ReplicaSet before, int count) {
+    ReplicaSet now = owner.ownership().replicas();
+    smallestSet = Math.min(smallestSet, before.members().size());
+    boolean removedIntact =
+        before.members().stream()
+            .filter(replica -> !now.contains(replica) && !owner.ownership().isGone(replica))
+            .anyMatch(
+                replica -> Long.valueOf(replica.store()).equals(stores().get(replica.node())));
+    Violation.unless(
+        !removedIntact || now.members().size() >= Math.min(smallestSet, count),
+        "no replica is removed on a stale count",
+        now,
+        count);
+  }
+
+  @Override
+  public OptionalInt changedCount() {
+    return world
+        .counts
+        .map(counts -> counts.viewOf(owner.node()).changed())
+        .orElse(OptionalInt.empty());
+  }
+
+  @Override
+  public boolean confirmCount(int count) {
+    return world.counts.map(counts -> counts.confirm(owner.node(), count)).orElse(true);
   }
 
   /** Whether the reconciler has nothing to do. */
@@ -110,7 +150,10 @@ final class SimulatedPlacement implements ReplicaReconciler.Nodes {
   @Override
   public List<NodeId> placement() {
     Set<NodeId> members = stores().keySet();
-    return chunk.targetNodes().stream().filter(members::contains).toList();
+    return chunk.preferredNodes().stream()
+        .filter(members::contains)
+        .limit(changedCount().orElse(world.scenario.replicas()))
+        .toList();
   }
 
   @Override

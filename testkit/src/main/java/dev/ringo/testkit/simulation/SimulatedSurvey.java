@@ -162,7 +162,15 @@ final class SimulatedSurvey implements PreparedCreation.Nodes {
     List<NodeId> candidates = List.copyOf(members().keySet());
     return chunk.isKnown() || candidates.size() < info.replicationFactor()
         ? List.of()
-        : world.pick(candidates, info.replicationFactor());
+        : world.pick(candidates, Math.min(replicaCount(info), candidates.size()));
+  }
+
+  @Override
+  public int replicaCount(ChunkInfo info) {
+    return world
+        .counts
+        .map(counts -> counts.viewOf(owner.node()).of(info))
+        .orElse(info.replicationFactor());
   }
 
   @Override

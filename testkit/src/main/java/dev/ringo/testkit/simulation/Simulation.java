@@ -28,6 +28,7 @@ public final class Simulation {
   private static final int MAX_DUE = 5_000;
   private static final int LONG_PARTITIONS_ONE_IN = 11;
   private static final int CONDITIONS_ONE_IN = 13;
+  private static final int COUNT_CHANGES_ONE_IN = 17;
   private static final int STORAGE_FAULTS_ONE_IN = 10;
 
   private final long seed;
@@ -71,6 +72,9 @@ public final class Simulation {
     if (seed % CONDITIONS_ONE_IN == 0) {
       return runConditionalPuts(seed, rules, trace);
     }
+    if (seed % COUNT_CHANGES_ONE_IN == 0) {
+      return runCountChanges(seed, rules, trace);
+    }
     return seed % LONG_PARTITIONS_ONE_IN == 0
         ? runLongPartitions(seed, rules, trace)
         : new Simulation(seed, rules, UnaryOperator.identity(), trace).run();
@@ -94,6 +98,14 @@ public final class Simulation {
     Simulation simulation = new Simulation(seed, rules, LongPartitions::scenarioOf, trace);
     simulation.world.hasLongPartitions = seed % 2 == 0;
     simulation.conditional = Optional.of(new ConditionalWriters(simulation.world));
+    return simulation.run();
+  }
+
+  /** Runs the world of a seed with {@link CountChanges}. */
+  static SimulationReport runCountChanges(long seed, Rules rules, Trace trace) {
+    Simulation simulation = new Simulation(seed, rules, UnaryOperator.identity(), trace);
+    simulation.world.counts = Optional.of(new CountChanges(simulation.world));
+    simulation.world.chunks.forEach(Chunk::rebalance);
     return simulation.run();
   }
 
@@ -138,6 +150,7 @@ public final class Simulation {
     writers.forEach(Writer::start);
     readers.forEach(Reader::start);
     conditional.ifPresent(ConditionalWriters::start);
+    world.counts.ifPresent(CountChanges::scheduleNext);
     if (world.hasLongPartitions) {
       new LongPartitions(world).scheduleNext();
     } else if (world.storageFault.isPresent()) {

@@ -35,6 +35,9 @@ final class World {
   /** The fault in a world of {@link StorageFaults}; empty in other worlds. */
   Optional<StorageFaults.Kind> storageFault = Optional.empty();
 
+  /** Empty in worlds whose replica count is fixed. */
+  Optional<CountChanges> counts = Optional.empty();
+
   World(SplittableRandom random, Scenario scenario, Rules rules, Trace trace) {
     this.random = random;
     this.scenario = scenario;

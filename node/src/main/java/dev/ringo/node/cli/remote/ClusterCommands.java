@@ -57,6 +57,7 @@ public final class ClusterCommands {
       printRemoval(health);
       printNodes(gateway.get(Paths.NODES).rows(), missing(health));
       if (health.get("rebuild") instanceof Map<?, ?> rebuild) {
+        ProgressLines.countChanges(rebuild).forEach(System.out::println);
         ProgressLines.rebuild(rebuild).ifPresent(System.out::println);
       }
       if (health.get("index") instanceof Map<?, ?> index) {

@@ -34,6 +34,10 @@ public final class Paths {
     return proof(domain) + "/" + encode("key", key);
   }
 
+  static String replicaCount(String name) {
+    return "/mon/replicas/" + encode("name", name);
+  }
+
   static String retention(String domain) {
     return RETENTION + encode("domain name", domain);
   }

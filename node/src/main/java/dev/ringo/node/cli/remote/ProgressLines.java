@@ -2,6 +2,7 @@ package dev.ringo.node.cli.remote;
 
 import dev.ringo.http.management.Status;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +32,23 @@ final class ProgressLines {
             replicas == 1 ? "replica" : "replicas",
             bytes(Reply.number(rebuild, "bytes_left")),
             pace));
+  }
+
+  static List<String> countChanges(Map<?, ?> rebuild) {
+    return rebuild.get("count_changes") instanceof List<?> changes
+        ? changes.stream().map(change -> countChange(Reply.map(change))).toList()
+        : List.of();
+  }
+
+  private static String countChange(Map<?, ?> change) {
+    long chunks = Reply.number(change, "chunks_left");
+    return String.format(
+        Locale.ROOT,
+        "replica count: %s to %d, %,d %s left",
+        change.get("domain"),
+        Reply.number(change, "replicas"),
+        chunks,
+        chunks == 1 ? "chunk" : "chunks");
   }
 
   static Optional<String> index(Map<?, ?> index) {

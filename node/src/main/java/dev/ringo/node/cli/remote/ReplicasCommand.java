@@ -1,0 +1,45 @@
+package dev.ringo.node.cli.remote;
+
+import dev.ringo.node.cli.JsonOption;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** The command that reads and changes replica counts. */
+public final class ReplicasCommand {
+
+  private ReplicasCommand() {}
+
+  @Command(
+      name = "replicas",
+      description = "Prints or changes the replica count of a domain or table.",
+      footer = {
+        "  ringo replicas archive",
+        "  ringo replicas archive 5",
+        "  ringo replicas settings all"
+      })
+  static void replicas(
+      @Parameters(index = "0", paramLabel = "NAME", description = "An existing domain or table.")
+          String name,
+      @Parameters(
+              index = "1",
+              arity = "0..1",
+              paramLabel = "COUNT",
+              description = "The new total number of replicas, or 'all' for a table on every node.")
+          String count,
+      @Mixin GatewayClient gateway,
+      @Mixin JsonOption json) {
+    String path = Paths.replicaCount(name);
+    Map<?, ?> reply =
+        (count == null
+                ? gateway.get(path)
+                : gateway.post(path + "?replicas=" + Paths.encode("count", count)))
+            .map();
+    json.report(
+        "replicas "
+            + reply.get("replicas")
+            + (count == null ? "" : "; 'ringo status' shows the progress"),
+        reply);
+  }
+}

@@ -1,0 +1,62 @@
+package dev.ringo.testkit.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.retention.PolicyChange;
+import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.ring.NodeId;
+import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Changes of the replica count among all other simulated faults. */
+final class CountChangesTest {
+
+  private static Stream<SimulationReport> worlds(int count, Rules rules) {
+    return LongStream.rangeClosed(1, count)
+        .mapToObj(seed -> Simulation.runCountChanges(seed, rules, Trace.off()));
+  }
+
+  private static void assertViolates(Rules rules, String invariant) {
+    assertThat(
+            worlds(1_000, rules)
+                .filter(report -> report.failure().orElse("").startsWith(invariant))
+                .findFirst())
+        .isPresent();
+  }
+
+  @Test
+  void everyChunkReachesTheLastCountWithAllItsEntries() {
+    List<SimulationReport> reports = worlds(100, Rules.PRODUCTION).toList();
+    assertThat(reports).filteredOn(report -> report.failure().isPresent()).isEmpty();
+    assertThat(reports)
+        .filteredOn(report -> report.counters().of(Counter.CHANGES_OF_COUNTS) > 1)
+        .hasSizeGreaterThan(reports.size() / 2);
+  }
+
+  @Test
+  void anOwnerThatTrustsItsOwnCountRemovesWantedReplicas() {
+    assertViolates(
+        new Rules() {
+          @Override
+          public boolean countIsConfirmed() {
+            return false;
+          }
+        },
+        "no replica is removed on a stale count");
+  }
+
+  @Test
+  void aLockThatDoesNotWriteTheCountLosesARace() {
+    assertViolates(
+        new Rules() {
+          @Override
+          public RetentionPolicy changePolicy(
+              RetentionPolicy seen, List<PolicyChange> changes, NodeId node) {
+            return seen.with(changes);
+          }
+        },
+        "a locked count is never lowered");
+  }
+}
