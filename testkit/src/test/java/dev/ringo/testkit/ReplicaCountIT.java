@@ -150,7 +150,8 @@ final class ReplicaCountIT {
 
   @Test
   void bothJavaClientsChangeATable() throws Exception {
-    assertThat(post("/mon/table/settings?create&partitions=3&replicas=2")).isBetween(200, 201);
+    assertThat(post("/mon/table/settings?create&partitions=3&replicas=2&timeout=60000"))
+        .isBetween(200, 201);
     RawHttp.send(cluster.node(0), "PUT", "/mon/table/settings/k", "v");
     Ringo http = Ringo.connect(cluster.node(0).gateway().toString());
     assertThat(http.setReplicaCount("settings", Ringo.ALL_NODES)).isEqualTo(Ringo.ALL_NODES);
