@@ -2,6 +2,7 @@ package dev.ringo.replication;
 
 import dev.ringo.replication.Ownership.Phase;
 import dev.ringo.replication.Quorum.Source;
+import dev.ringo.ring.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -243,6 +244,14 @@ abstract class OwnershipState {
    */
   public boolean waitsForCapacity() {
     return quorum.waitsForCapacity(Math.max(barrier, committed + 1));
+  }
+
+  /** Whether the chunk is closed, and the replica on a node is not known to be missing entries. */
+  public boolean isCompleteOn(NodeId node) {
+    return isClosed()
+        && replicas().members().stream()
+            .filter(replica -> replica.node().equals(node))
+            .noneMatch(replica -> quorum.isExcused(replica) && matchOf(replica) < end.seal());
   }
 
   /** Returns the replicas that hold the owner's log at least up to an index. */

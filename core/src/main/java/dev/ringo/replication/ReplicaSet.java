@@ -1,5 +1,6 @@
 package dev.ringo.replication;
 
+import dev.ringo.ring.NodeId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -23,6 +24,10 @@ public record ReplicaSet(List<ReplicaId> members) {
 
   public boolean contains(ReplicaId replica) {
     return members.contains(replica);
+  }
+
+  public List<NodeId> nodes() {
+    return members.stream().map(ReplicaId::node).toList();
   }
 
   public int majority() {

@@ -4,13 +4,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -18,7 +21,7 @@ import java.util.stream.IntStream;
  * a chunk's replicas. A pure function of the nodes, so that every member computes the same ring.
  * Thread-safe. Consistent hashing (Karger et al. 1997) with tokens and bounded loads (Mirrokni,
  * Thorup, Zadimoghaddam 2018): once a node has its share of the shards, further ones go to other
- * nodes.
+ * nodes. Zones, capacities and full nodes affect replicas, but not owners (decision 49).
  */
 public final class Ring {
 
@@ -35,12 +38,29 @@ public final class Ring {
   private final List<NodeId> nodes;
   private final RingTokens tokens;
   private final int[] shardOwners;
+  private final Map<NodeId, NodeProfile> profiles;
+  private final boolean hasZones;
+  private final boolean hasFullNodes;
+  private final Rendezvous rendezvous;
+
+  /**
+   * The ring without the weighted nodes, so that these cannot reorder it; empty if there are none.
+   */
+  private final Optional<Ring> unweighted;
 
   /** Computed on demand. Racing threads compute the same order, so either result may stay. */
   private final PreferenceList[] preferenceLists = new PreferenceList[ChunkId.SHARDS];
 
-  private Ring(SortedMap<NodeId, String> hosts, int tokensPerNode) {
-    this.hosts = hosts;
+  private Ring(Map<NodeId, NodeProfile> profiles, int tokensPerNode) {
+    this.profiles = Map.copyOf(profiles);
+    this.hosts = hostsOf(profiles, any -> true);
+    this.hasZones = profiles.values().stream().anyMatch(node -> !node.zone().isEmpty());
+    this.hasFullNodes = profiles.values().stream().anyMatch(NodeProfile::isFull);
+    this.rendezvous = new Rendezvous(profiles);
+    this.unweighted =
+        Optional.of(hostsOf(profiles, node -> !node.isWeighted()))
+            .filter(rest -> rest.size() < profiles.size())
+            .map(rest -> of(rest, tokensPerNode));
     this.nodes = List.copyOf(hosts.keySet());
     this.tokens = RingTokens.of(nodes, tokensPerNode);
     this.shardOwners = nodes.isEmpty() ? new int[0] : assignShards();
@@ -53,10 +73,26 @@ public final class Ring {
    * @param tokensPerNode how many positions a node has on the ring, at least 1
    */
   public static Ring of(Map<NodeId, String> hosts, int tokensPerNode) {
+    Map<NodeId, NodeProfile> profiles = new HashMap<>();
+    hosts.forEach((node, host) -> profiles.put(node, NodeProfile.on(host)));
+    return ofProfiles(profiles, tokensPerNode);
+  }
+
+  /** Like {@link #of}, for nodes with zones and capacities. */
+  public static Ring ofProfiles(Map<NodeId, NodeProfile> profiles, int tokensPerNode) {
     if (tokensPerNode < 1) {
       throw new IllegalArgumentException("a node has at least 1 token, not " + tokensPerNode);
     }
-    return new Ring(Collections.unmodifiableSortedMap(new TreeMap<>(hosts)), tokensPerNode);
+    return new Ring(profiles, tokensPerNode);
+  }
+
+  private static SortedMap<NodeId, String> hostsOf(
+      Map<NodeId, NodeProfile> profiles, Predicate<NodeProfile> filter) {
+    SortedMap<NodeId, String> hosts = new TreeMap<>();
+    profiles.entrySet().stream()
+        .filter(node -> filter.test(node.getValue()))
+        .forEach(node -> hosts.put(node.getKey(), node.getValue().host()));
+    return Collections.unmodifiableSortedMap(hosts);
   }
 
   private int[] assignShards() {
@@ -99,6 +135,26 @@ public final class Ring {
     return hosts;
   }
 
+  public Map<NodeId, NodeProfile> profiles() {
+    return profiles;
+  }
+
+  /** Returns the zones whose loss would leave no majority of the given nodes. */
+  public List<String> criticalZones(List<NodeId> voters) {
+    if (!hasZones) {
+      return List.of();
+    }
+    List<String> zones =
+        voters.stream()
+            .filter(profiles::containsKey)
+            .map(node -> profiles.get(node).zone())
+            .toList();
+    return zones.stream()
+        .distinct()
+        .filter(zone -> !zone.isEmpty() && 2 * Collections.frequency(zones, zone) >= voters.size())
+        .toList();
+  }
+
   public boolean isEmpty() {
     return nodes.isEmpty();
   }
@@ -120,11 +176,51 @@ public final class Ring {
   }
 
   /**
-   * Returns the nodes that should store a chunk's replicas: first the owner of its shard, then the
-   * nodes before it on the ring, those on unused hosts first. Shorter than {@code replicas} if the
-   * ring has fewer nodes.
+   * Returns the nodes that should store a chunk's replicas if none is full, in order of preference:
+   * in different zones, then on different hosts. Without weighted nodes, the first one is the
+   * owner's. Shorter than {@code replicas} if the ring has fewer nodes.
    */
   public List<NodeId> placement(ChunkId chunk, int replicas) {
+    return hasZones || unweighted.isPresent()
+        ? new Spread(profiles, replicas).from(ranked(chunk)).nodes()
+        : byTokens(chunk, replicas);
+  }
+
+  /**
+   * Returns the nodes that should store the replicas of an existing chunk. A full node keeps a
+   * complete replica. Otherwise it is chosen only if too few other nodes have space.
+   *
+   * @param holders the nodes that have a replica now
+   * @param isComplete whether a holder's replica has all entries that the chunk will ever have
+   */
+  public List<NodeId> placement(
+      ChunkId chunk, int replicas, List<NodeId> holders, Predicate<NodeId> isComplete) {
+    if (!hasFullNodes) {
+      return placement(chunk, replicas);
+    }
+    List<NodeId> ranked = ranked(chunk);
+    Predicate<NodeId> fits =
+        node -> !profiles.get(node).isFull() || (holders.contains(node) && isComplete.test(node));
+    return new Spread(profiles, replicas)
+        .from(ranked.stream().filter(fits).toList())
+        .from(ranked.stream().filter(holders::contains).toList())
+        .from(ranked)
+        .nodes();
+  }
+
+  /** Returns the nodes for the replicas of a new chunk. Full nodes come last. */
+  public List<NodeId> placementOfNew(ChunkId chunk, int replicas) {
+    return placement(chunk, replicas, List.of(), node -> false);
+  }
+
+  private List<NodeId> ranked(ChunkId chunk) {
+    return unweighted
+        .map(rest -> rendezvous.rank(chunk, rest.byTokens(chunk, nodes.size())))
+        .orElseGet(() -> byTokens(chunk, nodes.size()));
+  }
+
+  /** Returns the owner, then the nodes before it on the ring, those on unused hosts first. */
+  private List<NodeId> byTokens(ChunkId chunk, int replicas) {
     int count = Math.min(replicas, nodes.size());
     if (count == 0) {
       return List.of();

@@ -30,6 +30,7 @@ import dev.ringo.membership.Roster;
 import dev.ringo.membership.Voter;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
+import dev.ringo.ring.NodeProfile;
 import dev.ringo.ring.Ring;
 import dev.ringo.rpc.ControlMessage;
 import java.time.Duration;
@@ -92,6 +93,7 @@ public final class ClusterView implements Extension {
   private final Cluster cluster;
   private final ActorRefResolver resolver;
   private final int tokensPerNode;
+  private final NodeProfiles profiles;
   private final ActorSystem<?> system;
   private volatile Membership membership;
   private volatile Map<UniqueAddress, Integer> featureLevels;
@@ -134,8 +136,10 @@ public final class ClusterView implements Extension {
     this.system = system;
     this.tokensPerNode = system.settings().config().getInt("ringo.ring.tokens");
     this.rebalanceDelay = system.settings().config().getDuration("ringo.ring.rebalance-delay");
+    this.profiles = new NodeProfiles(cluster.selfMember().uniqueAddress().longUid());
     this.membership =
-        Membership.of(cluster.state(), leaving, hosts -> Ring.of(hosts, tokensPerNode));
+        Membership.of(
+            cluster.state(), leaving, nodes -> Ring.ofProfiles(profilesOf(nodes), tokensPerNode));
     this.featureLevels = readFeatureLevels();
     this.exits = ProcessExits.get(system);
     this.isInMemory =
@@ -163,7 +167,11 @@ public final class ClusterView implements Extension {
                   timers.startSingleTimer(Refresh.INSTANCE, REFRESH_SOON);
                   return Behaviors.receiveMessage(
                       event -> {
-                        if (!handleUnseen(event)) {
+                        if (event instanceof NodeProfiles.Announcement state) {
+                          if (profiles.record(state)) {
+                            timers.startSingleTimer(Refresh.INSTANCE, REFRESH_SOON);
+                          }
+                        } else if (!handleUnseen(event)) {
                           timers.startSingleTimer(
                               Refresh.INSTANCE, event == Refresh.INSTANCE ? REFRESH : REFRESH_SOON);
                           onChange(event);
@@ -238,6 +246,37 @@ public final class ClusterView implements Extension {
     updateRegistry(now);
     askForUnseen();
     updateMissing();
+    repeatAnnouncement();
+  }
+
+  private void repeatAnnouncement() {
+    Set<Long> uids =
+        featureLevels.keySet().stream().map(UniqueAddress::longUid).collect(Collectors.toSet());
+    profiles.update(uids).ifPresent(this::tellOthers);
+  }
+
+  /** Client members have no feature level, and get the announcement once all nodes support it. */
+  private void tellOthers(NodeProfiles.Announcement state) {
+    boolean isSupported = allSupport(Feature.PLACEMENT);
+    featureLevels.forEach(
+        (member, level) -> {
+          if (member.longUid() != state.uid()
+              && (isSupported || level >= Feature.PLACEMENT.level())) {
+            actorAt(member.address(), NAME).tell(state);
+          }
+        });
+  }
+
+  /** Sets the parts of this node's {@link NodeProfile} that are not cluster roles. */
+  public void announce(boolean isWeighted, boolean isFull) {
+    long uid = cluster.selfMember().uniqueAddress().longUid();
+    if (profiles.record(new NodeProfiles.Announcement(uid, isWeighted, isFull))) {
+      listener.tell(Refresh.INSTANCE);
+    }
+  }
+
+  public NodeProfiles profiles() {
+    return profiles;
   }
 
   private void updateLastNodes(Membership now) {
@@ -628,9 +667,21 @@ public final class ClusterView implements Extension {
   }
 
   /** Reuses the last ring if possible, as a new one costs a few milliseconds. */
-  private Ring ringOf(Map<NodeId, String> hosts) {
+  private Ring ringOf(Map<NodeId, Member> nodes) {
     Ring known = membership.ring();
-    return known.hosts().equals(hosts) ? known : Ring.of(hosts, tokensPerNode);
+    Map<NodeId, NodeProfile> current = profilesOf(nodes);
+    return known.profiles().equals(current) ? known : Ring.ofProfiles(current, tokensPerNode);
+  }
+
+  /** Uses only the hosts while a node of an earlier release does, so that all agree on the ring. */
+  private Map<NodeId, NodeProfile> profilesOf(Map<NodeId, Member> nodes) {
+    Map<NodeId, NodeProfile> all = new HashMap<>();
+    nodes.forEach((node, member) -> all.put(node, profiles.of(member)));
+    if (nodes.values().stream()
+        .anyMatch(it -> Membership.featureLevelOf(it.getRoles()) < Feature.PLACEMENT.level())) {
+      all.replaceAll((node, profile) -> NodeProfile.on(profile.host()));
+    }
+    return all;
   }
 
   public Membership membership() {

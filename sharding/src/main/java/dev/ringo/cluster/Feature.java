@@ -55,6 +55,9 @@ public enum Feature {
 
   /** Changes of the replica count of a domain or table. */
   REPLICA_COUNTS(2),
+
+  /** Placement by zones, capacities and free space. */
+  PLACEMENT(2),
   ;
 
   /** The feature level of this release. */

@@ -61,7 +61,7 @@ public record Membership(
   }
 
   /**
-   * Whether the first node for a chunk's replicas, which is also its owner's node, is reachable.
+   * Whether the owner's node, which is usually the first node for a chunk's replicas, is reachable.
    */
   public boolean isFirstNodeReachable(ChunkId chunk) {
     return !ring.isEmpty() && reachable.contains(ring.ownerOf(chunk.shard()));
@@ -132,7 +132,7 @@ public record Membership(
     return valueOf(roles, STORE_ID_ROLE).map(store -> Long.parseUnsignedLong(store, 16));
   }
 
-  private static Optional<String> valueOf(Set<String> roles, String prefix) {
+  static Optional<String> valueOf(Set<String> roles, String prefix) {
     return roles.stream()
         .filter(role -> role.startsWith(prefix))
         .map(role -> role.substring(prefix.length()))
@@ -143,11 +143,11 @@ public record Membership(
    * Returns the membership for a state of the cluster.
    *
    * @param leaving the stores that are about to leave
-   * @param ring computes the ring from nodes and their hosts
+   * @param ring computes the ring from its members
    */
   static Membership of(
-      CurrentClusterState state, Set<Long> leaving, Function<Map<NodeId, String>, Ring> ring) {
-    Map<NodeId, String> onRing = new HashMap<>();
+      CurrentClusterState state, Set<Long> leaving, Function<Map<NodeId, Member>, Ring> ring) {
+    Map<NodeId, Member> onRing = new HashMap<>();
     Map<NodeId, UniqueAddress> addresses = new HashMap<>();
     Map<NodeId, String> hosts = new HashMap<>();
     Map<NodeId, Long> stores = new HashMap<>();
@@ -170,7 +170,7 @@ public record Membership(
       String host = hostOf(member.getRoles()).orElse("");
       hosts.put(node.get(), host);
       if (member.status().equals(MemberStatus.up()) && !leaving.contains(store)) {
-        onRing.put(node.get(), host);
+        onRing.put(node.get(), member);
       }
       if (isJoining(member)) {
         joining.add(node.get());

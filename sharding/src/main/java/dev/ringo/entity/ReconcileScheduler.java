@@ -315,7 +315,7 @@ final class ReconcileScheduler {
             .map(CatalogEntry::firstChunk)
             .map(catalog::replicaCount)
             .orElse(0);
-    boolean isWanted = rule.membership().ring().placement(chunk, factor).contains(self);
+    boolean isWanted = rule.membership().ring().placementOfNew(chunk, factor).contains(self);
     return isSuspect(chunk, Epoch.NONE, isWanted ? LOSS_NANOS : SUSPECT_NANOS)
         ? Optional.of(new Need(Math.max(1, factor - 1), Role.WITNESS, false, 0))
         : Optional.empty();

@@ -203,7 +203,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
 
   @Override
   public List<NodeId> placement() {
-    return view.membership().ring().placement(info.id(), catalog.replicaCount(info));
+    return view.membership().ring().placement(info.id(), catalog.replicaCount(info), ownership.replicas().nodes(), ownership::isCompleteOn);
   }
 
   @Override

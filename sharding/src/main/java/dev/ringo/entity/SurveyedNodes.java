@@ -69,13 +69,13 @@ final class SurveyedNodes implements PreparedCreation.Nodes {
 
   @Override
   public List<NodeId> placement(ChunkInfo info) {
-    return view.membership().ring().placement(chunk, replicaCount(info));
+    return view.membership().ring().placementOfNew(chunk, replicaCount(info));
   }
 
   @Override
   public List<ReplicaId> candidates() {
     Membership membership = view.membership();
-    return membership.ring().placement(chunk, ChunkInfo.ALL).stream()
+    return membership.ring().placementOfNew(chunk, ChunkInfo.ALL).stream()
         .map(node -> new ReplicaId(node, membership.stores().get(node), 0))
         .toList();
   }

@@ -45,6 +45,9 @@ final class HealthAggregator {
   /** The number of represented chunks for each replication factor. */
   private final NavigableMap<Integer, Integer> targets = new TreeMap<>();
 
+  /** The number of represented chunks that have no majority without a zone. */
+  private final Map<String, Integer> criticalZones = new HashMap<>();
+
   private final ChunkPresence presence = new ChunkPresence();
   private final Set<ChunkId> incomplete = new HashSet<>();
 
@@ -176,6 +179,10 @@ final class HealthAggregator {
     if (health.is(Flag.REPRESENTATIVE)) {
       targets.merge(health.targetReplicas(), sign, Integer::sum);
       targets.remove(health.targetReplicas(), 0);
+      for (String zone : health.criticalZones()) {
+        criticalZones.merge(zone, sign, Integer::sum);
+        criticalZones.remove(zone, 0);
+      }
       rebuild.addBacklog(sign * health.toRebuild(), health.bytes());
     }
   }
@@ -185,7 +192,7 @@ final class HealthAggregator {
   }
 
   Outage outage(ClusterView view) {
-    return Outage.of(unavailable.values(), view, topology);
+    return Outage.of(unavailable.values(), List.copyOf(criticalZones.keySet()), view, topology);
   }
 
   SizeTotals sizes() {

@@ -28,6 +28,8 @@ import java.util.stream.Stream;
  * @param ahead the names of absent nodes that alone may have the newest writes: they may have been
  *     the last to run, or have been absent since another node was rolled back
  * @param rolledBack the names of the nodes that have started on a rolled-back directory
+ * @param criticalZones the zones whose loss would leave no majority of the nodes, or of the
+ *     replicas of a chunk
  */
 public record Outage(
     List<DomainName> tables,
@@ -36,10 +38,11 @@ public record Outage(
     boolean hasUnseenNodes,
     long forgetVersion,
     List<String> ahead,
-    List<String> rolledBack) {
+    List<String> rolledBack,
+    List<String> criticalZones) {
 
   public static final Outage NONE =
-      new Outage(List.of(), List.of(), List.of(), false, 0, List.of(), List.of());
+      new Outage(List.of(), List.of(), List.of(), false, 0, List.of(), List.of(), List.of());
 
   private static final int MAX_TABLES = 100;
 
@@ -57,6 +60,7 @@ public record Outage(
     forgotten = sorted(forgotten);
     ahead = sorted(ahead);
     rolledBack = sorted(rolledBack);
+    criticalZones = sorted(criticalZones);
   }
 
   private static List<String> sorted(List<String> names) {
@@ -64,7 +68,11 @@ public record Outage(
   }
 
   /** Describes the unavailable chunks that a node's replicas represent. */
-  static Outage of(Collection<ReplicaHealth> unavailable, ClusterView view, Topology topology) {
+  static Outage of(
+      Collection<ReplicaHealth> unavailable,
+      List<String> criticalZones,
+      ClusterView view,
+      Topology topology) {
     return new Outage(
         unavailable.stream()
             .map(ReplicaHealth::info)
@@ -91,7 +99,8 @@ public record Outage(
             .in(KnownNode.State.MEMBER)
             .filter(node -> node.history().isRolledBack())
             .map(KnownNode::name)
-            .toList());
+            .toList(),
+        concat(criticalZones, topology.ring().criticalZones(topology.ring().nodes())));
   }
 
   /** Omits forgotten stores, and those that are listed as missing for as long as they are down. */
@@ -126,7 +135,8 @@ public record Outage(
         hasUnseenNodes || other.hasUnseenNodes,
         Math.max(forgetVersion, other.forgetVersion),
         concat(ahead, other.ahead),
-        concat(rolledBack, other.rolledBack));
+        concat(rolledBack, other.rolledBack),
+        concat(criticalZones, other.criticalZones));
   }
 
   private static <T> List<T> concat(List<T> first, List<T> second) {

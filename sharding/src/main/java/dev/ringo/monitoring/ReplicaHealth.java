@@ -7,6 +7,7 @@ import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaSet;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
+import dev.ringo.ring.Ring;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -20,6 +21,7 @@ import java.util.Set;
  * @param targetReplicas the number of replicas that the chunk should have
  * @param toRebuild the number of nodes that should have a replica of the chunk and have none
  * @param bytes size of the replica's entries
+ * @param criticalZones the zones without which the represented chunk has no majority
  */
 record ReplicaHealth(
     CatchUpProgress progress,
@@ -27,7 +29,8 @@ record ReplicaHealth(
     Set<Flag> flags,
     int targetReplicas,
     int toRebuild,
-    long bytes) {
+    long bytes,
+    List<String> criticalZones) {
 
   enum Flag {
     /** The replica represents its chunk in the totals, as the first reachable one. */
@@ -59,7 +62,7 @@ record ReplicaHealth(
     OptionalInt changedCount = source.changedCount(info);
     int count = changedCount.orElse(info.replicationFactor());
     ReplicaSet replicas = replica.replicas();
-    List<NodeId> placement = topology.ring().placement(chunk, count);
+    List<NodeId> placement = topology.ring().placement(chunk, count, replicas.nodes(), node -> replica.isClosed());
     List<ReplicaId> reachable = replicas.members().stream().filter(topology::reaches).toList();
     int target = count == ChunkInfo.ALL ? placement.size() : count;
     boolean isAssigned = placement.contains(replica.replica().node());
@@ -98,7 +101,15 @@ record ReplicaHealth(
         flags,
         target,
         withoutReplica.size(),
-        replica.entries().entryBytes());
+        replica.entries().entryBytes(),
+        represents ? criticalZones(replicas, placement, topology.ring()) : List.of());
+  }
+
+  /** During a move, the additional replica briefly shares a zone with the one that it replaces. */
+  private static List<String> criticalZones(
+      ReplicaSet replicas, List<NodeId> placement, Ring ring) {
+    return ring.criticalZones(
+        replicas.members().size() > placement.size() ? placement : replicas.nodes());
   }
 
   ChunkInfo info() {

@@ -29,6 +29,7 @@ record Topology(Ring ring, Map<NodeId, Long> reachableStores) {
   }
 
   boolean isSameAs(Topology other) {
-    return ring.hosts().equals(other.ring.hosts()) && reachableStores.equals(other.reachableStores);
+    return ring.profiles().equals(other.ring.profiles())
+        && reachableStores.equals(other.reachableStores);
   }
 }

@@ -17,7 +17,10 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
 
   static Verdict on(ClusterHealth health) {
     Verdict verdict =
-        worst(health).withCertificate(health.certificate()).withRollbacks(health.outage());
+        worst(health)
+            .withCertificate(health.certificate())
+            .withRollbacks(health.outage())
+            .withZones(health.outage().criticalZones());
     if (health.missingNodes().isEmpty()) {
       return verdict;
     }
@@ -34,6 +37,13 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
             state,
             advice,
             summary + " Started on a rolled-back directory: " + names(outage.rolledBack()));
+  }
+
+  private Verdict withZones(List<String> critical) {
+    String warning = " Warning: losing one zone would leave no majority of nodes or replicas: ";
+    return critical.isEmpty()
+        ? this
+        : new Verdict(state, advice, summary + warning + names(critical));
   }
 
   private Verdict withCertificate(Optional<CertificateExpiry> certificate) {

@@ -104,6 +104,7 @@ public final class LocalReplicaInventory implements Extension, PublishedReplicas
         store.onDisk()
             ? system.dispatchers().lookup(DispatcherSelector.fromConfig("ringo.store.dispatcher"))
             : Runnable::run);
+    ProfileReporter.start(system, limit, store.onDisk());
     return host;
   }
 

@@ -126,6 +126,17 @@ public final class StorageLimit {
         : Optional.empty();
   }
 
+  /** Whether the store is full, or its disk is about to be. */
+  boolean isNearlyFull() {
+    return stored.get() >= maxBytes || free() - reservedBytes < reservedBytes;
+  }
+
+  /** Whether a store that was nearly full has enough space to get replicas again. */
+  boolean hasAmpleSpace() {
+    long total = disk.map(directory -> directory.toFile().getTotalSpace()).orElse(0L);
+    return stored.get() < maxBytes - maxBytes / 5 && free() - 2 * reservedBytes >= total / 50;
+  }
+
   /** Whether the disk has more free space than its reserve. */
   boolean hasFreeDisk() {
     return free() >= reservedBytes;

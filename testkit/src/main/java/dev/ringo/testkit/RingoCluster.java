@@ -85,12 +85,15 @@ public final class RingoCluster implements AutoCloseable {
     }
   }
 
-  /** Starts another node, and returns its number. */
-  public synchronized int add() {
+  /**
+   * Starts another node, with settings in addition to those of the cluster, and returns its number.
+   */
+  public synchronized int add(String... more) {
+    List<String> all = Stream.concat(settings.stream(), Stream.of(more)).toList();
     NodeId id = NodeId.random();
     // Must be free again when the node is restarted.
     NodeAddress address = new NodeAddress(HOST, FreePorts.choose(1)[0], 0);
-    nodes.add(start(id, directory.map(parent -> newDirectory(parent, id)), address, settings));
+    nodes.add(start(id, directory.map(parent -> newDirectory(parent, id)), address, all));
     return nodes.size() - 1;
   }
 

@@ -261,7 +261,7 @@ public record Status(RingoClient client, boolean isInsecure) {
     return fields;
   }
 
-  /** Returns the fields that are present only after nodes were lost. */
+  /** Returns the fields that are present only after nodes were lost, or if a zone is critical. */
   private static Map<String, Object> outage(ClusterHealth health, Caller caller) {
     Map<String, Object> fields = new LinkedHashMap<>();
     List<DomainName> tables = health.outage().tables().stream().filter(caller::mayRead).toList();
@@ -270,6 +270,9 @@ public record Status(RingoClient client, boolean isInsecure) {
     }
     if (!health.outage().forgotten().isEmpty()) {
       fields.put("forgotten_nodes", health.outage().forgotten());
+    }
+    if (!health.outage().criticalZones().isEmpty()) {
+      fields.put("critical_zones", health.outage().criticalZones());
     }
     if (health.outage().forgetVersion() != 0) {
       fields.put("forget_version", Long.toString(health.outage().forgetVersion()));

@@ -92,7 +92,15 @@ final class RemovalSafetyTest {
     unavailable = 3;
     assertThat(down()).contains("a majority of their replicas are lost: 3");
     outage =
-        new Outage(List.of(Route.TOKEN_TABLE), List.of(), List.of(), true, 0, List.of(), List.of());
+        new Outage(
+            List.of(Route.TOKEN_TABLE),
+            List.of(),
+            List.of(),
+            true,
+            0,
+            List.of(),
+            List.of(),
+            List.of());
     assertThat(down())
         .contains("last writes: ringo.tokens", "revoked token", "only on the missing nodes");
   }

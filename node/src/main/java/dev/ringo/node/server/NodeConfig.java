@@ -5,11 +5,14 @@ import static com.typesafe.config.ConfigValueFactory.fromAnyRef;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
+import dev.ringo.cluster.Membership;
+import dev.ringo.cluster.NodeProfiles;
 import dev.ringo.node.cli.Version;
 import dev.ringo.node.server.settings.KnownSettings;
 import dev.ringo.node.server.settings.SettingsFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +71,16 @@ public final class NodeConfig {
             .withFallback(overrides(options.settings()))
             .withFallback(ConfigFactory.defaultOverrides())
             .withFallback(SettingsFile.read(options.configFile()));
-    return withTls(withDefaults(given, options.directory().isPresent()), options);
+    return withTls(withProfile(withDefaults(given, options.directory().isPresent())), options);
+  }
+
+  /** Adds the roles for a storage node's zone and capacity. */
+  private static Config withProfile(Config config) {
+    List<String> roles = new ArrayList<>(config.getStringList("akka.cluster.roles"));
+    if (roles.contains(Membership.STORE_ROLE)) {
+      roles.addAll(NodeProfiles.roles(config));
+    }
+    return config.withValue("akka.cluster.roles", fromAnyRef(roles));
   }
 
   /** Adds the defaults for a node on disk or in memory. */

@@ -2,6 +2,7 @@ package dev.ringo.node.server;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.ringo.cluster.NodeProfiles;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.InvitedNode;
 import dev.ringo.replica.NodeDirectory;
@@ -78,6 +79,12 @@ public final class StartCommand implements Callable<Integer> {
               + " certificates from it.")
   private Optional<Invitation> invitation = Optional.empty();
 
+  @Option(
+      names = "--zone",
+      paramLabel = "NAME",
+      description = "The node's rack or availability zone. Replicas go to different zones.")
+  private Optional<String> zone = Optional.empty();
+
   static final class InvitationConverter implements ITypeConverter<Invitation> {
 
     @Override
@@ -103,6 +110,7 @@ public final class StartCommand implements Callable<Integer> {
     return addresses
         .given()
         .with("--id", UserSettings.DATA, storage.id.map(inMemory -> ""))
+        .with("--zone", NodeProfiles.ZONE, zone)
         .with("--data", UserSettings.DATA, storage.data.map(Path::toString))
         .with("--invitation", UserSettings.INVITATION, invitation.map(Invitation::toString))
         .with(
@@ -138,7 +146,11 @@ public final class StartCommand implements Callable<Integer> {
                         .or(this::addressSeenByInviter)),
             join.isEmpty() ? inviterEndpoints() : join,
             addresses.configFile(),
-            Stream.concat(ownCertificates(given, directory), addresses.settings().stream())
+            Stream.of(
+                    ownCertificates(given, directory),
+                    addresses.settings().stream(),
+                    zone.map(name -> NodeProfiles.ZONE + "=" + name).stream())
+                .flatMap(settings -> settings)
                 .toList());
     if (!options.address().isReachedBy(options.join())) {
       throw CommandFailure.usage(

@@ -107,7 +107,7 @@ final class Puts {
             chunk ->
                 members
                     .ring()
-                    .placement(chunk.id(), new ReplicaCount(chunks.policy(domain)).of(chunk))
+                    .placementOfNew(chunk.id(), new ReplicaCount(chunks.policy(domain)).of(chunk))
                     .stream())
         .filter(node -> !node.equals(self) && members.reachable().contains(node))
         .toList();

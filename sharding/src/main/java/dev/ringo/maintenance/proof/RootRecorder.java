@@ -146,8 +146,19 @@ public final class RootRecorder {
         replica.isClosed()
             && !replica.info().isTable()
             && !ring.isEmpty()
-            && ring.ownerOf(chunk.shard()).equals(self);
+            && recorderOf(chunk, replica, ring).equals(self);
     pending.onPublished(chunk, replica.info(), needsRoot, System.nanoTime());
+  }
+
+  /**
+   * Returns the owner's node, or if that has no replica, the first node on the ring that has one.
+   */
+  private static NodeId recorderOf(ChunkId chunk, PublishedReplica replica, Ring ring) {
+    NodeId owner = ring.ownerOf(chunk.shard());
+    List<NodeId> holders = replica.replicas().nodes();
+    return holders.contains(owner)
+        ? owner
+        : holders.stream().filter(ring.hosts()::containsKey).findFirst().orElse(owner);
   }
 
   private void onRemoved(ChunkId id) {

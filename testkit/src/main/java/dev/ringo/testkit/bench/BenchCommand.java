@@ -14,6 +14,7 @@ import picocli.CommandLine.Option;
       GrowthBench.class,
       VolumeBench.class,
       FailoverBench.class,
+      RebalanceBench.class,
       ScaleBench.class,
       YcsbBench.class
     },

@@ -1,0 +1,33 @@
+package dev.ringo.replica;
+
+import java.time.Duration;
+
+/**
+ * Whether placement should avoid a node. Moving replicas away frees space, which would attract them
+ * again, so the state lasts for a time that doubles whenever it returns soon. Pure; not
+ * thread-safe.
+ */
+final class Fullness {
+
+  private static final long MIN_HOLD_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long MAX_HOLD_NANOS = Duration.ofHours(6).toNanos();
+
+  private boolean isFull;
+  private long changedNanos;
+  private long holdNanos;
+
+  /** Returns whether the node counts as full now. */
+  boolean update(boolean isNearlyFull, boolean hasAmpleSpace, long nowNanos) {
+    long elapsed = nowNanos - changedNanos;
+    if (!isFull && isNearlyFull) {
+      long doubled = elapsed < MAX_HOLD_NANOS ? Math.min(2 * holdNanos, MAX_HOLD_NANOS) : 0;
+      holdNanos = Math.max(MIN_HOLD_NANOS, doubled);
+      isFull = true;
+      changedNanos = nowNanos;
+    } else if (isFull && hasAmpleSpace && elapsed >= holdNanos) {
+      isFull = false;
+      changedNanos = nowNanos;
+    }
+    return isFull;
+  }
+}
