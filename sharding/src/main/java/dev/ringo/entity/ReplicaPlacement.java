@@ -203,7 +203,13 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
 
   @Override
   public List<NodeId> placement() {
-    return view.membership().ring().placement(info.id(), catalog.replicaCount(info), ownership.replicas().nodes(), ownership::isCompleteOn);
+    return view.membership()
+        .ring()
+        .placement(
+            info.id(),
+            catalog.replicaCount(info),
+            ownership.replicas().nodes(),
+            ownership::isCompleteOn);
   }
 
   @Override

@@ -92,7 +92,14 @@ record WakeRule(
       PublishedReplica replica, List<ReplicaId> survivors, boolean hasMajority) {
     List<ReplicaId> members = replica.replicas().members();
     int factor = replicaCount.applyAsInt(replica);
-    List<NodeId> placement = membership.ring().placement(replica.info().id(), factor, replica.replicas().nodes(), node -> replica.isClosed());
+    List<NodeId> placement =
+        membership
+            .ring()
+            .placement(
+                replica.info().id(),
+                factor,
+                replica.replicas().nodes(),
+                node -> replica.isClosed());
     if (survivors.size() == members.size() && areOn(survivors, placement)) {
       // True of nearly all replicas, each time that the cluster changes.
       return Optional.empty();

@@ -62,7 +62,8 @@ record ReplicaHealth(
     OptionalInt changedCount = source.changedCount(info);
     int count = changedCount.orElse(info.replicationFactor());
     ReplicaSet replicas = replica.replicas();
-    List<NodeId> placement = topology.ring().placement(chunk, count, replicas.nodes(), node -> replica.isClosed());
+    List<NodeId> placement =
+        topology.ring().placement(chunk, count, replicas.nodes(), node -> replica.isClosed());
     List<ReplicaId> reachable = replicas.members().stream().filter(topology::reaches).toList();
     int target = count == ChunkInfo.ALL ? placement.size() : count;
     boolean isAssigned = placement.contains(replica.replica().node());

@@ -112,6 +112,12 @@ final class PlacementIT {
       assertThat(chunksOn(cluster, large))
           .as("only the closed chunks stay")
           .containsOnly(Set.of(0L, 1L));
+      // Health cannot show this: a built-in table is on all nodes, and lags on the full one.
+      Awaitility.await("all replicas to have all values")
+          .atMost(TIMEOUT)
+          .until(
+              () -> IntStream.range(0, DOMAINS).mapToObj(i -> entriesOf(cluster, i)).toList(),
+              List.of(20L, 40L, 60L)::equals);
       checkHistory(cluster);
     }
   }
@@ -142,6 +148,14 @@ final class PlacementIT {
         .toList();
   }
 
+  private static long entriesOf(RingoCluster cluster, int domain) {
+    return IntStream.range(0, cluster.size())
+        .mapToObj(node -> LocalReplicaInventory.get(cluster.system(node)))
+        .flatMap(node -> node.ofDomain(DomainName.of("domain" + domain)).values().stream())
+        .mapToLong(replica -> replica.entries().entries())
+        .sum();
+  }
+
   private void awaitMorePuts() {
     int[] before = IntStream.range(0, DOMAINS).map(acknowledged::get).toArray();
     Awaitility.await("several new chunks in each domain")
@@ -169,7 +183,7 @@ final class PlacementIT {
             () -> health(cluster),
             it ->
                 it.unreachable().isEmpty()
-                    && it.leaving() + it.catchingUp() + it.incomplete() == 0);
+                    && it.leaving() + it.catchingUp() + it.rebuild().replicas() == 0);
   }
 
   private static ClusterHealth health(RingoCluster cluster) {

@@ -3,10 +3,12 @@ package dev.ringo.node.server;
 import static com.typesafe.config.ConfigValueFactory.fromAnyRef;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import dev.ringo.cluster.Membership;
 import dev.ringo.cluster.NodeProfiles;
+import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Version;
 import dev.ringo.node.server.settings.KnownSettings;
 import dev.ringo.node.server.settings.SettingsFile;
@@ -78,7 +80,11 @@ public final class NodeConfig {
   private static Config withProfile(Config config) {
     List<String> roles = new ArrayList<>(config.getStringList("akka.cluster.roles"));
     if (roles.contains(Membership.STORE_ROLE)) {
-      roles.addAll(NodeProfiles.roles(config));
+      try {
+        roles.addAll(NodeProfiles.roles(config));
+      } catch (ConfigException e) {
+        throw CommandFailure.usage(e.getMessage());
+      }
     }
     return config.withValue("akka.cluster.roles", fromAnyRef(roles));
   }

@@ -296,7 +296,8 @@ abstract class StatusClient extends AbstractRingoClient {
   private ChunkStatus describe(NodeId node, ReplicaList.ReplicaStatus replica) {
     Ring ring = view.membership().ring();
     ChunkId chunk = replica.info().id();
-    List<NodeId> placement = ring.placement(chunk, catalog.replicaCount(replica.info()), List.of(node), holder -> true);
+    List<NodeId> placement =
+        ring.placement(chunk, catalog.replicaCount(replica.info()), List.of(node), holder -> true);
     return new ChunkStatus(
         view.nameOf(node),
         replica,

@@ -1,8 +1,10 @@
 package dev.ringo.node.server.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
+import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.server.Endpoint;
 import dev.ringo.node.server.NodeAddress;
 import dev.ringo.node.server.NodeConfig;
@@ -29,6 +31,27 @@ final class NodeConfigTest {
             Optional.empty(),
             List.of(settings));
     return NodeConfig.of(options, List.of("some-role"));
+  }
+
+  @Test
+  void zoneAndCapacityBecomeRolesOfAStorageNode() {
+    assertThat(rolesWith("ringo.store.zone=rack-1", "ringo.store.capacity=2 kB"))
+        .contains("zone-rack-1", "capacity-2000");
+    assertThatThrownBy(() -> rolesWith("ringo.store.zone=a/b"))
+        .isInstanceOf(CommandFailure.class)
+        .hasMessageContaining("ringo.store.zone");
+  }
+
+  private static List<String> rolesWith(String... settings) {
+    NodeOptions options =
+        new NodeOptions(
+            NodeId.random(),
+            Optional.empty(),
+            new NodeAddress("127.0.0.1", 0, 0),
+            List.of(),
+            Optional.empty(),
+            List.of(settings));
+    return NodeConfig.of(options, options.roles()).getStringList("akka.cluster.roles");
   }
 
   @Test
