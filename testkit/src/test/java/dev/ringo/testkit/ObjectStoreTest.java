@@ -183,6 +183,15 @@ final class ObjectStoreTest {
   }
 
   @Test
+  void aNativePutIfAbsentReusesTheKeyOfADeletedObject() {
+    put("key", "old");
+    delete("key", CURRENT);
+    assertThat(await(domain().putIfAbsent("key", "new"))).isInstanceOf(PutResult.Stored.class);
+    assertThat(await(domain().putIfAbsent("key", "late"))).isInstanceOf(PutResult.NotStored.class);
+    assertThat(get("key")).contains("new");
+  }
+
+  @Test
   void aScanKeepsAnObjectThatIsOverwrittenMeanwhile() {
     put("a", "first");
     put("b", "old");

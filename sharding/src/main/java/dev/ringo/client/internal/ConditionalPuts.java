@@ -3,12 +3,16 @@ package dev.ringo.client.internal;
 import static dev.ringo.client.internal.Erasures.remaining;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.GetOptions;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult;
 import dev.ringo.client.PutResult.NotStored;
 import dev.ringo.client.ReadException;
+import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult;
 import dev.ringo.cluster.Feature;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.lookup.ValueSearch.Mode;
@@ -96,6 +100,9 @@ record ConditionalPuts(ClusterClient client) {
     /** Whether a replica that a forced recovery left behind may still bring back the entry. */
     private boolean mayReturn;
 
+    /** If so, the key's first entry does not tell whether this put has won. */
+    private boolean isBucket;
+
     Attempts(
         PendingWrite<PutResult> put,
         boolean mayBeRetry,
@@ -120,20 +127,34 @@ record ConditionalPuts(ClusterClient client) {
           .probe(domain.domain(), key, remaining(deadline))
           .thenCompose(
               read ->
-                  isMet(read)
+                  isMet(domain.domain(), read)
                       .thenCompose(isMet -> isMet ? onMet(domain, read, missing) : onUnmet(read)));
     }
 
     /** A precondition reads after the probe, so it sees all that the owner does not check. */
-    private CompletionStage<Boolean> isMet(Gets.Probe read) {
-      return precondition.isPresent()
-          ? precondition.get().isMet()
-          : completedFuture(read.page().values().isEmpty());
+    private CompletionStage<Boolean> isMet(DomainName domain, Gets.Probe read) {
+      if (precondition.isPresent()) {
+        return precondition.get().isMet();
+      }
+      List<Value> first = read.page().values();
+      if (first.isEmpty()
+          || (!client.catalog.policy(domain).marksBucket()
+              && first.get(0).metadata().attributes().isEmpty())) {
+        return completedFuture(first.isEmpty());
+      }
+      // The key of a deleted object has entries, but no current value.
+      isBucket = true;
+      return client
+          .getLatest(domain, key, GetOptions.within(remaining(deadline)))
+          .thenApply(
+              result ->
+                  ((ValuesResult.Found<Value>) FailedResult.orThrow(result)).values().isEmpty());
     }
 
     private CompletionStage<PutResult> onUnmet(Gets.Probe read) {
       if (mayReturn
           && (precondition.isPresent()
+              || isBucket
               || read.page().mayBeIncomplete(Mode.ALL)
               || read.page().values().get(0).entry().equals(last.id()))) {
         return completedFuture(last.unknown("a returning replica may have stored this put"));
