@@ -114,10 +114,10 @@ export default defineConfig({
     },
     outline: [2, 3],
     sidebar: [
-      group('Get started', ['README', 'docs/start-http', 'docs/start-java', 'docs/start-python', 'docs/s3']),
+      group('Get started', ['README', 'docs/start-http', 'docs/start-java', 'docs/start-python', 'docs/s3', 'docs/rclone', 'docs/embed']),
       page('docs/concepts'),
       group('Install and configure', ['docs/install', 'docs/configuration', 'docs/from-ringo', 'docs/from-ram']),
-      group('Run it', [
+      group('Operations', [
         'docs/run/index',
         'docs/run/add-and-remove-nodes',
         'docs/run/replicas',
@@ -131,6 +131,9 @@ export default defineConfig({
         'docs/run/backup',
         'docs/run/erase',
         'docs/run/keep',
+        'docs/run/prove',
+        'docs/run/certificates',
+        'docs/run/tokens',
         'docs/run/monitor',
         'docs/console',
       ]),

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Simultaneous loss of at least half of the nodes. The others behave as the README describes in
- * "When nodes are lost".
+ * Simultaneous loss of at least half of the nodes. The others behave as the reliability page
+ * describes in "When nodes are lost".
  */
 @Tag("system")
 final class LostNodesIT {
