@@ -146,6 +146,7 @@ export default defineConfig({
         'docs/tables',
         'docs/python',
         'docs/disk-format',
+        'docs/backup-format',
       ]),
       group('Performance and reliability', ['docs/performance', 'docs/reliability', 'docs/known-issues']),
       group(

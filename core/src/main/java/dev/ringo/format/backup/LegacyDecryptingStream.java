@@ -11,7 +11,7 @@ import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Decrypts the legacy {@code RINGOGCM} format of existing backups, as specified in {@code
- * docs/decisions/0019-backup.md}. This format is no longer written.
+ * docs/backup-format.md}. This format is no longer written.
  */
 final class LegacyDecryptingStream extends InputStream {
 

@@ -1,5 +1,5 @@
 /**
  * The commands that write, check and restore backups, through gateways. {@code
- * docs/decisions/0019-backup.md} describes the format.
+ * docs/backup-format.md} describes the format.
  */
 package dev.ringo.node.backup;
