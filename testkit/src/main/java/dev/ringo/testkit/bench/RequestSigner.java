@@ -19,7 +19,7 @@ import javax.crypto.spec.SecretKeySpec;
  * only paths without a query or escapes, so that it takes little CPU time from the servers.
  * Thread-safe.
  */
-final class RequestSigner {
+public final class RequestSigner {
   private static final String HMAC = "HmacSHA256";
   private static final String SIGNED_HEADERS = "host;x-amz-content-sha256;x-amz-date";
   private static final DateTimeFormatter TIME =
@@ -31,13 +31,13 @@ final class RequestSigner {
   /** One for each day of the run, by credential scope. */
   private final Map<String, byte[]> signingKeys = new ConcurrentHashMap<>();
 
-  RequestSigner(String accessKey, String secret) {
+  public RequestSigner(String accessKey, String secret) {
     this.accessKey = accessKey;
     this.secret = secret;
   }
 
   /** Returns the header lines that authenticate a request. */
-  String headers(String method, String host, String path, byte[] body) {
+  public String headers(String method, String host, String path, byte[] body) {
     String time = TIME.format(Instant.now());
     String scope = time.substring(0, time.indexOf('T')) + "/us-east-1/s3/aws4_request";
     String bodyHash = sha256(body);

@@ -23,7 +23,8 @@ import picocli.CommandLine.Spec;
     footer = {
       "  ringo chaos",
       "  ringo chaos --minutes 10 --nodes 5",
-      "  ringo chaos --tables --domains 0"
+      "  ringo chaos --tables --domains 0",
+      "  ringo chaos --soak"
     })
 public final class ChaosCommand implements Callable<Integer> {
 
@@ -37,11 +38,17 @@ public final class ChaosCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    if (options.soak) {
+      options.applySoak(spec.commandLine().getParseResult()::hasMatchedOption);
+    }
     if (!options.problem().isEmpty()) {
       throw CommandFailure.usage(options.problem());
     }
     if (options.logs == null) {
       options.logs = Files.createTempDirectory("ringo-chaos-");
+    }
+    if (options.soak && options.data == null) {
+      options.data = Files.createDirectories(options.logs.resolve("data"));
     }
     PrintWriter out = spec.commandLine().getOut();
     out.printf("seed %d, node logs in %s%n", options.seed, options.logs);

@@ -2,15 +2,32 @@ package dev.ringo.testkit.chaos;
 
 import dev.ringo.client.GetOptions;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 final class ChaosOptions {
 
   /** Longer than the cluster takes to detect an unresponsive node and decide to remove it. */
   private static final int MIN_TABLE_SETTLE_SECONDS = 10;
+
+  private static final List<String> SOAK_SETTINGS =
+      List.of("ringo.domain.chunk-size=128KiB", "ringo.compaction.delay=90s");
+
+  @Option(
+      names = "--soak",
+      description = {
+        "Runs on disk with small chunks, --tables, --removals, S3 and backups, and fails if a node's"
+            + " heap, threads or file descriptors grow. Needs Linux and a JDK.",
+        "Changes the defaults to --minutes 60 --rate 10 --domains 2 --every 60"
+            + " --faults RESTART,REPLACE,LEAVE,JOIN."
+      })
+  boolean soak;
 
   @Option(
       names = "--minutes",
@@ -140,6 +157,24 @@ final class ChaosOptions {
       description = "Directory for the nodes' logs (default: a new temporary directory).")
   Path logs;
 
+  /** Applies {@code --soak} to the options that were not given. */
+  void applySoak(Predicate<String> isGiven) {
+    tables = true;
+    removals = true;
+    minutes = isGiven.test("--minutes") ? minutes : 60;
+    rate = isGiven.test("--rate") ? rate : 10;
+    domains = isGiven.test("--domains") ? domains : 2;
+    every = isGiven.test("--every") ? every : 60;
+    if (!isGiven.test("--faults")) {
+      kinds = EnumSet.of(FaultKind.RESTART, FaultKind.REPLACE, FaultKind.LEAVE, FaultKind.JOIN);
+    }
+    settings = Stream.concat(SOAK_SETTINGS.stream(), Stream.of(settings)).toArray(String[]::new);
+  }
+
+  Duration duration() {
+    return Duration.ofMillis((long) (minutes * 60_000));
+  }
+
   /** Returns an error message if the options are invalid, otherwise an empty string. */
   String problem() {
     if (minutes <= 0 || writers < 1 || readers < 1 || rate < 1) {
@@ -148,7 +183,10 @@ final class ChaosOptions {
     if (domains < 0 || (domains == 0 && !tables)) {
       return "--domains must be positive, or 0 with --tables";
     }
-    if (data == null && kinds.equals(Set.of(FaultKind.INDEX))) {
+    if (soak && (domains == 0 || minutes < 2)) {
+      return "--soak needs at least one domain and two minutes";
+    }
+    if (data == null && !soak && kinds.equals(Set.of(FaultKind.INDEX))) {
       return "--faults INDEX requires --data";
     }
     if (nodes < 3) {

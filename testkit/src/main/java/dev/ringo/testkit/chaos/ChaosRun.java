@@ -2,8 +2,8 @@ package dev.ringo.testkit.chaos;
 
 import dev.ringo.testkit.harness.NodeSpec;
 import dev.ringo.testkit.harness.ProcessHarness;
+import dev.ringo.testkit.harness.ProcessNode;
 import dev.ringo.testkit.harness.RunLog;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -44,10 +44,9 @@ final class ChaosRun {
       ProcessHarness.whyNoNamespaces()
           .ifPresent(reason -> log.info("no network partitions: " + reason));
       Random random = new Random(options.seed);
-      Duration settle = Duration.ofSeconds(options.settle);
-      Fleet fleet = new Fleet(cluster, spec(), random, settle, log);
+      Fleet fleet = new Fleet(cluster, spec(), random, options, log);
       fleet.start(options.nodes);
-      List<Workload> workloads = workloads(cluster);
+      List<Workload> workloads = workloads(cluster, fleet);
       try {
         Faults faults = new Faults(cluster, fleet, workloads, log, random, options);
         return run(fleet, faults, random, workloads);
@@ -67,14 +66,21 @@ final class ChaosRun {
     return SPEC.withSettings(settings.toArray(String[]::new)).withData(options.data);
   }
 
-  private List<Workload> workloads(ProcessHarness cluster) {
+  private List<Workload> workloads(ProcessHarness cluster, Fleet fleet) {
     List<Workload> workloads = new ArrayList<>();
     // The members of this workload join before there is any load.
     if (options.tables) {
       workloads.add(new TableWorkload(options, cluster, log));
     }
     if (options.domains > 0) {
-      workloads.add(new DomainWorkload(options, cluster));
+      DomainWorkload domains = new DomainWorkload(options, cluster);
+      workloads.add(domains);
+      if (options.soak) {
+        ProcessNode spared = fleet.spare();
+        workloads.add(new S3Workload(options, fleet::anyS3Endpoint));
+        workloads.add(new BackupWorkload(options, spared.gateway(), domains));
+        workloads.add(new ResourceMonitor(options, spared));
+      }
     }
     if (options.removals) {
       for (RemovalWorkload.Removal removal : RemovalWorkload.Removal.values()) {
@@ -97,7 +103,8 @@ final class ChaosRun {
       injectFaults(faults, random, workloads);
       log.info("the faults are over");
       faults.end();
-      workloads.forEach(Workload::stop);
+      workloads.forEach(Workload::requestStop);
+      workloads.forEach(Workload::awaitStop);
     } finally {
       progress.cancel(true);
       timer.shutdownNow();
@@ -114,7 +121,7 @@ final class ChaosRun {
   }
 
   private void injectFaults(Faults faults, Random random, List<Workload> workloads) {
-    long end = System.nanoTime() + (long) (options.minutes * TimeUnit.MINUTES.toNanos(1));
+    long end = System.nanoTime() + options.duration().toNanos();
     long next = System.nanoTime() + nextDelay(random);
     int injected = 0;
     while (System.nanoTime() < (injected < options.minFaults ? end + MAX_EXTENSION : end)

@@ -10,12 +10,14 @@ import dev.ringo.testkit.history.DomainReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
  * Puts and gets in domains, over HTTP. Each writer uses one domain only, so that a domain that does
@@ -40,11 +42,15 @@ final class DomainWorkload extends Workload {
   private final Map<String, Keys> keys;
   private final Function<String, GatewayClient> clients;
 
+  /** Clients whose operations are not part of the history. */
+  private final Function<String, GatewayClient> unchecked;
+
   DomainWorkload(ChaosOptions options, ProcessHarness cluster) {
     super(options);
     domains = IntStream.range(0, options.domains).mapToObj(i -> "chaos-" + i).toList();
     keys = domains.stream().collect(Collectors.toMap(domain -> domain, domain -> new Keys()));
     clients = domain -> GatewayClient.of(cluster, domain, history, OPERATION_TIMEOUT);
+    unchecked = domain -> GatewayClient.of(cluster, domain, new DomainHistory(), OPERATION_TIMEOUT);
   }
 
   @Override
@@ -115,6 +121,25 @@ final class DomainWorkload extends Workload {
         unavailable.put(domain, Keys.key(i));
       }
     }
+  }
+
+  List<String> domains() {
+    return domains;
+  }
+
+  /** Returns the first key that cannot be read, or has other values in a copy of its domain. */
+  Optional<String> firstDifference(String domain, String copy) {
+    GatewayClient original = unchecked.apply(domain);
+    GatewayClient other = unchecked.apply(copy);
+    return LongStream.range(0, keys.get(domain).count())
+        .mapToObj(Keys::key)
+        .filter(
+            key ->
+                !original
+                    .get(key)
+                    .flatMap(values -> other.get(key).map(values::equals))
+                    .orElse(false))
+        .findFirst();
   }
 
   @Override

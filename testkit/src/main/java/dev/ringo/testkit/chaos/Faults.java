@@ -108,7 +108,12 @@ final class Faults {
       }
       case REPLACE -> {
         fleet.kill(node);
-        later(random.nextInt(MAX_DOWN_SECONDS), this::restoreSize);
+        later(
+            random.nextInt(MAX_DOWN_SECONDS),
+            () -> {
+              fleet.forget(node);
+              restoreSize();
+            });
       }
       case LEAVE -> {
         fleet.leave(node);

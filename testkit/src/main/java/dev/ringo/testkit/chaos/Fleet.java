@@ -1,18 +1,31 @@
 package dev.ringo.testkit.chaos;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.ring.NodeId;
+import dev.ringo.testkit.harness.FreePorts;
 import dev.ringo.testkit.harness.NodeSpec;
 import dev.ringo.testkit.harness.ProcessHarness;
 import dev.ringo.testkit.harness.ProcessNode;
 import dev.ringo.testkit.harness.RunLog;
+import java.io.IOException;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * The nodes of a run. A node that exits on its own is restarted. Unless the cluster had removed the
@@ -21,37 +34,57 @@ import java.util.stream.IntStream;
 final class Fleet {
 
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration FORGET_TIMEOUT = Duration.ofMinutes(2);
 
   private final ProcessHarness cluster;
   private final NodeSpec spec;
   private final Random random;
+
+  /** How long a restarted or new node still counts as down while its replicas catch up. */
   private final long settleNanos;
+
+  private final boolean servesS3;
+  private final Map<NodeId, Integer> s3Ports = new ConcurrentHashMap<>();
   private final RunLog log;
   private final List<ProcessNode> nodes = new ArrayList<>();
   private final List<NodeId> missing = new ArrayList<>();
+  private final Set<NodeId> forgetRequested = new HashSet<>();
   private final List<String> problems = new ArrayList<>();
 
   /** The time from which another node may fail; empty while a node is down. */
   private OptionalLong settledAt = OptionalLong.of(System.nanoTime());
 
-  /**
-   * Creates a fleet.
-   *
-   * @param settle how long a restarted or replacement node still counts as down while its replicas
-   *     catch up
-   */
-  Fleet(ProcessHarness cluster, NodeSpec spec, Random random, Duration settle, RunLog log) {
+  private Optional<ProcessNode> spared = Optional.empty();
+
+  Fleet(ProcessHarness cluster, NodeSpec spec, Random random, ChaosOptions options, RunLog log) {
     this.cluster = cluster;
     this.spec = spec;
     this.random = random;
-    this.settleNanos = settle.toNanos();
+    this.settleNanos = Duration.ofSeconds(options.settle).toNanos();
+    this.servesS3 = options.soak;
     this.log = log;
   }
 
   void start(int count) {
-    List<NodeSpec> specs = IntStream.range(0, count).mapToObj(i -> spec.withId(newId())).toList();
+    List<NodeSpec> specs = IntStream.range(0, count).mapToObj(i -> specOf(newId())).toList();
     nodes.addAll(cluster.start(specs));
     nodes.forEach(node -> log.info("started " + node));
+  }
+
+  private NodeSpec specOf(NodeId id) {
+    List<String> settings = new ArrayList<>(spec.settings());
+    if (servesS3) {
+      settings.add(
+          "ringo.http.s3.port=" + s3Ports.computeIfAbsent(id, first -> FreePorts.choose(1)[0]));
+    }
+    return spec.withId(id).withSettings(settings.toArray(String[]::new));
+  }
+
+  /** Returns the S3 endpoint of a random node. Thread-safe. */
+  URI anyS3Endpoint() {
+    List<ProcessNode> running = cluster.nodes();
+    ProcessNode node = running.get(ThreadLocalRandom.current().nextInt(running.size()));
+    return URI.create("http://" + node.gateway().getHost() + ":" + s3Ports.get(node.id()));
   }
 
   private NodeId newId() {
@@ -78,8 +111,17 @@ final class Fleet {
     settledAt = OptionalLong.of(System.nanoTime() + settleNanos);
   }
 
+  /** Exempts the newest node from faults, and returns it. */
+  ProcessNode spare() {
+    spared = Optional.of(nodes.get(nodes.size() - 1));
+    return spared.get();
+  }
+
+  /** Returns the target of a fault. */
   ProcessNode any() {
-    return nodes.get(random.nextInt(nodes.size()));
+    List<ProcessNode> targets = new ArrayList<>(nodes);
+    spared.ifPresent(targets::remove);
+    return targets.get(random.nextInt(targets.size()));
   }
 
   void kill(ProcessNode node) {
@@ -95,6 +137,51 @@ final class Fleet {
     if (code != ExitCode.OK) {
       problem("node " + node.id() + " was asked to leave and exited with " + code);
     }
+    // A node whose handover timed out counts as missing.
+    awaitGone(node, () -> tryForget(node) || hasLeft(node));
+  }
+
+  /** Forgets a killed node on disk, as erasure and expiry would wait for its return. */
+  void forget(ProcessNode node) {
+    awaitGone(node, () -> tryForget(node));
+  }
+
+  private void awaitGone(ProcessNode node, Callable<Boolean> isGone) {
+    if (spec.data().isEmpty()) {
+      return;
+    }
+    try {
+      Awaitility.await()
+          .atMost(FORGET_TIMEOUT)
+          .pollInterval(Duration.ofSeconds(1))
+          .ignoreExceptionsInstanceOf(IOException.class)
+          .until(isGone);
+    } catch (ConditionTimeoutException e) {
+      problem("node " + node.id() + " could not be forgotten");
+    }
+  }
+
+  private boolean tryForget(ProcessNode node) throws IOException {
+    for (JsonNode name : health().path("forget").path("nodes")) {
+      if (name.asText().contains(node.id().toString())) {
+        forgetRequested.add(node.id());
+        cluster.nodes().get(0).forget(name.asText());
+        log.info("forgot " + name.asText());
+        return true;
+      }
+    }
+    // An earlier request may have succeeded without a reply.
+    return forgetRequested.contains(node.id()) && hasLeft(node);
+  }
+
+  private boolean hasLeft(ProcessNode node) throws IOException {
+    JsonNode health = health();
+    return health.path("nodes").asInt() == nodes.size()
+        && !health.path("missing_nodes").toString().contains(node.id().toString());
+  }
+
+  private JsonNode health() throws IOException {
+    return cluster.nodes().get(0).get("/mon/ring/health");
   }
 
   void replace() {
@@ -117,7 +204,7 @@ final class Fleet {
 
   private boolean start(NodeId id) {
     try {
-      ProcessNode node = cluster.start(spec.withId(id));
+      ProcessNode node = cluster.start(specOf(id));
       nodes.add(node);
       log.info("started " + node);
       return true;

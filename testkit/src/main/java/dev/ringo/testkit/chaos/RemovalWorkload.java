@@ -24,9 +24,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * Checks gets and key listings while values are erased or expire. One client puts keys in ascending
@@ -53,6 +53,8 @@ final class RemovalWorkload extends Workload {
 
   /** Allows for timestamps in whole seconds, and for the clocks of the nodes. */
   private static final Duration GUARANTEED_RETENTION = RETENTION.minusSeconds(5);
+
+  private static final Duration MAX_EXPIRY_DELAY = Duration.ofMinutes(10);
 
   private static final int PUTS_PER_ERASURE = 40;
   private static final int PAGE_KEYS = 50;
@@ -116,13 +118,16 @@ final class RemovalWorkload extends Workload {
   }
 
   private void erase(int key) {
-    if (stored.remove(key) != null
-        && send(request("DELETE", "/" + text(key)))
-            .filter(
-                reply -> reply.contains("\"working\":[]") && reply.contains("\"unreachable\":[]"))
-            .isPresent()) {
+    if (stored.remove(key) != null && tryErase(key)) {
       erased.add(key);
     }
+  }
+
+  /** Erases a key. Returns whether all nodes have completed the erasure. */
+  private boolean tryErase(int key) {
+    return send(request("DELETE", "/" + text(key)))
+        .filter(reply -> reply.contains("\"working\":[]") && reply.contains("\"unreachable\":[]"))
+        .isPresent();
   }
 
   private boolean mustExist(int key) {
@@ -201,27 +206,43 @@ final class RemovalWorkload extends Workload {
     }
   }
 
-  @Override
-  boolean isHistoryFull() {
-    return false;
+  /** Checks that values are still being removed after all faults. */
+  private void checkProgress() {
+    if (stored.isEmpty()) {
+      violations.add("no put was acknowledged");
+      return;
+    }
+    int key = removal == Removal.ERASURE ? stored.lastKey() : lastOverdueKey();
+    stored.remove(key);
+    try {
+      Awaitility.await()
+          .atMost(SETUP_TIMEOUT)
+          .pollInterval(Duration.ofSeconds(1))
+          .until(() -> removal == Removal.ERASURE ? tryErase(key) : isAbsent(key));
+    } catch (ConditionTimeoutException e) {
+      require(false, "a value was not removed", key);
+    }
   }
 
-  @Override
-  boolean toleratesLoss(int nodes) {
-    return true;
+  /** Returns the newest key that must have expired, or the first key of a short run. */
+  private int lastOverdueKey() {
+    Instant limit = Instant.now().minus(MAX_EXPIRY_DELAY);
+    return stored.descendingKeySet().stream()
+        .filter(key -> stored.get(key).isBefore(limit))
+        .findFirst()
+        .orElse(stored.firstKey());
+  }
+
+  private boolean isAbsent(int key) {
+    return send(request("GET", "/" + text(key))).filter(String::isEmpty).isPresent();
   }
 
   @Override
   Findings check() {
     Map<String, String> unavailable = new TreeMap<>();
-    for (int key = 0; key < puts && unavailable.isEmpty(); key++) {
-      Instant deadline = Instant.now().plus(SETUP_TIMEOUT);
-      while (unavailable.isEmpty() && !checkGet(key)) {
-        if (Instant.now().isAfter(deadline)) {
-          unavailable.put(domain, text(key));
-        }
-        LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-      }
+    firstUnanswered(puts, this::checkGet).ifPresent(key -> unavailable.put(domain, text(key)));
+    if (options.soak) {
+      checkProgress();
     }
     String report = violations.isEmpty() ? "all guarantees held" : String.join("; ", violations);
     return findings("domain", unavailable, report, violations.isEmpty());

@@ -3,9 +3,11 @@ package dev.ringo.testkit.chaos;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import dev.ringo.testkit.history.AckGaps;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -14,6 +16,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 
 /** A client workload that runs during faults, and the checker of its history. */
 abstract class Workload implements AutoCloseable {
@@ -22,7 +25,9 @@ abstract class Workload implements AutoCloseable {
   record Findings(String summary, boolean isClean) {}
 
   /** Longer than any operation can take. */
-  private static final long STOP_SECONDS = 180;
+  private static final long STOP_SECONDS = 360;
+
+  private static final Duration FINAL_READ_TIMEOUT = Duration.ofMinutes(2);
 
   final ChaosOptions options;
   final AckGaps gaps = new AckGaps(System::nanoTime);
@@ -38,14 +43,18 @@ abstract class Workload implements AutoCloseable {
   abstract void start();
 
   /** Whether the history is nearly full. */
-  abstract boolean isHistoryFull();
+  boolean isHistoryFull() {
+    return false;
+  }
 
   /**
    * Whether the workload can tolerate losing replicas now.
    *
    * @param nodes the number of running nodes
    */
-  abstract boolean toleratesLoss(int nodes);
+  boolean toleratesLoss(int nodes) {
+    return true;
+  }
 
   /** Reads all keys once more after the faults, and checks the history. */
   abstract Findings check();
@@ -80,8 +89,13 @@ abstract class Workload implements AutoCloseable {
    * @param operationOf returns the operation of a client, by the client's number
    */
   final void run(int clients, IntFunction<Runnable> operationOf) {
+    run(clients, Duration.ofSeconds(clients).dividedBy(options.rate), operationOf);
+  }
+
+  /** Starts clients that each begin at most one operation per interval. */
+  final void run(int clients, Duration interval, IntFunction<Runnable> operationOf) {
     ExecutorService threads = Executors.newFixedThreadPool(clients);
-    long pace = SECONDS.toNanos(1) * clients / options.rate;
+    long pace = interval.toNanos();
     for (int i = 0; i < clients; i++) {
       Runnable operation = operationOf.apply(i);
       running.add(threads.submit(() -> repeat(pace, operation)));
@@ -95,8 +109,28 @@ abstract class Workload implements AutoCloseable {
       operation.run();
       // The time lost in a slow operation is not made up for.
       due = Math.max(due + pace, System.nanoTime());
-      LockSupport.parkNanos(due - System.nanoTime());
+      while (!stopped && due - System.nanoTime() > 0) {
+        LockSupport.parkNanos(Math.min(due - System.nanoTime(), SECONDS.toNanos(1)));
+      }
     }
+  }
+
+  /**
+   * Reads the keys from 0 with retries, and returns the first one that stays unavailable.
+   *
+   * @param read returns whether there was an answer
+   */
+  static OptionalInt firstUnanswered(int keys, IntPredicate read) {
+    for (int key = 0; key < keys; key++) {
+      long deadline = System.nanoTime() + FINAL_READ_TIMEOUT.toNanos();
+      while (!read.test(key)) {
+        if (System.nanoTime() - deadline > 0) {
+          return OptionalInt.of(key);
+        }
+        LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+      }
+    }
+    return OptionalInt.empty();
   }
 
   final void count(Enum<?> outcome) {
@@ -107,13 +141,16 @@ abstract class Workload implements AutoCloseable {
     return outcomes.getOrDefault(outcome, 0L);
   }
 
+  final void requestStop() {
+    stopped = true;
+  }
+
   /**
-   * Stops the load.
+   * Waits for the operations in flight.
    *
    * @throws IllegalStateException if a client threw, which indicates a bug in the workload
    */
-  final void stop() {
-    stopped = true;
+  final void awaitStop() {
     try {
       for (Future<?> each : running) {
         each.get(STOP_SECONDS, SECONDS);

@@ -3,10 +3,12 @@ package dev.ringo.testkit.harness;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Short system commands, which throw unless they succeed. */
+/** Runs system commands. Those whose output is returned throw unless they succeed. */
 public final class SystemCommand {
 
   private static final long TIMEOUT_SECONDS = 30;
@@ -21,6 +23,28 @@ public final class SystemCommand {
   /** Runs commands of {@code ip} in a network namespace. */
   static void ipIn(String namespace, String... commands) {
     run(List.of("ip", "-n", namespace, "-batch", "-"), String.join("\n", commands) + "\n");
+  }
+
+  /**
+   * Runs a program, and writes its output to a file.
+   *
+   * @return whether it exited with 0 before the timeout, at which it is killed
+   */
+  public static boolean succeeds(ProcessBuilder program, Path output, Duration timeout) {
+    try {
+      Process process = program.redirectErrorStream(true).redirectOutput(output.toFile()).start();
+      try {
+        return process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)
+            && process.exitValue() == 0;
+      } finally {
+        process.destroyForcibly();
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted", e);
+    }
   }
 
   /** Runs a command with some input, and returns its output. */

@@ -1,0 +1,155 @@
+package dev.ringo.testkit.chaos;
+
+import dev.ringo.format.file.EventReader;
+import dev.ringo.testkit.harness.ProcessNode;
+import dev.ringo.testkit.harness.SystemCommand;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Samples the resources of a node, and checks that they do not grow. The node must be exempt from
+ * faults, because a restart would hide a leak.
+ */
+final class ResourceMonitor extends Workload {
+
+  /**
+   * The resources in use at one time.
+   *
+   * @param heapKib the live objects after a full collection
+   * @param descriptors all open file descriptors
+   * @param dataFiles the distinct data files among them that still exist. They are in a bounded
+   *     cache, which fills as chunks are added
+   */
+  private record Sample(long second, long heapKib, long threads, long descriptors, long dataFiles) {
+
+    @Override
+    public String toString() {
+      return String.format(
+          "%,5d s: heap %,d KiB, %d threads, %d file descriptors (%d cached data files)",
+          second, heapKib, threads, descriptors, dataFiles);
+    }
+  }
+
+  private record Resource(String name, ToLongFunction<Sample> usage, long noise) {}
+
+  private static final List<Resource> RESOURCES =
+      List.of(
+          new Resource("heap in KiB", Sample::heapKib, 4096),
+          new Resource("threads", Sample::threads, 8),
+          new Resource(
+              "file descriptors without cached data files",
+              sample -> sample.descriptors() - sample.dataFiles(),
+              20));
+
+  private static final int SAMPLES = 60;
+  private static final long MIN_INTERVAL_SECONDS = 15;
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final Pattern TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
+
+  private final ProcessNode node;
+  private final List<Sample> samples = new ArrayList<>();
+  private volatile String latest = "no sample yet";
+
+  ResourceMonitor(ChaosOptions options, ProcessNode node) {
+    super(options);
+    this.node = node;
+  }
+
+  @Override
+  void start() {
+    long begin = System.nanoTime();
+    long interval = Math.max(MIN_INTERVAL_SECONDS, options.duration().toSeconds() / SAMPLES);
+    run(
+        1,
+        Duration.ofSeconds(interval),
+        client -> () -> sample(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begin)));
+  }
+
+  private void sample(long second) {
+    try {
+      // Before the collection, which would close leaked files.
+      List<Path> files = openFiles();
+      long dataFiles =
+          files.stream().filter(file -> file.endsWith(EventReader.DATA_FILE)).distinct().count();
+      Sample sample =
+          new Sample(
+              second, liveBytes(second) / 1024, list("task").size(), files.size(), dataFiles);
+      samples.add(sample);
+      latest = sample.toString();
+    } catch (IOException | UncheckedIOException e) {
+      latest = "sampling failed: " + e;
+    }
+  }
+
+  /** Returns the size of the live heap, and saves its class histogram. */
+  private long liveBytes(long second) throws IOException {
+    Path histogram = options.logs.resolve("heap-" + second + ".txt");
+    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    ProcessBuilder program =
+        new ProcessBuilder(jcmd, Long.toString(node.pid()), "GC.class_histogram");
+    if (SystemCommand.succeeds(program, histogram, TIMEOUT)) {
+      Matcher total = TOTAL.matcher(Files.readString(histogram));
+      if (total.find()) {
+        return Long.parseLong(total.group(1));
+      }
+    }
+    throw new IOException("jcmd failed, see " + histogram);
+  }
+
+  /** Returns each descriptor's target. The name of a deleted file ends with "(deleted)". */
+  private List<Path> openFiles() throws IOException {
+    List<Path> files = new ArrayList<>();
+    for (Path descriptor : list("fd")) {
+      try {
+        files.add(Files.readSymbolicLink(descriptor));
+      } catch (NoSuchFileException e) {
+        // It was closed after the listing.
+      }
+    }
+    return files;
+  }
+
+  private List<Path> list(String directory) throws IOException {
+    try (Stream<Path> entries =
+        Files.list(Path.of("/proc", Long.toString(node.pid()), directory))) {
+      return entries.toList();
+    }
+  }
+
+  @Override
+  Findings check() {
+    StringBuilder text = new StringBuilder("\nresources of " + node + ":");
+    samples.forEach(sample -> text.append("\n         ").append(sample));
+    if (samples.size() < Trend.MIN_SAMPLES
+        || samples.get(samples.size() - 1).second() < options.duration().toSeconds() * 3 / 4) {
+      return new Findings(text + "\nPROBLEM: the samples do not cover the run; " + latest, false);
+    }
+    boolean isFlat = true;
+    for (Resource resource : RESOURCES) {
+      Trend trend = Trend.of(samples.stream().mapToLong(resource.usage()).toArray());
+      boolean grows = trend.grows(resource.noise());
+      isFlat &= !grows;
+      text.append(
+          String.format(
+              "%n%-8s %s, from %,d to %,d",
+              grows ? "GROWS:" : "flat:", resource.name(), trend.before(), trend.after()));
+    }
+    return new Findings(text.toString(), isFlat);
+  }
+
+  @Override
+  public String toString() {
+    return "resources: " + latest;
+  }
+}
