@@ -12,10 +12,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/configuration.md} lists every key under {@code ringo} with its defaults. */
+/** {@code docs/configuration.md} lists exactly the settings for operators, with their defaults. */
 final class ConfigurationPageTest {
 
   private static final Path PAGE = Path.of("..", "docs", "configuration.md");
@@ -25,30 +24,30 @@ final class ConfigurationPageTest {
       Pattern.compile(
           "\\| `(ringo\\.[^`]+)` \\| `([^`]*)`( \\w+)?(?:, on disk `([^`]+)`)? \\| (\\S.*) \\|");
 
-  /** Matches several keys in one, such as {@code ringo.{journal,store}.dispatcher.type}. */
-  private static final Pattern ALTERNATIVES = Pattern.compile("(.*)\\{(.+)}(.*)");
+  /** Keys that are not for operators. They are no constants because Akka reads them. */
+  private static final Pattern INTERNAL =
+      Pattern.compile(
+          String.join(
+              "|",
+              "ringo\\.ring\\.protocol",
+              "ringo\\.(journal\\.(file|snapshot)|store\\.(table-)?snapshots)\\..+",
+              "ringo\\.memory-(journal|snapshots)\\..+",
+              "ringo\\.\\w+\\.dispatcher\\..+",
+              "ringo\\.http\\.server\\.(?!idle-timeout|backlog|server-header).+"));
 
   private record Row(String key, String byDefault, String unit, String onDisk) {}
 
   private static List<Row> rows() throws IOException {
     return Files.readAllLines(PAGE).stream()
         .filter(line -> line.startsWith("| `ringo."))
-        .flatMap(ConfigurationPageTest::rows)
+        .map(ConfigurationPageTest::row)
         .toList();
   }
 
-  private static Stream<Row> rows(String line) {
+  private static Row row(String line) {
     Matcher row = ROW.matcher(line);
     assertThat(row.matches()).as("a row with a default and a meaning: %s", line).isTrue();
-    return keys(row.group(1)).map(key -> new Row(key, row.group(2), row.group(3), row.group(4)));
-  }
-
-  private static Stream<String> keys(String key) {
-    Matcher several = ALTERNATIVES.matcher(key);
-    return several.matches()
-        ? Stream.of(several.group(2).split(","))
-            .map(part -> several.group(1) + part + several.group(3))
-        : Stream.of(key);
+    return new Row(row.group(1), row.group(2), row.group(3), row.group(4));
   }
 
   private static Map<String, String> settings(Config config) {
@@ -61,11 +60,12 @@ final class ConfigurationPageTest {
               String value = entry.getValue().unwrapped().toString();
               settings.put("ringo." + entry.getKey(), value.isEmpty() ? "\"\"" : value);
             });
+    settings.keySet().removeIf(INTERNAL.asMatchPredicate());
     return settings;
   }
 
   @Test
-  void everyKeyHasOneRowWithItsDefault() throws IOException {
+  void everyKeyForOperatorsHasOneRowWithItsDefault() throws IOException {
     assertThat(rows().stream().map(Row::key)).doesNotHaveDuplicates();
     Map<String, String> documented = new TreeMap<>();
     rows().forEach(row -> documented.put(row.key(), row.byDefault()));
