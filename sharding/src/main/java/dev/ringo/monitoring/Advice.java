@@ -1,6 +1,7 @@
 package dev.ringo.monitoring;
 
 import dev.ringo.cluster.MissingNode;
+import dev.ringo.replica.StoreHealth;
 
 /**
  * Advice for an operator while something is wrong.
@@ -50,6 +51,14 @@ public record Advice(String works, String todo, String command, String page) {
   }
 
   static Advice freeSpace(ClusterHealth health) {
+    if (health.readOnlyNodes().stream()
+        .anyMatch(node -> StoreHealth.isOutOfDescriptors(node.reason()))) {
+      return new Advice(
+          "Requests that need a new file or connection on that node fail.",
+          "Raise the node's limit of open files (ulimit -n, or LimitNOFILE in systemd), and restart it.",
+          "./ringo ring",
+          "run/restart-and-upgrade");
+    }
     return new Advice(
         "Everything can be read. Values can be put where enough other nodes have free" + " space.",
         health.onDisk()

@@ -1,8 +1,6 @@
 package dev.ringo.replica;
 
 import dev.ringo.replication.Batch;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -165,10 +163,8 @@ public final class StorageLimit {
 
   /** Returns the free bytes. If they are unknown, only a write shows that the disk is full. */
   private static long usableSpace(Path directory) {
-    try {
-      return Files.getFileStore(directory).getUsableSpace();
-    } catch (IOException e) {
-      return Long.MAX_VALUE;
-    }
+    // This needs no file descriptor. Both sizes are 0 if they are unknown.
+    long usable = directory.toFile().getUsableSpace();
+    return usable > 0 || directory.toFile().getTotalSpace() > 0 ? usable : Long.MAX_VALUE;
   }
 }

@@ -6,9 +6,11 @@ import akka.actor.typed.ExtensionId;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.ring.ChunkId;
+import java.io.File;
 import java.io.IOException;
-import java.nio.file.FileStore;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,6 +85,7 @@ public final class StoreHealth implements Extension {
   private final CompletableFuture<Void> listed = new CompletableFuture<>();
 
   private static final int MAX_ROOTS = 5;
+  private static final String EMFILE = "Too many open files";
 
   /** Results of the last scrubs of each replica, the newest first; set by the scrubber. */
   private final Map<ChunkId, List<TreeRoot>> roots = new ConcurrentHashMap<>();
@@ -215,19 +218,35 @@ public final class StoreHealth implements Extension {
     for (PublishedReplica replica : replicas) {
       damaged += replica.entries().damageCount();
     }
-    long free = 0;
-    long total = 0;
-    Optional<String> diskError = FileJournal.writeFailure(system);
-    diskError = diskError.or(() -> unreadable.values().stream().findFirst());
-    try {
-      FileStore disk = Files.getFileStore(FileJournal.directory(system));
-      free = disk.getUsableSpace();
-      total = disk.getTotalSpace();
+    // Unlike a FileStore, a File needs no file descriptor to report its space.
+    File disk = FileJournal.directory(system).toFile();
+    long free = disk.getUsableSpace();
+    long total = disk.getTotalSpace();
+    if (total > 0) {
       growth.sample(Instant.now(), total - free);
-    } catch (IOException e) {
-      diskError = Optional.of("could not determine the free disk space: " + e);
     }
+    Optional<String> diskError =
+        openFailure(disk.toPath())
+            .or(() -> FileJournal.writeFailure(system))
+            .or(() -> unreadable.values().stream().findFirst());
     return new Report(
         diskError, free, total, repaired.sum(), damaged, differing.sum(), quarantined.sum());
+  }
+
+  @SuppressWarnings("try") // Only the attempt to open it matters.
+  private static Optional<String> openFailure(Path directory) {
+    try (DirectoryStream<Path> unused = Files.newDirectoryStream(directory)) {
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of(
+          isOutOfDescriptors(e.toString())
+              ? "the process has run out of file descriptors (" + EMFILE + ")"
+              : "could not open the data directory: " + e);
+    }
+  }
+
+  /** Whether a disk error says that the limit of open files is reached. */
+  public static boolean isOutOfDescriptors(String diskError) {
+    return diskError.contains(EMFILE);
   }
 }

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ringo.rpc.tls.Certificates;
 import dev.ringo.rpc.tls.Pem;
 import dev.ringo.rpc.tls.Trust;
+import java.io.IOException;
 import java.math.BigInteger;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -18,6 +21,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Date;
+import java.util.List;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
@@ -32,12 +37,19 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node with a certificate from the operator's CA. */
 final class CertificateExpiryTest {
 
+  private static final String TOKEN = "the-token-of-an-administrator-of-tests";
+
   @TempDir private Path directory;
   private KeyPair keys;
   private HttpClient http;
   private URI gateway;
 
-  private String write(String file, Instant end) throws Exception {
+  private String write(String file, Instant end, String... hosts) throws Exception {
+    GeneralName[] names =
+        Stream.concat(
+                Stream.of(new GeneralName(GeneralName.iPAddress, "127.0.0.1")),
+                Stream.of(hosts).map(host -> new GeneralName(GeneralName.dNSName, host)))
+            .toArray(GeneralName[]::new);
     X500Name issuer = new X500Name("CN=ca.crt");
     byte[] certificate =
         new JcaX509v3CertificateBuilder(
@@ -49,10 +61,7 @@ final class CertificateExpiryTest {
                 keys.getPublic())
             .addExtension(
                 Extension.basicConstraints, true, new BasicConstraints(file.equals("ca.crt")))
-            .addExtension(
-                Extension.subjectAlternativeName,
-                false,
-                new GeneralNames(new GeneralName(GeneralName.iPAddress, "127.0.0.1")))
+            .addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names))
             .build(new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate()))
             .getEncoded();
     String pem = Pem.text("CERTIFICATE", certificate);
@@ -73,18 +82,75 @@ final class CertificateExpiryTest {
         .untilAsserted(() -> assertThat(get("/mon/ring/health")).contains(parts));
   }
 
-  @Test
-  void healthMetricsAndReadinessFollowTheExpiry() throws Exception {
-    Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-    Instant soon = now.plusSeconds(9_000);
-    Instant late = now.plus(Duration.ofDays(100));
+  private void createAuthority(Instant end) throws Exception {
     keys = KeyPairGenerator.getInstance("EC").generateKeyPair();
     Files.writeString(
         directory.resolve("tls.key"), Pem.text("PRIVATE KEY", keys.getPrivate().getEncoded()));
     http =
         HttpClient.newBuilder()
-            .sslContext(Trust.in(Pem.certificates(write("ca.crt", late))))
+            .sslContext(Trust.in(Pem.certificates(write("ca.crt", end))))
             .build();
+  }
+
+  /** Retries, because a handshake can time out on a busy machine. */
+  private int statusFor(String host) {
+    return Awaitility.await()
+        .atMost(Duration.ofMinutes(2))
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .until(() -> request(host), status -> status != 503);
+  }
+
+  private int request(String host) throws IOException {
+    try (Socket socket =
+        http.sslContext().getSocketFactory().createSocket(gateway.getHost(), gateway.getPort())) {
+      socket.setSoTimeout(60_000);
+      String request =
+          "GET /mon/ring/nodes HTTP/1.1\r\nHost: "
+              + host
+              + "\r\nAuthorization: Bearer "
+              + TOKEN
+              + "\r\n\r\n";
+      socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+      socket.getInputStream().skipNBytes("HTTP/1.1 ".length());
+      return Integer.parseInt(
+          new String(socket.getInputStream().readNBytes(3), StandardCharsets.US_ASCII));
+    }
+  }
+
+  @Test
+  void aHostMustBeAllowedOrInTheCurrentCertificate() throws Exception {
+    Instant end = Instant.now().plus(Duration.ofDays(100));
+    createAuthority(end);
+    write("tls.crt", end, "Ringo.example.com", "*.nodes.example");
+    try (RingoCluster cluster =
+        RingoCluster.start(
+            1,
+            "ringo.tls.directory=" + directory,
+            "ringo.http.allowed-hosts=[proxy.example]",
+            "ringo.http.admin-token-file="
+                + Files.writeString(directory.resolve("token"), TOKEN))) {
+      gateway = cluster.node(0).gateway();
+      for (String host :
+          List.of("ringo.example.com:443", "a.nodes.example", "proxy.example", "10.0.0.1")) {
+        assertThat(statusFor(host)).as(host).isEqualTo(200);
+      }
+      for (String host : List.of("evil.example", "nodes.example", "a.b.nodes.example", "tls.crt")) {
+        assertThat(statusFor(host)).as(host).isEqualTo(421);
+      }
+
+      write("tls.crt", end);
+      Certificates.in(directory).reload();
+      assertThat(statusFor("ringo.example.com")).isEqualTo(421);
+      assertThat(statusFor("tls.crt")).as("the common name").isEqualTo(200);
+    }
+  }
+
+  @Test
+  void healthMetricsAndReadinessFollowTheExpiry() throws Exception {
+    Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    Instant soon = now.plusSeconds(9_000);
+    Instant late = now.plus(Duration.ofDays(100));
+    createAuthority(late);
     write("tls.crt", soon);
     try (RingoCluster cluster =
         RingoCluster.start(1, "ringo.tls.directory=" + directory, "ringo.http.tokens=off")) {

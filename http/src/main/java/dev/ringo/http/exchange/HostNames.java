@@ -2,9 +2,11 @@ package dev.ringo.http.exchange;
 
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.Host;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -14,10 +16,12 @@ import java.util.regex.Pattern;
  *
  * @param allowed allowed names besides those that can never be in the public DNS; {@code *} allows
  *     all
+ * @param certified returns the lower-case names in the current TLS certificate, in which {@code *}
+ *     stands for one label
  */
-public record HostNames(Set<String> allowed) {
+public record HostNames(Set<String> allowed, Supplier<List<String>> certified) {
 
-  public static final HostNames ANY = new HostNames(Set.of("*"));
+  public static final HostNames ANY = new HostNames(Set.of("*"), List::of);
 
   private static final Pattern NEVER_PUBLIC =
       Pattern.compile("[^.]*|.*\\.(localhost|internal|svc|cluster\\.local)");
@@ -41,6 +45,14 @@ public record HostNames(Set<String> allowed) {
     // A trailing dot bypasses the DNS search list, which saves queries in Kubernetes.
     String lower = address.toLowerCase(Locale.ROOT);
     String name = lower.endsWith(".") ? lower.substring(0, lower.length() - 1) : lower;
-    return allowed.contains("*") || NEVER_PUBLIC.matcher(name).matches() || allowed.contains(name);
+    return allowed.contains("*")
+        || NEVER_PUBLIC.matcher(name).matches()
+        || allowed.contains(name)
+        || isCertified(name);
+  }
+
+  private boolean isCertified(String name) {
+    List<String> names = certified.get();
+    return names.contains(name) || names.contains("*" + name.substring(name.indexOf('.')));
   }
 }

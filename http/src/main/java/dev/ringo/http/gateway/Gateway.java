@@ -83,7 +83,7 @@ public final class Gateway {
             system,
             client,
             settings,
-            tls.isPresent() ? HostNames.ANY : settings.hostNames(),
+            settings.hostNames(Certificates.of(system.settings().config())),
             connections::count,
             stopping);
     ConnectionStage stage =

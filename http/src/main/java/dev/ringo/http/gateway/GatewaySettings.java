@@ -13,9 +13,12 @@ import dev.ringo.http.exchange.IncomingBody;
 import dev.ringo.http.exchange.Timeouts;
 import dev.ringo.journal.ConfigSection;
 import dev.ringo.journal.OpenFiles;
+import dev.ringo.rpc.tls.Certificates;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -59,12 +62,15 @@ public record GatewaySettings(
     }
   }
 
-  /** Returns the names that browsers may use, including the host to listen on. */
-  HostNames hostNames() {
+  /**
+   * Returns the names that browsers may use, including the host to listen on and the certificate's.
+   */
+  HostNames hostNames(Optional<Certificates> tls) {
     return new HostNames(
         Stream.concat(names.stream(), Stream.of(host))
             .map(name -> name.toLowerCase(Locale.ROOT))
-            .collect(Collectors.toUnmodifiableSet()));
+            .collect(Collectors.toUnmodifiableSet()),
+        () -> tls.map(Certificates::hostNames).orElse(List.of()));
   }
 
   private static GatewaySettings read(Config config) {

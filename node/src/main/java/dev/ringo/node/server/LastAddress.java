@@ -82,6 +82,18 @@ public record LastAddress(Path file) {
     }
   }
 
+  /** Returns the last cluster address if it is known and differs from the current one. */
+  Optional<Endpoint> otherThan(Endpoint current) {
+    try {
+      return read()
+          .filter(last -> last.port() > 0)
+          .map(last -> new Endpoint(last.host(), last.port()))
+          .filter(last -> !last.equals(current));
+    } catch (CommandFailure damaged) {
+      return Optional.empty();
+    }
+  }
+
   void write(NodeAddress address) {
     try {
       Map<String, Object> json =

@@ -64,6 +64,9 @@ final class NodeRun {
   /** Time for an actor system to terminate. After it, only a new process can join again. */
   private static final Duration TERMINATION_TIMEOUT = Duration.ofMinutes(1);
 
+  private static final String CLONE_REMEDY =
+      "If this directory is a clone of another node's, start with an empty one instead";
+
   /** The state that survives a restart of the node's actor system. */
   private static final class ProcessState {
     final LastMembers lastMembers;
@@ -329,7 +332,17 @@ final class NodeRun {
   private void requireUniqueNodeId(Cluster cluster) {
     CompletableFuture<Void> never = new CompletableFuture<>();
     long since = System.nanoTime();
+    boolean hasWarned = false;
     while (!cluster.selfUniqueAddress().equals(registeredAddress())) {
+      UniqueAddress other = registeredAddress();
+      if (!hasWarned && other != null && !other.equals(cluster.selfUniqueAddress())) {
+        hasWarned = true;
+        LOG.warn(
+            "The member at {} has the same node id; waiting up to {} s for its removal. {}.",
+            SeedNodes.endpointOf(other.address()),
+            DUPLICATE_ID_TIMEOUT.toSeconds(),
+            CLONE_REMEDY);
+      }
       if (System.nanoTime() - since > DUPLICATE_ID_TIMEOUT.toNanos()) {
         throw CommandFailure.failed(
             "the member at %s is node %s too: is one of their directories a copy of the other?"
@@ -344,6 +357,7 @@ final class NodeRun {
   }
 
   private void rejoin(Cluster cluster, List<Endpoint> last, CompletableFuture<Done> up) {
+    warnIfMoved();
     Endpoint self = options.cluster();
     List<Endpoint> members = Rejoin.members(last, options.join(), self, Endpoint::isListening);
     processState.votes.addAddresses(
@@ -368,6 +382,19 @@ final class NodeRun {
               .formatted(limit.toSeconds(), members, Rejoin.REMEDY));
     }
     waiting.within(setting("start-timeout"));
+  }
+
+  /** A clone looks like a node that has moved, and waits for the cluster of its original. */
+  private void warnIfMoved() {
+    options
+        .directory()
+        .flatMap(directory -> LastAddress.in(directory.path()).otherThan(options.cluster()))
+        .ifPresent(
+            former ->
+                LOG.warn(
+                    "This directory was last used at {}; waiting to rejoin that node's cluster. {}.",
+                    former,
+                    CLONE_REMEDY));
   }
 
   private List<Endpoint> forgotten() {

@@ -25,6 +25,18 @@ final class LastAddressTest {
   }
 
   @Test
+  void onlyAnIntactFileWithAnotherAddressShowsAMove() throws IOException {
+    LastAddress file = LastAddress.in(directory);
+    Endpoint original = new Endpoint("10.0.0.1", 1);
+    Endpoint clone = new Endpoint("10.0.0.2", 1);
+    file.write(LAST);
+    assertThat(file.otherThan(original)).isEmpty();
+    assertThat(file.otherThan(clone)).contains(original);
+    Files.writeString(file.file(), "");
+    assertThat(file.otherThan(clone)).isEmpty();
+  }
+
+  @Test
   void aNodeKeepsItsAddressUntilItIsToldAnother() {
     assertThat(next()).isEqualTo(NodeAddress.DEFAULT);
     LastAddress.in(directory).write(LAST);

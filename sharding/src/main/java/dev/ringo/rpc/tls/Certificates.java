@@ -8,9 +8,16 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.slf4j.Logger;
@@ -25,6 +32,9 @@ public final class Certificates {
 
   private static final Logger LOG = LoggerFactory.getLogger(Certificates.class);
   private static final long RELOAD_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** The type of a subject alternative name that is a host name (RFC 5280). */
+  private static final int DNS_NAME = 2;
 
   /** The instances by directory, shared by all ports of a process. */
   private static final Map<Path, Certificates> BY_DIRECTORY = new ConcurrentHashMap<>();
@@ -109,6 +119,35 @@ public final class Certificates {
   /** Returns when the certificate in use or one of its issuers expires. Reads no file. */
   public Instant expiry() {
     return loaded.expiry();
+  }
+
+  /**
+   * Returns the DNS names of the certificate in use, or else its common name, in lower case. Reads
+   * no file.
+   */
+  public List<String> hostNames() {
+    X509Certificate certificate = loaded.certificate();
+    try {
+      List<?> names =
+          Stream.ofNullable(certificate.getSubjectAlternativeNames())
+              .flatMap(Collection::stream)
+              .filter(name -> name.get(0).equals(DNS_NAME))
+              .map(name -> name.get(1))
+              .toList();
+      return (names.isEmpty() ? commonNames(certificate) : names.stream())
+          .map(name -> name.toString().toLowerCase(Locale.ROOT))
+          .toList();
+    } catch (GeneralSecurityException | InvalidNameException e) {
+      // No client accepts a malformed name either.
+      return List.of();
+    }
+  }
+
+  private static Stream<?> commonNames(X509Certificate certificate) throws InvalidNameException {
+    LdapName subject = new LdapName(certificate.getSubjectX500Principal().getName());
+    return subject.getRdns().stream()
+        .filter(part -> part.getType().equals("CN"))
+        .map(Rdn::getValue);
   }
 
   public Signer signer() {
