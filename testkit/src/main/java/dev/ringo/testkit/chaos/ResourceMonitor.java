@@ -87,6 +87,10 @@ final class ResourceMonitor extends Workload {
               second, liveBytes(second) / 1024, list("task").size(), files.size(), dataFiles);
       samples.add(sample);
       latest = sample.toString();
+      jcmd("Thread.print", options.logs.resolve("threads-" + second + ".txt"));
+      Files.write(
+          options.logs.resolve("files-" + second + ".txt"),
+          files.stream().map(Path::toString).sorted().toList());
     } catch (IOException | UncheckedIOException e) {
       latest = "sampling failed: " + e;
     }
@@ -95,16 +99,19 @@ final class ResourceMonitor extends Workload {
   /** Returns the size of the live heap, and saves its class histogram. */
   private long liveBytes(long second) throws IOException {
     Path histogram = options.logs.resolve("heap-" + second + ".txt");
-    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-    ProcessBuilder program =
-        new ProcessBuilder(jcmd, Long.toString(node.pid()), "GC.class_histogram");
-    if (SystemCommand.succeeds(program, histogram, TIMEOUT)) {
+    if (jcmd("GC.class_histogram", histogram)) {
       Matcher total = TOTAL.matcher(Files.readString(histogram));
       if (total.find()) {
         return Long.parseLong(total.group(1));
       }
     }
     throw new IOException("jcmd failed, see " + histogram);
+  }
+
+  private boolean jcmd(String command, Path output) {
+    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    return SystemCommand.succeeds(
+        new ProcessBuilder(jcmd, Long.toString(node.pid()), command), output, TIMEOUT);
   }
 
   /** Returns each descriptor's target. The name of a deleted file ends with "(deleted)". */
