@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,46 @@ final class DeadEntriesTest {
     DeadEntries dead = new DeadEntries();
     entries.forEach(dead::add);
     return entries.stream().filter(dead::contains).toList();
+  }
+
+  @Test
+  void aCopyOfTheLogMayLackOnlyDeadEntries() {
+    append(Attributes.NONE);
+    append(DELETE);
+    ObjectVersion version = new ObjectVersion(append(PUT));
+    append(Attributes.removalOf(new ObjectVersion(append(PUT))));
+    append(PUT.asNullVersion());
+    append(DELETE);
+    append(Attributes.NONE);
+    append(Attributes.of(EntryKind.ABORT).with("upload", "A"));
+    for (String upload : List.of("A", "B", "C", "D")) {
+      append(Attributes.of(EntryKind.PART).with("upload", upload));
+    }
+    append(Attributes.of(EntryKind.MANIFEST).with("upload", "B").asNullVersion());
+    append(Attributes.of(EntryKind.MANIFEST).with("upload", "C"));
+    append(PUT.asNullVersion());
+    append(Attributes.NONE.withTags(Map.of("a", "b")).asUpdateOf(version));
+    append(Attributes.NONE.withTags(Map.of()).asUpdateOf(version));
+
+    assertThat(log)
+        .filteredOn(entry -> entry.kind() != EntryKind.MANIFEST && mayLack(List.of(entry)))
+        .hasSize(7)
+        .isEqualTo(deadIn(log));
+    assertThat(mayLack(deadIn(log))).isTrue();
+  }
+
+  private boolean mayLack(List<ObjectEntry> lacking) {
+    MissingEntries missing = new MissingEntries();
+    Optional<EntryId> lastKept = Optional.empty();
+    for (ObjectEntry entry : log) {
+      if (lacking.contains(entry)) {
+        missing.add(0, entry, lastKept);
+      } else {
+        lastKept = Optional.of(entry.id());
+      }
+    }
+    log.stream().filter(it -> !lacking.contains(it)).forEach(it -> missing.apply(0, it));
+    return missing.unresolved() == 0;
   }
 
   @Test

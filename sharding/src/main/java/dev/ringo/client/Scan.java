@@ -3,6 +3,7 @@ package dev.ringo.client;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * A scan of a domain's entries, in acknowledgement order.
@@ -14,12 +15,23 @@ import java.util.Optional;
  *     was deleted. Empty for the domain that has the name now
  * @param atStart the retention policy when the scan left {@link ScanCursor#START}. What had expired
  *     by then is no gap
+ * @param leasedAtNanos set by the client for a scan of a bucket without a requested end: the {@link
+ *     System#nanoTime} at which compaction was last known to have left its entries alone
  */
 public record Scan(
     ScanCursor from,
     Optional<ScanCursor> end,
     Optional<DomainName> domain,
-    RetentionPolicy atStart) {
+    RetentionPolicy atStart,
+    OptionalLong leasedAtNanos) {
+
+  public Scan(
+      ScanCursor from,
+      Optional<ScanCursor> end,
+      Optional<DomainName> domain,
+      RetentionPolicy atStart) {
+    this(from, end, domain, atStart, OptionalLong.empty());
+  }
 
   public Scan(ScanCursor from, Optional<ScanCursor> end, Optional<DomainName> domain) {
     this(from, end, domain, RetentionPolicy.NONE);
@@ -35,6 +47,6 @@ public record Scan(
 
   /** Returns the same scan at another position. */
   public Scan at(ScanCursor position) {
-    return new Scan(position, end, domain, atStart);
+    return new Scan(position, end, domain, atStart, leasedAtNanos);
   }
 }

@@ -248,8 +248,14 @@ final class Archiver {
     AtomicInteger unavailableInARow = new AtomicInteger();
     try (Connections<Read> connections =
         new Connections<>(READERS, read -> add(read, pieces, gaps))) {
+      // Until a bucket's other ranges are read, compaction may remove objects from them. The last
+      // range must be read after that, to have the entries that replaced those.
+      boolean mayBeCompacted = part.bucketQuery().isPresent() && plan.ranges().size() > 1;
       for (ReadPlan.Range range : plan.ranges()) {
-        if (!idle.endsAt(part.options(), range.from())) {
+        if (mayBeCompacted && range.isLast()) {
+          connections.awaitAll();
+        }
+        if (mayBeCompacted || !idle.endsAt(part.options(), range.from())) {
           connections.send(() -> read(part, range, unavailableInARow));
         }
       }

@@ -1,5 +1,6 @@
 package dev.ringo.node.backup;
 
+import dev.ringo.format.EntryId;
 import dev.ringo.format.backup.Encryption;
 import dev.ringo.format.backup.ErasureLedger;
 import dev.ringo.node.backup.Backup.Part;
@@ -19,6 +20,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -209,15 +211,18 @@ final class Pruner {
         if (missing.isEmpty() || !mayBeCompacted(domain)) {
           return missing.isEmpty();
         }
+        AtomicReference<EntryId> lastKept = new AtomicReference<>();
         BackupEntries.forEach(
             source(),
             older,
             entry -> {
-              if (missing.remove(entry.id().value())) {
-                superseded.add(entry);
+              if (missing.contains(entry.id().value())) {
+                superseded.add(entry, Optional.ofNullable(lastKept.get()));
+              } else if (!erased.isErasedIn(domain.creation(), entry.key(), entry.id())) {
+                lastKept.set(entry.id());
               }
             });
-        return missing.isEmpty() && (!superseded.isFull() || superseded.verify());
+        return true;
       } catch (IOException | CommandFailure e) {
         return false;
       }

@@ -187,6 +187,25 @@ final class ArchiverTest {
     assertThat(gateway.requests()).filteredOn(read::equals).hasSize(12);
   }
 
+  @Test
+  void anObjectThatIsOverwrittenAndCompactedDuringTheBackupIsCollected() throws IOException {
+    gateway.on(
+        "GET /mon/data?ends",
+        200,
+        "{\"path\":\"d\",\"next\":\"1:1\"}\n{\"end\":true,\"domains\":1}\n");
+    archiver.findIdleDomains();
+    reply("1:1", new Entries().end("1:2").bytes());
+    gateway.on(
+        "GET /mon/data/d?raw&from=0:1&to=1",
+        get -> {
+          reply("1:1", new Entries().entry("a", "new").end("1:3").bytes());
+          FakeGateway.answer(get, 200, new Entries().end("1:1").bytes());
+        });
+    Map<String, Object> bucket =
+        Json.object("path", "d", "chunks", 2, Backup.RETENTION_FIELD, Map.of("bucket", "used:1"));
+    assertThat(collected(bucket).entries()).isOne();
+  }
+
   private void reply(String query, byte[] entries) {
     gateway.on("GET /mon/data/d?raw&from=" + query, get -> FakeGateway.answer(get, 200, entries));
   }

@@ -515,6 +515,7 @@ final class ClusterClient extends StatusClient implements Extension {
   @Override
   public CompletionStage<ScanResult> entries(
       DomainName domain, Scan scan, int max, GetOptions options) {
+    long startNanos = System.nanoTime();
     return byName.send(
         domain,
         options.timeout(),
@@ -525,7 +526,15 @@ final class ClusterClient extends StatusClient implements Extension {
                     raw ->
                         options.isRaw()
                             ? completedFuture(raw)
-                            : new NativeView(this, internalName, options).entries(scan, raw)));
+                            : new NativeView(this, internalName, options).entries(scan, raw))
+                .thenApply(
+                    result ->
+                        catalog.policy(internalName).marksBucket()
+                                && result instanceof ScanResult.Page page
+                            ? RecentScans.get(system)
+                                .lease()
+                                .apply(scan, page, startNanos, System.nanoTime())
+                            : result));
   }
 
   private CompletionStage<ScanResult> page(

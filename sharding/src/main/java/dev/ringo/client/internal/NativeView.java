@@ -169,9 +169,9 @@ record NativeView(ClusterClient client, DomainName domain, GetOptions options) {
         : completedFuture(new Found<>(values, more, page.incomplete()));
   }
 
-  private boolean isShown(Value value, ObjectHistory history) {
-    return !mayBeHidden(value)
-        || (kindOf(value).hasContent() && history.isLive(ObjectLog.entryOf(value)));
+  /** The history decides, as this member may not know yet that native values can be removed. */
+  private static boolean isShown(Value value, ObjectHistory history) {
+    return kindOf(value).hasContent() && history.isLive(ObjectLog.entryOf(value));
   }
 
   /**

@@ -4,11 +4,13 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.ringo.catalog.Catalog;
 import dev.ringo.client.Scan;
 import dev.ringo.client.ScanCursor;
 import dev.ringo.client.ScanResult;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.ring.DomainName;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Set;
 
@@ -23,12 +25,15 @@ public final class RecentScans implements Extension {
   private record Snapshot(DomainName bucket, ScanCursor end) {}
 
   private final Set<Snapshot> snapshots;
+  private final ScanLease lease;
 
   private RecentScans(ActorSystem<?> system) {
+    Duration delay = system.settings().config().getDuration("ringo.compaction.delay");
+    lease = new ScanLease(delay, Catalog.get(system).isStoredLocally());
     snapshots =
         Collections.newSetFromMap(
             Caffeine.newBuilder()
-                .expireAfterWrite(system.settings().config().getDuration("ringo.compaction.delay"))
+                .expireAfterWrite(delay)
                 .maximumSize(MAX_SCANS)
                 .<Snapshot, Boolean>build()
                 .asMap());
@@ -36,6 +41,10 @@ public final class RecentScans implements Extension {
 
   public static RecentScans get(ActorSystem<?> system) {
     return ID.apply(system);
+  }
+
+  ScanLease lease() {
+    return lease;
   }
 
   void onPage(DomainName bucket, Scan scan, ScanResult result) {
