@@ -3,8 +3,9 @@ package dev.ringo.entity;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.actor.typed.ActorRef;
-import com.typesafe.config.Config;
+import akka.cluster.typed.Cluster;
 import dev.ringo.catalog.Catalog;
+import dev.ringo.cluster.Membership;
 import dev.ringo.replica.OwnerMessage;
 import dev.ringo.retention.WriteFence;
 import dev.ringo.ring.DomainName;
@@ -19,12 +20,11 @@ final class FenceGate {
   /** How long puts wait for a deletion before they abort it. Its node may have failed. */
   private static final Duration MAX_WAIT = Duration.ofSeconds(2);
 
-  private static final String S3_PORT = "ringo.http.s3.port";
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
   private final Catalog catalog;
   private final DomainName domain;
-  private final boolean servesS3;
+  private final boolean clusterServesS3;
   private final ActorRef<OwnerMessage> owner;
 
   /** The read of the fences that earlier owners enforced; false until one has succeeded. */
@@ -37,8 +37,8 @@ final class FenceGate {
     this.catalog = Catalog.get(chunk.actor().getSystem());
     this.domain = chunk.info().domain();
     this.owner = chunk.actor().getSelf();
-    Config config = chunk.actor().getSystem().settings().config();
-    this.servesS3 = config.hasPath(S3_PORT) && !config.getString(S3_PORT).isEmpty();
+    this.clusterServesS3 =
+        Cluster.get(chunk.actor().getSystem()).state().getAllRoles().contains(Membership.S3_ROLE);
   }
 
   private WriteFence fence() {
@@ -71,7 +71,7 @@ final class FenceGate {
 
   /** A node that has just joined may not have heard of the bucket yet. */
   private boolean mayBeBucket() {
-    return servesS3 || catalog.policy(domain).marksBucket();
+    return clusterServesS3 || catalog.policy(domain).marksBucket();
   }
 
   private boolean ensureRead() {

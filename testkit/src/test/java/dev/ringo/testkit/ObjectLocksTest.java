@@ -193,6 +193,19 @@ final class ObjectLocksTest {
   }
 
   @Test
+  void theErasureOfAVersionFindsALockThatItsPolicyDoesNotShow() {
+    name = DomainName.of(UUID.randomUUID().toString());
+    await(store(0).buckets().create(name, List.of(Bucket.versioningChange(true))));
+    bucket = await(store(0).buckets().find(name));
+    VersionId unlocked = put(Metadata.NONE);
+    VersionId held = put(HELD);
+
+    assertLocked(client().eraseVersion(name, KEY, held.entry(), TIMEOUT));
+    assertThat(succeeds(client().eraseVersion(name, KEY, unlocked.entry(), TIMEOUT))).isTrue();
+    assertThat(List.of(unlocked, held)).filteredOn(this::exists).containsExactly(held);
+  }
+
+  @Test
   void newEntriesGetIdsAfterTheFence() {
     long second = Instant.now().getEpochSecond() + 30;
     await(store(0).buckets().change(bucket, List.of(WriteFence.refuseIdsUpTo(second))));

@@ -156,6 +156,7 @@ final class S3RequestHandler {
       return !isHead()
           && !method.equals("GET")
           && (operation.permission().equals(Optional.of(Permission.ADMIN))
+              || request.parameter("legal-hold").isPresent()
               || (request.header("x-amz-bypass-governance-retention").isPresent()
                   && request.may(Permission.ADMIN)));
     }

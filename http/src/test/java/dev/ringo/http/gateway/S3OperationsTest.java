@@ -185,6 +185,8 @@ final class S3OperationsTest {
     put("/locked", "", "x-amz-bucket-object-lock-enabled: true");
     assertError("InvalidRequest", send(ADMIN, "PUT", "/plain/unlockable", "", lock));
     assertError("InvalidArgument", send(ADMIN, "PUT", "/locked/key", "", lock[0]));
+    assertError(
+        "AccessDenied", send(key("adder", "append=locked"), "PUT", "/locked/key", "", lock));
     ok(send(writer, "PUT", "/locked/key", "value", lock));
     String version = "/locked/key?versionId=" + texts("VersionId", get("/locked?versions")).get(0);
     put("/locked/copy", "", SOURCE + "locked/key", lock[2]);

@@ -5,11 +5,13 @@ import static com.typesafe.config.ConfigValueFactory.fromAnyRef;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
+import dev.ringo.cluster.Membership;
 import dev.ringo.node.cli.Version;
 import dev.ringo.node.server.settings.KnownSettings;
 import dev.ringo.node.server.settings.SettingsFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +27,7 @@ public final class NodeConfig {
   private static final List<String> IGNORED_PROPERTIES =
       List.of("ringo.node.archive", "ringo.node.jvm", "ringo.log.tag", "ringo.test");
 
+  private static final String ROLES = "akka.cluster.roles";
   private static final String TLS_DIRECTORY = "ringo.tls.directory";
 
   private NodeConfig() {}
@@ -46,7 +49,7 @@ public final class NodeConfig {
                 options.address().host(),
                 UserSettings.HTTP_PORT,
                 options.address().httpPort(),
-                "akka.cluster.roles",
+                ROLES,
                 List.copyOf(roles),
                 "akka.cluster.app-version",
                 Version.ofRingo()));
@@ -68,7 +71,16 @@ public final class NodeConfig {
             .withFallback(overrides(options.settings()))
             .withFallback(ConfigFactory.defaultOverrides())
             .withFallback(SettingsFile.read(options.configFile()));
-    return withTls(withDefaults(given, options.directory().isPresent()), options);
+    return withS3Role(withTls(withDefaults(given, options.directory().isPresent()), options));
+  }
+
+  private static Config withS3Role(Config config) {
+    if (!config.hasPath(UserSettings.S3_PORT) || config.getString(UserSettings.S3_PORT).isEmpty()) {
+      return config;
+    }
+    List<String> roles = new ArrayList<>(config.getStringList(ROLES));
+    roles.add(Membership.S3_ROLE);
+    return config.withValue(ROLES, fromAnyRef(roles));
   }
 
   /** Adds the defaults for a node on disk or in memory. */

@@ -267,10 +267,15 @@ final class ClusterClient extends StatusClient implements Extension {
     }
     return hasAttributes
         ? completedFuture(new PutResult.NotStored(HAS_ATTRIBUTES))
-        : put.apply(withDefaultRetention(catalog.policy(domain), options));
+        : put.apply(withDefaultRetention(domain, options));
   }
 
-  private static PutOptions withDefaultRetention(RetentionPolicy policy, PutOptions options) {
+  private PutOptions withDefaultRetention(DomainName domain, PutOptions options) {
+    RetentionPolicy policy = catalog.policy(domain);
+    if (policy.marksBucket()) {
+      // A client member gets no announcements. Waiting for the read would reorder its puts.
+      catalog.refreshPolicyIfStale(domain);
+    }
     return policy.hasObjectLock()
         ? options.withMetadata(DefaultRetention.apply(policy, options.metadata()))
         : options;

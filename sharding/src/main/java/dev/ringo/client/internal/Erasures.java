@@ -30,11 +30,11 @@ import dev.ringo.maintenance.erasure.ErasedKey;
 import dev.ringo.maintenance.erasure.Eraser;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
-import dev.ringo.objects.VersionId;
 import dev.ringo.replica.RollbackGuard;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.PolicyChange;
+import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -358,6 +358,9 @@ record Erasures(StatusClient client) {
     if (client.view.allSupport(Feature.POLICY_CONFLICTS)) {
       marks.add(PolicyChange.ERASURE);
     }
+    if (target.version().isPresent() && client.catalog.policy(newest.domain()).marksBucket()) {
+      marks.add(Bucket.ALLOW_REMOVALS);
+    }
     return Eraser.table(client)
         .create(Eraser.options(remaining(deadline)))
         .thenApply(FailedResult::orThrow)
@@ -402,38 +405,22 @@ record Erasures(StatusClient client) {
       DomainName internalName, Target target, Existing values, long deadline) {
     // Also for a version, because a retry of its put may have left a later copy of its blob.
     LongSupplier latest = () -> Math.max(now(), values.newestSecond());
-    if (!client.catalog.policy(internalName).hasObjectLock()) {
-      return removeNullVersion(internalName, target, deadline)
-          .thenApply(
-              removed ->
-                  () -> {
-                    if (client.catalog.policy(internalName).hasObjectLock()) {
-                      throw new ReadException(NEWLY_LOCKED);
-                    }
-                    return latest.getAsLong();
-                  });
-    }
+    RetentionPolicy policy = client.catalog.policy(internalName);
     LockedErasure erasure = new LockedErasure(client, internalName, target.key(), deadline);
-    return target.version().isPresent()
-        ? erasure.removeVersion(target.version().get()).thenApply(removed -> latest)
-        : erasure.removeKey().thenApply(fenced -> () -> fenced);
-  }
-
-  /** Without a removal, erasing a bucket's null version would uncover the one that it replaced. */
-  private CompletionStage<?> removeNullVersion(
-      DomainName internalName, Target target, long deadline) {
-    if (target.version().isEmpty() || !client.catalog.policy(internalName).marksBucket()) {
-      return CompletableFuture.completedFuture(null);
+    if (target.version().isPresent() && (policy.marksBucket() || policy.hasObjectLock())) {
+      // Even without object lock: it may be enabled before the commit, and erasing a null version
+      // would uncover the one that it replaced.
+      return erasure.removeVersion(target.version().get()).thenApply(removed -> latest);
+    } else if (policy.hasObjectLock()) {
+      return erasure.removeKey().thenApply(fenced -> () -> fenced);
     }
-    return ObjectLog.of(client.system, remaining(deadline))
-        .decide(
-            internalName,
-            target.key(),
-            history ->
-                history
-                    .find(VersionId.NULL)
-                    .filter(version -> version.entry().id().equals(target.version().get()))
-                    .map(Attributes::removalOf));
+    return CompletableFuture.completedFuture(
+        () -> {
+          if (client.catalog.policy(internalName).hasObjectLock()) {
+            throw new ReadException(NEWLY_LOCKED);
+          }
+          return latest.getAsLong();
+        });
   }
 
   private CompletionStage<TableItem<String, ErasedKey>> commitEach(

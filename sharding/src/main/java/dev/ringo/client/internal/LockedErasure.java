@@ -17,6 +17,7 @@ import dev.ringo.objects.PartLiveness;
 import dev.ringo.objects.Upload;
 import dev.ringo.retention.WriteFence;
 import dev.ringo.ring.DomainName;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -27,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Prepares an erasure in a bucket with object lock. An erasure has no place in the log, so the
+ * Prepares an erasure in a bucket that may have locks. An erasure has no place in the log, so the
  * versions are first removed by conditional appends, which a concurrent lock either prevents or
  * fails on. Stages fail with a {@link ReadException}.
  */
@@ -169,7 +170,8 @@ final class LockedErasure {
   }
 
   private CompletionStage<LockTime> time() {
-    return LockTime.read(client.system, Erasures.remaining(deadline));
+    boolean isNeeded = client.catalog.policy(domain).hasObjectLock();
+    return LockTime.read(client.system, isNeeded ? Erasures.remaining(deadline) : Duration.ZERO);
   }
 
   private static <T> CompletionStage<T> translate(Throwable thrown) {

@@ -39,6 +39,8 @@ final class LockHeaders {
     if (mode.isEmpty() && until.isEmpty() && hold.isEmpty()) {
       return metadata;
     }
+    // As for a later lock: it keeps even administrators from erasing the key.
+    request.require(Permission.WRITE, request.domain());
     requireObjectLock(bucket);
     ObjectLock lock =
         new ObjectLock(

@@ -3,6 +3,7 @@ package dev.ringo.node.server.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
+import dev.ringo.cluster.Membership;
 import dev.ringo.node.server.Endpoint;
 import dev.ringo.node.server.NodeAddress;
 import dev.ringo.node.server.NodeConfig;
@@ -43,6 +44,12 @@ final class NodeConfigTest {
     assertThat(config.getString("akka.cluster.downing-provider-class"))
         .isEqualTo("dev.ringo.cluster.VotedDowning");
     assertThat(config.getString("akka.actor.provider")).isEqualTo("cluster");
+  }
+
+  @Test
+  void aNodeWithAnS3PortSaysSoInItsRoles() {
+    assertThat(config(List.of(), "ringo.http.s3.port=9000").getStringList("akka.cluster.roles"))
+        .containsExactly("some-role", Membership.S3_ROLE);
   }
 
   @Test
