@@ -30,6 +30,7 @@ public final class NodeConfig {
   private static final List<String> IGNORED_PROPERTIES =
       List.of("ringo.node.archive", "ringo.node.jvm", "ringo.log.tag", "ringo.test");
 
+  private static final String ROLES = "akka.cluster.roles";
   private static final String TLS_DIRECTORY = "ringo.tls.directory";
 
   private NodeConfig() {}
@@ -51,7 +52,7 @@ public final class NodeConfig {
                 options.address().host(),
                 UserSettings.HTTP_PORT,
                 options.address().httpPort(),
-                "akka.cluster.roles",
+                ROLES,
                 List.copyOf(roles),
                 "akka.cluster.app-version",
                 Version.ofRingo()));
@@ -73,12 +74,12 @@ public final class NodeConfig {
             .withFallback(overrides(options.settings()))
             .withFallback(ConfigFactory.defaultOverrides())
             .withFallback(SettingsFile.read(options.configFile()));
-    return withTls(withProfile(withDefaults(given, options.directory().isPresent())), options);
+    return withTls(withRoles(withDefaults(given, options.directory().isPresent())), options);
   }
 
-  /** Adds the roles for a storage node's zone and capacity. */
-  private static Config withProfile(Config config) {
-    List<String> roles = new ArrayList<>(config.getStringList("akka.cluster.roles"));
+  /** Adds the roles for a storage node's zone and capacity, and for an S3 port. */
+  private static Config withRoles(Config config) {
+    List<String> roles = new ArrayList<>(config.getStringList(ROLES));
     if (roles.contains(Membership.STORE_ROLE)) {
       try {
         roles.addAll(NodeProfiles.roles(config));
@@ -86,7 +87,10 @@ public final class NodeConfig {
         throw CommandFailure.usage(e.getMessage());
       }
     }
-    return config.withValue("akka.cluster.roles", fromAnyRef(roles));
+    if (config.hasPath(UserSettings.S3_PORT) && !config.getString(UserSettings.S3_PORT).isEmpty()) {
+      roles.add(Membership.S3_ROLE);
+    }
+    return config.withValue(ROLES, fromAnyRef(roles));
   }
 
   /** Adds the defaults for a node on disk or in memory. */

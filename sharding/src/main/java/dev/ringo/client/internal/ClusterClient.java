@@ -267,10 +267,15 @@ final class ClusterClient extends StatusClient implements Extension {
     }
     return hasAttributes
         ? completedFuture(new PutResult.NotStored(HAS_ATTRIBUTES))
-        : put.apply(withDefaultRetention(catalog.policy(domain), options));
+        : put.apply(withDefaultRetention(domain, options));
   }
 
-  private static PutOptions withDefaultRetention(RetentionPolicy policy, PutOptions options) {
+  private PutOptions withDefaultRetention(DomainName domain, PutOptions options) {
+    RetentionPolicy policy = catalog.policy(domain);
+    if (policy.marksBucket()) {
+      // A client member gets no announcements. Waiting for the read would reorder its puts.
+      catalog.refreshPolicyIfStale(domain);
+    }
     return policy.hasObjectLock()
         ? options.withMetadata(DefaultRetention.apply(policy, options.metadata()))
         : options;
@@ -515,6 +520,7 @@ final class ClusterClient extends StatusClient implements Extension {
   @Override
   public CompletionStage<ScanResult> entries(
       DomainName domain, Scan scan, int max, GetOptions options) {
+    long startNanos = System.nanoTime();
     return byName.send(
         domain,
         options.timeout(),
@@ -525,7 +531,15 @@ final class ClusterClient extends StatusClient implements Extension {
                     raw ->
                         options.isRaw()
                             ? completedFuture(raw)
-                            : new NativeView(this, internalName, options).entries(scan, raw)));
+                            : new NativeView(this, internalName, options).entries(scan, raw))
+                .thenApply(
+                    result ->
+                        catalog.policy(internalName).marksBucket()
+                                && result instanceof ScanResult.Page page
+                            ? RecentScans.get(system)
+                                .lease()
+                                .apply(scan, page, startNanos, System.nanoTime())
+                            : result));
   }
 
   private CompletionStage<ScanResult> page(
