@@ -16,6 +16,7 @@ public final class DeadEntries {
 
   private final ObjectHistory history = new ObjectHistory();
   private final PartLiveness parts = new PartLiveness();
+  private final PartLiveness aborts = new PartLiveness();
 
   /** The last entry that replaced the tags of each version, by the version's origin. */
   private final Map<EntryId, EntryId> lastTags = new HashMap<>();
@@ -46,6 +47,8 @@ public final class DeadEntries {
     deadParts = Optional.empty();
     if (entry.kind() == EntryKind.DELETION) {
       lastDeletion = Optional.of(entry.id());
+    } else if (entry.kind() == EntryKind.ABORT) {
+      aborts.add(entry);
     }
     taggedBy(entry)
         .filter(target -> lastTags.size() < MAX_TAGGED_VERSIONS || lastTags.containsKey(target))
@@ -71,6 +74,12 @@ public final class DeadEntries {
     } catch (ObjectException e) {
       return false;
     }
+  }
+
+  /** Whether an entry is a part of an upload that was aborted. */
+  public boolean isAbortedPart(ObjectEntry entry) {
+    return entry.kind() == EntryKind.PART
+        && Upload.idOf(entry).filter(aborts::hasEnded).isPresent();
   }
 
   private boolean isDeadPart(ObjectEntry entry) {

@@ -40,6 +40,9 @@ public record PolicyChange(String rule, long value) {
   /** Counts an erasure in the {@link ErasureOrder}, before it is committed. */
   public static final PolicyChange ERASURE = new PolicyChange("erasure", 1);
 
+  /** Replaces {@link #ERASURE} in a bucket, where an erasure cannot miss a later object lock. */
+  public static final PolicyChange OBJECT_ERASURE = new PolicyChange("object erasure", 1);
+
   /**
    * Enables S3's object lock, for good. Any version may then be locked, so nothing expires, and the
    * domain can be deleted only when it is empty.
@@ -124,6 +127,7 @@ public record PolicyChange(String rule, long value) {
         || rule.startsWith(DIVERGED)
         || rule.startsWith(WITHOUT)
         || equals(ERASURE)
+        || equals(OBJECT_ERASURE)
         || rule.equals(OBJECT_LOCK.rule())
         || WriteFence.RULES.contains(rule)
         || rule.startsWith(NEWEST);
@@ -138,6 +142,11 @@ public record PolicyChange(String rule, long value) {
   /** Records that an erasure, a lock or a hold was decided without a forgotten store. */
   public static PolicyChange decidedWithout(Voter store) {
     return new PolicyChange(WITHOUT + store.node() + " " + store.store(), 1);
+  }
+
+  /** Records that a bucket had at most this many chunks when a node was forgotten. */
+  public static PolicyChange chunksAtForget(long forgetVersion, long chunks) {
+    return new PolicyChange("forget " + forgetVersion, chunks);
   }
 
   /** Records when a store of {@link #decidedWithout} has returned. */

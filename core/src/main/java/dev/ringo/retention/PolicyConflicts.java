@@ -66,7 +66,8 @@ public record PolicyConflicts(RetentionPolicy policy) {
     boolean protects = changes.stream().anyMatch(PolicyChange::protects);
     if (protects) {
       after = after.merge(new ErasureOrder(policy).protectionBy(node));
-    } else if (changes.contains(PolicyChange.ERASURE)) {
+    } else if (changes.contains(PolicyChange.ERASURE)
+        || changes.contains(PolicyChange.OBJECT_ERASURE)) {
       after = after.merge(new ErasureOrder(policy).erasureBy(node));
     }
     return endsDefault || protects ? after.merge(writes(PIN).raiseFlag(node)) : after;
@@ -116,7 +117,7 @@ public record PolicyConflicts(RetentionPolicy policy) {
   }
 
   /** Adds a pin, which revokes each deletion that has not seen it. */
-  RetentionPolicy pin(NodeId node) {
+  public RetentionPolicy pin(NodeId node) {
     return policy.merge(writes(PIN).raiseFlag(node));
   }
 

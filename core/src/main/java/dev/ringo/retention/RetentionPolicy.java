@@ -435,6 +435,8 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
     }
     if (combinesExpiryWithObjectLock(changes)) {
       return Decision.OBJECT_LOCK;
+    } else if (getsObjectLockBy(changes) && value(PolicyChange.ERASURE.rule()) > 0) {
+      return Decision.EARLIER_ERASURE;
     }
     boolean addsHold =
         changes.stream()
@@ -446,6 +448,10 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
             .mapToInt(String::length)
             .sum();
     return addsHold && bytes > MAX_HOLD_BYTES ? Decision.TOO_MANY_HOLDS : Decision.DONE;
+  }
+
+  public boolean getsObjectLockBy(List<PolicyChange> changes) {
+    return changes.contains(PolicyChange.OBJECT_LOCK) && !hasObjectLock();
   }
 
   private boolean combinesExpiryWithObjectLock(List<PolicyChange> changes) {

@@ -134,7 +134,7 @@ public final class MultipartUploads {
     String key = upload.key();
     List<UploadedPart> parts = state.select(etags);
     Attributes manifest = state.manifestOf(upload, parts, finisher.attributesOf(upload, parts));
-    // The erasure of a key begins with its index key, and writes no entry that would conflict.
+    // The erasure of a key also erases its aborts, but its index key before them.
     Supplier<CompletionStage<?>> check =
         () ->
             stateOf(key, upload.id())

@@ -16,6 +16,7 @@ import dev.ringo.objects.ObjectException;
 import dev.ringo.objects.ObjectVersion;
 import dev.ringo.objects.Upload;
 import dev.ringo.objects.WriteOptions;
+import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
@@ -26,6 +27,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Ends the uploads and objects that have parts in a chunk, before it expires. An open upload is
@@ -36,6 +39,7 @@ public final class PartExpiry implements ExpiryHook.Dependents {
 
   private record Reference(String key, EntryId upload) {}
 
+  private static final Logger LOG = LoggerFactory.getLogger(PartExpiry.class);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
   /** After this time, other domains get their turn. */
@@ -44,6 +48,10 @@ public final class PartExpiry implements ExpiryHook.Dependents {
   private final ObjectStore store;
   private final Bucket bucket;
   private final long chunk;
+  private final LocalReplicaInventory local;
+
+  /** The index of the first entry that has not been read. */
+  private long next = 1;
 
   /** The uploads with a part in the chunk and no end there. Bounded by the chunk's entries. */
   private final Set<Reference> pending = new LinkedHashSet<>();
@@ -54,12 +62,21 @@ public final class PartExpiry implements ExpiryHook.Dependents {
     store = new ObjectStore(system, REQUEST_TIMEOUT);
     bucket = new Bucket(domain, Catalog.get(system).policy(domain));
     chunk = replica.info().number();
-    for (long index = 1; index <= replica.log().last(); index++) {
-      try {
-        add(replica.stored().entryAt(index));
-      } catch (DamagedEntryException e) {
-        // Damage that cannot be repaired must not stop the expiry for good.
+    local = LocalReplicaInventory.get(system);
+    if (!readOn(replica)) {
+      LOG.warn("Chunk {} of {} cannot expire until entry {} is repaired", chunk, domain, next);
+    }
+  }
+
+  /** Returns false at a damaged entry, which may be a part of any object. */
+  private boolean readOn(PublishedReplica replica) {
+    try {
+      for (; next <= replica.log().last(); next++) {
+        add(replica.stored().entryAt(next));
       }
+      return true;
+    } catch (DamagedEntryException e) {
+      return false;
     }
   }
 
@@ -72,6 +89,10 @@ public final class PartExpiry implements ExpiryHook.Dependents {
 
   @Override
   public boolean remove(LongPredicate isDue) {
+    PublishedReplica replica = local.ofDomain(bucket.name()).get(chunk);
+    if (replica == null || !readOn(replica)) {
+      return false;
+    }
     long end = System.nanoTime() + TIME_SLICE.toNanos();
     Iterator<Reference> uploads = pending.iterator();
     while (uploads.hasNext() && System.nanoTime() - end < 0 && remove(uploads.next(), isDue, end)) {

@@ -457,6 +457,14 @@ public final class Catalog extends CatalogView implements Extension {
     return localChanges().openFence(internalName);
   }
 
+  /**
+   * Revokes any deletion of a domain that absent nodes decide. Returns false if it is deleted, or
+   * if no majority of the current members confirms. For storage nodes only. Never fails.
+   */
+  public CompletionStage<Boolean> pin(DomainName internalName) {
+    return localChanges().pin(internalName);
+  }
+
   ReplicaCountChanges countChanges() {
     return new ReplicaCountChanges(this, shared.orElseThrow(), nodes);
   }

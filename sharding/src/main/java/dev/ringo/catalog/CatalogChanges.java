@@ -4,6 +4,7 @@ import static dev.ringo.catalog.Catalog.DECISION_TIMEOUT;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.cluster.ddata.GSet;
+import akka.cluster.ddata.typed.javadsl.Replicator.WriteAll;
 import akka.cluster.ddata.typed.javadsl.Replicator.WriteConsistency;
 import akka.cluster.ddata.typed.javadsl.Replicator.WriteMajority;
 import dev.ringo.cluster.ClusterView;
@@ -174,6 +175,17 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
                     : completedFuture(isRead));
   }
 
+  /** See {@link Catalog#pin}. */
+  CompletionStage<Boolean> pin(DomainName internalName) {
+    return catalog
+        .refreshName(internalName, DECISION_TIMEOUT)
+        .thenCompose(
+            isRead ->
+                isRead && !catalog.isDeleted(internalName)
+                    ? updateAndPin(internalName, before -> before.conflicts().pin(self()))
+                    : completedFuture(false));
+  }
+
   private CompletionStage<Decision> markDeleted(DomainName internalName) {
     String name = internalName.latin1();
     return shared
@@ -267,10 +279,46 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
               }
               Decision allowed =
                   found == Decision.DONE ? catalog.policy(internalName).check(changes) : found;
+              if (allowed == Decision.DONE && locksNativeDomain(internalName, changes)) {
+                return checkOnAllNodes(internalName, changes)
+                    .thenCompose(
+                        checked ->
+                            checked == Decision.DONE
+                                ? apply(internalName, changes, basedOn)
+                                : completedFuture(checked));
+              }
               return changes.isEmpty() || allowed != Decision.DONE
                   ? completedFuture(allowed)
                   : apply(internalName, changes, basedOn);
             });
+  }
+
+  private boolean locksNativeDomain(DomainName internalName, List<PolicyChange> changes) {
+    RetentionPolicy policy = catalog.policy(internalName);
+    return policy.getsObjectLockBy(changes)
+        && new dev.ringo.objects.Bucket(internalName, policy).isNative();
+  }
+
+  /**
+   * Marks a bucket on all nodes, and then reads from all. So an erasure either learns of the bucket
+   * when it writes its own mark, or that mark is found.
+   */
+  private CompletionStage<Decision> checkOnAllNodes(
+      DomainName internalName, List<PolicyChange> changes) {
+    if (!nodes.missing().isEmpty()) {
+      return completedFuture(Decision.NODES_MISSING);
+    }
+    return update(
+            internalName,
+            new WriteAll(DECISION_TIMEOUT),
+            before -> before.with(List.of(PolicyChange.MARK_BUCKET)))
+        .thenCompose(
+            isMarked -> isMarked ? catalog.refreshPolicy(internalName) : completedFuture(false))
+        .thenApply(
+            isRead ->
+                isRead && nodes.missing().isEmpty()
+                    ? catalog.policy(internalName).check(changes)
+                    : Decision.NODES_MISSING);
   }
 
   private CompletionStage<Decision> apply(

@@ -388,7 +388,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
       passivateAfter(owned.idleTimeout());
       if (waiting.hasRequests() && owned.acceptsRequests()) {
         catalog.publish(owned.info(), owned.info().minChunkCount());
-        waiting.serve(owned.isReadyForPuts(), this::serve);
+        waiting.serve(owned.isReadyForPuts(waiting::hasPuts), this::serve);
       }
     }
   }

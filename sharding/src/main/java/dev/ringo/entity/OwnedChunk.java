@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -192,12 +193,12 @@ final class OwnedChunk extends Replicators {
     if (isServing() && !isProvisional) {
       step(() -> service.beforePut(put));
     }
-    return isReadyForPuts();
+    return isReadyForPuts(() -> true);
   }
 
   /** Whether puts can be accepted or refused now, rather than wait. */
-  boolean isReadyForPuts() {
-    return service.hasContinued() || service.isReadyForPuts();
+  boolean isReadyForPuts(BooleanSupplier hasPuts) {
+    return service.hasContinued() || (service.isReadyForPuts() && service.ensurePinned(hasPuts));
   }
 
   /** Whether {@link #serve} may be called, if only to send clients on to the next chunk. */

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 
 /**
  * The service of a domain's chunk. A put waits until the replicas have its entries. A get waits
@@ -50,6 +51,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   private final ReturnedReplicas returned;
   private final ErasedKeys erasedKeys;
   private final FenceGate gate;
+  private final SplitPin pin;
 
   /** Whether the appender waits for the idempotency keys of earlier chunks. */
   private boolean needsEarlierKeys;
@@ -77,6 +79,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
     this.sealing = new Sealing(chunk, appender);
     this.returned = new ReturnedReplicas(chunk, appender);
     this.gate = new FenceGate(chunk);
+    this.pin = new SplitPin(chunk);
     this.erasedKeys = ErasedKeys.get(chunk.actor().getSystem());
   }
 
@@ -153,6 +156,11 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
               });
     }
     return false;
+  }
+
+  @Override
+  public boolean ensurePinned(BooleanSupplier hasPuts) {
+    return pin.ensure(hasPuts);
   }
 
   @Override

@@ -57,6 +57,10 @@ final class WaitingRequests {
     return hasRequests() || System.nanoTime() - neededUntilNanos < 0;
   }
 
+  boolean hasPuts() {
+    return queue.stream().anyMatch(waiting -> waiting.request() instanceof PutRequest);
+  }
+
   boolean hasRequests() {
     return !queue.isEmpty();
   }

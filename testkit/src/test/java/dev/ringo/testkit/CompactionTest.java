@@ -2,7 +2,9 @@ package dev.ringo.testkit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ringo.bucket.MultipartUploads;
 import dev.ringo.bucket.ObjectStore;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.client.GetOptions;
@@ -10,26 +12,33 @@ import dev.ringo.client.KeysResult;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.ValueResult;
 import dev.ringo.client.internal.Content;
+import dev.ringo.cluster.ClusterView;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.file.EntryReader;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.maintenance.proof.Proofs;
+import dev.ringo.membership.Voter;
 import dev.ringo.node.Main;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.EntryKind;
+import dev.ringo.objects.Upload;
 import dev.ringo.objects.WriteOptions;
 import dev.ringo.proof.ChunkRoot;
 import dev.ringo.proof.GrowthProof;
+import dev.ringo.reader.DomainReader;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.retention.PolicyChange;
+import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
 import dev.ringo.storage.blob.BlobFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -39,10 +48,14 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compaction of buckets on three nodes on disk. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class CompactionTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final GetOptions RAW = GetOptions.within(TIMEOUT).raw();
@@ -212,5 +225,62 @@ final class CompactionTest {
 
     ringo("backup", target, "--full", "--keep", 1);
     assertThat(target.resolve("backups").toFile().list()).hasSize(1);
+  }
+
+  @Test
+  void aFileReaderReportsAnObjectThatIsCompactedAfterItsStart() throws IOException {
+    Bucket bucket = create("read");
+    put(bucket, "key", BLOB_BYTES);
+    Path nodes = cluster.node(0).directory().orElseThrow().getParent();
+    eventually(
+        () ->
+            assertThat(DomainReader.open("read", nodes).parts().toString()).contains("BucketPart"));
+    DomainReader early = DomainReader.open("read", nodes);
+
+    put(bucket, "key", 1);
+    eventually(() -> assertBlobs(bucket, 0));
+
+    assertThatThrownBy(() -> early.entries().toList())
+        .hasMessageContaining("1 versions were compacted");
+    assertThat(DomainReader.open("read", nodes).entries()).hasSize(1);
+  }
+
+  /** Last, because a cluster remembers a forgotten node. */
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void aSplitLosesNeitherPutsNorPartsToTheOtherSide() {
+    Bucket bucket = create("split");
+    Bucket idle = create("idle");
+    MultipartUploads uploads = store.uploads(bucket);
+    Upload upload =
+        join(uploads.index().require("key", join(uploads.create("key", Metadata.NONE))));
+    join(uploads.putPart(upload, 1, Content.of(content(100)), Attributes.NONE));
+    Catalog catalog = Catalog.get(cluster.system(0));
+    RetentionPolicy deletedByOthers = catalog.policy(bucket.name()).conflicts().unpin();
+
+    join(
+        ClusterView.get(cluster.system(0))
+            .forget("other", List.of(new Voter(NodeId.random(), 1)), TIMEOUT));
+    join(uploads.abort("key", upload.id()));
+    put(bucket, "gone", BLOB_BYTES);
+
+    join(catalog.resolveName(bucket.name()));
+    assertThat(catalog.policy(bucket.name()).merge(deletedByOthers).conflicts().isPinned())
+        .isTrue();
+    delete(bucket, "gone");
+    eventually(() -> assertBlobs(bucket, 0));
+    List<EntryKind> kinds = new ArrayList<>();
+    join(
+        store
+            .log()
+            .forEach(
+                bucket.name(),
+                "key".getBytes(UTF_8),
+                value -> kinds.add(Attributes.of(value.metadata()).kind())));
+    assertThat(kinds).containsExactly(EntryKind.PART, EntryKind.ABORT);
+
+    put(idle, "key", 1);
+    delete(idle, "key");
+    join(store.deleteBucket(idle));
   }
 }

@@ -21,11 +21,13 @@ import dev.ringo.client.internal.StoredObject;
 import dev.ringo.cluster.TrustedTime;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
+import dev.ringo.journal.FileJournal;
 import dev.ringo.maintenance.proof.Proofs;
 import dev.ringo.node.Main;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.EntryKind;
+import dev.ringo.objects.ObjectException;
 import dev.ringo.objects.Upload;
 import dev.ringo.objects.UploadedPart;
 import dev.ringo.objects.VersionId;
@@ -37,9 +39,14 @@ import dev.ringo.reader.DomainReader;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.retention.PolicyChange;
+import dev.ringo.retention.WriteFence;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -336,13 +343,7 @@ final class MultipartUploadsTest {
                 Content.of(new byte[600_000]),
                 Metadata.NONE,
                 WriteOptions.DEFAULT));
-    PublishedReplica replica =
-        Awaitility.await()
-            .atMost(TIMEOUT)
-            .until(
-                () ->
-                    LocalReplicaInventory.get(cluster.system(0)).ofDomain(bucket.name()).get(first),
-                found -> found != null && found.isClosed());
+    PublishedReplica replica = awaitClosed(0, first);
     assertThat(new PartExpiry(cluster.system(0), replica).remove(second -> false)).isFalse();
     assertThat(readCurrent()).isEqualTo(WHOLE);
 
@@ -354,5 +355,57 @@ final class MultipartUploadsTest {
     assertThat(kinds(KEY_BYTES)).endsWith(EntryKind.MANIFEST, EntryKind.REMOVAL);
     assertThat(kinds("unfinished".getBytes(UTF_8))).containsExactly(EntryKind.ABORT);
     assertThat(current("later")).isPresent();
+  }
+
+  @Test
+  void anErasureAbortsOpenUploadsBeforeItIsCommitted() {
+    Upload upload = begin(KEY);
+    SortedMap<Integer, String> etags = putParts(upload, new byte[1]);
+    Catalog catalog = Catalog.get(cluster.system(0));
+
+    CompletionStage<EraseResult> erasure =
+        cluster.client(0).erase(bucket.name(), KEY_BYTES, TIMEOUT);
+    Awaitility.await()
+        .atMost(TIMEOUT)
+        .until(() -> new WriteFence(catalog.policy(bucket.name())).refusedUpTo() > 0);
+
+    assertThatThrownBy(() -> await(complete(1, upload, etags)))
+        .hasCauseInstanceOf(ObjectException.class);
+    assertThat(await(erasure)).isInstanceOf(EraseResult.Erased.class);
+    assertThat(kinds(KEY_BYTES)).isEmpty();
+  }
+
+  @Test
+  void aChunkWithADamagedPartDoesNotExpire() throws IOException {
+    String key = "the key of a part";
+    putParts(begin(key), new byte[1]);
+    ChunkId chunk = ChunkId.of(0, bucket.name());
+    LocalReplicaInventory.get(cluster.system(0)).requestSeal(chunk);
+    List<PublishedReplica> replicas =
+        IntStream.range(0, 3).mapToObj(node -> awaitClosed(node, 0)).toList();
+    for (int node = 0; node < 3; node++) {
+      Path data =
+          FileJournal.directory(cluster.system(node))
+              .resolve(chunk.directoryName())
+              .resolve("data");
+      try (RandomAccessFile file = new RandomAccessFile(data.toFile(), "rw")) {
+        file.seek(Files.readString(data, StandardCharsets.ISO_8859_1).lastIndexOf(key));
+        file.write(0);
+      }
+    }
+
+    boolean mayExpire = new PartExpiry(cluster.system(0), replicas.get(0)).remove(second -> true);
+
+    await(cluster.client(0).delete(bucket.name(), TIMEOUT));
+    assertThat(mayExpire).isFalse();
+  }
+
+  private PublishedReplica awaitClosed(int node, long chunk) {
+    return Awaitility.await()
+        .atMost(TIMEOUT)
+        .until(
+            () ->
+                LocalReplicaInventory.get(cluster.system(node)).ofDomain(bucket.name()).get(chunk),
+            found -> found != null && found.isClosed());
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ringo.bucket.ObjectStore;
+import dev.ringo.client.CreateOptions;
 import dev.ringo.client.EraseResult;
 import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure;
@@ -193,7 +194,7 @@ final class ObjectLocksTest {
   }
 
   @Test
-  void theErasureOfAVersionFindsALockThatItsPolicyDoesNotShow() {
+  void anErasureFindsALockThatItsPolicyDoesNotShow() {
     name = DomainName.of(UUID.randomUUID().toString());
     await(store(0).buckets().create(name, List.of(Bucket.versioningChange(true))));
     bucket = await(store(0).buckets().find(name));
@@ -201,6 +202,7 @@ final class ObjectLocksTest {
     VersionId held = put(HELD);
 
     assertLocked(client().eraseVersion(name, KEY, held.entry(), TIMEOUT));
+    assertLocked(client().erase(name, KEY, TIMEOUT));
     assertThat(succeeds(client().eraseVersion(name, KEY, unlocked.entry(), TIMEOUT))).isTrue();
     assertThat(List.of(unlocked, held)).filteredOn(this::exists).containsExactly(held);
   }
@@ -252,5 +254,22 @@ final class ObjectLocksTest {
 
     assertThat(isDeleted && succeeds(put)).isFalse();
     assertThat(succeeds(store(1).buckets().find(name))).isNotEqualTo(isDeleted);
+  }
+
+  @Test
+  void onlyAnErasureFromBeforeTheBucketRulesOutObjectLock() {
+    for (boolean isBucket : List.of(true, false)) {
+      name = DomainName.of(UUID.randomUUID().toString());
+      await(client().create(name, CreateOptions.within(TIMEOUT)));
+      await(putNative());
+      bucket = await(store(0).buckets().find(name));
+      if (isBucket) {
+        put(Metadata.NONE);
+      }
+      assertThat(await(client().erase(name, KEY, TIMEOUT))).isInstanceOf(EraseResult.Erased.class);
+
+      assertThat(succeeds(store(0).locks().configure(bucket, Optional.empty())))
+          .isEqualTo(isBucket);
+    }
   }
 }

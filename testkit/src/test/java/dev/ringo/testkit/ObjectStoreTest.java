@@ -400,4 +400,16 @@ final class ObjectStoreTest {
             .toArray(String[]::new);
     assertThat(Main.ringo(arguments).execute(arguments)).isZero();
   }
+
+  @Test
+  void aScanWithARequestedEndMustBeRawOrPartial() {
+    put("a", "first");
+    Scan scan = new Scan(ScanCursor.START, Optional.of(new ScanCursor(1, 1)));
+
+    assertThat(
+            Stream.of(GETS, GETS.raw(), GETS.allowingPartial())
+                .map(options -> await(cluster.client(1).entries(name, scan, 10, options))))
+        .hasExactlyElementsOfTypes(
+            ScanResult.ScanFailed.class, ScanResult.Page.class, ScanResult.Page.class);
+  }
 }

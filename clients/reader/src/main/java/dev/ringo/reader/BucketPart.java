@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -32,9 +31,11 @@ import java.util.stream.Stream;
  *
  * @param all the parts of the bucket as they are stored
  * @param index of this one among them
- * @param dead see {@link DeadVersions#in}
+ * @param dead the sorted {@link DeadVersions#fingerprint fingerprints} of its dead versions
+ * @param end the {@link DeadVersions#indexOf index} of its last entry when the bucket was opened
+ * @param live the number of its live versions at that time. Any that are gone are reported
  */
-record BucketPart(List<Part> all, int index, long[] dead) implements Part {
+record BucketPart(List<Part> all, int index, long[] dead, long end, long live) implements Part {
 
   /** The field of an entry's metadata with its {@link Attributes}. */
   private static final String ATTRIBUTES = "object";
@@ -45,11 +46,7 @@ record BucketPart(List<Part> all, int index, long[] dead) implements Part {
   private static final int MAX_RECENT = 64;
 
   static List<Part> of(List<Part> stored) {
-    List<Part> all = List.copyOf(stored);
-    List<long[]> dead = DeadVersions.in(all);
-    return IntStream.range(0, all.size())
-        .<Part>mapToObj(index -> new BucketPart(all, index, dead.get(index)))
-        .toList();
+    return DeadVersions.omitFrom(stored);
   }
 
   Part stored() {
@@ -64,14 +61,18 @@ record BucketPart(List<Part> all, int index, long[] dead) implements Part {
     Deque<SoftReference<Entry>> recent = new ArrayDeque<>();
     return EntryStreams.of(
         new EntryStreams.Source() {
+          private long remaining = live;
+
           @Override
           public Optional<Entry> next() {
             while (entries.hasNext()) {
               Entry entry = entries.next();
-              if (Arrays.binarySearch(dead, DeadVersions.fingerprint(entry)) >= 0) {
+              if (DeadVersions.indexOf(entry) > end
+                  || Arrays.binarySearch(dead, DeadVersions.fingerprint(entry)) >= 0) {
                 continue;
               }
               EntryKind kind = describe(entry).kind();
+              remaining -= kind.hasContent() ? 1 : 0;
               if (kind == EntryKind.VALUE) {
                 return Optional.of(new Version(entry, entry::value));
               } else if (kind == EntryKind.MANIFEST) {
@@ -83,6 +84,13 @@ record BucketPart(List<Part> all, int index, long[] dead) implements Part {
                 }
                 recent.addLast(new SoftReference<>(entry));
               }
+            }
+            if (remaining > 0) {
+              missing.accept(
+                  remaining
+                      + " versions were compacted or removed while the bucket was read:"
+                      + " read it again, or read a backup");
+              remaining = 0;
             }
             return Optional.empty();
           }

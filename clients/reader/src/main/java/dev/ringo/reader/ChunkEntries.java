@@ -203,12 +203,16 @@ final class ChunkEntries implements EntryStreams.Source {
   }
 
   /** An entry whose blob any of the replicas may have. */
-  private final class StoredEntry implements Entry {
+  final class StoredEntry implements Entry {
 
     private final EntryReader.Entry entry;
 
     StoredEntry(EntryReader.Entry entry) {
       this.entry = entry;
+    }
+
+    long index() {
+      return entry.index();
     }
 
     @Override

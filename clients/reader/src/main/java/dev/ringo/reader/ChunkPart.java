@@ -35,6 +35,13 @@ record ChunkPart(List<String> nodes, String domain, long number, boolean isLast)
     return true;
   }
 
+  /** Returns the following chunk, if a node has it by now. */
+  Optional<ChunkPart> next() {
+    return files().replicasOf(new DomainName(domain), number + 1).isEmpty()
+        ? Optional.empty()
+        : Optional.of(new ChunkPart(nodes, domain, number + 1, true));
+  }
+
   private NodeFiles files() {
     return new NodeFiles(nodes.stream().map(Path::of).toList());
   }

@@ -4,10 +4,13 @@ import dev.ringo.format.Frame;
 import dev.ringo.objects.EntryKind;
 import dev.ringo.objects.ObjectEntry;
 import dev.ringo.objects.ObjectHistory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ObjIntConsumer;
@@ -24,9 +27,20 @@ final class DeadVersions {
   private static final int MAX_SLOTS = 1 << 28;
   private static final int REMOVALS_PER_PASS = 100_000;
 
+  private static final int MAX_NEW_CHUNKS = 10_000;
+
   private record Located(int part, long fingerprint, ObjectEntry entry) {}
 
+  /**
+   * What a part had when it was first read.
+   *
+   * @param end the {@link #indexOf index} of its last entry
+   * @param versions the number of its entries with content
+   */
+  private record Extent(long end, long versions) {}
+
   private final List<Part> parts;
+  private final List<Extent> extents = new ArrayList<>();
   private final int slots;
 
   /** The hash slots in which a removing or replacing entry follows another entry. */
@@ -35,20 +49,32 @@ final class DeadVersions {
   private long removals;
 
   private DeadVersions(List<Part> parts) {
-    this.parts = parts;
+    this.parts = new ArrayList<>(parts);
     this.slots = (int) Math.min(MAX_SLOTS, SLOTS_PER_PART * parts.size());
   }
 
-  /** Returns the sorted {@link #fingerprint fingerprints} of the dead versions of each part. */
-  static List<long[]> in(List<Part> parts) {
-    DeadVersions search = new DeadVersions(parts);
+  /** Returns a snapshot of a bucket without its dead versions. */
+  static List<Part> omitFrom(List<Part> stored) {
+    DeadVersions search = new DeadVersions(stored);
     search.findCandidates();
+    List<Part> parts = List.copyOf(search.parts);
     List<LongStream.Builder> dead = parts.stream().map(any -> LongStream.builder()).toList();
     long passes = (search.removals + REMOVALS_PER_PASS - 1) / REMOVALS_PER_PASS;
     for (long pass = 0; pass < passes; pass++) {
       search.fold(pass, passes).forEach(it -> dead.get(it.part()).add(it.fingerprint()));
     }
-    return dead.stream().map(ofPart -> ofPart.build().sorted().toArray()).toList();
+    List<Part> live = new ArrayList<>();
+    for (int i = 0; i < parts.size(); i++) {
+      long[] omitted = dead.get(i).build().sorted().toArray();
+      Extent extent = search.extents.get(i);
+      live.add(new BucketPart(parts, i, omitted, extent.end(), extent.versions() - omitted.length));
+    }
+    return live;
+  }
+
+  /** Returns an entry's index in its chunk; 0 in a backup, which does not grow. */
+  static long indexOf(Entry entry) {
+    return entry instanceof ChunkEntries.StoredEntry stored ? stored.index() : 0;
   }
 
   /** Identifies an entry within its part. Ids alone are unique only within a chunk. */
@@ -59,15 +85,37 @@ final class DeadVersions {
 
   private void findCandidates() {
     BitSet seen = new BitSet();
-    forEach(
-        (entry, part) -> {
-          int slot = slotOf(entry);
-          if (seen.get(slot) && mayRemove(BucketPart.describe(entry))) {
-            candidates.set(slot);
-            removals++;
-          }
-          seen.set(slot);
-        });
+    int maxParts = parts.size() + MAX_NEW_CHUNKS;
+    for (int i = 0; i < parts.size(); i++) {
+      if (i == maxParts) {
+        throw new UncheckedIOException(
+            new IOException("the bucket grows faster than it is read: read a backup instead"));
+      } else if (i == parts.size() - 1 && parts.get(i) instanceof ChunkPart last) {
+        // A new chunk may have the successors of versions that were compacted during this pass.
+        last.next().ifPresent(parts::add);
+      }
+      extents.add(findCandidates(parts.get(i), seen));
+    }
+  }
+
+  private Extent findCandidates(Part part, BitSet seen) {
+    long end = 0;
+    long versions = 0;
+    try (Stream<Entry> entries = part.entries(reportedByItsOwnReader -> {})) {
+      for (Iterator<Entry> rest = entries.iterator(); rest.hasNext(); ) {
+        Entry entry = rest.next();
+        ObjectEntry described = BucketPart.describe(entry);
+        int slot = slotOf(entry);
+        if (seen.get(slot) && mayRemove(described)) {
+          candidates.set(slot);
+          removals++;
+        }
+        seen.set(slot);
+        end = indexOf(entry);
+        versions += described.kind().hasContent() ? 1 : 0;
+      }
+    }
+    return new Extent(end, versions);
   }
 
   private static boolean mayRemove(ObjectEntry entry) {
@@ -104,7 +152,9 @@ final class DeadVersions {
     for (int i = 0; i < parts.size(); i++) {
       int part = i;
       try (Stream<Entry> entries = parts.get(part).entries(reportedByItsOwnReader -> {})) {
-        entries.forEachOrdered(entry -> action.accept(entry, part));
+        entries
+            .filter(entry -> indexOf(entry) <= extents.get(part).end())
+            .forEachOrdered(entry -> action.accept(entry, part));
       }
     }
   }

@@ -69,8 +69,8 @@ record Erasures(StatusClient client) {
           Failure.Reason.UPGRADING,
           "a node of an earlier release cannot erase one version: finish the upgrade");
 
-  private static final Failure NEWLY_LOCKED =
-      new Failure(Failure.Reason.LOCKED, "object lock was enabled during the erasure: try again");
+  private static final Failure NEW_BUCKET =
+      new Failure(Failure.Reason.BUSY, "the domain became a bucket during the erasure: try again");
 
   private static final Failure UNINDEXED =
       new Failure(
@@ -355,11 +355,10 @@ record Erasures(StatusClient client) {
   private CompletionStage<TableItem<String, ErasedKey>> commitAll(
       ChunkInfo newest, Target target, Existing values, long deadline) {
     List<PolicyChange> marks = new ArrayList<>(client.catalog.forgottenStores());
-    if (client.view.allSupport(Feature.POLICY_CONFLICTS)) {
+    if (isBucket(newest.domain())) {
+      marks.addAll(List.of(PolicyChange.OBJECT_ERASURE, Bucket.ALLOW_REMOVALS));
+    } else if (client.view.allSupport(Feature.POLICY_CONFLICTS)) {
       marks.add(PolicyChange.ERASURE);
-    }
-    if (target.version().isPresent() && client.catalog.policy(newest.domain()).marksBucket()) {
-      marks.add(Bucket.ALLOW_REMOVALS);
     }
     return Eraser.table(client)
         .create(Eraser.options(remaining(deadline)))
@@ -400,24 +399,29 @@ record Erasures(StatusClient client) {
         .run(client.system);
   }
 
+  private boolean isBucket(DomainName internalName) {
+    RetentionPolicy policy = client.catalog.policy(internalName);
+    return policy.marksBucket() || policy.hasObjectLock();
+  }
+
   /** Returns the source of the epoch second up to which the target may be erased. */
   private CompletionStage<LongSupplier> checkObjectLocks(
       DomainName internalName, Target target, Existing values, long deadline) {
     // Also for a version, because a retry of its put may have left a later copy of its blob.
     LongSupplier latest = () -> Math.max(now(), values.newestSecond());
-    RetentionPolicy policy = client.catalog.policy(internalName);
+    boolean isBucket = isBucket(internalName);
     LockedErasure erasure = new LockedErasure(client, internalName, target.key(), deadline);
-    if (target.version().isPresent() && (policy.marksBucket() || policy.hasObjectLock())) {
+    if (target.version().isPresent() && isBucket) {
       // Even without object lock: it may be enabled before the commit, and erasing a null version
       // would uncover the one that it replaced.
       return erasure.removeVersion(target.version().get()).thenApply(removed -> latest);
-    } else if (policy.hasObjectLock()) {
+    } else if (isBucket) {
       return erasure.removeKey().thenApply(fenced -> () -> fenced);
     }
     return CompletableFuture.completedFuture(
         () -> {
-          if (client.catalog.policy(internalName).hasObjectLock()) {
-            throw new ReadException(NEWLY_LOCKED);
+          if (isBucket(internalName)) {
+            throw new ReadException(NEW_BUCKET);
           }
           return latest.getAsLong();
         });

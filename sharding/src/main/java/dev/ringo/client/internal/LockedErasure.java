@@ -7,6 +7,7 @@ import dev.ringo.client.Failure;
 import dev.ringo.client.ReadException;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.format.EntryId;
+import dev.ringo.format.Metadata;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.ObjectEntry;
 import dev.ringo.objects.ObjectException;
@@ -28,9 +29,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Prepares an erasure in a bucket that may have locks. An erasure has no place in the log, so the
- * versions are first removed by conditional appends, which a concurrent lock either prevents or
- * fails on. Stages fail with a {@link ReadException}.
+ * Prepares an erasure in a bucket, which may get locks at any time. An erasure has no place in the
+ * log, so the versions are first removed by conditional appends, which a concurrent lock either
+ * prevents or fails on. Stages fail with a {@link ReadException}.
  */
 final class LockedErasure {
   /** How far ahead of the clock the fence may move the ids of all new entries, in seconds. */
@@ -118,9 +119,18 @@ final class LockedErasure {
     newestFirst.forEach(version -> ObjectLock.of(version).checkRemoval(now, false));
     List<ObjectVersion> versions = new ArrayList<>(newestFirst);
     Collections.reverse(versions);
+    boolean expectsLocks = client.catalog.policy(domain).hasObjectLock();
     return Source.from(versions)
-        .mapAsync(1, version -> remove(version.entry().id(), now))
+        .mapAsync(
+            1, version -> expectsLocks ? remove(version.entry().id(), now) : appendRemoval(version))
         .run(client.system);
+  }
+
+  /** Reads nothing. A removal that misses a lock has no effect, which the last read then finds. */
+  private CompletionStage<Void> appendRemoval(ObjectVersion version) {
+    return log()
+        .append(domain, key, Content.EMPTY, Attributes.removalOf(version).applyTo(Metadata.NONE))
+        .thenAccept(id -> {});
   }
 
   /** An upload could otherwise become a locked version whose parts are erased. */

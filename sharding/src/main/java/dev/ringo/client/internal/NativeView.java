@@ -45,6 +45,12 @@ record NativeView(ClusterClient client, DomainName domain, GetOptions options) {
   /** Number of keys whose state is read at once. */
   private static final int PARALLELISM = 32;
 
+  private static final Failure FIXED_END =
+      new Failure(
+          Failure.Reason.INVALID,
+          "a scan of a bucket with a fixed end would omit the objects that were overwritten later:"
+              + " scan without an end, or allow a partial result");
+
   private Bucket bucket() {
     return new Bucket(domain, client.catalog.policy(domain));
   }
@@ -225,6 +231,12 @@ record NativeView(ClusterClient client, DomainName domain, GetOptions options) {
 
   /** Keeps the versions that were live at the end of a scan, whatever has replaced them since. */
   CompletionStage<ScanResult> entries(Scan scan, ScanResult raw) {
+    if (scan.end().isPresent()
+        && scan.leasedAtNanos().isEmpty()
+        && !options.allowsPartial()
+        && bucket().policy().marksBucket()) {
+      return completedFuture(new ScanResult.ScanFailed(FIXED_END));
+    }
     if (!(raw instanceof ScanResult.Page page)
         || isPlain(page.entries().stream().map(ScanResult.Entry::value).toList())) {
       return completedFuture(raw);

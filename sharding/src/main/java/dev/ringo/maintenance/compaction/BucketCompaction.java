@@ -2,6 +2,7 @@ package dev.ringo.maintenance.compaction;
 
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
+import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.RingoClient;
@@ -17,6 +18,7 @@ import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replication.DueQueue;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
 import java.io.IOException;
@@ -230,7 +232,26 @@ final class BucketCompaction {
   }
 
   private GarbageSearch.Garbage search(PublishedReplica replica, BitSet planned) {
-    return new GarbageSearch(histories, replica, catalog.policy(bucket), planned).run();
+    boolean keepsAborted = replica.info().number() < chunksAtLastForget();
+    return new GarbageSearch(histories, replica, catalog.policy(bucket), planned, keepsAborted)
+        .run();
+  }
+
+  /** Returns how many chunks forgotten nodes may know. The first search after them records it. */
+  private long chunksAtLastForget() {
+    long version = view.known().forgetVersion();
+    if (version == 0) {
+      return 0;
+    }
+    PolicyChange mark = PolicyChange.chunksAtForget(version, newestChunk().chunk() + 1);
+    if (catalog.policy(bucket).value(mark.rule()) == 0) {
+      FailedResult.orThrow(
+          ReplicaActors.await(
+              histories
+                  .client()
+                  .changePolicy(bucket, List.of(mark), KeyHistories.OPTIONS.timeout())));
+    }
+    return catalog.policy(bucket).value(mark.rule());
   }
 
   private void record(long chunk, GarbageSearch.Garbage garbage) {

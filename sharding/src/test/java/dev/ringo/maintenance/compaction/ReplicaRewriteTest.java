@@ -129,7 +129,8 @@ final class ReplicaRewriteTest {
                 new KeyHistories(RingoClient.get(system), bucket),
                 replica,
                 RetentionPolicy.NONE,
-                new BitSet())
+                new BitSet(),
+                false)
             .run()
             .indexes();
     eventually(
