@@ -132,6 +132,19 @@ public record Bucket(DomainName name, RetentionPolicy policy) {
         && (policy.value(CREATED) > 0 || policy.value(ALLOW_REMOVALS.rule()) > 0);
   }
 
+  /** Returns the record that the leases from before a permanent rule have expired. */
+  public static PolicyChange announced(PolicyChange rule) {
+    return new PolicyChange(rule.rule() + "-announced", 1);
+  }
+
+  /**
+   * Whether all members act on {@link PolicyChange#MARK_BUCKET} or {@link #ALLOW_REMOVALS}. Both
+   * hold from the start in a bucket that the S3 API has created.
+   */
+  public boolean isAnnounced(PolicyChange rule) {
+    return policy.marksBucket() && (!isNative() || policy.value(announced(rule).rule()) > 0);
+  }
+
   /** Returns the configuration for a backup, such as {@code used:1,versioning:2}. */
   public static String formatSettings(RetentionPolicy policy) {
     return policy.startingWith(PolicyChange.BUCKET).keySet().stream()

@@ -42,6 +42,8 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
   /** The default policy: nothing expires, and anything may be removed. */
   public static final RetentionPolicy NONE = new RetentionPolicy(new TreeMap<>());
 
+  private static final String STAGED = "if ";
+
   /**
    * A chunk rolls over when it is full, or reaches the retention time or size divided by this
    * number.
@@ -114,6 +116,13 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
     return activated(stagePrefix(creation));
   }
 
+  /** Whether the domain is a bucket only if a {@link #stagedFor staged} creation succeeds. */
+  public boolean stagesBucket() {
+    return !marksBucket()
+        && startingWith(STAGED).keySet().stream()
+            .anyMatch(rule -> rule.endsWith(PolicyChange.MARK_BUCKET.rule()));
+  }
+
   /** Returns this policy with the rules that are stored under a prefix. */
   RetentionPolicy activated(String prefix) {
     SortedMap<String, Register> active = new TreeMap<>();
@@ -123,7 +132,7 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
   }
 
   private static String stagePrefix(long creation) {
-    return "if " + Long.toHexString(creation) + " ";
+    return STAGED + Long.toHexString(creation) + " ";
   }
 
   /** See {@link PolicyChange#reunited}. */

@@ -114,19 +114,29 @@ public final class Buckets {
    * Fails if it was deleted, even if the name is in use again.
    */
   public CompletionStage<Bucket> forWrite(Bucket bucket) {
-    return refresh(bucket)
-        .thenCompose(
-            now -> now.policy().marksBucket() ? completedFuture(now) : change(now, List.of()));
+    return ensureAnnounced(bucket, PolicyChange.MARK_BUCKET);
   }
 
   /** Prepares a bucket for the removal of versions, once. */
   CompletionStage<Bucket> forRemoval(Bucket bucket) {
+    return ensureAnnounced(bucket, Bucket.ALLOW_REMOVALS);
+  }
+
+  /** Seeing the rule is not enough: the request that set it may still be waiting for leases. */
+  private CompletionStage<Bucket> ensureAnnounced(Bucket bucket, PolicyChange rule) {
     return refresh(bucket)
         .thenCompose(
             now ->
-                now.mayRemoveNativeValues()
+                now.isAnnounced(rule)
                     ? completedFuture(now)
-                    : change(now, List.of(Bucket.ALLOW_REMOVALS)));
+                    : change(now, List.of(rule))
+                        .thenCompose(
+                            changed ->
+                                // If this fails, the next write repeats the change.
+                                catalog
+                                    .changePolicy(
+                                        now.name(), List.of(Bucket.announced(rule)), timeout)
+                                    .thenApply(any -> changed)));
   }
 
   private CompletionStage<Bucket> refresh(Bucket bucket) {
@@ -143,7 +153,7 @@ public final class Buckets {
   /** Changes the configuration. Every request that begins afterwards uses it, on any node. */
   public CompletionStage<Bucket> change(Bucket bucket, List<PolicyChange> changes) {
     List<PolicyChange> all =
-        Stream.concat(Stream.of(PolicyChange.MARK_BUCKET), changes.stream()).toList();
+        Stream.concat(Stream.of(PolicyChange.MARK_BUCKET), changes.stream()).distinct().toList();
     return client
         .changePolicy(bucket.name(), all, timeout)
         .thenApply(FailedResult::orThrow)

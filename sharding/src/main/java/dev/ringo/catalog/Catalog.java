@@ -98,12 +98,22 @@ public final class Catalog extends CatalogView implements Extension {
     this.nodes = ClusterView.get(system);
     this.clock = ClusterClock.get(system);
     this.shared = nodes.self().map(node -> new SharedData(system, settings));
+    subscribe(changed -> reportBuckets());
     shared.ifPresent(
         data ->
             PermanentActor.start(
                 system, CatalogHost.create(this, data.replicator()), NAME, Props.empty()));
     if (shared.isEmpty()) {
       followRevokedDeletions(system);
+    }
+  }
+
+  /** A client member sends no notices, because it may never learn that its bucket was deleted. */
+  private void reportBuckets() {
+    if (isStoredLocally()) {
+      nodes.buckets().setKnown(hasBuckets());
+    } else if (hasBuckets()) {
+      nodes.buckets().assume();
     }
   }
 
@@ -560,8 +570,8 @@ public final class Catalog extends CatalogView implements Extension {
 
   /**
    * Waits until no member uses a bucket's policy from before a completed change. Also makes the
-   * reachable nodes read it, because native requests take no lease. Returns at once for other
-   * domains. Never fails.
+   * reachable nodes read it, because owners and maintenance take no lease. Returns at once for
+   * other domains. Never fails.
    */
   public CompletionStage<Void> awaitLeases(DomainName name) {
     if (!policy(current(name)).marksBucket()) {

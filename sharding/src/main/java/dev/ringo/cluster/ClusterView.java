@@ -111,6 +111,8 @@ public final class ClusterView implements Extension {
 
   private final Duration rebalanceDelay;
   private final ActorRef<Object> listener;
+  private final BucketPresence buckets =
+      new BucketPresence(() -> localActor(NAME).tell(Refresh.INSTANCE));
   private final Absences absences = new Absences();
   private final LastNodes lastNodes = new LastNodes();
   private final FirstReports firstReports = new FirstReports(Duration.ofSeconds(1));
@@ -141,6 +143,7 @@ public final class ClusterView implements Extension {
         Membership.of(
             cluster.state(), leaving, nodes -> Ring.ofProfiles(profilesOf(nodes), tokensPerNode));
     this.featureLevels = readFeatureLevels();
+    lookForS3Ports();
     this.exits = ProcessExits.get(system);
     this.isInMemory =
         self().isPresent() && !system.settings().config().getBoolean("ringo.store.on-disk");
@@ -171,7 +174,9 @@ public final class ClusterView implements Extension {
                           if (profiles.record(state)) {
                             timers.startSingleTimer(Refresh.INSTANCE, REFRESH_SOON);
                           }
-                        } else if (!handleUnseen(event)) {
+                        } else if (!handleUnseen(event)
+                            && !buckets.handle(
+                                event, cluster.selfMember().uniqueAddress().longUid())) {
                           timers.startSingleTimer(
                               Refresh.INSTANCE, event == Refresh.INSTANCE ? REFRESH : REFRESH_SOON);
                           onChange(event);
@@ -235,6 +240,7 @@ public final class ClusterView implements Extension {
     }
     List<Long> sameProcesses = now.storesNotRestartedSince(membership);
     featureLevels = readFeatureLevels();
+    lookForS3Ports();
     updateLastNodes(now);
     updateFirstReports(now);
     membership = now;
@@ -247,6 +253,21 @@ public final class ClusterView implements Extension {
     askForUnseen();
     updateMissing();
     repeatAnnouncement();
+    buckets.forEachUninformed(
+        featureLevels.keySet(),
+        member -> actorAt(member, NAME).tell(new BucketPresence.Notice(localActor(NAME))));
+  }
+
+  private void lookForS3Ports() {
+    for (Member member : cluster.state().getMembers()) {
+      if (member.hasRole(Membership.S3_ROLE)) {
+        buckets.assume();
+      }
+    }
+  }
+
+  public BucketPresence buckets() {
+    return buckets;
   }
 
   private void repeatAnnouncement() {

@@ -3,9 +3,9 @@ package dev.ringo.entity;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.actor.typed.ActorRef;
-import akka.cluster.typed.Cluster;
 import dev.ringo.catalog.Catalog;
-import dev.ringo.cluster.Membership;
+import dev.ringo.cluster.BucketPresence;
+import dev.ringo.cluster.ClusterView;
 import dev.ringo.replica.OwnerMessage;
 import dev.ringo.retention.WriteFence;
 import dev.ringo.ring.DomainName;
@@ -24,7 +24,7 @@ final class FenceGate {
 
   private final Catalog catalog;
   private final DomainName domain;
-  private final boolean clusterServesS3;
+  private final BucketPresence buckets;
   private final ActorRef<OwnerMessage> owner;
 
   /** The read of the fences that earlier owners enforced; false until one has succeeded. */
@@ -37,8 +37,7 @@ final class FenceGate {
     this.catalog = Catalog.get(chunk.actor().getSystem());
     this.domain = chunk.info().domain();
     this.owner = chunk.actor().getSelf();
-    this.clusterServesS3 =
-        Cluster.get(chunk.actor().getSystem()).state().getAllRoles().contains(Membership.S3_ROLE);
+    this.buckets = ClusterView.get(chunk.actor().getSystem()).buckets();
   }
 
   private WriteFence fence() {
@@ -71,7 +70,7 @@ final class FenceGate {
 
   /** A node that has just joined may not have heard of the bucket yet. */
   private boolean mayBeBucket() {
-    return clusterServesS3 || catalog.policy(domain).marksBucket();
+    return buckets.isPossible() || catalog.policy(domain).marksBucket();
   }
 
   private boolean ensureRead() {

@@ -53,6 +53,7 @@ public final class RollbackGuard implements Extension {
   private static final Duration MINORITY_GRACE = Duration.ofMinutes(1);
 
   private static final String UNRESOLVED_TAIL = "a chunk has an unresolved tail";
+  private static final String BUCKET = "a domain is an S3 bucket";
   private static final String VERSION_ERASURE = "the erasure of a version is not done on all nodes";
 
   /** Renews blocks. The receiver replies once it enforces them. */
@@ -107,6 +108,10 @@ public final class RollbackGuard implements Extension {
             : Optional.of(new RollbackFiles(FileJournal.directory(system)));
     state = files.map(it -> it.load(self)).orElse(RollbackFiles.State.NONE);
     state.blocks().forEach(block -> blocks.renew(block, System.nanoTime()));
+    if (state.blocks().stream().map(Block::reason).anyMatch(BUCKET::equals)) {
+      // The catalog may not be loaded yet.
+      view.buckets().assume();
+    }
     erased = ErasedKeys.get(system);
     if (blocks.of(self).isPresent()) {
       // Confirmations are not saved, and the saved reason is only the first that applied.
@@ -295,7 +300,7 @@ public final class RollbackGuard implements Extension {
     } else if (erased.unconfirmed().findAny().isPresent()) {
       return Optional.of(VERSION_ERASURE);
     } else if (catalog.hasBuckets()) {
-      return Optional.of("a domain is an S3 bucket");
+      return Optional.of(BUCKET);
     } else if (catalog.hasChangedCounts()) {
       return Optional.of("a replica count was changed");
     }

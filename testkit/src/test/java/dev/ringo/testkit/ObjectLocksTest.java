@@ -4,17 +4,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import dev.ringo.bucket.ObjectStore;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.EraseResult;
 import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.KeysResult;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.internal.Content;
 import dev.ringo.client.internal.Fences;
+import dev.ringo.cluster.ClusterView;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
 import dev.ringo.objects.Attributes;
@@ -28,6 +32,7 @@ import dev.ringo.objects.WriteOptions;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.WriteFence;
 import dev.ringo.ring.DomainName;
+import dev.ringo.testkit.harness.ApplicationMember;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.Period;
@@ -163,6 +168,42 @@ final class ObjectLocksTest {
     assertRefused(
         remove(new VersionId(((PutResult.Stored) await(putNative())).entry())),
         ObjectException.Reason.DENIED);
+  }
+
+  @Test
+  void aClientMemberActsOnChangesThatNobodyAnnouncesToIt() {
+    try (ApplicationMember member = ApplicationMember.join(cluster.joining())) {
+      RingoClient application = member.client();
+      // No member has an S3 port, so this takes a notice.
+      Awaitility.await()
+          .atMost(TIMEOUT)
+          .until(ClusterView.get(member.system()).buckets()::isPossible);
+      assertThat(await(application.awaitNodes(TIMEOUT))).isTrue();
+      name = DomainName.of("native");
+      await(client().create(name, CreateOptions.within(TIMEOUT)));
+      await(putNative());
+      assertThat(keys(application)).hasSize(1);
+
+      bucket = await(store(0).buckets().find(name));
+      await(store(0).delete(bucket, "key", CURRENT, WriteOptions.DEFAULT));
+      List<byte[]> listed = keys(application);
+      DefaultRetention rule = new DefaultRetention(Retention.Mode.COMPLIANCE, Period.ofDays(1));
+      await(store(0).locks().configure(bucket, Optional.of(rule)));
+      PutResult put = await(application.put(name, KEY, KEY, PutOptions.within(TIMEOUT)));
+
+      assertAll(
+          () -> assertThat(listed).isEmpty(),
+          () ->
+              assertRefused(
+                  remove(new VersionId(((PutResult.Stored) put).entry())),
+                  ObjectException.Reason.DENIED));
+    }
+  }
+
+  private List<byte[]> keys(RingoClient member) {
+    KeysResult result =
+        await(member.keys(name, new byte[0], new byte[0], 10, GetOptions.within(TIMEOUT)));
+    return ((KeysResult.Keys) result).page().keys();
   }
 
   @Test

@@ -104,6 +104,7 @@ final class ClusterClient extends StatusClient implements Extension {
   private final KnownChunks chunks;
   private final RequestsByName byName;
   private final RequestSender requests;
+  private final PolicyGate gate;
   private final Puts puts;
   private final Gets gets;
   private final Scans scans;
@@ -123,6 +124,7 @@ final class ClusterClient extends StatusClient implements Extension {
     chunks = new KnownChunks(catalog::find, catalog::policyOrRefresh);
     byName = new RequestsByName(catalog, chunks);
     requests = RequestSender.get(system);
+    gate = new PolicyGate(catalog, view, requests);
     puts = new Puts(system, chunks, limits, new ConditionalPuts(this));
     ChunkReads reads = new ChunkReads(system, chunks);
     SealedReads sealed =
@@ -232,6 +234,7 @@ final class ClusterClient extends StatusClient implements Extension {
         internalName ->
             putNative(
                 internalName,
+                key.length + Math.min(value.length, limits().inline()),
                 options,
                 checked -> puts.put(internalName, key, value, checked, Optional.empty())));
   }
@@ -247,16 +250,25 @@ final class ClusterClient extends StatusClient implements Extension {
             internalName ->
                 putNative(
                     internalName,
+                    0,
                     options,
                     checked -> puts.put(internalName, key, value, checked, Optional.empty()))),
         value);
+  }
+
+  private CompletionStage<PutResult> putNative(
+      DomainName domain,
+      int bytes,
+      PutOptions options,
+      Function<PutOptions, CompletionStage<PutResult>> put) {
+    return gate.put(domain, bytes, options, remaining -> putUnderPolicy(domain, remaining, put));
   }
 
   /**
    * Refuses forged attributes, which could remove versions. An entry that is restored to a bucket
    * records its id, because it may get a new one while other entries refer to the old one.
    */
-  private CompletionStage<PutResult> putNative(
+  private CompletionStage<PutResult> putUnderPolicy(
       DomainName domain, PutOptions options, Function<PutOptions, CompletionStage<PutResult>> put) {
     Metadata metadata = options.metadata();
     boolean hasAttributes = !metadata.attributes().isEmpty();
@@ -272,10 +284,6 @@ final class ClusterClient extends StatusClient implements Extension {
 
   private PutOptions withDefaultRetention(DomainName domain, PutOptions options) {
     RetentionPolicy policy = catalog.policy(domain);
-    if (policy.marksBucket()) {
-      // A client member gets no announcements. Waiting for the read would reorder its puts.
-      catalog.refreshPolicyIfStale(domain);
-    }
     return policy.hasObjectLock()
         ? options.withMetadata(DefaultRetention.apply(policy, options.metadata()))
         : options;
@@ -393,7 +401,11 @@ final class ClusterClient extends StatusClient implements Extension {
         options.timeout(),
         ValuesResult.Failed::new,
         internalName ->
-            get(internalName, key, mode, firstChunk, options)
+            gate.<ValuesResult<Value>>lookUp(
+                    internalName,
+                    options,
+                    ValuesResult.Failed::new,
+                    () -> get(internalName, key, mode, firstChunk, options))
                 .thenCompose(
                     raw ->
                         options.isRaw()
@@ -486,7 +498,11 @@ final class ClusterClient extends StatusClient implements Extension {
         internalName ->
             options.isRaw()
                 ? keys(internalName, Selection.keys(prefix, after), max, options)
-                : liveKeys(internalName, prefix, after, max, options));
+                : gate.lookUp(
+                    internalName,
+                    options,
+                    KeysResult.SearchFailed::new,
+                    () -> liveKeys(internalName, prefix, after, max, options)));
   }
 
   private CompletionStage<KeysResult> liveKeys(
@@ -526,7 +542,11 @@ final class ClusterClient extends StatusClient implements Extension {
         options.timeout(),
         ScanFailed::new,
         internalName ->
-            page(internalName, scan, max, options)
+            gate.<ScanResult>scan(
+                    internalName,
+                    options,
+                    ScanFailed::new,
+                    () -> page(internalName, scan, max, options))
                 .thenCompose(
                     raw ->
                         options.isRaw()
