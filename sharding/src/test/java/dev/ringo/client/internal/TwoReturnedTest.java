@@ -121,8 +121,7 @@ final class TwoReturnedTest {
     return resume;
   }
 
-  /** Waits until the only replica continues alone, and returns the position from which it does. */
-  private LogPosition continueAlone(String key) throws Exception {
+  private void forgetOthers() {
     // Gossip may already have told the node of one that was forgotten earlier.
     ClusterView view = ClusterView.get(cluster.system(1));
     Awaitility.await("the other nodes to be forgotten")
@@ -135,6 +134,11 @@ final class TwoReturnedTest {
               assertThat(view.knownNodes()).containsExactly(view.self().orElseThrow().id());
               assertThat(ClusterView.get(cluster.system(0)).known()).isEqualTo(view.known());
             });
+  }
+
+  /** Waits until the only replica continues alone, and returns the position from which it does. */
+  private LogPosition continueAlone(String key) throws Exception {
+    forgetOthers();
     merge(key);
     LogPosition forced =
         LocalReplicaInventory.get(cluster.system(1))
@@ -176,6 +180,8 @@ final class TwoReturnedTest {
       // The replica with the highest epoch returns first, and its log is continued.
       List<Integer> returning = new ArrayList<>(alone.values());
       cluster.join(nodes.get(returning.remove(2)));
+      // Otherwise it waits for the node that ran last, once gossip has told it of that one.
+      forgetOthers();
       merge("more");
       // The owner moves to the node that the ring chooses, whose disk must not stall.
       returning.sort(

@@ -62,7 +62,9 @@ final class NetworkPartitionIT {
   /** Time in which the nodes have to become one cluster after a network partition. */
   private static final Duration HEALED = Duration.ofMinutes(1);
 
-  private static final Duration READING = Duration.ofMinutes(10);
+  /** Exceeds {@link #LIMIT}, so that a check that fails can say why. */
+  private static final Duration READING = LIMIT.plusMinutes(1);
+
   private static final Duration BETWEEN_PUTS = Duration.ofMillis(250);
 
   /** A timeout that allows one attempt. */
@@ -350,13 +352,18 @@ final class NetworkPartitionIT {
    * replica that has returned may still merge its entries.
    */
   private Void hasAllOnce(ProcessNode node, int part) {
+    HttpRequest health = HttpRequest.newBuilder(node.gateway().resolve("/mon/ring/health")).build();
     for (int domain = 0; domain < DOMAINS; domain++) {
       String path = "/mon/data/cut" + domain;
       List<String> expected = stored.stream().filter(key -> key.startsWith(path)).sorted().toList();
       Awaitility.await("all values of " + path + " through " + node.gateway())
           .atMost(LIMIT)
           .ignoreExceptionsInstanceOf(IOException.class)
-          .untilAsserted(() -> assertThat(valuesIn(node, path)).isEqualTo(expected));
+          .untilAsserted(
+              () ->
+                  assertThat(valuesIn(node, path))
+                      .as("with the health %s", send(health))
+                      .containsExactlyElementsOf(expected));
     }
     for (int i = part; i < stored.size(); i += NODES) {
       String key = stored.get(i);
