@@ -367,7 +367,15 @@ final class OwnedChunk extends Replicators {
     if (System.nanoTime() - committedNanos < scaledByOwners(SHORT_IDLE_TIMEOUT).toNanos()) {
       reportedNanos = System.nanoTime();
     }
-    if (service.mayDrop(ask)) {
+    boolean mayDrop = service.mayDrop(ask);
+    placement.onReport(
+        ask.replica(),
+        !mayDrop
+            && !info.isTable()
+            && isServing()
+            && !ownership.tracked().contains(ask.replica())
+            && !ownership.isContained(ask.log(), ask.forced()));
+    if (mayDrop) {
       drop(ask.replica(), !ownership.isContained(ask.log(), ask.forced()));
     }
     // The replica may follow another owner.

@@ -12,13 +12,16 @@ import dev.ringo.replication.Ownership;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaReconciler;
 import dev.ringo.ring.NodeId;
+import dev.ringo.ring.Ring;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 
 /**
  * The cluster as the {@link ReplicaReconciler} of a chunk sees it. Limits how many chunks of the
@@ -31,6 +34,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
 
   private final Ownership ownership;
   private final ChunkInfo info;
+  private final NodeId self;
   private final ClusterView view;
   private final Connectivity connectivity;
   private final OwnerSettings.Reconciliation settings;
@@ -45,12 +49,16 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
 
   private long movingSinceNanos;
 
+  /** The returned replicas whose divergent logs wait to be merged. */
+  private final Set<ReplicaId> unmerged = new HashSet<>();
+
   private boolean awaitsPing;
   private OptionalLong laggingSinceNanos = OptionalLong.empty();
 
   ReplicaPlacement(ChunkContext chunk) {
     this.ownership = chunk.ownership();
     this.info = chunk.info();
+    this.self = chunk.self().id();
     this.view = chunk.view();
     this.connectivity = Connectivity.get(chunk.actor().getSystem());
     this.settings = chunk.settings().reconciliation();
@@ -69,6 +77,8 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
       onMovesFinished();
     }
     awaitsPing = false;
+    unmerged.removeIf(
+        replica -> !Long.valueOf(replica.store()).equals(stores().get(replica.node())));
     ownership.onReplicaCount(catalog.counts(info.domain()).highestOf(info));
     reconciler.tick();
     if (!hasLaggingReplica()) {
@@ -90,6 +100,15 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   boolean hasLastingLag() {
     return laggingSinceNanos.isPresent()
         && now() - laggingSinceNanos.getAsLong() > MAX_LAG.toNanos();
+  }
+
+  /** Records whether the log of a reported replica waits to be merged. */
+  void onReport(ReplicaId replica, boolean awaitsMerge) {
+    if (awaitsMerge) {
+      unmerged.add(replica);
+    } else {
+      unmerged.remove(replica);
+    }
   }
 
   /** Takes the next step if the last one has just completed. */
@@ -201,15 +220,24 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
         || connectivity.reachesMajority(settings.stragglerAfter().dividedBy(2));
   }
 
+  /** Adds the owner's node during a merge, which finds duplicates in the local replica. */
   @Override
   public List<NodeId> placement() {
-    return view.membership()
-        .ring()
-        .placement(
+    Ring ring = view.membership().ring();
+    List<NodeId> assigned =
+        ring.placement(
             info.id(),
             catalog.replicaCount(info),
             ownership.replicas().nodes(),
             ownership::isCompleteOn);
+    boolean needsLocalReplica =
+        !assigned.contains(self)
+            && unmerged.stream().anyMatch(replica -> !replica.node().equals(self))
+            && ring.hosts().containsKey(self)
+            && ring.ownerOf(info.id().shard()).equals(self);
+    return needsLocalReplica
+        ? Stream.concat(Stream.of(self), assigned.stream()).toList()
+        : assigned;
   }
 
   @Override

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.DispatcherSelector;
+import com.typesafe.config.ConfigFactory;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.GetOptions;
@@ -15,6 +16,8 @@ import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.Membership;
+import dev.ringo.cluster.NodeProfiles;
 import dev.ringo.entity.Owners;
 import dev.ringo.entity.PutBatch;
 import dev.ringo.entity.PutReply;
@@ -148,6 +151,59 @@ final class TwoReturnedTest {
             .forced();
     cluster.crash(1);
     return forced;
+  }
+
+  private int join(NodeDirectory node, String capacity) {
+    List<String> roles = new ArrayList<>(Membership.roles(node.node(), node.store(), "localhost"));
+    roles.addAll(
+        NodeProfiles.roles(
+            ConfigFactory.parseMap(
+                Map.of("ringo.store.zone", "", "ringo.store.capacity", capacity))));
+    return cluster.join(node, Map.of("akka.cluster.roles", roles));
+  }
+
+  @Test
+  void anOwnerMergesLogsAlthoughItsDiskIsTooSmallToBeAssignedAReplica() throws Exception {
+    try (cluster) {
+      List<NodeDirectory> nodes = new ArrayList<>();
+      for (int i = 0; i < 4; i++) {
+        nodes.add(NodeDirectory.create(root, NodeId.random()));
+      }
+      NodeId owner = ownersNode(nodes);
+      nodes.sort(Comparator.comparing(node -> node.node().equals(owner)));
+      join(nodes.get(0), "1000 TB");
+      join(nodes.get(1), "1000 TB");
+      await(cluster.client(0).create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(2)));
+      put("all");
+      awaitPlaced();
+      cluster.crash(2);
+      LogPosition first = continueAlone("0");
+      join(nodes.get(1), "1000 TB");
+      int winner = continueAlone("1").compareTo(first) > 0 ? 1 : 0;
+      join(nodes.get(winner), "1000 TB");
+      forgetOthers();
+      join(nodes.get(2), "1000 TB");
+      LocalReplicaInventory small =
+          LocalReplicaInventory.get(cluster.system(join(nodes.get(3), "1 GB")));
+      awaitPlaced();
+
+      join(nodes.get(1 - winner), "1000 TB");
+
+      Awaitility.await("the entries of both logs")
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> count("0") == 1 && count("1") == 1);
+      Awaitility.await("the owner to give up its replica")
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> small.replicaOf(CHUNK).isEmpty());
+    }
+  }
+
+  private void awaitPlaced() {
+    Awaitility.await("owners and replicas to be in place")
+        .atMost(AWAIT_TIMEOUT)
+        .until(
+            () -> await(cluster.client(0).health(ONE_QUERY)),
+            health -> health.state() == State.OK && !health.summary().contains("moving"));
   }
 
   @Test
