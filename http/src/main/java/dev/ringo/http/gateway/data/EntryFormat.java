@@ -20,7 +20,7 @@ enum EntryFormat {
   VERSIONS,
   /** Ringo's on-disk format. A position is a frame that readers skip. */
   FRAMES,
-  /** Frames for a client that accepts long values, whose length is in the preceding position. */
+  /** Frames for a client that accepts large values, whose length is in the preceding position. */
   LONG_FRAMES;
 
   private static final ByteString FRAME_END = ByteString.fromArrayUnsafe(Frame.afterValue());
