@@ -515,7 +515,7 @@ public final class Catalog extends CatalogView implements Extension {
    * basis. For storage nodes only. Never fails.
    */
   public CompletionStage<Boolean> confirmReplicaCount(DomainName internalName) {
-    return countChanges().confirm(internalName);
+    return countChanges().readMajority(internalName);
   }
 
   /** Sends a change with the domain's current internal name, so that it is safe to resend. */

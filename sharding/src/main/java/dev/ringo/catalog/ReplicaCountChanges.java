@@ -26,26 +26,17 @@ record ReplicaCountChanges(Catalog catalog, SharedData shared, ClusterView nodes
     return nodes.knownNodes().size() / 2 + 1;
   }
 
-  private CompletionStage<Boolean> readFrom(int count, DomainName internalName) {
+  /** Brings the local policy up to date; returns false without a majority. */
+  CompletionStage<Boolean> readMajority(DomainName internalName) {
+    if (!nodes.reachesMajorityOfKnownNodes()) {
+      return completedFuture(false);
+    }
+    int majority = majority();
     return shared.read(
         SharedKeys.POLICIES.of(internalName.baseName()),
-        count > 1 ? new Replicator.ReadFrom(count, DECISION_TIMEOUT) : Replicator.readLocal(),
+        majority > 1 ? new Replicator.ReadFrom(majority, DECISION_TIMEOUT) : Replicator.readLocal(),
         DECISION_TIMEOUT,
         catalog::learn);
-  }
-
-  private CompletionStage<Boolean> readMajority(DomainName internalName) {
-    return nodes.reachesMajorityOfKnownNodes()
-        ? readFrom(majority(), internalName)
-        : completedFuture(false);
-  }
-
-  /** A minority may finish an interrupted move if none of its nodes knows of any change. */
-  CompletionStage<Boolean> confirm(DomainName internalName) {
-    return nodes.reachesMajorityOfKnownNodes() || catalog.changedCount(internalName).isPresent()
-        ? readMajority(internalName)
-        : readFrom(nodes.membership().reachable().size(), internalName)
-            .thenApply(isRead -> isRead && catalog.changedCount(internalName).isEmpty());
   }
 
   private CompletionStage<Boolean> refresh(DomainName name) {

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param previous the node before it in the order of ids; the node itself if it is alone or not on
  *     the ring
  * @param version the node's software version, from {@code akka.cluster.app-version}
+ * @param zone empty if the node has none, or the ring does not use it
  * @param stats the node's statistics; empty if it did not respond in time
  */
 public record NodeStatus(
@@ -25,4 +26,5 @@ public record NodeStatus(
     NodeName previous,
     NodeName next,
     String version,
+    String zone,
     Optional<ReplicaHost.NodeStats> stats) {}

@@ -63,11 +63,9 @@ public record Membership(
     return ring.placement(chunk, ring.nodes().size()).stream().filter(reachable::contains).toList();
   }
 
-  /**
-   * Whether the owner's node, which is usually the first node for a chunk's replicas, is reachable.
-   */
+  /** Whether the first node for a chunk's replicas is reachable. */
   public boolean isFirstNodeReachable(ChunkId chunk) {
-    return !ring.isEmpty() && reachable.contains(ring.ownerOf(chunk.shard()));
+    return !ring.isEmpty() && reachable.contains(ring.placement(chunk, 1).get(0));
   }
 
   /** Whether a store is a member. */

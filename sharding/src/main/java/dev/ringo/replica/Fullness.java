@@ -1,5 +1,6 @@
 package dev.ringo.replica;
 
+import dev.ringo.storage.blob.BlobFiles;
 import java.time.Duration;
 
 /**
@@ -12,9 +13,21 @@ final class Fullness {
   private static final long MIN_HOLD_NANOS = Duration.ofSeconds(5).toNanos();
   private static final long MAX_HOLD_NANOS = Duration.ofHours(6).toNanos();
 
+  private static final long MAX_HEADROOM_BYTES = 2L << 30;
+
   private boolean isFull;
   private long changedNanos;
   private long holdNanos;
+
+  /**
+   * Returns the free space below which a disk is nearly full. At that point, the largest value
+   * still fits, with headroom for the writes that arrive until the open chunks have moved away. All
+   * sizes are in bytes.
+   */
+  static long threshold(long diskSize, long reserve, long maxValue) {
+    return Math.max(2 * reserve, BlobFiles.RESERVED_BYTES + maxValue)
+        + Math.min(diskSize / 100, MAX_HEADROOM_BYTES);
+  }
 
   /** Returns whether the node counts as full now. */
   boolean update(boolean isNearlyFull, boolean hasAmpleSpace, long nowNanos) {

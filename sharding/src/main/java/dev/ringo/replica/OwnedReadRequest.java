@@ -8,6 +8,8 @@ import dev.ringo.replication.ConfirmedRead.ReadBasis;
 import dev.ringo.replication.OwnedLog;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.NodeId;
+import dev.ringo.ring.Ring;
 import dev.ringo.rpc.DataMessage;
 import dev.ringo.storage.log.LocalLog;
 import dev.ringo.storage.log.Selection;
@@ -70,6 +72,14 @@ public record OwnedReadRequest(
       ActorRef<OwnedReadReply> replyTo) {
     return new OwnedReadRequest(
         chunk, keys, request, replyTo, OptionalInt.of(max), OptionalInt.of(bytes));
+  }
+
+  /**
+   * Returns the node to ask, on a ring that is not empty. With unequal disks, the owner's node may
+   * have no replica.
+   */
+  public NodeId target(Ring ring) {
+    return closedBytes.isPresent() ? ring.placement(chunk, 1).get(0) : ring.ownerOf(chunk.shard());
   }
 
   /** The values of a table's first keys, as many as fit in a reply. */

@@ -27,6 +27,7 @@ final class ProfileReporter {
   private final ClusterView view;
   private final StorageLimit limit;
   private final long capacity;
+  private final long maxValueBytes;
   private final Optional<PlacementFile> file;
   private final Fullness fullness = new Fullness();
 
@@ -39,6 +40,7 @@ final class ProfileReporter {
     this.cluster = Cluster.get(system);
     this.view = ClusterView.get(system);
     this.limit = limit;
+    this.maxValueBytes = system.settings().config().getBytes("ringo.value.max");
     this.capacity = view.profiles().of(cluster.selfMember()).capacity();
     this.file =
         onDisk ? Optional.of(PlacementFile.in(FileJournal.directory(system))) : Optional.empty();
@@ -53,8 +55,9 @@ final class ProfileReporter {
   }
 
   private void report() {
-    boolean hasAmpleSpace = isFull && limit.hasAmpleSpace();
-    if (fullness.update(limit.isNearlyFull(), hasAmpleSpace, System.nanoTime()) != isFull) {
+    boolean hasAmpleSpace = isFull && limit.hasAmpleSpace(maxValueBytes);
+    if (fullness.update(limit.isNearlyFull(maxValueBytes), hasAmpleSpace, System.nanoTime())
+        != isFull) {
       isFull = !isFull;
       LOG.info(
           isFull

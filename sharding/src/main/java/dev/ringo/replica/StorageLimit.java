@@ -125,14 +125,21 @@ public final class StorageLimit {
   }
 
   /** Whether the store is full, or its disk is about to be. */
-  boolean isNearlyFull() {
-    return stored.get() >= maxBytes || free() - reservedBytes < reservedBytes;
+  boolean isNearlyFull(long maxValueBytes) {
+    return stored.get() >= maxBytes || spareBytes(maxValueBytes) < 0;
   }
 
   /** Whether a store that was nearly full has enough space to get replicas again. */
-  boolean hasAmpleSpace() {
-    long total = disk.map(directory -> directory.toFile().getTotalSpace()).orElse(0L);
-    return stored.get() < maxBytes - maxBytes / 5 && free() - 2 * reservedBytes >= total / 50;
+  boolean hasAmpleSpace(long maxValueBytes) {
+    return stored.get() < maxBytes - maxBytes / 5 && spareBytes(maxValueBytes) >= diskSize() / 50;
+  }
+
+  private long spareBytes(long maxValueBytes) {
+    return free() - Fullness.threshold(diskSize(), reservedBytes, maxValueBytes);
+  }
+
+  private long diskSize() {
+    return disk.map(directory -> directory.toFile().getTotalSpace()).orElse(0L);
   }
 
   /** Whether the disk has more free space than its reserve. */

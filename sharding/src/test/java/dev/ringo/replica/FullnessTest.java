@@ -10,6 +10,14 @@ final class FullnessTest {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
   @Test
+  void aDiskIsNearlyFullWhileTheLargestValueStillFits() {
+    long mib = 1 << 20;
+    assertThat(Fullness.threshold(1000 * mib, 64 * mib, 100 * mib)).isEqualTo(174 * mib);
+    assertThat(Fullness.threshold(1000 * mib, 200 * mib, 100 * mib)).isEqualTo(410 * mib);
+    assertThat(Fullness.threshold(16L << 40, 0, 1024 * mib)).isEqualTo((64 + 1024 + 2048) * mib);
+  }
+
+  @Test
   void aNodeThatFillsUpAgainIsAvoidedForLonger() {
     Fullness fullness = new Fullness();
     assertThat(fullness.update(true, false, 0)).isTrue();

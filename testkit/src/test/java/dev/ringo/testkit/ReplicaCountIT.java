@@ -2,6 +2,7 @@ package dev.ringo.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.catalog.Catalog;
 import dev.ringo.client.ChunkStatus;
 import dev.ringo.client.Failure;
 import dev.ringo.client.ReplicaCountResult;
@@ -190,6 +191,7 @@ final class ReplicaCountIT {
   void aChangeNeedsAMajorityAndSurvivesAbsencesAndRestarts() {
     ringo("create", "up", "--replicas", 2);
     ringo("create", "down", "--replicas", 3);
+    ringo("create", "unchanged");
     put("up", 0, 9);
     put("down", 0, 9);
     cluster.crash(2);
@@ -210,6 +212,11 @@ final class ReplicaCountIT {
             ReplicaCountResult.CountFailed.class,
             failed -> assertThat(failed.failure().reason()).isEqualTo(Failure.Reason.UNAVAILABLE));
 
+    eventually(
+        () -> assertThat(ClusterView.get(cluster.system(0)).membership().reachable()).hasSize(1));
+    assertThat(join(Catalog.get(cluster.system(0)).confirmReplicaCount(DomainName.of("unchanged"))))
+        .as("a minority may have missed an increase and a lock")
+        .isFalse();
     cluster.restart(2);
     cluster.restart(1);
     awaitReplicas("up", 3);

@@ -61,6 +61,9 @@ public record Status(RingoClient client, boolean isInsecure) {
     node.put("shards", status.shards());
     node.put("share", status.share());
     node.put("version", status.version());
+    if (!status.zone().isEmpty()) {
+      node.put("zone", status.zone());
+    }
     status
         .stats()
         .ifPresent(

@@ -67,7 +67,7 @@ final class MonitoringTest {
       String name, boolean reachable, String neighbour, Optional<NodeStats> figures) {
     NodeName other = NodeName.parse(neighbour);
     return new NodeStatus(
-        NodeName.parse(name), true, 512, 0.5, reachable, other, other, "0.1.0", figures);
+        NodeName.parse(name), true, 512, 0.5, reachable, other, other, "0.1.0", "", figures);
   }
 
   private static ChunkStatus replica(String domain, String node, boolean open) {
@@ -133,6 +133,7 @@ final class MonitoringTest {
                 true,
                 NodeName.parse(B),
                 NodeName.parse(B),
+                "",
                 "",
                 Optional.empty()));
     assertThat(gateway.get("/mon/ring/nodes").text()).doesNotContain("two", "shards");

@@ -174,8 +174,7 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
   public void toOwnersNode(OwnedReadRequest read) {
     Ring ring = membership().ring();
     if (!ring.isEmpty()) {
-      view.<OwnedReadRequest>actorOn(
-              ring.ownerOf(read.chunk().shard()), OwnedReader.nameFor(read.chunk()))
+      view.<OwnedReadRequest>actorOn(read.target(ring), OwnedReader.nameFor(read.chunk()))
           .ifPresent(reader -> transport.tell(reader, read));
     }
   }

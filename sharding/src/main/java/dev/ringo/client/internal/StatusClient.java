@@ -139,6 +139,7 @@ abstract class StatusClient extends AbstractRingoClient {
         view.nameOf(neighbours.get(0)),
         view.nameOf(neighbours.get(1)),
         view.versionOf(node),
+        onRing ? ring.profiles().get(node).zone() : "",
         report.report());
   }
 

@@ -6,10 +6,14 @@ import dev.ringo.replica.OwnedReadRequest.OwnedEntries;
 import dev.ringo.replica.OwnedReadRequest.OwnedValues;
 import dev.ringo.replica.ReplicaReader.ReadReply;
 import dev.ringo.replica.ReplicaReader.ReadStatus;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
+import dev.ringo.ring.NodeProfile;
+import dev.ringo.ring.Ring;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -28,6 +32,25 @@ final class SealedGetBatcherTest {
         new KeyRead<>(new byte[] {(byte) key}, System.nanoTime() + Duration.ofMinutes(1).toNanos());
     batcher.add(read);
     return read.result();
+  }
+
+  @Test
+  void anOwnerWithoutAReplicaIsNotAsked() {
+    Ring equal = Ring.of(Map.of(NodeId.random(), "a", NodeId.random(), "b"), 8);
+    NodeId owner = equal.ownerOf(ChunkId.of(0, KEY.domain()).shard());
+    NodeId large = equal.neighbours(owner).get(0);
+    Ring unequal =
+        Ring.ofProfiles(
+            Map.of(
+                owner, new NodeProfile("a", "", 1, true, false),
+                large, new NodeProfile("b", "", Long.MAX_VALUE, true, false)),
+            8);
+    CompletableFuture<ReadReply> get = get(1);
+    batcher.trySend(1, System.nanoTime());
+
+    assertThat(get).isNotDone();
+    assertThat(messenger.toOwnersNodes.get(0).target(equal)).isEqualTo(owner);
+    assertThat(messenger.toOwnersNodes.get(0).target(unequal)).isEqualTo(large);
   }
 
   @Test

@@ -8,6 +8,9 @@ import dev.ringo.testkit.harness.ProcessHarness;
 import dev.ringo.testkit.harness.ProcessNode;
 import dev.ringo.testkit.harness.SystemCommand;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -80,6 +83,41 @@ final class DiagnosticsIT {
                           "start with an empty one"));
     } finally {
       clone.destroyForcibly().waitFor();
+    }
+  }
+
+  @Test
+  void theZoneOptionShowsInTheRingAndInAWarning() throws Exception {
+    int[] ports = FreePorts.choose(2);
+    List<String> start =
+        List.of(
+            "start",
+            "--until-stdin-ends",
+            "--port=" + ports[0],
+            "--http-port=" + ports[1],
+            "--zone=rack-1",
+            "--set=ringo.store.zone=overridden");
+    URI ring = URI.create("http://127.0.0.1:" + ports[1] + "/mon/ring/");
+    Process alone =
+        NodeSpec.SMALL.program(start).redirectError(LOGS.resolve("zone.log").toFile()).start();
+    try {
+      Awaitility.await()
+          .atMost(TIMEOUT)
+          .ignoreExceptionsInstanceOf(IOException.class)
+          .untilAsserted(
+              () -> {
+                assertThat(read(ring.resolve("nodes?detail"))).contains("\"zone\":\"rack-1\"");
+                assertThat(read(ring.resolve("health")))
+                    .contains("\"critical_zones\":[\"rack-1\"]");
+              });
+    } finally {
+      alone.destroyForcibly().waitFor();
+    }
+  }
+
+  private static String read(URI uri) throws IOException {
+    try (InputStream body = uri.toURL().openStream()) {
+      return new String(body.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 

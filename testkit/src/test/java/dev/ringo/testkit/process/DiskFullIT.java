@@ -112,6 +112,37 @@ final class DiskFullIT {
     }
   }
 
+  /** The first node attracts all replicas, and has space for small values only. */
+  @Test
+  void largeValuesGoToAnotherNodeIfTheyNoLongerFit(@TempDir Path spacious) throws Exception {
+    String directory = data.toString();
+    assumeTrue(
+        run("mount", "-t", "tmpfs", "-o", "size=64m", "ringo-test", directory),
+        "a file system can be mounted");
+    String[] settings = {
+      "ringo.store.min-free-space=1MiB",
+      "ringo.store.capacity=500000TB",
+      "ringo.journal.commit-log-size=1MiB"
+    };
+    try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "disk-headroom"))) {
+      cluster.start(NodeSpec.SMALL.withData(data).withSettings(settings));
+      ProcessNode second = cluster.start(NodeSpec.SMALL.withData(spacious));
+      GatewayClient client =
+          new GatewayClient(() -> List.of(second.gateway()), "other", other, Duration.ofMinutes(1));
+      client.create("replicas=1");
+      AtomicInteger puts = new AtomicInteger();
+      Awaitility.await("a large value to be stored")
+          .atMost(Duration.ofMinutes(2))
+          .pollDelay(Duration.ZERO)
+          .pollInterval(Duration.ofSeconds(1))
+          .until(
+              () -> client.put("key", puts.incrementAndGet() + VALUE.repeat(10)),
+              Outcome.STORED::equals);
+    } finally {
+      assertThat(run("umount", "-l", directory)).isTrue();
+    }
+  }
+
   private static boolean run(String... command) throws Exception {
     return new ProcessBuilder(command).inheritIO().start().waitFor() == 0;
   }

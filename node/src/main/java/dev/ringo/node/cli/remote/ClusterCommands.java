@@ -152,7 +152,7 @@ public final class ClusterCommands {
   static void ring(@Mixin GatewayClient gateway, @Mixin JsonOption json) {
     TextTable table =
         new TextTable(
-            "node ok shards owners replicas used size memory damaged error".split(" ", -1));
+            "node ok shards owners replicas used size memory damaged zone error".split(" ", -1));
     List<Map<?, ?>> nodes = gateway.get(Paths.NODES).rows();
     for (Map<?, ?> node : nodes) {
       List<?> disk = Reply.list(node.get("disk"));
@@ -167,6 +167,7 @@ public final class ClusterCommands {
           known ? disk.get(2) : null,
           known ? disk.get(3) : null,
           node.get("damaged"),
+          node.get("zone"),
           node.get("disk_error"));
     }
     json.print(table, nodes);

@@ -14,7 +14,7 @@ final class ListingCommandsTest {
 
   private static final String NODES =
       "[{\"node\":\"ringo-aa@h\",\"ok\":true,\"disk\":[\"1%\",\"0%\",\"1K\",77],\"neighbors\":[],"
-          + "\"on_ring\":true,\"shards\":9,\"owners\":1,\"replicas\":2},"
+          + "\"on_ring\":true,\"shards\":9,\"zone\":\"east\",\"owners\":1,\"replicas\":2},"
           + "{\"node\":\"ringo-bb@h\",\"ok\":false,\"disk\":[],\"neighbors\":[],\"on_ring\":true,\"shards\":3}]";
   private static final String DOMAINS =
       """
@@ -241,9 +241,9 @@ final class ListingCommandsTest {
     assertThat(run("ring").out())
         .isEqualTo(
             """
-        node        ok   shards  owners  replicas  used  size  memory  damaged  error
-        ringo-aa@h  yes  9       1       2         1%    1K    77      -        -
-        ringo-bb@h  no   3       -       -         -     -     -       -        -
+        node        ok   shards  owners  replicas  used  size  memory  damaged  zone  error
+        ringo-aa@h  yes  9       1       2         1%    1K    77      -        east  -
+        ringo-bb@h  no   3       -       -         -     -     -       -        -     -
         """);
     assertThat(run("ring --json").out()).hasLineCount(2).startsWith("{\"node\":\"ringo-aa@h\"");
   }
