@@ -18,6 +18,7 @@ import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.ReplicaHost.ReplicaList;
+import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
@@ -38,7 +39,8 @@ import java.util.function.Consumer;
  * continued without this node, and its replicas may hold entries that no other replica has. In all
  * cases, the {@link ReconcileScheduler} wakes the owners of only those chunks. A node with longer
  * replicas is asked again until the local replicas have caught up: their last entries may never be
- * committed, and then they are truncated.
+ * committed, and then they are truncated. All nodes are asked again while a local replica lacks a
+ * newer set, whose log may move, or be merged into the local one.
  *
  * <p>The comparison is repeated when another node is lost or restarts, because only an owner on it
  * may have known that a replica here is lagging, or was never created.
@@ -50,7 +52,7 @@ final class StartCheck {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
 
-  /** The number of intervals after which nodes with longer replicas are asked again. */
+  /** The number of intervals after which nodes that were ahead are asked again. */
   private static final int RECHECK_EVERY = 5;
 
   private final ClusterView view;
@@ -129,12 +131,17 @@ final class StartCheck {
             .filter(membership.reachable()::contains)
             .toList();
     if (++checks % RECHECK_EVERY == 0) {
-      checked.removeIf(local.longer()::areOn);
+      boolean isAnyNewer = local.newer().areAnyMissed();
+      checked.removeIf(node -> isAnyNewer || local.longer().areOn(node));
       local.longer().retainOnly(others);
     }
     others.forEach(node -> checkNode(node, membership));
     if (checked.containsAll(others)) {
       local.newer().markAllCompared();
+      // An absent node that may return keeps its sets.
+      Set<NodeId> sources = new HashSet<>(onRing);
+      view.awaitedStores().forEach(store -> sources.add(store.node()));
+      local.newer().retainOnly(sources);
     }
   }
 
@@ -143,7 +150,10 @@ final class StartCheck {
     long store = membership.stores().get(self);
     if (!checked.contains(node)) {
       Map<ChunkId, Long> longer = new HashMap<>();
-      if (compareWith(node, store, other -> recordDifference(other, store, longer))) {
+      Map<ChunkId, ReplicaSetAt> newer = new HashMap<>();
+      if (compareWith(node, store, other -> recordDifference(other, store, longer, newer))) {
+        local.newer().update(node, newer);
+        newer.keySet().forEach(local::changed);
         local.longer().update(node, longer);
         longer.keySet().forEach(local::changed);
         checked.add(node);
@@ -197,8 +207,12 @@ final class StartCheck {
         all, page.more() ? Optional.of(all.get(all.size() - 1).info().id()) : Optional.empty());
   }
 
-  /** Records a difference; {@code longer} collects the last indexes of longer replicas. */
-  private void recordDifference(RemoteReplica other, long store, Map<ChunkId, Long> longer) {
+  /** Records a difference; the maps collect the last indexes of longer replicas, and newer sets. */
+  private void recordDifference(
+      RemoteReplica other,
+      long store,
+      Map<ChunkId, Long> longer,
+      Map<ChunkId, ReplicaSetAt> newer) {
     ChunkId chunk = other.info().id();
     Optional<PublishedReplica> found = local.replicaOf(chunk);
     if (found.isEmpty()) {
@@ -212,8 +226,8 @@ final class StartCheck {
     if (isLagging) {
       longer.put(chunk, other.last());
     }
-    if (local.newer().isMissedBy(replica, other.replicaSet())) {
-      local.changed(chunk);
+    if (other.replicaSet().compareTo(replica.replicaSetAt()) > 0) {
+      newer.put(chunk, other.replicaSet());
     } else if (isShorter && (!isLagging || replica.isClosed())) {
       local.markBehind(chunk);
     }

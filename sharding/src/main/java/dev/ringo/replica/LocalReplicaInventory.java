@@ -46,7 +46,7 @@ public final class LocalReplicaInventory implements Extension, PublishedReplicas
   private final Set<ChunkId> suspect = ConcurrentHashMap.newKeySet();
   private final Map<ChunkId, Boolean> behind = new ConcurrentHashMap<>();
   private final Set<ChunkId> active = ConcurrentHashMap.newKeySet();
-  private final NewerReplicaSets newer = new NewerReplicaSets();
+  private final NewerReplicaSets newer = new NewerReplicaSets(this::replicaOf);
   private final LongerReplicas longer = new LongerReplicas(this::replicaOf);
   private final Optional<NodeStore> self;
   private volatile Optional<LocalBlobs> blobs = Optional.empty();

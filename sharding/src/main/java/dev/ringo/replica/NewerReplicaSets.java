@@ -2,30 +2,49 @@ package dev.ringo.replica;
 
 import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.NodeId;
+import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /**
- * Replica sets on other nodes that are newer than those of the local replicas. A replica that
- * missed such a set was absent. Its owner either catches it up or has forgotten it, in which case
- * its divergent log is merged and it is dropped. Thread-safe.
+ * Replica sets on other nodes that were newer than those of the local replicas when last compared.
+ * A replica that missed such a set was absent. Usually, its owner catches it up, or merges its
+ * divergent log and drops it. After a split, the log with the newer set may be the one that is
+ * dropped, so a set counts only while a node still reports it. Thread-safe.
  */
 public final class NewerReplicaSets {
 
-  private final Map<ChunkId, ReplicaSetAt> replicaSets = new ConcurrentHashMap<>();
+  private final Function<ChunkId, Optional<PublishedReplica>> local;
+  private final Map<NodeId, Map<ChunkId, ReplicaSetAt>> setsByNode = new ConcurrentHashMap<>();
   private volatile boolean areAllCompared;
 
-  NewerReplicaSets() {}
+  NewerReplicaSets(Function<ChunkId, Optional<PublishedReplica>> local) {
+    this.local = local;
+  }
 
-  /**
-   * Whether a local replica has missed another node's replica set. If so, that set is remembered.
-   */
-  public boolean isMissedBy(PublishedReplica replica, ReplicaSetAt other) {
-    boolean isMissed = other.compareTo(replica.replicaSetAt()) > 0;
-    if (isMissed) {
-      replicaSets.merge(replica.info().id(), other, (a, b) -> a.compareTo(b) < 0 ? b : a);
-    }
-    return isMissed;
+  /** Replaces the newer sets of a node. */
+  public void update(NodeId node, Map<ChunkId, ReplicaSetAt> sets) {
+    setsByNode.compute(node, (same, before) -> sets.isEmpty() ? null : Map.copyOf(sets));
+  }
+
+  /** Forgets the sets of all other nodes, and of nodes that are no longer ahead. */
+  public void retainOnly(Collection<NodeId> nodes) {
+    setsByNode.keySet().removeIf(node -> !nodes.contains(node) || !areOn(node));
+  }
+
+  /** Whether any local replica has missed a known replica set. */
+  public boolean areAnyMissed() {
+    return setsByNode.keySet().stream().anyMatch(this::areOn);
+  }
+
+  private boolean areOn(NodeId node) {
+    Map<ChunkId, ReplicaSetAt> sets = setsByNode.getOrDefault(node, Map.of());
+    return sets.keySet().stream()
+        .flatMap(chunk -> local.apply(chunk).stream())
+        .anyMatch(replica -> hasMissed(replica, sets));
   }
 
   /** Records that the local replicas were compared with those of all reachable nodes. */
@@ -40,19 +59,16 @@ public final class NewerReplicaSets {
 
   /** Whether a local replica has missed a known replica set. */
   public boolean isMissedBy(PublishedReplica replica) {
-    if (replicaSets.isEmpty()) {
-      // Saves computing the chunk's id, which is a hash.
-      return false;
-    }
-    ReplicaSetAt newest = replicaSets.get(replica.info().id());
-    if (newest != null && newest.compareTo(replica.replicaSetAt()) <= 0) {
-      replicaSets.remove(replica.info().id(), newest);
-    }
-    return replicaSets.containsKey(replica.info().id());
+    return setsByNode.values().stream().anyMatch(sets -> hasMissed(replica, sets));
   }
 
   /** Whether a local replica has missed a known replica set, or may not have been compared yet. */
   public boolean mayBeMissedBy(PublishedReplica replica) {
     return !areAllCompared || isMissedBy(replica);
+  }
+
+  private static boolean hasMissed(PublishedReplica replica, Map<ChunkId, ReplicaSetAt> sets) {
+    ReplicaSetAt other = sets.get(replica.info().id());
+    return other != null && other.compareTo(replica.replicaSetAt()) > 0;
   }
 }

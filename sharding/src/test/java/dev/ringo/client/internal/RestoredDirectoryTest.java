@@ -13,6 +13,10 @@ import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.ClusterHealth.State;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
+import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replication.LogPosition;
+import dev.ringo.replication.ReplicaSetAt;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import java.io.IOException;
@@ -134,6 +138,20 @@ final class RestoredDirectoryTest {
       owners.forEach(Runnable::run);
       awaitReplicas(2);
       Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> health().state() == State.OK);
+      forgetsTheNewerSetOfADroppedLog(restored, nodes.get(0).node());
     }
+  }
+
+  /** After a split, the log with the later forced recovery can be merged into the other one. */
+  private void forgetsTheNewerSetOfADroppedLog(LocalReplicaInventory local, NodeId other) {
+    ChunkId chunk = ChunkId.of(0, QUIET);
+    PublishedReplica replica = local.replicaOf(chunk).orElseThrow();
+    LogPosition forced = replica.log().lastPosition();
+    local
+        .newer()
+        .update(other, Map.of(chunk, new ReplicaSetAt(forced, replica.replicas(), forced)));
+    Awaitility.await("the set that no node has any more to be forgotten")
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> !local.newer().isMissedBy(local.replicaOf(chunk).orElseThrow()));
   }
 }

@@ -171,6 +171,7 @@ final class NetworkPartitionIT {
       for (Future<Void> check : checks) {
         check.get(READING.toSeconds(), TimeUnit.SECONDS);
       }
+      harness.awaitHealthy();
       assertThat(nodes).allMatch(ProcessNode::isAlive);
     } finally {
       isOver.set(true);
