@@ -17,14 +17,18 @@ final class ChaosOptions {
   private static final int MIN_TABLE_SETTLE_SECONDS = 10;
 
   private static final List<String> SOAK_SETTINGS =
-      List.of("ringo.domain.chunk-size=128KiB", "ringo.compaction.delay=90s");
+      List.of("ringo.domain.chunk-size=64KiB", "ringo.compaction.delay=90s",
+ // On a busy machine, a slow node must not become a second fault. Exits are detected at once.
+ "akka.cluster.failure-detector.acceptable-heartbeat-pause=20s",
+ // Bounded pools fill during the warm-up and stay full, so that only leaks add threads.
+ "akka.actor.default-dispatcher.thread-pool-executor.allow-core-timeout=off");
 
   @Option(
       names = "--soak",
       description = {
         "Runs on disk with small chunks, --tables, --removals, S3 and backups, and fails if a node's"
             + " heap, threads or file descriptors grow. Needs Linux and a JDK.",
-        "Changes the defaults to --minutes 60 --rate 10 --domains 2 --every 60"
+        "Changes the defaults to --minutes 60 --nodes 4 --rate 3 --domains 2 --every 60"
             + " --faults RESTART,REPLACE,LEAVE,JOIN."
       })
   boolean soak;
@@ -162,7 +166,8 @@ final class ChaosOptions {
     tables = true;
     removals = true;
     minutes = isGiven.test("--minutes") ? minutes : 60;
-    rate = isGiven.test("--rate") ? rate : 10;
+    rate = isGiven.test("--rate") ? rate : 3;
+ nodes = isGiven.test("--nodes") ? nodes : 4;
     domains = isGiven.test("--domains") ? domains : 2;
     every = isGiven.test("--every") ? every : 60;
     if (!isGiven.test("--faults")) {

@@ -1,5 +1,8 @@
 package dev.ringo.testkit.chaos;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Instant;
 import dev.ringo.testkit.harness.NodeSpec;
 import dev.ringo.testkit.harness.ProcessHarness;
 import dev.ringo.testkit.harness.ProcessNode;
@@ -17,6 +20,10 @@ import java.util.concurrent.locks.LockSupport;
 final class ChaosRun {
 
   private static final long TICK = TimeUnit.MILLISECONDS.toNanos(200);
+
+  /** A waiting fault asks for the health at each tick, which is costly with many chunks. */
+  private static final long SOAK_TICK = TimeUnit.SECONDS.toNanos(1);
+
   private static final long PROGRESS_SECONDS = 10;
 
   private static final long MAX_EXTENSION = TimeUnit.MINUTES.toNanos(10);
@@ -100,17 +107,25 @@ final class ChaosRun {
             TimeUnit.SECONDS);
     try {
       workloads.forEach(Workload::start);
-      injectFaults(faults, random, workloads);
+      log.info("the load began at " + Instant.now());
+      attempt(fleet, () -> injectFaults(faults, random, workloads));
       log.info("the faults are over");
-      faults.end();
+      attempt(fleet, faults::end);
       workloads.forEach(Workload::requestStop);
-      workloads.forEach(Workload::awaitStop);
+      workloads.forEach(workload -> attempt(fleet, workload::awaitStop));
     } finally {
       progress.cancel(true);
       timer.shutdownNow();
     }
+    if (options.soak) {
+      faults.omitted().forEach(kind -> fleet.problem("the run had no " + kind));
+      attempt(fleet, fleet::awaitHealthy);
+    }
     log.info("reading all keys and checking the history");
-    List<Workload.Findings> findings = workloads.stream().map(Workload::check).toList();
+    List<Workload.Findings> findings = new ArrayList<>();
+    for (Workload workload : workloads) {
+      attempt(fleet, () -> findings.add(check(workload)));
+    }
     boolean isClean =
         fleet.problems().isEmpty() && findings.stream().allMatch(Workload.Findings::isClean);
     StringBuilder report = new StringBuilder("the report\nfaults:  ").append(faults.done());
@@ -118,6 +133,23 @@ final class ChaosRun {
     findings.forEach(found -> report.append(found.summary()));
     log.info(report + "\nverdict: " + (isClean ? "all guarantees held" : "GUARANTEES VIOLATED"));
     return isClean;
+  }
+
+  private Workload.Findings check(Workload workload) {
+    Workload.Findings found = workload.check();
+    log.info(found.isClean() ? "passed: " + workload : "FAILED:" + found.summary());
+    return found;
+  }
+
+  /** Runs a step. An exception fails the run, but the remaining checks are still made. */
+  private static void attempt(Fleet fleet, Runnable step) {
+    try {
+      step.run();
+    } catch (RuntimeException e) {
+      StringWriter trace = new StringWriter();
+      e.printStackTrace(new PrintWriter(trace));
+      fleet.problem(trace.toString());
+    }
   }
 
   private void injectFaults(Faults faults, Random random, List<Workload> workloads) {
@@ -131,7 +163,7 @@ final class ChaosRun {
         injected++;
         next = System.nanoTime() + nextDelay(random);
       }
-      LockSupport.parkNanos(TICK);
+      LockSupport.parkNanos(options.soak ? SOAK_TICK : TICK);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.ringo.testkit.chaos;
 
+import java.time.Duration;
 import dev.ringo.testkit.harness.ProcessHarness;
 import dev.ringo.testkit.harness.ProcessNode;
 import dev.ringo.testkit.harness.RunLog;
@@ -22,6 +23,9 @@ final class Faults {
 
   private static final int MAX_DOWN_SECONDS = 6;
 
+  /** The longest time that a fault waits for the cluster to recover from the previous one. */
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(5);
+
   private record Recovery(long at, Runnable end) {}
 
   private final ProcessHarness cluster;
@@ -43,6 +47,12 @@ final class Faults {
   /** A fault that was chosen, and waits until the replicas are complete. */
   private Optional<FaultKind> next = Optional.empty();
 
+  /** When the wait of the next fault becomes a problem, by {@link System#nanoTime}. */
+  private long nextDeadline;
+
+  /** Whether the kinds take turns, so that all of them occur. */
+  private final boolean takesTurns;
+
   Faults(
       ProcessHarness cluster,
       Fleet fleet,
@@ -55,6 +65,7 @@ final class Faults {
     this.workloads = workloads;
     this.log = log;
     this.random = random;
+    this.takesTurns = options.soak;
     // A JOIN fault temporarily adds one node.
     this.size = options.nodes;
     this.data = Optional.ofNullable(options.data);
@@ -79,11 +90,15 @@ final class Faults {
     if (recovery.isPresent() || !fleet.isSettled()) {
       return false;
     }
-    FaultKind kind = next.orElseGet(() -> kinds.get(random.nextInt(kinds.size())));
+    FaultKind kind = next.orElseGet(this::choose);
     next = Optional.of(kind);
     int nodes = fleet.nodes().size();
     if ((data.isEmpty() || kind.losesDisk())
         && !workloads.stream().allMatch(w -> w.toleratesLoss(nodes))) {
+      if (takesTurns && System.nanoTime() - nextDeadline > 0) {
+        fleet.problem("the cluster did not recover in time for " + kind);
+        next = Optional.empty();
+      }
       return false;
     }
     next = Optional.empty();
@@ -93,6 +108,19 @@ final class Faults {
     log.info(kind + ": " + kind.description() + (kind == FaultKind.JOIN ? "" : ", " + node));
     begin(kind, node);
     return true;
+  }
+
+  private FaultKind choose() {
+    nextDeadline = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
+    int round = kinds.stream().mapToInt(kind -> done.getOrDefault(kind, 0)).min().orElseThrow();
+    List<FaultKind> due =
+        kinds.stream().filter(kind -> !takesTurns || done.getOrDefault(kind, 0) == round).toList();
+    return due.get(random.nextInt(due.size()));
+  }
+
+  /** Returns the kinds that were possible, but never began. */
+  List<FaultKind> omitted() {
+    return kinds.stream().filter(kind -> !done.containsKey(kind)).toList();
   }
 
   private void begin(FaultKind kind, ProcessNode node) {

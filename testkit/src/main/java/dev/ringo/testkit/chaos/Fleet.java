@@ -184,6 +184,10 @@ final class Fleet {
     return cluster.nodes().get(0).get("/mon/ring/health");
   }
 
+  void awaitHealthy() {
+    cluster.awaitHealthy();
+  }
+
   void replace() {
     if (startNew()) {
       markUp();
@@ -235,7 +239,8 @@ final class Fleet {
     toRestart.forEach(this::restart);
   }
 
-  private void problem(String description) {
+  /** Records a finding that fails the run. */
+  void problem(String description) {
     problems.add(description);
     log.info("PROBLEM: " + description);
   }

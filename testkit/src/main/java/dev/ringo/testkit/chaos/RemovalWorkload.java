@@ -1,5 +1,6 @@
 package dev.ringo.testkit.chaos;
 
+import java.util.concurrent.CopyOnWriteArrayList;
 import dev.ringo.httpclient.GatewayRequest;
 import dev.ringo.httpclient.GatewayResponse;
 import dev.ringo.httpclient.GatewayTransport;
@@ -73,7 +74,7 @@ final class RemovalWorkload extends Workload {
   /** The keys whose erasure all nodes have completed. */
   private final Set<Integer> erased = new HashSet<>();
 
-  private final List<String> violations = new ArrayList<>();
+  private final List<String> violations = new CopyOnWriteArrayList<>();
   private int puts;
 
   RemovalWorkload(ChaosOptions options, ProcessHarness cluster, Removal removal) {
@@ -212,13 +213,16 @@ final class RemovalWorkload extends Workload {
       violations.add("no put was acknowledged");
       return;
     }
+    if (countOf(Outcome.REMOVED) == 0) {
+      violations.add("no value was removed under load");
+    }
     int key = removal == Removal.ERASURE ? stored.lastKey() : lastOverdueKey();
     stored.remove(key);
     try {
       Awaitility.await()
           .atMost(SETUP_TIMEOUT)
           .pollInterval(Duration.ofSeconds(1))
-          .until(() -> removal == Removal.ERASURE ? tryErase(key) : isAbsent(key));
+          .until(() -> (removal == Removal.EXPIRY || tryErase(key)) && isAbsent(key));
     } catch (ConditionTimeoutException e) {
       require(false, "a value was not removed", key);
     }
@@ -251,7 +255,7 @@ final class RemovalWorkload extends Workload {
   @Override
   public String toString() {
     return String.format(
-        "%s: %,d reads checked, %,d without an answer; %,d gets of removed values",
-        domain, countOf(Outcome.CHECKED), countOf(Outcome.UNANSWERED), countOf(Outcome.REMOVED));
+        "%s: %,d reads checked, %,d without an answer; %,d gets of removed values; %d violations",
+        domain, countOf(Outcome.CHECKED), countOf(Outcome.UNANSWERED), countOf(Outcome.REMOVED), violations.size());
   }
 }

@@ -1,5 +1,7 @@
 package dev.ringo.testkit.chaos;
 
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import dev.ringo.format.file.EventReader;
 import dev.ringo.testkit.harness.ProcessNode;
 import dev.ringo.testkit.harness.SystemCommand;
@@ -55,6 +57,7 @@ final class ResourceMonitor extends Workload {
   private static final int SAMPLES = 60;
   private static final long MIN_INTERVAL_SECONDS = 15;
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration HEALTH_INTERVAL = Duration.ofSeconds(10);
   private static final Pattern TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
 
   private final ProcessNode node;
@@ -74,6 +77,21 @@ final class ResourceMonitor extends Workload {
         1,
         Duration.ofSeconds(interval),
         client -> () -> sample(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begin)));
+    run(1, HEALTH_INTERVAL, client -> this::saveHealth);
+  }
+
+  private void saveHealth() {
+    String health;
+    try {
+      health = node.get("/mon/ring/health").toString();
+    } catch (IOException e) {
+      health = e.toString();
+    }
+    try {
+      Files.writeString(options.logs.resolve("health.log"), Instant.now() + " " + health + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private void sample(long second) {

@@ -1,5 +1,6 @@
 package dev.ringo.testkit.chaos;
 
+import java.util.concurrent.CopyOnWriteArrayList;
 import dev.ringo.httpclient.GatewayRequest;
 import dev.ringo.httpclient.GatewayResponse;
 import dev.ringo.httpclient.GatewayTransport;
@@ -59,7 +60,7 @@ final class S3Workload extends Workload {
   /** Indexed by key. */
   private final List<Expected> objects = new ArrayList<>();
 
-  private final List<String> violations = new ArrayList<>();
+  private final List<String> violations = new CopyOnWriteArrayList<>();
   private int writes;
 
   S3Workload(ChaosOptions options, Supplier<URI> endpoints) {
@@ -173,10 +174,10 @@ final class S3Workload extends Workload {
   @Override
   public String toString() {
     return String.format(
-        "S3: %,d writes acknowledged, %,d unknown; %,d gets checked, %,d without an answer",
+        "S3: %,d writes acknowledged, %,d unknown; %,d gets checked, %,d without an answer; %d violations",
         countOf(Outcome.WRITTEN),
         countOf(Outcome.UNKNOWN),
         countOf(Outcome.CHECKED),
-        countOf(Outcome.UNANSWERED));
+        countOf(Outcome.UNANSWERED), violations.size());
   }
 }

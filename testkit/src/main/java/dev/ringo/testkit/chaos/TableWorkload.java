@@ -48,6 +48,7 @@ final class TableWorkload extends Workload {
   private static final int MAX_OPERATIONS = RegisterHistory.LIMIT / 2;
 
   private final Members members;
+  private final int memberCount;
   private final RunLog log;
   private final RegisterHistory history = new RegisterHistory();
   private final List<String> keys = new ArrayList<>();
@@ -55,6 +56,8 @@ final class TableWorkload extends Workload {
   TableWorkload(ChaosOptions options, ProcessHarness cluster, RunLog log) {
     super(options);
     this.members = new Members(cluster, options.settings, log);
+    // Each member adds the gossip and heartbeats of a node.
+    this.memberCount = options.soak ? 1 : MEMBERS;
     this.log = log;
     for (int i = 0; i < Math.max(1, options.writers / USERS_PER_KEY); i++) {
       keys.add("key-" + i);
@@ -63,7 +66,7 @@ final class TableWorkload extends Workload {
 
   @Override
   void start() {
-    members.start(MEMBERS);
+    members.start(memberCount);
     create();
     gaps.begin(keys);
     run(options.writers, this::user);
@@ -91,7 +94,7 @@ final class TableWorkload extends Workload {
     String key = keys.get(number % keys.size());
     TableUser user = new TableUser("user-" + number, key);
     return () -> {
-      Outcome outcome = next(user, number % MEMBERS);
+      Outcome outcome = next(user, number % memberCount);
       count(outcome);
       if (outcome == Outcome.CHANGED) {
         gaps.acknowledged(key);
@@ -151,7 +154,7 @@ final class TableWorkload extends Workload {
   Findings check() {
     Map<String, String> unavailable = new TreeMap<>();
     for (String key : keys) {
-      for (int i = 0; i < MEMBERS && !unavailable.containsKey(key); i++) {
+      for (int i = 0; i < memberCount && !unavailable.containsKey(key); i++) {
         RecordingTable table = table(members.client(i), Read.CONFIRMED, TIMEOUT);
         if (new TableUser("", key).read(table) != Outcome.READ) {
           unavailable.put(key, "by client " + i);

@@ -1,5 +1,7 @@
 package dev.ringo.testkit.chaos;
 
+import dev.ringo.testkit.harness.InParallel;
+import java.util.Set;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import dev.ringo.testkit.history.AckGaps;
@@ -28,6 +30,11 @@ abstract class Workload implements AutoCloseable {
   private static final long STOP_SECONDS = 360;
 
   private static final Duration FINAL_READ_TIMEOUT = Duration.ofMinutes(2);
+
+  private static final int FINAL_READERS = 8;
+
+  /** The longest time without an acknowledged write that a soak run accepts. */
+  private static final Duration MAX_STALL = Duration.ofMinutes(2);
 
   final ChaosOptions options;
   final AckGaps gaps = new AckGaps(System::nanoTime);
@@ -80,7 +87,12 @@ abstract class Workload implements AutoCloseable {
         (name, asked) ->
             text.append("\nUNAVAILABLE at the end: " + unit + " " + name + ", " + asked));
     text.append("\nhistory: ").append(report);
-    return new Findings(text.toString(), isHistoryClean && unavailable.isEmpty());
+    boolean hasStalled =
+        options.soak && gaps.longest().values().stream().anyMatch(gap -> gap.compareTo(MAX_STALL) > 0);
+    if (hasStalled) {
+      text.append("\nPROBLEM: writes stalled for more than " + MAX_STALL.toSeconds() + " s");
+    }
+    return new Findings(text.toString(), isHistoryClean && unavailable.isEmpty() && !hasStalled);
   }
 
   /**
@@ -116,21 +128,22 @@ abstract class Workload implements AutoCloseable {
   }
 
   /**
-   * Reads the keys from 0 with retries, and returns the first one that stays unavailable.
+   * Reads the keys from 0 concurrently with retries, until one stays unavailable, and returns it.
    *
    * @param read returns whether there was an answer
    */
   static OptionalInt firstUnanswered(int keys, IntPredicate read) {
-    for (int key = 0; key < keys; key++) {
+    Set<Integer> unanswered = ConcurrentHashMap.newKeySet();
+    InParallel.run(FINAL_READERS, keys, key -> {
       long deadline = System.nanoTime() + FINAL_READ_TIMEOUT.toNanos();
-      while (!read.test(key)) {
+      while (unanswered.isEmpty() && !read.test(key)) {
         if (System.nanoTime() - deadline > 0) {
-          return OptionalInt.of(key);
+          unanswered.add(key);
         }
         LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
       }
-    }
-    return OptionalInt.empty();
+    });
+    return unanswered.stream().mapToInt(Integer::intValue).min();
   }
 
   final void count(Enum<?> outcome) {
