@@ -28,6 +28,8 @@ final class RebalanceBench implements Runnable {
   private static final int VALUE_BYTES = 1_000;
   private static final int BULK_VALUE_BYTES = 100_000;
   private static final int KEYS = 1_000;
+  private static final int MIN_REQUESTS = 100;
+  private static final Duration PLAN_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration TIMEOUT = Duration.ofHours(1);
 
   private record Phase(Measurement puts, Measurement gets) {}
@@ -84,15 +86,15 @@ final class RebalanceBench implements Runnable {
     Phase before = steady(load, Duration.ofSeconds(seconds));
     ProcessNode first = cluster.nodes().get(0);
     cluster.start(spec);
-    long replicas = awaitHealth(first, health -> true).path("leaving").asLong();
-    if (replicas == 0) {
-      throw CommandFailure.failed("no replica has to move: raise --megabytes");
-    }
+    JsonNode planned = awaitPlan(first);
+    long replicas = planned.path("leaving").asLong();
     // The rebalance delay would dilute the percentiles.
     awaitHealth(
         first,
         health ->
-            health.path("catching_up").asLong() > 0 || health.path("leaving").asLong() < replicas);
+            health.path("catching_up").asLong() > 0
+                || Stream.of("leaving", "misplaced_owners")
+                    .anyMatch(count -> health.path(count).asLong() < planned.path(count).asLong()));
     long startNanos = System.nanoTime();
     Phase during = new Phase(Measurement.untimed(), Measurement.untimed());
     CompletableFuture<Void> running = start(load, during);
@@ -109,7 +111,7 @@ final class RebalanceBench implements Runnable {
     running.join();
     System.out.printf(
         Locale.ROOT,
-        "%d replicas moved in %.0f s%n",
+        "at least %d replicas moved in %.0f s%n",
         replicas,
         (System.nanoTime() - startNanos) / 1e9);
     Phase after = steady(load, Duration.ZERO);
@@ -134,11 +136,25 @@ final class RebalanceBench implements Runnable {
     return CompletableFuture.runAsync(task, work -> new Thread(work, "bench-load").start());
   }
 
+  /** Returns the first report with replicas to move. Reports lag behind a join. */
+  private static JsonNode awaitPlan(ProcessNode node) {
+    long deadline = System.nanoTime() + PLAN_TIMEOUT.toNanos();
+    JsonNode planned =
+        awaitHealth(
+            node,
+            health -> health.path("leaving").asLong() > 0 || System.nanoTime() - deadline > 0);
+    if (planned.path("leaving").asLong() == 0) {
+      throw CommandFailure.failed("no replica has to move: raise --megabytes");
+    }
+    return planned;
+  }
+
   /** Waits for a report from all four nodes that meets a condition. */
   private static JsonNode awaitHealth(ProcessNode node, Predicate<JsonNode> condition) {
     return Awaitility.await("the rebalance")
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(500))
+        .ignoreExceptionsInstanceOf(IOException.class)
         .until(
             () -> node.get("/mon/ring/health"),
             health ->
@@ -149,13 +165,18 @@ final class RebalanceBench implements Runnable {
 
   private static void report(
       String request, Measurement before, Measurement during, Measurement after) {
+    if (Stream.of(before, during, after).anyMatch(phase -> phase.successes() < MIN_REQUESTS)) {
+      throw CommandFailure.failed(
+          "too few " + request + "s succeeded for a p99: raise --megabytes or --seconds");
+    }
     System.out.printf(
         Locale.ROOT,
-        "%s p99: %s before, %s during (%.2f times), %s after; %d errors%n",
+        "%s p99: %s before, %s during (%.2f times, %,d requests), %s after; %d errors%n",
         request,
         before.at(99),
         during.at(99),
         during.micros(99) / before.micros(99),
+        during.successes(),
         after.at(99),
         before.failures() + during.failures() + after.failures());
   }

@@ -17,11 +17,14 @@ final class ChaosOptions {
   private static final int MIN_TABLE_SETTLE_SECONDS = 10;
 
   private static final List<String> SOAK_SETTINGS =
-      List.of("ringo.domain.chunk-size=64KiB", "ringo.compaction.delay=90s",
- // On a busy machine, a slow node must not become a second fault. Exits are detected at once.
- "akka.cluster.failure-detector.acceptable-heartbeat-pause=20s",
- // Bounded pools fill during the warm-up and stay full, so that only leaks add threads.
- "akka.actor.default-dispatcher.thread-pool-executor.allow-core-timeout=off");
+      List.of(
+          "ringo.domain.chunk-size=64KiB",
+          "ringo.compaction.delay=90s",
+          // On a busy machine, a slow node must not become a second fault. Exits are detected at
+          // once.
+          "akka.cluster.failure-detector.acceptable-heartbeat-pause=20s",
+          // Bounded pools fill during the warm-up and stay full, so that only leaks add threads.
+          "akka.actor.default-dispatcher.thread-pool-executor.allow-core-timeout=off");
 
   @Option(
       names = "--soak",
@@ -167,7 +170,7 @@ final class ChaosOptions {
     removals = true;
     minutes = isGiven.test("--minutes") ? minutes : 60;
     rate = isGiven.test("--rate") ? rate : 3;
- nodes = isGiven.test("--nodes") ? nodes : 4;
+    nodes = isGiven.test("--nodes") ? nodes : 4;
     domains = isGiven.test("--domains") ? domains : 2;
     every = isGiven.test("--every") ? every : 60;
     if (!isGiven.test("--faults")) {

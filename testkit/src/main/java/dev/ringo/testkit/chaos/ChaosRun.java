@@ -1,12 +1,12 @@
 package dev.ringo.testkit.chaos;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.time.Instant;
 import dev.ringo.testkit.harness.NodeSpec;
 import dev.ringo.testkit.harness.ProcessHarness;
 import dev.ringo.testkit.harness.ProcessNode;
 import dev.ringo.testkit.harness.RunLog;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -70,7 +70,12 @@ final class ChaosRun {
     // Nodes that leave or are replaced never come back. Nodes that are restarted come back soon.
     List<String> settings = new ArrayList<>(PERMANENT_LOSS_SETTINGS);
     settings.addAll(List.of(options.settings));
-    return SPEC.withSettings(settings.toArray(String[]::new)).withData(options.data);
+    // Otherwise a full collection leaves megabytes of garbage, which would count as live heap.
+    List<String> jvmOptions = new ArrayList<>(SPEC.jvmOptions());
+    jvmOptions.add("-XX:MarkSweepDeadRatio=0");
+    return SPEC.withJvmOptions(jvmOptions.toArray(String[]::new))
+        .withSettings(settings.toArray(String[]::new))
+        .withData(options.data);
   }
 
   private List<Workload> workloads(ProcessHarness cluster, Fleet fleet) {

@@ -1,10 +1,10 @@
 package dev.ringo.testkit.chaos;
 
-import java.time.Duration;
 import dev.ringo.testkit.harness.ProcessHarness;
 import dev.ringo.testkit.harness.ProcessNode;
 import dev.ringo.testkit.harness.RunLog;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;

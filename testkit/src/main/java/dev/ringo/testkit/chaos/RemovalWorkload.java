@@ -1,6 +1,5 @@
 package dev.ringo.testkit.chaos;
 
-import java.util.concurrent.CopyOnWriteArrayList;
 import dev.ringo.httpclient.GatewayRequest;
 import dev.ringo.httpclient.GatewayResponse;
 import dev.ringo.httpclient.GatewayTransport;
@@ -14,7 +13,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -24,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
@@ -256,6 +255,10 @@ final class RemovalWorkload extends Workload {
   public String toString() {
     return String.format(
         "%s: %,d reads checked, %,d without an answer; %,d gets of removed values; %d violations",
-        domain, countOf(Outcome.CHECKED), countOf(Outcome.UNANSWERED), countOf(Outcome.REMOVED), violations.size());
+        domain,
+        countOf(Outcome.CHECKED),
+        countOf(Outcome.UNANSWERED),
+        countOf(Outcome.REMOVED),
+        violations.size());
   }
 }

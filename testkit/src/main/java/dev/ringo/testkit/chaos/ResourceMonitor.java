@@ -1,16 +1,17 @@
 package dev.ringo.testkit.chaos;
 
-import java.nio.file.StandardOpenOption;
-import java.time.Instant;
 import dev.ringo.format.file.EventReader;
 import dev.ringo.testkit.harness.ProcessNode;
 import dev.ringo.testkit.harness.SystemCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -81,6 +82,7 @@ final class ResourceMonitor extends Workload {
   }
 
   private void saveHealth() {
+    double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
     String health;
     try {
       health = node.get("/mon/ring/health").toString();
@@ -88,7 +90,11 @@ final class ResourceMonitor extends Workload {
       health = e.toString();
     }
     try {
-      Files.writeString(options.logs.resolve("health.log"), Instant.now() + " " + health + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+      Files.writeString(
+          options.logs.resolve("health.log"),
+          "%s load %.1f %s%n".formatted(Instant.now(), load, health),
+          StandardOpenOption.CREATE,
+          StandardOpenOption.APPEND);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

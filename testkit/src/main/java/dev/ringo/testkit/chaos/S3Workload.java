@@ -1,6 +1,5 @@
 package dev.ringo.testkit.chaos;
 
-import java.util.concurrent.CopyOnWriteArrayList;
 import dev.ringo.httpclient.GatewayRequest;
 import dev.ringo.httpclient.GatewayResponse;
 import dev.ringo.httpclient.GatewayTransport;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
@@ -178,6 +178,7 @@ final class S3Workload extends Workload {
         countOf(Outcome.WRITTEN),
         countOf(Outcome.UNKNOWN),
         countOf(Outcome.CHECKED),
-        countOf(Outcome.UNANSWERED), violations.size());
+        countOf(Outcome.UNANSWERED),
+        violations.size());
   }
 }

@@ -1,15 +1,15 @@
 package dev.ringo.testkit.chaos;
 
-import dev.ringo.testkit.harness.InParallel;
-import java.util.Set;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import dev.ringo.testkit.harness.InParallel;
 import dev.ringo.testkit.history.AckGaps;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -88,7 +88,8 @@ abstract class Workload implements AutoCloseable {
             text.append("\nUNAVAILABLE at the end: " + unit + " " + name + ", " + asked));
     text.append("\nhistory: ").append(report);
     boolean hasStalled =
-        options.soak && gaps.longest().values().stream().anyMatch(gap -> gap.compareTo(MAX_STALL) > 0);
+        options.soak
+            && gaps.longest().values().stream().anyMatch(gap -> gap.compareTo(MAX_STALL) > 0);
     if (hasStalled) {
       text.append("\nPROBLEM: writes stalled for more than " + MAX_STALL.toSeconds() + " s");
     }
@@ -134,15 +135,18 @@ abstract class Workload implements AutoCloseable {
    */
   static OptionalInt firstUnanswered(int keys, IntPredicate read) {
     Set<Integer> unanswered = ConcurrentHashMap.newKeySet();
-    InParallel.run(FINAL_READERS, keys, key -> {
-      long deadline = System.nanoTime() + FINAL_READ_TIMEOUT.toNanos();
-      while (unanswered.isEmpty() && !read.test(key)) {
-        if (System.nanoTime() - deadline > 0) {
-          unanswered.add(key);
-        }
-        LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-      }
-    });
+    InParallel.run(
+        FINAL_READERS,
+        keys,
+        key -> {
+          long deadline = System.nanoTime() + FINAL_READ_TIMEOUT.toNanos();
+          while (unanswered.isEmpty() && !read.test(key)) {
+            if (System.nanoTime() - deadline > 0) {
+              unanswered.add(key);
+            }
+            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+          }
+        });
     return unanswered.stream().mapToInt(Integer::intValue).min();
   }
 
