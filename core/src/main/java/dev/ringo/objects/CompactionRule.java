@@ -7,8 +7,9 @@ import java.time.Duration;
  *
  * @param delay the minimum time for which an entry is dead before it is removed
  * @param sealBytes the garbage from which a chunk is sealed before it is full
+ * @param forgetGrace the time for which the chunks that forgotten nodes may know stay as they are
  */
-public record CompactionRule(Duration delay, long sealBytes) {
+public record CompactionRule(Duration delay, long sealBytes, Duration forgetGrace) {
   /** Each dead entry slows down reads, however small it is. */
   private static final long MIN_ENTRY_BYTES = 512;
 

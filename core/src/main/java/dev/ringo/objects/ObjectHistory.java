@@ -21,7 +21,9 @@ public final class ObjectHistory {
   private static final long MAX_BYTES = 64 << 20;
 
   private static final int BYTES_PER_VERSION = 512;
-  private static final int MAX_RECENTLY_REMOVED = 100;
+
+  /** Limits the estimated memory of the removed versions, which allows about 8,000 plain ones. */
+  private static final long MAX_REMOVED_BYTES = 4 << 20;
 
   /** The versions that a lock from a divergent log can still reinstate, oldest removal first. */
   private final Map<EntryId, ObjectVersion> recentlyRemoved = new LinkedHashMap<>();
@@ -35,6 +37,11 @@ public final class ObjectHistory {
   /** The origin of the null version. */
   private Optional<EntryId> nullVersion = Optional.empty();
 
+  /** The locked versions that may have been evicted from {@link #recentlyRemoved}. */
+  private final Set<EntryId> evictedButLocked = new HashSet<>();
+
+  private boolean hasEvicted;
+  private long removedBytes;
   private long bytes;
   private boolean isNative = true;
 
@@ -53,6 +60,10 @@ public final class ObjectHistory {
     isNative &= attributes.isNative();
     if (bytes > MAX_BYTES) {
       return;
+    }
+    if (entry.kind() == EntryKind.REMOVAL
+        && attributes.target().filter(evictedButLocked::remove).isPresent()) {
+      bytes -= BYTES_PER_VERSION;
     }
     switch (entry.kind()) {
       case VALUE, MANIFEST, MARKER -> create(entry);
@@ -91,9 +102,20 @@ public final class ObjectHistory {
   private void update(EntryId origin, Attributes update) {
     if (recentlyRemoved.containsKey(origin) && ObjectLock.of(update).isSet()) {
       // Only a merge puts a lock after the removal of its version.
-      reinstate(recentlyRemoved.remove(origin).asOrdinaryVersion());
+      reinstate(takeRemoved(origin).asOrdinaryVersion());
+    } else if (hasEvicted
+        && !live.containsKey(origin)
+        && ObjectLock.of(update).isSet()
+        && evictedButLocked.add(origin)) {
+      bytes += BYTES_PER_VERSION;
     }
     Optional.ofNullable(live.get(origin)).ifPresent(version -> put(version.updatedBy(update)));
+  }
+
+  private ObjectVersion takeRemoved(EntryId origin) {
+    ObjectVersion version = recentlyRemoved.remove(origin);
+    removedBytes -= bytesOf(version);
+    return version;
   }
 
   /** Inserts a version before those that are not older. */
@@ -114,9 +136,11 @@ public final class ObjectHistory {
   private void remove(EntryId origin, Attributes by) {
     if (live.containsKey(origin) && !hasUnseenLockChange(origin, by)) {
       ObjectVersion removed = live.remove(origin);
-      recentlyRemoved.put(origin, removed);
-      if (recentlyRemoved.size() > MAX_RECENTLY_REMOVED) {
-        recentlyRemoved.remove(recentlyRemoved.keySet().iterator().next());
+      ObjectVersion repeated = recentlyRemoved.put(origin, removed);
+      removedBytes += bytesOf(removed) - (repeated == null ? 0 : bytesOf(repeated));
+      while (removedBytes > MAX_REMOVED_BYTES) {
+        takeRemoved(recentlyRemoved.keySet().iterator().next());
+        hasEvicted = true;
       }
       bytes -= bytesOf(removed);
       nativeValues.remove(origin);
@@ -135,6 +159,11 @@ public final class ObjectHistory {
       throw new ObjectException(
           ObjectException.Reason.TOO_LARGE,
           "the key has too many versions: only the newest one can be read");
+    } else if (!evictedButLocked.isEmpty()) {
+      throw new ObjectException(
+          ObjectException.Reason.TOO_LARGE,
+          "a version was locked during a split, but too many were removed to reinstate it:"
+              + " only the newest one can be read");
     }
     return live;
   }

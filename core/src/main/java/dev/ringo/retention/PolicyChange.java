@@ -129,8 +129,13 @@ public record PolicyChange(String rule, long value) {
         || equals(ERASURE)
         || equals(OBJECT_ERASURE)
         || rule.equals(OBJECT_LOCK.rule())
-        || WriteFence.RULES.contains(rule)
+        || isHighWaterMark()
         || rule.startsWith(NEWEST);
+  }
+
+  /** Whether the rule keeps its highest value, and setting a lower one is no error. */
+  boolean isHighWaterMark() {
+    return rule.startsWith(WriteFence.PREFIX) || rule.startsWith(NativeErasures.UP_TO);
   }
 
   /** Records the end of an expiring chunk's log: a hash of chunk and epoch, and the index. */
@@ -142,11 +147,6 @@ public record PolicyChange(String rule, long value) {
   /** Records that an erasure, a lock or a hold was decided without a forgotten store. */
   public static PolicyChange decidedWithout(Voter store) {
     return new PolicyChange(WITHOUT + store.node() + " " + store.store(), 1);
-  }
-
-  /** Records that a bucket had at most this many chunks when a node was forgotten. */
-  public static PolicyChange chunksAtForget(long forgetVersion, long chunks) {
-    return new PolicyChange("forget " + forgetVersion, chunks);
   }
 
   /** Records when a store of {@link #decidedWithout} has returned. */

@@ -438,7 +438,7 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
    */
   public Decision check(List<PolicyChange> changes) {
     if (changes.stream()
-        .filter(change -> !WriteFence.RULES.contains(change.rule()))
+        .filter(change -> !change.isHighWaterMark())
         .anyMatch(change -> change.onlyGrows() && change.value() < value(change.rule()))) {
       return Decision.LOCKED;
     }

@@ -1,5 +1,6 @@
 package dev.ringo.retention;
 
+import dev.ringo.membership.Voter;
 import dev.ringo.ring.NodeId;
 import java.util.List;
 
@@ -12,12 +13,12 @@ import java.util.List;
  * that is delayed for any time cannot remove a later put.
  */
 public record WriteFence(RetentionPolicy policy) {
+  static final String PREFIX = "fence ";
+
   /** The lowest number of a pin that opens the fence. */
-  private static final String UNTIL_PIN = "fence until pin";
+  private static final String UNTIL_PIN = PREFIX + "until pin";
 
-  private static final String UP_TO_SECOND = "fence up to second";
-
-  static final List<String> RULES = List.of(UNTIL_PIN, UP_TO_SECOND);
+  private static final String UP_TO_SECOND = PREFIX + "up to second";
 
   /** Returns the change that makes new entries take ids after an epoch second. */
   public static PolicyChange refuseIdsUpTo(long second) {
@@ -34,6 +35,26 @@ public record WriteFence(RetentionPolicy policy) {
   public RetentionPolicy close() {
     long next = policy.conflicts().confirm().conflicts().lastPin() + 1;
     return policy.with(List.of(new PolicyChange(UNTIL_PIN, next)));
+  }
+
+  /** Like {@link #close}, for a deletion that cannot see the objects of some absent stores. */
+  public RetentionPolicy closeWithout(List<Voter> stores) {
+    RetentionPolicy closed = close();
+    return closed.with(
+        stores.stream()
+            .map(store -> new PolicyChange(without(store), closed.value(UNTIL_PIN)))
+            .toList());
+  }
+
+  /**
+   * Whether the fence was {@linkplain #closeWithout closed without} a store, and not opened since.
+   */
+  public boolean hasMissed(Voter store) {
+    return policy.value(without(store)) > policy.conflicts().lastPin();
+  }
+
+  private static String without(Voter store) {
+    return PREFIX + "without " + store.node() + " " + store.store();
   }
 
   /** Opens the fence with a pin of a node. */

@@ -151,4 +151,26 @@ class ObjectLockTest {
     assertThat(fold(value, hold, removal)).isEmpty();
     assertThat(fold(value, release, removal)).isEmpty();
   }
+
+  private ObjectHistory heldAfterRemovals(ObjectEntry value, int removals) {
+    ObjectHistory history = new ObjectHistory();
+    for (int i = 0; i < removals; i++) {
+      ObjectEntry next = i == 0 ? value : entry(VALUE);
+      history.add(next);
+      history.add(entry(Attributes.removalOf(new ObjectVersion(next))));
+    }
+    history.add(change(value, NONE.withLegalHold(true)));
+    return history;
+  }
+
+  @Test
+  void aLockFromADivergentLogIsNeverIgnoredAfterManyRemovals() {
+    ObjectEntry value = entry(VALUE);
+    assertThat(heldAfterRemovals(value, 1_000).isLive(value)).isTrue();
+
+    ObjectHistory tooMany = heldAfterRemovals(value, 10_000);
+    assertThatThrownBy(() -> tooMany.isLive(value)).hasMessageContaining("locked during a split");
+    tooMany.add(entry(Attributes.removalOf(new ObjectVersion(value))));
+    assertThat(tooMany.versions()).isEmpty();
+  }
 }

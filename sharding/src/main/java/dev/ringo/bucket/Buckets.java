@@ -17,9 +17,11 @@ import dev.ringo.client.RingoClient;
 import dev.ringo.client.internal.ObjectLog;
 import dev.ringo.client.internal.Paged;
 import dev.ringo.cluster.ClusterClock;
+import dev.ringo.cluster.ClusterView;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.ObjectException;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.retention.ForgetMark;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
@@ -46,6 +48,7 @@ public final class Buckets {
   private final RingoClient client;
   private final Catalog catalog;
   private final ClusterClock clock;
+  private final ClusterView view;
   private final PolicyLeases leases;
   private final ObjectLog log;
   private final Duration timeout;
@@ -55,6 +58,7 @@ public final class Buckets {
     this.catalog = Catalog.get(system);
     this.clock = ClusterClock.get(system);
     this.leases = PolicyLeases.get(system);
+    this.view = ClusterView.get(system);
     this.log = log;
     this.timeout = log.options().timeout();
   }
@@ -69,8 +73,11 @@ public final class Buckets {
     if (!client.supportsMetadata()) {
       return failedFuture(new ReadException(UPGRADING));
     }
+    List<PolicyChange> unknownToForgotten =
+        new ForgetMark(view.known().forgetVersion()).set(0, clock.now());
     PolicyChange[] policy =
-        Stream.concat(Bucket.creation(clock.now()).stream(), rules.stream())
+        Stream.of(Bucket.creation(clock.now()), unknownToForgotten, rules)
+            .flatMap(List::stream)
             .toArray(PolicyChange[]::new);
     return client
         .create(name, CreateOptions.within(timeout).withPolicy(policy))

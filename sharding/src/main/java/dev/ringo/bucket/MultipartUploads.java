@@ -20,7 +20,9 @@ import dev.ringo.objects.UploadState;
 import dev.ringo.objects.UploadedPart;
 import dev.ringo.objects.VersionId;
 import dev.ringo.objects.WriteOptions;
+import dev.ringo.retention.NativeErasures;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -139,6 +141,8 @@ public final class MultipartUploads {
         () ->
             stateOf(key, upload.id())
                 .thenApply(now -> now.select(etags))
+                .thenCompose(any -> store.buckets().forWrite(bucket))
+                .thenAccept(now -> checkNotErased(now, key, parts))
                 .thenCompose(any -> index.require(key, upload.id()));
     return store
         .put(
@@ -149,6 +153,19 @@ public final class MultipartUploads {
             options,
             Optional.of(check))
         .thenApply(version -> new Completed(version, manifest));
+  }
+
+  /** A pending erasure could otherwise remove parts and leave their manifest. */
+  private static void checkNotErased(Bucket current, String key, List<UploadedPart> parts) {
+    long upTo = new NativeErasures(current.policy()).upTo(key.getBytes(UTF_8));
+    for (UploadedPart part : parts) {
+      if (part.entry().id().seconds() <= upTo) {
+        throw new ObjectException(
+            ObjectException.Reason.INVALID_PART,
+            "an erasure from before the domain was a bucket may cover part %s: upload it again after %s"
+                .formatted(part.number(), Instant.ofEpochSecond(upTo + 1)));
+      }
+    }
   }
 
   /**

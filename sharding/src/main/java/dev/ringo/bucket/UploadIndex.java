@@ -35,6 +35,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The open uploads of a bucket, as their {@link Upload#indexKey index keys} record them. */
 public record UploadIndex(ActorSystem<?> system, ObjectLog log, Bucket bucket) {
@@ -88,9 +89,14 @@ public record UploadIndex(ActorSystem<?> system, ObjectLog log, Bucket bucket) {
 
   /** Streams the uploads of the keys with a prefix, by key and then by id. */
   Source<Upload, NotUsed> all(String prefix) {
+    return uploads(prefix, key -> openUploads(log, key));
+  }
+
+  private Source<Upload, NotUsed> uploads(
+      String prefix, Function<String, CompletionStage<NavigableMap<EntryId, Upload>>> ofKey) {
     return domain()
         .keys(Upload.indexKey(prefix))
-        .mapAsync(PARALLELISM, key -> openUploads(log, Upload.objectKey(key)))
+        .mapAsync(PARALLELISM, key -> ofKey.apply(Upload.objectKey(key)))
         .mapConcat(Map::values);
   }
 
@@ -117,14 +123,14 @@ public record UploadIndex(ActorSystem<?> system, ObjectLog log, Bucket bucket) {
             && key.indexOf(query.delimiter(), query.prefix().length()) >= 0;
     return after.isEmpty() || !key.startsWith(query.prefix()) || isGrouped
         ? completedFuture(List.of())
-        : openUploads(log, key).thenApply(open -> rowsOf(open.tailMap(after.get(), false)));
+        : listedUploads(key).thenApply(open -> rowsOf(open.tailMap(after.get(), false)));
   }
 
   private CompletionStage<List<Row>> rowsOf(KeyOrFolder<byte[]> item) {
     String name = Upload.objectKey(item.name());
     return item.isFolder()
-        ? first(1, all(name).map(any -> new Row(name, Optional.empty())))
-        : openUploads(log, name).thenApply(UploadIndex::rowsOf);
+        ? first(1, uploads(name, this::listedUploads).map(any -> new Row(name, Optional.empty())))
+        : listedUploads(name).thenApply(UploadIndex::rowsOf);
   }
 
   private static List<Row> rowsOf(Map<EntryId, Upload> uploads) {
@@ -158,6 +164,24 @@ public record UploadIndex(ActorSystem<?> system, ObjectLog log, Bucket bucket) {
           }
         };
     return entries.forEach(bucket.name(), Upload.indexKey(key), fold).thenApply(done -> open);
+  }
+
+  /** Omits the uploads whose gateway failed between their end and its record in the index. */
+  private CompletionStage<NavigableMap<EntryId, Upload>> listedUploads(String key) {
+    return openUploads(log, key)
+        .thenCompose(
+            open -> {
+              Consumer<Value> fold =
+                  value -> {
+                    ObjectEntry entry = ObjectLog.entryOf(value);
+                    if (entry.kind() == EntryKind.MANIFEST || entry.kind() == EntryKind.ABORT) {
+                      Upload.idOf(entry).ifPresent(open::remove);
+                    }
+                  };
+              return open.isEmpty()
+                  ? completedFuture(open)
+                  : log.forEach(bucket.name(), key.getBytes(UTF_8), fold).thenApply(done -> open);
+            });
   }
 
   private Domain<byte[], byte[]> domain() {

@@ -23,12 +23,14 @@ import dev.ringo.cluster.Feature;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.membership.KnownNode;
+import dev.ringo.membership.Voter;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.PolicyConflicts;
 import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.retention.WriteFence;
 import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
@@ -44,6 +46,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -71,6 +74,7 @@ public final class Catalog extends CatalogView implements Extension {
   /** Interval at which a client member refreshes which chunks have expired. */
   private static final Duration POLICY_REFRESH_INTERVAL = Duration.ofSeconds(10);
 
+  private static final Duration LOAD_TIMEOUT = Duration.ofMinutes(1);
   private static final int REFRESH_PARALLELISM = 16;
 
   private static final ExtensionId<Catalog> ID = new OnePerSystem<>(Catalog::new);
@@ -103,18 +107,35 @@ public final class Catalog extends CatalogView implements Extension {
         data ->
             PermanentActor.start(
                 system, CatalogHost.create(this, data.replicator()), NAME, Props.empty()));
-    if (shared.isEmpty()) {
-      followRevokedDeletions(system);
+    shared.ifPresentOrElse(this::findStoredBuckets, () -> followRevokedDeletions(system));
+  }
+
+  private void reportBuckets() {
+    if (hasBuckets()) {
+      nodes.buckets().assume();
     }
   }
 
-  /** A client member sends no notices, because it may never learn that its bucket was deleted. */
-  private void reportBuckets() {
-    if (isStoredLocally()) {
-      nodes.buckets().setKnown(hasBuckets());
-    } else if (hasBuckets()) {
-      nodes.buckets().assume();
-    }
+  /** Searches the stored policies, which reach the view only some time after the start. */
+  private void findStoredBuckets(SharedData data) {
+    Consumer<PolicySet> search =
+        policies -> {
+          if (policies.domains().values().stream()
+              .anyMatch(it -> it.marksBucket() || it.stagesBucket())) {
+            nodes.buckets().assume();
+          }
+        };
+    SharedKeys.POLICIES.all().stream()
+        .map(key -> data.read(key, Replicator.readLocal(), LOAD_TIMEOUT, search))
+        .reduce(completedFuture(true), (all, one) -> all.thenCombine(one, Boolean::logicalAnd))
+        .thenAccept(
+            isRead -> {
+              if (isRead) {
+                nodes.buckets().onCatalogLoaded();
+              } else {
+                nodes.buckets().assume();
+              }
+            });
   }
 
   /**
@@ -448,15 +469,27 @@ public final class Catalog extends CatalogView implements Extension {
   }
 
   /**
-   * Deletes a bucket only if it is empty, behind a closed {@link dev.ringo.retention.WriteFence}.
-   * For storage nodes only.
+   * Deletes a bucket only if it is empty, behind a closed {@link WriteFence}. For storage nodes
+   * only.
    *
+   * @param unchecked the absent stores that may have objects which the check cannot see
    * @param isEmpty called once a majority has stored the fence. It must have the owner enforce the
    *     fence before it reads. Its failure becomes that of the result
    */
   public CompletionStage<Decision> deleteIfEmpty(
-      DomainName internalName, Supplier<CompletionStage<Boolean>> isEmpty) {
-    return localChanges().deleteIfEmpty(internalName, isEmpty);
+      DomainName internalName, List<Voter> unchecked, Supplier<CompletionStage<Boolean>> isEmpty) {
+    return localChanges().deleteIfEmpty(internalName, unchecked, isEmpty);
+  }
+
+  /** Revokes a {@link #deleteIfEmpty} that could not check this store, in the background. */
+  public void revokeDeletion(DomainName internalName, Voter self) {
+    localChanges()
+        .update(
+            internalName,
+            policy ->
+                new WriteFence(policy).hasMissed(self)
+                    ? policy.conflicts().pin(self.node())
+                    : policy);
   }
 
   /**

@@ -8,6 +8,7 @@ import akka.cluster.ddata.typed.javadsl.Replicator.WriteAll;
 import akka.cluster.ddata.typed.javadsl.Replicator.WriteConsistency;
 import akka.cluster.ddata.typed.javadsl.Replicator.WriteMajority;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.membership.Voter;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.PolicyChange;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -55,6 +57,21 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
               }
               return found.get().table() == isTable ? Decision.DONE : Decision.OTHER_KIND;
             });
+  }
+
+  /** Looks up a domain. If the changes make it a bucket, all members must expect buckets first. */
+  private CompletionStage<Decision> lookUpFor(DomainName visibleName, List<PolicyChange> changes) {
+    if (!changes.contains(PolicyChange.MARK_BUCKET)
+        && !changes.contains(PolicyChange.OBJECT_LOCK)) {
+      return lookUp(visibleName, false);
+    }
+    return nodes
+        .buckets()
+        .announce()
+        .completeOnTimeout(false, DECISION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .thenCompose(
+            isAnnounced ->
+                isAnnounced ? lookUp(visibleName, false) : completedFuture(Decision.NODES_MISSING));
   }
 
   /** Deletes a domain or table, unless a lock or a legal hold forbids it. */
@@ -112,7 +129,7 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
 
   /** See {@link Catalog#deleteIfEmpty}. */
   CompletionStage<Decision> deleteIfEmpty(
-      DomainName internalName, Supplier<CompletionStage<Boolean>> isEmpty) {
+      DomainName internalName, List<Voter> unchecked, Supplier<CompletionStage<Boolean>> isEmpty) {
     return lookUp(internalName, false)
         .thenCompose(
             found -> {
@@ -124,7 +141,9 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
                       internalName,
                       seen ->
                           deleteBehind(
-                              new WriteFence(new WriteFence(seen).close()), internalName, isEmpty))
+                              new WriteFence(new WriteFence(seen).closeWithout(unchecked)),
+                              internalName,
+                              isEmpty))
                   : completedFuture(found);
             });
   }
@@ -270,7 +289,7 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
    */
   CompletionStage<Decision> change(
       DomainName visibleName, boolean isExact, List<PolicyChange> changes, Optional<Long> basedOn) {
-    return lookUp(visibleName, false)
+    return lookUpFor(visibleName, changes)
         .thenCompose(
             found -> {
               DomainName internalName = catalog.current(visibleName);
@@ -357,10 +376,12 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
 
   /** See {@link Catalog#stagePolicy}. */
   CompletionStage<Decision> stage(ChunkInfo first, List<PolicyChange> changes) {
-    return lookUp(first.domain(), false)
+    return lookUpFor(first.domain(), changes)
         .thenCompose(
             found -> {
-              if (catalog.find(first.domain()).isPresent()) {
+              if (found == Decision.NODES_MISSING) {
+                return completedFuture(found);
+              } else if (catalog.find(first.domain()).isPresent()) {
                 // The creation will fail.
                 return completedFuture(Decision.DONE);
               } else if (found == Decision.UNAVAILABLE || !nodes.reachesMajorityOfKnownNodes()) {

@@ -111,8 +111,7 @@ public final class ClusterView implements Extension {
 
   private final Duration rebalanceDelay;
   private final ActorRef<Object> listener;
-  private final BucketPresence buckets =
-      new BucketPresence(() -> localActor(NAME).tell(Refresh.INSTANCE));
+  private final BucketPresence buckets;
   private final Absences absences = new Absences();
   private final LastNodes lastNodes = new LastNodes();
   private final FirstReports firstReports = new FirstReports(Duration.ofSeconds(1));
@@ -143,7 +142,10 @@ public final class ClusterView implements Extension {
         Membership.of(
             cluster.state(), leaving, nodes -> Ring.ofProfiles(profilesOf(nodes), tokensPerNode));
     this.featureLevels = readFeatureLevels();
-    lookForS3Ports();
+    this.buckets =
+        new BucketPresence(
+            cluster.selfMember().uniqueAddress().longUid(),
+            () -> localActor(NAME).tell(Refresh.INSTANCE));
     this.exits = ProcessExits.get(system);
     this.isInMemory =
         self().isPresent() && !system.settings().config().getBoolean("ringo.store.on-disk");
@@ -175,8 +177,7 @@ public final class ClusterView implements Extension {
                             timers.startSingleTimer(Refresh.INSTANCE, REFRESH_SOON);
                           }
                         } else if (!handleUnseen(event)
-                            && !buckets.handle(
-                                event, cluster.selfMember().uniqueAddress().longUid())) {
+                            && !buckets.handle(event, context.getSelf())) {
                           timers.startSingleTimer(
                               Refresh.INSTANCE, event == Refresh.INSTANCE ? REFRESH : REFRESH_SOON);
                           onChange(event);
@@ -240,7 +241,7 @@ public final class ClusterView implements Extension {
     }
     List<Long> sameProcesses = now.storesNotRestartedSince(membership);
     featureLevels = readFeatureLevels();
-    lookForS3Ports();
+    updateBuckets(now);
     updateLastNodes(now);
     updateFirstReports(now);
     membership = now;
@@ -253,17 +254,28 @@ public final class ClusterView implements Extension {
     askForUnseen();
     updateMissing();
     repeatAnnouncement();
-    buckets.forEachUninformed(
-        featureLevels.keySet(),
-        member -> actorAt(member, NAME).tell(new BucketPresence.Notice(localActor(NAME))));
   }
 
-  private void lookForS3Ports() {
+  private void updateBuckets(Membership now) {
     for (Member member : cluster.state().getMembers()) {
       if (member.hasRole(Membership.S3_ROLE)) {
         buckets.assume();
       }
     }
+    int level = Feature.BUCKETS.level();
+    Map<Long, Address> nodes =
+        now.addresses().values().stream()
+            .filter(node -> featureLevels.getOrDefault(node, 0) >= level)
+            .collect(Collectors.toMap(UniqueAddress::longUid, UniqueAddress::address));
+    ActorRef<Object> self = localActor(NAME);
+    long uid = cluster.selfMember().uniqueAddress().longUid();
+    for (long node : buckets.update(memberUids(), nodes.keySet(), self)) {
+      actorAt(nodes.get(node), NAME).tell(new BucketPresence.Query(uid, self));
+    }
+  }
+
+  private Set<Long> memberUids() {
+    return featureLevels.keySet().stream().map(UniqueAddress::longUid).collect(Collectors.toSet());
   }
 
   public BucketPresence buckets() {
@@ -271,9 +283,7 @@ public final class ClusterView implements Extension {
   }
 
   private void repeatAnnouncement() {
-    Set<Long> uids =
-        featureLevels.keySet().stream().map(UniqueAddress::longUid).collect(Collectors.toSet());
-    profiles.update(uids).ifPresent(this::tellOthers);
+    profiles.update(memberUids()).ifPresent(this::tellOthers);
   }
 
   /** Client members have no feature level, and get the announcement once all nodes support it. */

@@ -53,6 +53,9 @@ public enum Feature {
   /** Proposals to compact the replicas of a bucket. */
   COMPACTION(2),
 
+  /** Queries whether a node knows any bucket. */
+  BUCKETS(2),
+
   /** Changes of the replica count of a domain or table. */
   REPLICA_COUNTS(2),
 

@@ -96,6 +96,9 @@ final class ReconcileScheduler {
   /** The open and the expired chunks of each domain, which a change of the catalog may affect. */
   private final Map<DomainName, Set<ChunkId>> watched = new HashMap<>();
 
+  /** The deleted domains that still have replicas here. Their deletion may be revoked. */
+  private final Set<DomainName> deleted = new HashSet<>();
+
   private final Map<ChunkId, Optional<FirstReport>> suspects = new HashMap<>();
 
   /** The state at the last pass over all replicas; null before the first. */
@@ -239,6 +242,12 @@ final class ReconcileScheduler {
     BackgroundTask.drain(
         changedDomains,
         domain -> Optional.ofNullable(watched.remove(domain)).ifPresent(changedChunks::addAll));
+    for (DomainName domain : List.copyOf(deleted)) {
+      if (!catalog.isDeleted(domain) || local.ofDomain(domain).isEmpty()) {
+        deleted.remove(domain);
+        local.ofDomain(domain).values().forEach(it -> changedChunks.add(it.info().id()));
+      }
+    }
     BackgroundTask.drain(changedChunks, this::examine);
   }
 
@@ -278,7 +287,9 @@ final class ReconcileScheduler {
   private Optional<Need> needOf(ChunkId chunk, PublishedReplica replica) {
     ChunkInfo info = replica.info();
     boolean isRemoved = catalog.isRemoved(info);
-    if ((isRemoved || !replica.isSealed()) && !catalog.isDeleted(info.domain())) {
+    if (catalog.isDeleted(info.domain())) {
+      deleted.add(info.domain());
+    } else if (isRemoved || !replica.isSealed()) {
       watched.computeIfAbsent(info.domain(), domain -> new HashSet<>()).add(chunk);
     }
     boolean isSuperseded = catalog.isSuperseded(info);

@@ -5,7 +5,9 @@ import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryScan;
+import dev.ringo.format.EntryStub;
 import dev.ringo.format.Frame;
+import dev.ringo.membership.Voter;
 import dev.ringo.replica.ReplicaHost.DropReplica.Remaining;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ReplicaId;
@@ -13,6 +15,7 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +72,55 @@ final class DropCheck {
   boolean isNeeded(PublishedReplica replica, Remaining remaining) {
     return !replica.info().isTable()
         && replica.entries().entries() > 0
-        && (mayBeDamagedElsewhere(replica, remaining) || ifProtected(replica).isPresent());
+        && (mayBeDamagedElsewhere(replica, remaining)
+            || ifProtected(replica).isPresent()
+            || mayBeCompactedWithout(replica));
+  }
+
+  /** Whether the others may have compacted a bucket's chunk while this store was forgotten. */
+  private boolean mayBeCompactedWithout(PublishedReplica replica) {
+    Voter self = new Voter(replica.replica().node(), replica.replica().store());
+    return replica.isClosed()
+        && Catalog.get(system).policy(replica.info().domain()).marksBucket()
+        && ClusterView.get(system)
+            .known()
+            .find(self)
+            .filter(it -> it.forgottenAt() > 0)
+            .isPresent();
+  }
+
+  /**
+   * Whether the entries that a holder has compacted are still dead now that the logs are merged.
+   */
+  private boolean lacksOnlyDeadEntries(ReplicaId holder, PublishedReplica replica, long last) {
+    BitSet lacking = new BitSet();
+    for (long next = 1; next <= last; ) {
+      List<Batch> page = fetch(replica.info().id(), List.of(holder), next, last);
+      if (page.isEmpty() && !isDamagedHere(replica, next++)) {
+        return false;
+      }
+      for (Batch batch : page) {
+        EntryScan scan = new EntryScan(batch.bytes(), 0);
+        for (long index = batch.first(); batch.kind() == Batch.Kind.DATA && scan.next(); index++) {
+          if (EntryStub.isStub(scan.frame())
+              && !replica.stored().entryAt(index).frame().has(Frame.SKIP)) {
+            lacking.set(Math.toIntExact(index));
+          }
+        }
+        next = batch.last() + 1;
+      }
+    }
+    if (!lacking.isEmpty()) {
+      lacking.andNot(LocalReplicaInventory.get(system).deadEntriesOf(replica));
+    }
+    if (!lacking.isEmpty()) {
+      LOG.warn(
+          "Replica {} of {} has {} live entries that were compacted while this node was forgotten",
+          replica.info().id().directoryName(),
+          replica.info().domain(),
+          lacking.cardinality());
+    }
+    return lacking.isEmpty();
   }
 
   /** A replica that is dropped for a lower count has no replacement. */
@@ -88,6 +139,11 @@ final class DropCheck {
     long common = remaining.log().commonWith(replica.log());
     if (ifProtected(replica).filter(it -> it.mayHaveErasedProtected(domain)).isPresent()
         && !remaining.holders().stream().allMatch(it -> isRestored(it, replica, common))) {
+      return false;
+    }
+    if (mayBeCompactedWithout(replica)
+        && !remaining.holders().stream()
+            .allMatch(it -> lacksOnlyDeadEntries(it, replica, common))) {
       return false;
     }
     return !mayBeDamagedElsewhere(replica, remaining) || isIntactElsewhere(replica, remaining);

@@ -18,6 +18,7 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.storage.blob.BlobFiles;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -50,6 +51,8 @@ public final class LocalReplicaInventory implements Extension, PublishedReplicas
   private final LongerReplicas longer = new LongerReplicas(this::replicaOf);
   private final Optional<NodeStore> self;
   private volatile Optional<LocalBlobs> blobs = Optional.empty();
+
+  private volatile Function<PublishedReplica, BitSet> deadEntries = replica -> new BitSet();
 
   /** Null before the start. */
   private volatile StorageLimit limit;
@@ -258,5 +261,16 @@ public final class LocalReplicaInventory implements Extension, PublishedReplicas
   /** Returns the number of entries whose index fits into the memory; 0 without a store. */
   public long maxEntries() {
     return limit == null ? 0 : limit.maxEntries();
+  }
+
+  /**
+   * Sets the blocking search for the log indexes of the dead entries in a bucket's closed replica.
+   */
+  public void setDeadEntrySearch(Function<PublishedReplica, BitSet> search) {
+    deadEntries = search;
+  }
+
+  BitSet deadEntriesOf(PublishedReplica replica) {
+    return deadEntries.apply(replica);
   }
 }

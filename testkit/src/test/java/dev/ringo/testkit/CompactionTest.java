@@ -38,6 +38,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -59,6 +61,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class CompactionTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final GetOptions RAW = GetOptions.within(TIMEOUT).raw();
+  private static final Duration FORGET_GRACE = Duration.ofSeconds(6);
   private static final int NODES = 3;
   private static final int BLOB_BYTES = 300_000;
 
@@ -70,7 +73,10 @@ final class CompactionTest {
   static void start() {
     cluster =
         RingoCluster.startOnDisk(
-            NODES, "ringo.compaction.delay=300ms", "ringo.compaction.seal-garbage=250000");
+            NODES,
+            "ringo.compaction.delay=300ms",
+            "ringo.compaction.forget-grace=" + FORGET_GRACE.toSeconds() + "s",
+            "ringo.compaction.seal-garbage=250000");
     cluster.awaitHealthy();
     store = new ObjectStore(cluster.system(0), TIMEOUT);
     client = cluster.client(0);
@@ -258,6 +264,7 @@ final class CompactionTest {
     Catalog catalog = Catalog.get(cluster.system(0));
     RetentionPolicy deletedByOthers = catalog.policy(bucket.name()).conflicts().unpin();
 
+    Instant forgotten = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     join(
         ClusterView.get(cluster.system(0))
             .forget("other", List.of(new Voter(NodeId.random(), 1)), TIMEOUT));
@@ -269,6 +276,7 @@ final class CompactionTest {
         .isTrue();
     delete(bucket, "gone");
     eventually(() -> assertBlobs(bucket, 0));
+    assertThat(Instant.now()).isAfter(forgotten.plus(FORGET_GRACE));
     List<EntryKind> kinds = new ArrayList<>();
     join(
         store

@@ -13,7 +13,11 @@ import dev.ringo.bucket.PartExpiry;
 import dev.ringo.bucket.UploadCleaner;
 import dev.ringo.bucket.UploadIndex;
 import dev.ringo.catalog.Catalog;
+import dev.ringo.client.CreateOptions;
 import dev.ringo.client.EraseResult;
+import dev.ringo.client.FailedResult;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.RingoClient;
 import dev.ringo.client.Value;
 import dev.ringo.client.internal.Content;
 import dev.ringo.client.internal.ObjectLog;
@@ -407,5 +411,50 @@ final class MultipartUploadsTest {
             () ->
                 LocalReplicaInventory.get(cluster.system(node)).ofDomain(bucket.name()).get(chunk),
             found -> found != null && found.isClosed());
+  }
+
+  @Test
+  void anEndThatTheIndexMissedIsNotListed() {
+    Upload upload = begin("folder/key");
+    await(
+        store(0)
+            .log()
+            .append(
+                bucket.name(),
+                upload.key().getBytes(UTF_8),
+                Content.EMPTY,
+                Upload.endOf(upload.id())));
+
+    assertThat(openKeys()).isEmpty();
+    assertThat(open("/", ListQuery.Marker.START)).isEmpty();
+  }
+
+  @Test
+  void noObjectIsMadeOfPartsThatAPendingErasureCovers() {
+    DomainName erased = DomainName.of("erased");
+    DomainName pending = DomainName.of("pending");
+    RingoClient client = cluster.client(0);
+    await(client.create(erased, CreateOptions.within(TIMEOUT)));
+    await(client.create(pending, CreateOptions.within(TIMEOUT)));
+    EntryId future = EntryId.at(Instant.now().getEpochSecond() + 200);
+    FailedResult.orThrow(
+        await(client.put(erased, KEY_BYTES, KEY_BYTES, PutOptions.within(TIMEOUT).withId(future))));
+    FailedResult.orThrow(await(client.erase(erased, KEY_BYTES, TIMEOUT)));
+    // The other domain gets all that the erasure wrote before its commit.
+    List<PolicyChange> marks =
+        Catalog.get(cluster.system(0)).policy(erased).registers().entrySet().stream()
+            .map(rule -> new PolicyChange(rule.getKey(), rule.getValue().value()))
+            .toList();
+    FailedResult.orThrow(await(client.changePolicy(pending, marks, TIMEOUT)));
+
+    bucket = await(store(0).buckets().find(pending));
+    assertThatThrownBy(() -> upload(KEY_BYTES)).hasMessageContaining("may cover part 1");
+    assertThat(current(KEY)).isEmpty();
+    Upload other = begin("other");
+    await(complete(0, other, putParts(other, KEY_BYTES)));
+
+    bucket = await(store(0).buckets().find(erased));
+    upload(KEY_BYTES);
+    assertThat(readCurrent()).isEqualTo(KEY_BYTES);
   }
 }

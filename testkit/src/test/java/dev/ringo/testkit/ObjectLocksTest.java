@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import dev.ringo.bucket.ObjectStore;
+import dev.ringo.client.ChunkStatus;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.EraseResult;
 import dev.ringo.client.FailedResult;
@@ -174,10 +175,7 @@ final class ObjectLocksTest {
   void aClientMemberActsOnChangesThatNobodyAnnouncesToIt() {
     try (ApplicationMember member = ApplicationMember.join(cluster.joining())) {
       RingoClient application = member.client();
-      // No member has an S3 port, so this takes a notice.
-      Awaitility.await()
-          .atMost(TIMEOUT)
-          .until(ClusterView.get(member.system()).buckets()::isPossible);
+      assertThat(ClusterView.get(member.system()).buckets().isPossible()).isTrue();
       assertThat(await(application.awaitNodes(TIMEOUT))).isTrue();
       name = DomainName.of("native");
       await(client().create(name, CreateOptions.within(TIMEOUT)));
@@ -312,5 +310,48 @@ final class ObjectLocksTest {
       assertThat(succeeds(store(0).locks().configure(bucket, Optional.empty())))
           .isEqualTo(isBucket);
     }
+  }
+
+  @Test
+  void aNewOwnerEnforcesTheFencesOfTheOldOne() {
+    await(remove(put(Metadata.NONE)));
+    int owner =
+        cluster.indexOf(
+            Awaitility.await()
+                .atMost(TIMEOUT)
+                .until(
+                    () ->
+                        await(client().replicasOf(name, TIMEOUT)).stream()
+                            .filter(ChunkStatus::owner)
+                            .findAny(),
+                    Optional::isPresent)
+                .orElseThrow()
+                .node()
+                .id());
+    int other = (owner + 1) % 3;
+    long second = Instant.now().getEpochSecond() + 60;
+    await(store(other).buckets().change(bucket, List.of(WriteFence.refuseIdsUpTo(second))));
+    CompletableFuture<Void> fenced = new CompletableFuture<>();
+    CompletableFuture<Boolean> isEmpty = new CompletableFuture<>();
+    CompletionStage<Boolean> deletion =
+        Fences.of(cluster.system(other))
+            .deleteIfEmpty(
+                name,
+                TIMEOUT,
+                () -> {
+                  fenced.complete(null);
+                  return isEmpty;
+                });
+    await(fenced);
+
+    cluster.crash(owner);
+    cluster.restart(owner);
+    cluster.awaitHealthy();
+    VersionId version = put(HELD);
+    isEmpty.complete(true);
+
+    assertThat(await(deletion)).isFalse();
+    assertThat(version.entry().seconds()).isGreaterThan(second);
+    assertThat(exists(version)).isTrue();
   }
 }

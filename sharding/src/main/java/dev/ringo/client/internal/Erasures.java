@@ -33,6 +33,7 @@ import dev.ringo.objects.Bucket;
 import dev.ringo.replica.RollbackGuard;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
+import dev.ringo.retention.NativeErasures;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.BuiltInTables;
@@ -354,24 +355,44 @@ record Erasures(StatusClient client) {
    */
   private CompletionStage<TableItem<String, ErasedKey>> commitAll(
       ChunkInfo newest, Target target, Existing values, long deadline) {
-    List<PolicyChange> marks = new ArrayList<>(client.catalog.forgottenStores());
-    if (isBucket(newest.domain())) {
-      marks.addAll(List.of(PolicyChange.OBJECT_ERASURE, Bucket.ALLOW_REMOVALS));
-    } else if (client.view.allSupport(Feature.POLICY_CONFLICTS)) {
-      marks.add(PolicyChange.ERASURE);
-    }
     return Eraser.table(client)
         .create(Eraser.options(remaining(deadline)))
         .thenApply(FailedResult::orThrow)
-        // Counting may take long, and a lock or a hold may have been set meanwhile.
-        .thenCompose(created -> client.changePolicy(newest.domain(), marks, remaining(deadline)))
-        .thenAccept(
-            policy -> checkLocks((PolicyResult.Found) FailedResult.orThrow(policy), target.key()))
-        .thenCompose(allowed -> checkObjectLocks(newest.domain(), target, values, deadline))
+        .thenCompose(created -> mark(newest.domain(), target, values, deadline))
+        .thenCompose(marked -> checkObjectLocks(newest.domain(), target, marked, deadline))
         .thenCompose(
             upTo ->
                 commitUploads(newest, target, deadline)
                     .thenCompose(done -> commitEach(newest, target, upTo, deadline)));
+  }
+
+  /**
+   * Records the erasure in the policy, and then reads that. So either it learns that the domain has
+   * become a bucket, or the bucket's uploads find its {@link NativeErasures#intent}.
+   *
+   * @return the epoch second of that intent
+   */
+  private CompletionStage<Long> mark(
+      DomainName internalName, Target target, Existing values, long deadline) {
+    long now = now();
+    long upTo = Math.max(now, values.newestSecond());
+    List<PolicyChange> marks = new ArrayList<>(client.catalog.forgottenStores());
+    if (isBucket(internalName)) {
+      marks.addAll(List.of(PolicyChange.OBJECT_ERASURE, Bucket.ALLOW_REMOVALS));
+    } else if (client.view.allSupport(Feature.POLICY_CONFLICTS)) {
+      marks.add(PolicyChange.ERASURE);
+      if (target.version().isEmpty()) {
+        marks.add(NativeErasures.intent(target.key(), upTo, now));
+      }
+    }
+    return client
+        .changePolicy(internalName, marks, remaining(deadline))
+        // Counting may take long, and a lock or a hold may have been set meanwhile.
+        .thenAccept(
+            policy -> checkLocks((PolicyResult.Found) FailedResult.orThrow(policy), target.key()))
+        .thenCompose(allowed -> client.catalog.resolveName(internalName, remaining(deadline)))
+        .thenApply(ReadException::nameOrThrow)
+        .thenApply(read -> upTo);
   }
 
   /** Erases what multipart uploads have stored for the target, while a retry can still find it. */
@@ -406,9 +427,9 @@ record Erasures(StatusClient client) {
 
   /** Returns the source of the epoch second up to which the target may be erased. */
   private CompletionStage<LongSupplier> checkObjectLocks(
-      DomainName internalName, Target target, Existing values, long deadline) {
+      DomainName internalName, Target target, long markedSecond, long deadline) {
     // Also for a version, because a retry of its put may have left a later copy of its blob.
-    LongSupplier latest = () -> Math.max(now(), values.newestSecond());
+    LongSupplier latest = () -> Math.max(now(), markedSecond);
     boolean isBucket = isBucket(internalName);
     LockedErasure erasure = new LockedErasure(client, internalName, target.key(), deadline);
     if (target.version().isPresent() && isBucket) {
@@ -423,7 +444,7 @@ record Erasures(StatusClient client) {
           if (isBucket(internalName)) {
             throw new ReadException(NEW_BUCKET);
           }
-          return latest.getAsLong();
+          return target.version().isPresent() ? latest.getAsLong() : markedSecond;
         });
   }
 

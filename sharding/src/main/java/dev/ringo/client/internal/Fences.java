@@ -3,14 +3,21 @@ package dev.ringo.client.internal;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.actor.typed.ActorSystem;
+import dev.ringo.client.ChunkStatus;
 import dev.ringo.client.Failure;
 import dev.ringo.client.ReadException;
 import dev.ringo.entity.EnforceFence;
+import dev.ringo.membership.KnownNode;
+import dev.ringo.membership.Voter;
+import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -41,11 +48,13 @@ public final class Fences {
   public CompletionStage<Boolean> deleteIfEmpty(
       DomainName internalName, Duration timeout, Supplier<CompletionStage<Boolean>> isEmpty) {
     long deadline = System.nanoTime() + timeout.toNanos();
-    return client
-        .catalog
-        .deleteIfEmpty(
-            internalName,
-            () -> enforce(internalName, deadline).thenCompose(enforced -> isEmpty.get()))
+    return uncheckedStores(internalName, timeout)
+        .thenCompose(
+            unchecked ->
+                client.catalog.deleteIfEmpty(
+                    internalName,
+                    unchecked,
+                    () -> enforce(internalName, deadline).thenCompose(enforced -> isEmpty.get())))
         .thenApply(
             outcome -> {
               if (outcome != Decision.DONE && outcome != Decision.NOT_EMPTY) {
@@ -54,6 +63,40 @@ public final class Fences {
               }
               return outcome == Decision.DONE;
             });
+  }
+
+  /**
+   * Returns the forgotten stores, unless every chunk is known to have all its acknowledged entries.
+   * A store that is merely out of date must not bring deleted objects back.
+   */
+  private CompletionStage<List<Voter>> uncheckedStores(DomainName internalName, Duration timeout) {
+    List<Voter> forgotten =
+        client.view.known().in(KnownNode.State.FORGOTTEN).map(KnownNode::store).toList();
+    if (forgotten.isEmpty()) {
+      return completedFuture(forgotten);
+    }
+    return client
+        .newestChunk(internalName, timeout)
+        .thenCompose(
+            newest ->
+                client
+                    .replicasOf(internalName, timeout)
+                    .thenApply(replicas -> areComplete(replicas, newest) ? List.of() : forgotten));
+  }
+
+  private boolean areComplete(List<ChunkStatus> replicas, ChunkInfo newest) {
+    Map<Long, Boolean> isComplete = new HashMap<>();
+    for (ChunkStatus replica : replicas) {
+      isComplete.merge(
+          replica.state().info().number(),
+          replica.state().list().forced().index() == 0,
+          Boolean::logicalAnd);
+    }
+    return client
+        .catalog
+        .policy(newest.domain())
+        .live(0, newest.number() + 1)
+        .allMatch(chunk -> isComplete.getOrDefault(chunk, false));
   }
 
   /**

@@ -64,6 +64,10 @@ final class LeaseQueue {
     renew();
   }
 
+  synchronized boolean hasWaiters() {
+    return !waiters.isEmpty();
+  }
+
   synchronized boolean isIdle() {
     return !isBusy && waiters.isEmpty();
   }

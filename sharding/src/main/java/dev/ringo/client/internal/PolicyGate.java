@@ -59,7 +59,7 @@ final class PolicyGate {
       int bytes,
       PutOptions options,
       Function<PutOptions, CompletionStage<PutResult>> put) {
-    if (!view.buckets().isPossible() || leaseOf(domain).queue.tryPass()) {
+    if (view.buckets().isPossible() ? leaseOf(domain).queue.tryPass() : isIdle(domain)) {
       return put.apply(options);
     }
     long deadline = System.nanoTime() + options.timeout().toNanos();
@@ -69,6 +69,12 @@ final class PolicyGate {
             options.timeout(),
             PutResult.NotStored::new,
             () -> put.apply(options.withTimeout(Erasures.remaining(deadline))));
+  }
+
+  /** Puts may still be waiting from before buckets were ruled out, and must not be overtaken. */
+  private boolean isIdle(DomainName domain) {
+    DomainLease lease = leases.get(domain);
+    return lease == null || !lease.queue.hasWaiters();
   }
 
   /** Sends a get or a key listing. One that may be stale reads the policy in the background. */
@@ -126,6 +132,9 @@ final class PolicyGate {
 
     /** A creation does not wait for leases, so there are none until it is complete. */
     private CompletionStage<Read> readPolicy() {
+      if (!view.buckets().isPossible()) {
+        return view.after(Duration.ZERO, () -> completedFuture(Read.ONCE));
+      }
       boolean existed = hasServed || catalog.find(domain).isPresent();
       return catalog
           .resolveName(domain, READ_TIMEOUT)

@@ -18,6 +18,7 @@ import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replication.DueQueue;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.retention.ForgetMark;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
@@ -31,7 +32,9 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,6 +70,9 @@ final class BucketCompaction {
 
   /** The part of each estimate that {@link #holds} protect. */
   private final Map<Long, Long> heldBytes = new HashMap<>();
+
+  /** The chunks with garbage that wait for forgotten nodes. */
+  private final NavigableSet<Long> deferred = new TreeSet<>();
 
   private List<ByteBuffer> holds = List.of();
   private boolean isBehind;
@@ -144,10 +150,14 @@ final class BucketCompaction {
     if (!mayRemove()) {
       return isBehind;
     }
+    ensureForgetMark();
     if (!holds.equals(currentHolds())) {
       holds = currentHolds();
       heldBytes.clear();
       ledger.markAllChanged();
+    }
+    while (!deferred.isEmpty() && !awaitsForgottenNodes(deferred.last())) {
+      ledger.track(deferred.pollLast());
     }
     List<Long> ready = due.poll(now(), 1);
     ready.forEach(chunk -> attempt(chunk, () -> carryOut(chunk)));
@@ -208,6 +218,8 @@ final class BucketCompaction {
       Optional<PublishedReplica> replica = replica(chunk);
       if (replica.isEmpty()) {
         ledger.forget(chunk);
+      } else if (garbage > 0 && awaitsForgottenNodes(chunk)) {
+        deferred.add(chunk);
       } else if (garbage > 0
           && !plans.containsKey(chunk)
           && isCompactable(replica.get())
@@ -232,26 +244,39 @@ final class BucketCompaction {
   }
 
   private GarbageSearch.Garbage search(PublishedReplica replica, BitSet planned) {
-    boolean keepsAborted = replica.info().number() < chunksAtLastForget();
+    boolean keepsAborted = forgetMark().covers(replica.info().number(), catalog.policy(bucket));
     return new GarbageSearch(histories, replica, catalog.policy(bucket), planned, keepsAborted)
         .run();
   }
 
-  /** Returns how many chunks forgotten nodes may know. The first search after them records it. */
-  private long chunksAtLastForget() {
-    long version = view.known().forgetVersion();
-    if (version == 0) {
-      return 0;
-    }
-    PolicyChange mark = PolicyChange.chunksAtForget(version, newestChunk().chunk() + 1);
-    if (catalog.policy(bucket).value(mark.rule()) == 0) {
+  private ForgetMark forgetMark() {
+    return new ForgetMark(view.known().forgetVersion());
+  }
+
+  private void ensureForgetMark() {
+    ForgetMark mark = forgetMark();
+    if (mark.isMissingIn(catalog.policy(bucket))) {
+      List<PolicyChange> changes =
+          mark.set(tracker.end().chunk() + 1, ClusterClock.get(actors.system()).now());
       FailedResult.orThrow(
           ReplicaActors.await(
-              histories
-                  .client()
-                  .changePolicy(bucket, List.of(mark), KeyHistories.OPTIONS.timeout())));
+              histories.client().changePolicy(bucket, changes, KeyHistories.OPTIONS.timeout())));
     }
-    return catalog.policy(bucket).value(mark.rule());
+  }
+
+  /** Whether forgotten nodes may still return with a lock or a manifest that needs a dead entry. */
+  private boolean awaitsForgottenNodes(long chunk) {
+    ForgetMark mark = forgetMark();
+    RetentionPolicy policy = catalog.policy(bucket);
+    if (!mark.covers(chunk, policy) || view.forgottenNodes().isEmpty()) {
+      return false;
+    }
+    Instant since = mark.timeIn(policy);
+    return mark.isMissingIn(policy)
+        || ClusterClock.get(actors.system())
+            .trusted()
+            .filter(now -> now.reachedSince(since).isAfter(since.plus(rule.forgetGrace())))
+            .isEmpty();
   }
 
   private void record(long chunk, GarbageSearch.Garbage garbage) {
@@ -265,7 +290,9 @@ final class BucketCompaction {
     Optional<PublishedReplica> replica =
         replica(chunk)
             .filter(it -> plan != null && it.replica().equals(plan.replica()) && isCompactable(it));
-    if (replica.isEmpty() || (isApproved(chunk, plan) && compact(replica.get(), plan))) {
+    if (replica.isEmpty()
+        || awaitsForgottenNodes(chunk)
+        || (isApproved(chunk, plan) && compact(replica.get(), plan))) {
       plans.remove(chunk);
       ledger.track(chunk);
     } else {
@@ -297,6 +324,7 @@ final class BucketCompaction {
   private boolean isApproved(long chunk, Plan plan) {
     return Compactor.propose(view, bucket, chunk, plan.end())
         && ReplicaActors.await(catalog.refreshPolicy(bucket))
-        && mayRemove();
+        && mayRemove()
+        && !awaitsForgottenNodes(chunk);
   }
 }

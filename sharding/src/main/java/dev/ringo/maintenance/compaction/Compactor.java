@@ -25,12 +25,14 @@ import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.rpc.ControlMessage;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -85,7 +87,11 @@ public final class Compactor {
     this.local = LocalReplicaInventory.get(system);
     Config config = system.settings().config().getConfig("ringo.compaction");
     ConfigSection settings = new ConfigSection(config, "ringo.compaction");
-    this.rule = new CompactionRule(settings.positive("delay"), config.getBytes("seal-garbage"));
+    this.rule =
+        new CompactionRule(
+            settings.positive("delay"),
+            config.getBytes("seal-garbage"),
+            settings.positive("forget-grace"));
   }
 
   /** Starts the compactor of a node that stores replicas. */
@@ -98,6 +104,7 @@ public final class Compactor {
         Props.empty());
     compactor.catalog.subscribe(compactor.changedDomains::add);
     compactor.local.subscribe(compactor.changedChunks::add);
+    compactor.local.setDeadEntrySearch(compactor::deadEntriesOf);
     Semaphore wakeUps = new Semaphore(0);
     system.getWhenTerminated().thenRun(wakeUps::release);
     BackgroundTask.repeatWhenDue(
@@ -133,6 +140,13 @@ public final class Compactor {
     }
     request.replyTo().tell(new Vote(isApproved));
     return Behaviors.same();
+  }
+
+  private BitSet deadEntriesOf(PublishedReplica replica) {
+    KeyHistories histories = new KeyHistories(RingoClient.get(system), replica.info().domain());
+    return new GarbageSearch(histories, replica, RetentionPolicy.NONE, new BitSet(), false)
+        .run()
+        .indexes();
   }
 
   private Duration run() {

@@ -8,6 +8,7 @@ import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.TrustedTime;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.TimeSpan;
+import dev.ringo.membership.Voter;
 import dev.ringo.monitoring.DomainSize;
 import dev.ringo.monitoring.HealthHost;
 import dev.ringo.replica.LocalReplicaInventory;
@@ -142,6 +143,11 @@ final class DomainExpiry {
   /** Retained chunks of deleted domains for which a warning has been logged. */
   private final Set<ChunkId> warned = new HashSet<>();
 
+  /**
+   * Whether this examination has read the policy from all reachable nodes; empty before it tries.
+   */
+  private Optional<Boolean> isPolicyCurrent = Optional.empty();
+
   private volatile Set<ChunkId> toClose = Set.of();
 
   DomainExpiry(ActorSystem<?> system, DomainName domain, Effects effects) {
@@ -164,6 +170,7 @@ final class DomainExpiry {
         .forEach(chunks -> chunks.keySet().removeIf(chunk -> local.replicaOf(chunk).isEmpty()));
     RetentionPolicy policy = catalog.policy(domain);
     Set<ChunkId> closing = new HashSet<>();
+    isPolicyCurrent = Optional.empty();
     int examined = 0;
     int drops = 0;
     for (PublishedReplica replica : candidates(replicas, policy)) {
@@ -215,7 +222,9 @@ final class DomainExpiry {
     boolean isGraceOver = now - expiredSince.computeIfAbsent(chunk, key -> now) >= GRACE.toNanos();
     effects.examineAfter(isGraceOver ? RECHECK_INTERVAL : Duration.ZERO);
     if (isDeleted) {
-      return mayDropDeleted(replica.info(), reached, isGraceOver);
+      Voter self = new Voter(replica.replica().node(), replica.replica().store());
+      return confirmDeletion(self, isGraceOver)
+          && mayDropDeleted(replica.info(), reached, isGraceOver);
     }
     // Uses the time at the end of the grace period, because the node that expired the chunk may
     // have read a later time.
@@ -228,6 +237,28 @@ final class DomainExpiry {
       return false;
     }
     return isGraceOver;
+  }
+
+  /**
+   * Revokes a deletion that found a bucket empty without this store's objects. Returns false if it
+   * does, or cannot tell: a tombstone can reach a returning node before the policy does.
+   */
+  private boolean confirmDeletion(Voter self, boolean isGraceOver) {
+    if (!view.buckets().isPossible()) {
+      return true;
+    }
+    if (isPolicyCurrent.isEmpty()) {
+      isPolicyCurrent = Optional.of(catalog.refreshPolicy(domain).toCompletableFuture().join());
+    }
+    Optional<WriteFence> fence =
+        catalog.storedPolicy(domain).toCompletableFuture().join().map(WriteFence::new);
+    if (fence.filter(it -> it.hasMissed(self)).isPresent()) {
+      LOG.warn("Revoking the deletion of {}: it could not check this node for objects", domain);
+      catalog.revokeDeletion(domain, self);
+      return false;
+    }
+    boolean wasForgotten = view.known().find(self).filter(it -> it.forgottenAt() > 0).isPresent();
+    return fence.isPresent() && (isPolicyCurrent.get() || (isGraceOver && !wasForgotten));
   }
 
   private static boolean isProtected(

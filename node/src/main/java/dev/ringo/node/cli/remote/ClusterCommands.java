@@ -311,6 +311,9 @@ public final class ClusterCommands {
     List<?> risks = Reply.list(forecast.get("risks"));
     (risks.isEmpty() ? List.of("nothing is lost") : risks)
         .forEach(risk -> System.out.println("  " + risk));
+    System.out.println(
+        "S3 buckets keep their deleted objects for ringo.compaction.forget-grace (10 days by"
+            + " default). After that, these nodes cannot bring one back, even if they locked it.");
     if (!confirmed) {
       System.out.println(
           "Make sure that they are shut down. If they keep running, their writes to"
