@@ -141,17 +141,20 @@ public final class MultipartUploads {
         () ->
             stateOf(key, upload.id())
                 .thenApply(now -> now.select(etags))
-                .thenCompose(any -> store.buckets().forWrite(bucket))
-                .thenAccept(now -> checkNotErased(now, key, parts))
                 .thenCompose(any -> index.require(key, upload.id()));
     return store
-        .put(
-            bucket,
-            key,
-            Content.of(PartList.of(parts).encode()),
-            manifest.applyTo(upload.start().metadata()),
-            options,
-            Optional.of(check))
+        .buckets()
+        .forWrite(bucket)
+        .thenAccept(now -> checkNotErased(now, key, parts))
+        .thenCompose(
+            checked ->
+                store.put(
+                    bucket,
+                    key,
+                    Content.of(PartList.of(parts).encode()),
+                    manifest.applyTo(upload.start().metadata()),
+                    options,
+                    Optional.of(check)))
         .thenApply(version -> new Completed(version, manifest));
   }
 

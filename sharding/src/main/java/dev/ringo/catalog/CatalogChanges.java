@@ -38,6 +38,9 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
 
   private static final Logger LOG = LoggerFactory.getLogger(Catalog.class);
 
+  /** How long one attempt to mark the first bucket waits for the members. Clients retry. */
+  private static final Duration NOTICE_TIMEOUT = Duration.ofSeconds(1);
+
   /** Looks up a domain or table on a majority of the nodes, and checks its kind. */
   CompletionStage<Decision> lookUp(DomainName visibleName, boolean isTable) {
     return catalog
@@ -68,7 +71,7 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
     return nodes
         .buckets()
         .announce()
-        .completeOnTimeout(false, DECISION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .completeOnTimeout(false, NOTICE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .thenCompose(
             isAnnounced ->
                 isAnnounced ? lookUp(visibleName, false) : completedFuture(Decision.NODES_MISSING));

@@ -26,6 +26,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +50,7 @@ final class DropCheck {
   private final Map<ChunkId, PublishedReplica> published;
 
   /** The latest callbacks: a check may outlast the owner that asked first, and its epoch. */
-  private final Map<ChunkId, Runnable> pending = new ConcurrentHashMap<>();
+  private final Map<ChunkId, Consumer<Boolean>> pending = new ConcurrentHashMap<>();
 
   private final Executor executor =
       new ThreadPoolExecutor(
@@ -81,6 +82,7 @@ final class DropCheck {
   private boolean mayBeCompactedWithout(PublishedReplica replica) {
     Voter self = new Voter(replica.replica().node(), replica.replica().store());
     return replica.isClosed()
+        && replica.stored().isOnDisk()
         && Catalog.get(system).policy(replica.info().domain()).marksBucket()
         && ClusterView.get(system)
             .known()
@@ -90,14 +92,37 @@ final class DropCheck {
   }
 
   /**
-   * Whether the entries that a holder has compacted are still dead now that the logs are merged.
+   * Whether a holder has compacted entries that may be live now that the logs are merged. This
+   * cannot wait until the bucket is readable, which may require this very drop.
    */
-  private boolean lacksOnlyDeadEntries(ReplicaId holder, PublishedReplica replica, long last) {
+  private boolean mayHaveLastCopies(PublishedReplica replica, Remaining remaining) {
+    long common = remaining.log().commonWith(replica.log());
+    BitSet lacking = new BitSet();
+    remaining.holders().forEach(it -> lacking.or(compactedOnlyIn(it, replica, common)));
+    try {
+      if (!lacking.isEmpty()) {
+        lacking.andNot(LocalReplicaInventory.get(system).deadEntriesOf(replica));
+      }
+    } catch (RuntimeException e) {
+      LOG.info("The dead entries of {} are unknown: {}", replica.info().id(), e.toString());
+    }
+    if (!lacking.isEmpty()) {
+      LOG.warn(
+          "Quarantining replica {} of {}: {} entries that were compacted while this node was"
+              + " forgotten may be live",
+          replica.info().id(),
+          replica.info().domain(),
+          lacking.cardinality());
+    }
+    return !lacking.isEmpty();
+  }
+
+  private BitSet compactedOnlyIn(ReplicaId holder, PublishedReplica replica, long last) {
     BitSet lacking = new BitSet();
     for (long next = 1; next <= last; ) {
       List<Batch> page = fetch(replica.info().id(), List.of(holder), next, last);
       if (page.isEmpty() && !isDamagedHere(replica, next++)) {
-        return false;
+        throw new IllegalStateException(holder + " does not provide its entries");
       }
       for (Batch batch : page) {
         EntryScan scan = new EntryScan(batch.bytes(), 0);
@@ -110,17 +135,7 @@ final class DropCheck {
         next = batch.last() + 1;
       }
     }
-    if (!lacking.isEmpty()) {
-      lacking.andNot(LocalReplicaInventory.get(system).deadEntriesOf(replica));
-    }
-    if (!lacking.isEmpty()) {
-      LOG.warn(
-          "Replica {} of {} has {} live entries that were compacted while this node was forgotten",
-          replica.info().id().directoryName(),
-          replica.info().domain(),
-          lacking.cardinality());
-    }
-    return lacking.isEmpty();
+    return lacking;
   }
 
   /** A replica that is dropped for a lower count has no replacement. */
@@ -139,11 +154,6 @@ final class DropCheck {
     long common = remaining.log().commonWith(replica.log());
     if (ifProtected(replica).filter(it -> it.mayHaveErasedProtected(domain)).isPresent()
         && !remaining.holders().stream().allMatch(it -> isRestored(it, replica, common))) {
-      return false;
-    }
-    if (mayBeCompactedWithout(replica)
-        && !remaining.holders().stream()
-            .allMatch(it -> lacksOnlyDeadEntries(it, replica, common))) {
       return false;
     }
     return !mayBeDamagedElsewhere(replica, remaining) || isIntactElsewhere(replica, remaining);
@@ -172,8 +182,11 @@ final class DropCheck {
     return replica.stored().damage().has(index);
   }
 
-  /** Starts a check unless one is pending. Calls {@code onIntact}, on any thread, if it passes. */
-  void start(ChunkId chunk, Remaining remaining, Runnable onIntact) {
+  /**
+   * Starts a check unless one is pending. Calls {@code onIntact}, on any thread, if it passes, with
+   * whether the replica has to be quarantined.
+   */
+  void start(ChunkId chunk, Remaining remaining, Consumer<Boolean> onIntact) {
     if ((pending.size() < MAX_PENDING || pending.containsKey(chunk))
         && pending.put(chunk, onIntact) == null) {
       executor.execute(() -> run(chunk, remaining));
@@ -186,7 +199,9 @@ final class DropCheck {
       if (replica == null || system.whenTerminated().isCompleted()) {
         return;
       } else if (passes(replica, remaining)) {
-        pending.get(chunk).run();
+        boolean keepsFiles =
+            mayBeCompactedWithout(replica) && mayHaveLastCopies(replica, remaining);
+        pending.get(chunk).accept(keepsFiles);
       } else {
         LOG.info("Keeping the replica of {} until the others can provide all its values", chunk);
         LockSupport.parkNanos(FAILURE_BACKOFF.toNanos());

@@ -390,18 +390,24 @@ final class LocalReplicas {
     }
     Optional<Remaining> remaining = command.remaining().filter(any -> node.store().onDisk());
     Optional<EpochRuns> log = remaining.filter(others -> !others.merged()).map(Remaining::log);
-    Runnable drop =
-        () -> {
+    Consumer<Boolean> drop =
+        keepsFiles -> {
           PublishedReplica current = node.published().get(command.chunk());
           if (current != null && current.replica().equals(command.replica())) {
-            tell(command.chunk(), new Replica.Drop(command.epoch(), false, log, onDropping));
+            tell(
+                command.chunk(),
+                new Replica.Drop(
+                    command.epoch(), keepsFiles, log.filter(it -> !keepsFiles), onDropping));
           }
         };
     if (command.remaining().filter(others -> dropCheck.isNeeded(replica, others)).isPresent()) {
       ActorRef<ReplicaHost.Command> host = context.getSelf();
-      dropCheck.start(command.chunk(), command.remaining().get(), () -> host.tell(new Step(drop)));
+      dropCheck.start(
+          command.chunk(),
+          command.remaining().get(),
+          keepsFiles -> host.tell(new Step(() -> drop.accept(keepsFiles))));
     } else {
-      drop.run();
+      drop.accept(false);
     }
   }
 

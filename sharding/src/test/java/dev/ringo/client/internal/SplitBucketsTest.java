@@ -6,10 +6,14 @@ import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ringo.bucket.Buckets;
 import dev.ringo.bucket.ObjectStore;
 import dev.ringo.cluster.BucketPresence;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.entity.EnforceFence;
+import dev.ringo.entity.Owners;
 import dev.ringo.format.Metadata;
+import dev.ringo.journal.FileJournal;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.VersionId;
@@ -26,6 +30,7 @@ import dev.ringo.storage.blob.BlobFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -110,14 +115,10 @@ final class SplitBucketsTest {
     theFirstBucketWaitsForAStalledMember();
     Bucket unseen = create("unseen");
     Bucket locked = create("locked");
-    Bucket unlocked = create("unlocked");
     Optional<VersionId> version = put(locked);
-    Optional<VersionId> garbage = put(unlocked);
-    for (Bucket bucket : List.of(locked, unlocked)) {
-      for (int member : List.of(1, 2, 3)) {
-        LocalReplicaInventory.get(cluster.system(member)).requestSeal(ChunkId.of(0, bucket.name()));
-        eventually().until(() -> replicas(member, bucket).get(0L).isClosed());
-      }
+    for (int member : List.of(1, 2, 3)) {
+      LocalReplicaInventory.get(cluster.system(member)).requestSeal(ChunkId.of(0, locked.name()));
+      eventually().until(() -> replicas(member, locked).get(0L).isClosed());
     }
     eventually()
         .until(
@@ -136,9 +137,18 @@ final class SplitBucketsTest {
     cluster.forgetMissing(1, 2);
     eventually().until(() -> !await(store().hasVersions(unseen)));
     await(store().deleteBucket(unseen));
+    // A request to its owner makes the closed chunk continue without the forgotten replicas.
+    EnforceFence wake =
+        new EnforceFence(
+            0, ChunkId.of(0, locked.name()), locked.policy(), cluster.system(1).ignoreRef());
+    eventually()
+        .until(
+            () -> {
+              Owners.get(cluster.system(1)).tell(wake);
+              return replicas(1, locked).get(0L).hadForcedRecovery();
+            });
     remove(locked, version);
-    remove(unlocked, garbage);
-    eventually().until(() -> !hasBlob(nodes.get(2), locked) && !hasBlob(nodes.get(2), unlocked));
+    eventually().until(() -> !hasBlob(nodes.get(2), locked));
     eventually().until(() -> replicas(1, unseen).isEmpty());
 
     cluster.join(nodes.get(0));
@@ -146,7 +156,13 @@ final class SplitBucketsTest {
     eventually().until(() -> await(store().get(unseen, KEY, Optional.empty())).isPresent());
     put(unseen);
     assertThat(await(store().log().history(unseen.name(), bytes(KEY))).versions()).hasSize(2);
-    eventually().until(() -> !hasBlob(nodes.get(0), unlocked) && !hasBlob(nodes.get(1), unlocked));
+    eventually().until(() -> await(store().log().newest(locked.name(), bytes(KEY))).isPresent());
+    String prefix = FileJournal.QUARANTINE_PREFIX + ChunkId.of(0, locked.name());
+    for (NodeDirectory node : nodes.subList(0, 2)) {
+      eventually()
+          .until(
+              () -> node.path().toFile().list((any, name) -> name.startsWith(prefix)).length == 1);
+    }
     assertThat(hasBlob(nodes.get(0), locked) && hasBlob(nodes.get(1), locked)).isTrue();
   }
 
@@ -154,7 +170,9 @@ final class SplitBucketsTest {
     BucketPresence member = ClusterView.get(cluster.system(0)).buckets();
     eventually().until(() -> !member.isPossible());
     Runnable resume = cluster.suspend(0, "ringo-cluster-view");
-    assertThatThrownBy(() -> create("first")).hasMessageContaining("must be reachable");
+    Buckets impatient = new ObjectStore(cluster.system(1), Duration.ofSeconds(2)).buckets();
+    assertThatThrownBy(() -> await(impatient.create(DomainName.of("first"), List.of())))
+        .hasMessageContaining("must be reachable");
     resume.run();
     create("first");
     assertThat(member.isPossible()).isTrue();

@@ -313,7 +313,7 @@ public final class ClusterCommands {
         .forEach(risk -> System.out.println("  " + risk));
     System.out.println(
         "S3 buckets keep their deleted objects for ringo.compaction.forget-grace (10 days by"
-            + " default). After that, these nodes cannot bring one back, even if they locked it.");
+            + " default). After that, locks and uploads that only these nodes know do not protect them.");
     if (!confirmed) {
       System.out.println(
           "Make sure that they are shut down. If they keep running, their writes to"
