@@ -28,6 +28,7 @@ import dev.ringo.proof.ChunkRoot;
 import dev.ringo.proof.GrowthProof;
 import dev.ringo.reader.DomainReader;
 import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.retention.ForgetMark;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
@@ -39,7 +40,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -61,7 +61,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class CompactionTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final GetOptions RAW = GetOptions.within(TIMEOUT).raw();
-  private static final Duration FORGET_GRACE = Duration.ofSeconds(6);
   private static final int NODES = 3;
   private static final int BLOB_BYTES = 300_000;
 
@@ -73,10 +72,8 @@ final class CompactionTest {
   static void start() {
     cluster =
         RingoCluster.startOnDisk(
-            NODES,
-            "ringo.compaction.delay=300ms",
-            "ringo.compaction.forget-grace=" + FORGET_GRACE.toSeconds() + "s",
-            "ringo.compaction.seal-garbage=250000");
+            NODES, "ringo.compaction.delay=300ms", "ringo.compaction.seal-garbage=250000");
+
     cluster.awaitHealthy();
     store = new ObjectStore(cluster.system(0), TIMEOUT);
     client = cluster.client(0);
@@ -254,7 +251,7 @@ final class CompactionTest {
   /** Last, because a cluster remembers a forgotten node. */
   @Test
   @Order(Integer.MAX_VALUE)
-  void aSplitLosesNeitherPutsNorPartsToTheOtherSide() {
+  void aSplitLosesNeitherPutsNorPartsToTheOtherSide() throws IOException {
     Bucket bucket = create("split");
     Bucket idle = create("idle");
     MultipartUploads uploads = store.uploads(bucket);
@@ -264,7 +261,6 @@ final class CompactionTest {
     Catalog catalog = Catalog.get(cluster.system(0));
     RetentionPolicy deletedByOthers = catalog.policy(bucket.name()).conflicts().unpin();
 
-    Instant forgotten = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     join(
         ClusterView.get(cluster.system(0))
             .forget("other", List.of(new Voter(NodeId.random(), 1)), TIMEOUT));
@@ -275,8 +271,16 @@ final class CompactionTest {
     assertThat(catalog.policy(bucket.name()).merge(deletedByOthers).conflicts().isPinned())
         .isTrue();
     delete(bucket, "gone");
+    eventually(() -> assertThat(catalog.find(bucket.name()).orElseThrow().chunks()).isEqualTo(2));
+    Bucket later = create("later");
+    put(later, "gone", BLOB_BYTES);
+    delete(later, "gone");
+    eventually(() -> assertBlobs(later, 0));
+    assertBlobs(bucket, 1);
+
+    ForgetMark mark = new ForgetMark(ClusterView.get(cluster.system(0)).known().forgetVersion());
+    join(store.buckets().change(bucket, mark.set(1, Instant.now().minus(Duration.ofDays(11)))));
     eventually(() -> assertBlobs(bucket, 0));
-    assertThat(Instant.now()).isAfter(forgotten.plus(FORGET_GRACE));
     List<EntryKind> kinds = new ArrayList<>();
     join(
         store
