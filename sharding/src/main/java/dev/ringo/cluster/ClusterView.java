@@ -419,8 +419,13 @@ public final class ClusterView implements Extension {
 
   /** Whether all nodes that are members understand the messages of a feature. */
   public boolean allSupport(Feature feature) {
-    // A member that is just being removed has no level, and must not look like an earlier release.
-    return lacking(feature).isEmpty();
+    for (int level : featureLevels.values()) {
+      if (level < feature.level()) {
+        // That member may be a client, or may just have been removed.
+        return lacking(feature).isEmpty();
+      }
+    }
+    return true;
   }
 
   /** Returns the members that certainly lack a feature, even while the membership changes. */
