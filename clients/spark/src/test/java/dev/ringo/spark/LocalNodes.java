@@ -73,7 +73,7 @@ final class LocalNodes implements AutoCloseable {
   }
 
   /** Returns the first of some consecutive free ports, below those that the system assigns. */
-  private static int freePorts(int count) throws IOException {
+  static int freePorts(int count) throws IOException {
     for (int attempt = 0; attempt < 100; attempt++) {
       int first = ThreadLocalRandom.current().nextInt(10_000, 32_000);
       if (IntStream.range(first, first + count).allMatch(LocalNodes::isFree)) {

@@ -18,8 +18,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.spark.sql.DataFrameReader;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.RowFactory;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.api.java.UDF1;
 import org.apache.spark.sql.catalyst.InternalRow;
@@ -56,10 +58,18 @@ final class StreamAndWriteIT {
   @AutoClose private static LocalNodes nodes;
 
   @AutoClose private static SparkSession spark;
+  private static int s3Port;
 
   @BeforeAll
   static void start() throws Exception {
-    nodes = LocalNodes.start(work.resolve("data"), work, 1, "ringo.domain.chunk-size=100KiB");
+    s3Port = LocalNodes.freePorts(1);
+    nodes =
+        LocalNodes.start(
+            work.resolve("data"),
+            work,
+            1,
+            "ringo.domain.chunk-size=100KiB",
+            "ringo.http.s3.port=" + s3Port);
     spark = LocalSpark.start(work);
   }
 
@@ -258,6 +268,50 @@ final class StreamAndWriteIT {
     assertThat(keysIn("late")).containsExactly("a", "b", "a");
   }
 
+  @Test
+  void aBucketHasOnlyItsLiveObjectsInStreamsFilesAndBackups() throws Exception {
+    LocalBucket bucket = LocalBucket.create(s3Port, "objects");
+    String part = "p".repeat(5 << 20);
+    bucket.put("overwritten", "old");
+    bucket.put("deleted", "d".repeat(150_000));
+    bucket.upload("multipart", "old");
+    bucket.upload("multipart", part, "end");
+    bucket.put("overwritten", "new");
+    bucket.delete("deleted");
+    nodes.run(LocalNodes.GENEROUS, "backup", work.resolve("backup").toString());
+
+    DataFrameReader files = spark.read().format("ringo").option("domain", "objects");
+    for (Dataset<Row> objects :
+        List.of(
+            streamed("objects"),
+            files.load(work.resolve("data").toString()),
+            files.load(work.resolve("backup").toString()))) {
+      assertThat(
+              objects
+                  .selectExpr("string(key)", "length(value)", "replace(string(value), 'p')")
+                  .collectAsList())
+          .containsExactlyInAnyOrder(
+              RowFactory.create("multipart", part.length() + 3, "end"),
+              RowFactory.create("overwritten", 3, "new"));
+    }
+  }
+
+  private static Dataset<Row> streamed(String domain) throws Exception {
+    spark
+        .readStream()
+        .format("ringo")
+        .option("domain", domain)
+        .option("url", nodes.urls())
+        .load()
+        .writeStream()
+        .format("memory")
+        .queryName("read_" + domain)
+        .trigger(Trigger.AvailableNow())
+        .start()
+        .awaitTermination(LocalNodes.GENEROUS.toMillis());
+    return spark.table("read_" + domain);
+  }
+
   /** Most of the strings are not valid UTF-8. Each row comes twice, in different partitions. */
   @ParameterizedTest
   @ValueSource(strings = {"binary", "string"})
@@ -273,20 +327,8 @@ final class StreamAndWriteIT {
                 "if(n % 2 = 0, '{}', to_json(named_struct('type', 'a/b', 'user', map('n', 'é' ||"
                     + " n)))) as metadata");
     write(rows, type);
-    spark
-        .readStream()
-        .format("ringo")
-        .option("domain", type)
-        .option("url", nodes.urls())
-        .load()
-        .writeStream()
-        .format("memory")
-        .queryName("read_" + type)
-        .trigger(Trigger.AvailableNow())
-        .start()
-        .awaitTermination(LocalNodes.GENEROUS.toMillis());
     String[] hex = {"hex(key)", "hex(value)", "metadata"};
-    assertThat(spark.table("read_" + type).selectExpr(hex).collectAsList())
+    assertThat(streamed(type).selectExpr(hex).collectAsList())
         .containsExactlyInAnyOrderElementsOf(rows.selectExpr(hex).collectAsList());
     Dataset<Row> inFiles =
         spark.read().format("ringo").option("domain", type).load(work.resolve("data").toString());

@@ -16,6 +16,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,15 +34,17 @@ public final class TlsBootstrap {
 
   private final Path directory;
   private final NodeAddress address;
+  private final List<String> s3Hosts;
 
   /** Whether this start created the certificate authority. */
   private final boolean isNew;
 
   private Instant warned = Instant.MIN;
 
-  private TlsBootstrap(Path directory, NodeAddress address, boolean isNew) {
+  private TlsBootstrap(Path directory, NodeAddress address, List<String> s3Hosts, boolean isNew) {
     this.directory = directory;
     this.address = address;
+    this.s3Hosts = s3Hosts;
     this.isNew = isNew;
   }
 
@@ -66,7 +69,12 @@ public final class TlsBootstrap {
         authority(directory, mayFormCluster, invitation)
             .writeFirst(directory, invitation.isPresent());
       }
-      TlsBootstrap bootstrap = new TlsBootstrap(directory, address, isNew && invitation.isEmpty());
+      TlsBootstrap bootstrap =
+          new TlsBootstrap(
+              directory,
+              address,
+              config.getStringList("ringo.http.s3.hosts"),
+              isNew && invitation.isEmpty());
       bootstrap.renew();
       Certificates.in(directory);
       return Optional.of(bootstrap);
@@ -115,7 +123,7 @@ public final class TlsBootstrap {
   private void renew() throws IOException {
     Optional<CertificateAuthority> authority = CertificateAuthority.in(directory);
     if (authority.isPresent()) {
-      OwnCertificates.renew(directory, authority.get(), address.host());
+      OwnCertificates.renew(directory, authority.get(), address.host(), s3Hosts);
     }
   }
 

@@ -5,6 +5,8 @@ import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.bucket.ListQuery;
+import dev.ringo.bucket.ObjectStore;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.FailedResult;
 import dev.ringo.client.GetOptions;
@@ -15,6 +17,10 @@ import dev.ringo.client.RingoClient;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.format.EntryId;
+import dev.ringo.format.Metadata;
+import dev.ringo.objects.Bucket;
+import dev.ringo.objects.VersionId;
+import dev.ringo.objects.WriteOptions;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.ReplicaReader;
 import dev.ringo.ring.DomainName;
@@ -22,6 +28,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -96,8 +103,12 @@ final class LookupsTest {
         .sum();
   }
 
-  /** Retries while chunks are being indexed. Any two of the nodes have all chunks. */
   private static void awaitConstantCost(Supplier<CompletionStage<?>> get) {
+    awaitCost(1, get);
+  }
+
+  /** Retries while chunks are being indexed. Any two of the nodes have all chunks. */
+  private static void awaitCost(long lookups, Supplier<CompletionStage<?>> get) {
     Awaitility.await()
         .atMost(AWAIT_TIMEOUT)
         .untilAsserted(
@@ -105,9 +116,9 @@ final class LookupsTest {
               KeyLookups.Stats before = stats();
               long probes = probes();
               assertThat((Object) await(get.get())).isNotInstanceOf(FailedResult.class);
-              assertThat(stats().chunkReads() - before.chunkReads()).isEqualTo(1);
+              assertThat(stats().chunkReads() - before.chunkReads()).isEqualTo(lookups);
               assertThat(stats().remoteLookups() - before.remoteLookups())
-                  .isBetween(1L, 2L)
+                  .isBetween(lookups, 2 * lookups)
                   .isEqualTo(probes() - probes);
             });
   }
@@ -134,6 +145,32 @@ final class LookupsTest {
       awaitConstantCost(() -> client.getOne(domain, KEY, GET));
       awaitConstantCost(() -> client.getLatest(domain, KEY, GET));
       awaitConstantCost(() -> client.keys(domain, EMPTY, EMPTY, 100, GET));
+    }
+  }
+
+  @Test
+  void objectReadsAndListingsDoNotDependOnTheNumberOfChunks() throws Exception {
+    ObjectStore store = new ObjectStore(cluster.system(NODES), AWAIT_TIMEOUT);
+    for (int chunks : List.of(2, 20)) {
+      DomainName name = DomainName.of("bucket" + chunks);
+      await(store.buckets().create(name, List.of()));
+      Bucket bucket = await(store.buckets().find(name));
+      Content full = Content.of(new byte[CHUNK_BYTES]);
+      await(store.put(bucket, "first", full, Metadata.NONE, WriteOptions.DEFAULT));
+      for (int chunk = 0; chunk < chunks; chunk++) {
+        await(
+            store.put(bucket, "overwritten", Content.of(KEY), Metadata.NONE, WriteOptions.DEFAULT));
+        await(store.put(bucket, "folder/" + chunk, full, Metadata.NONE, WriteOptions.DEFAULT));
+      }
+      for (String key : List.of("first", "overwritten", "absent")) {
+        awaitCost(1, () -> store.get(bucket, key, Optional.empty()));
+      }
+      // The history, and then the version.
+      awaitCost(2, () -> store.get(bucket, "first", Optional.of(VersionId.NULL)));
+      // One lookup for the names, one for each object, and two for each folder.
+      awaitCost(5, () -> store.list(bucket, new ListQuery("", "/", ListQuery.Marker.START, 10)));
+      awaitCost(
+          4, () -> store.listVersions(bucket, new ListQuery("f", "/", ListQuery.Marker.START, 10)));
     }
   }
 

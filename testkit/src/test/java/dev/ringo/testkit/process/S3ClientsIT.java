@@ -1,7 +1,10 @@
 package dev.ringo.testkit.process;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.ringo.rpc.tls.Pem;
@@ -23,7 +26,9 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +48,7 @@ final class S3ClientsIT {
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final String PYTHON = "/usr/bin/python3";
   private static final String SDK = "sdk";
+  private static final String HOST = "s3.ringo.test";
   private static final int MIB = 1024 * 1024;
 
   @TempDir private Path work;
@@ -65,10 +71,14 @@ final class S3ClientsIT {
       List<ProcessNode> nodes =
           cluster.start(
               IntStream.of(ports)
-                  .mapToObj(port -> spec.withSettings("ringo.http.s3.port=" + port))
+                  .mapToObj(
+                      port ->
+                          spec.withSettings(
+                              "ringo.http.s3.port=" + port, "ringo.http.s3.hosts=[" + HOST + "]"))
                   .toList());
       cluster.awaitHealthy();
       createAccessKey(cluster, nodes.get(1));
+      restoreAccessKey(cluster.access().orElseThrow().token());
 
       writeFiles(0);
       boto3(0, "write");
@@ -119,6 +129,40 @@ final class S3ClientsIT {
         .lines()
         .map(line -> line.split("[ =]", 3))
         .forEach(words -> environment.put(words[1], words[2]));
+  }
+
+  /** Revokes the access key, and gets it back from a backup that contains no secret. */
+  private void restoreAccessKey(String adminToken) throws Exception {
+    String bearerToken = environment.put("RINGO_TOKEN", adminToken);
+    ringo("backup", "backup");
+    StringBuilder backup = new StringBuilder();
+    try (Stream<Path> files = Files.walk(work.resolve("backup"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        backup.append(Files.readString(file, ISO_8859_1));
+      }
+    }
+    assertThat(backup)
+        .contains(environment.get("AWS_ACCESS_KEY_ID"))
+        .doesNotContain(
+            environment.get("AWS_SECRET_ACCESS_KEY"),
+            bearerToken.substring(bearerToken.indexOf('.') + 1),
+            Files.readAllLines(authority.resolveSibling("ca.key")).get(1));
+    ringo("token", "revoke", "clients");
+    try (S3Client s3 = sdk(0)) {
+      Awaitility.await()
+          .atMost(LIMIT)
+          .untilAsserted(
+              () -> assertThatThrownBy(s3::listBuckets).hasMessageContaining("Status Code: 403"));
+    }
+    ringo("restore", "backup", "ringo.tokens", "--tokens", "clients");
+    environment.put("RINGO_TOKEN", bearerToken);
+    for (int node = 0; node < ports.length; node++) {
+      try (S3Client s3 = sdk(node)) {
+        Awaitility.await()
+            .atMost(LIMIT)
+            .untilAsserted(() -> assertThatCode(s3::listBuckets).doesNotThrowAnyException());
+      }
+    }
   }
 
   /** Begins a multipart upload on one node, and completes it on another after a fault. */
@@ -210,7 +254,13 @@ final class S3ClientsIT {
 
   private void boto3(int node, String step) throws Exception {
     Path script = Path.of(getClass().getResource("/s3_boto3.py").toURI());
-    run(new ProcessBuilder(PYTHON, script.toString(), endpoint(node), authority.toString(), step));
+    run(
+        new ProcessBuilder(
+            PYTHON,
+            script.toString(),
+            "https://" + HOST + ":" + ports[node],
+            authority.toString(),
+            step));
   }
 
   private void rclone(int node, String... arguments) throws Exception {

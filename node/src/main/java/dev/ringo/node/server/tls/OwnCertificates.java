@@ -81,16 +81,28 @@ public final class OwnCertificates {
     }
   }
 
+  /** Renews the certificate of a node that has no S3 host names. */
+  public static void renew(Path directory, CertificateAuthority authority, String host)
+      throws IOException {
+    renew(directory, authority, host, List.of());
+  }
+
   /**
    * Creates a certificate for a node, unless its directory has one from the CA that names the host
    * and stays valid for long enough. Never replaces an operator's certificate.
    *
    * @param host the name or address at which clients and other nodes reach the node
+   * @param s3Hosts further names, whose subdomains are buckets
    */
-  public static void renew(Path directory, CertificateAuthority authority, String host)
+  public static void renew(
+      Path directory, CertificateAuthority authority, String host, List<String> s3Hosts)
       throws IOException {
     Path file = directory.resolve("tls.crt");
     Set<String> names = namesOf(host);
+    for (String name : s3Hosts) {
+      // OpenSSL ignores a wildcard before a single label, such as *.localhost.
+      names.addAll(name.contains(".") ? List.of(name, "*." + name) : List.of(name));
+    }
     X509Certificate issuer = authority.certificate();
     try {
       PublicKey key;
