@@ -51,6 +51,10 @@ final class ChunkPull {
   /** The blobs that the entries so far refer to. They count toward the size limit of a chunk. */
   private final Queue<Blob> blobs = new ConcurrentLinkedQueue<>();
 
+  /** The blobs that a later step has to pull. */
+  private final Queue<Blob> pendingBlobs = new ArrayDeque<>();
+
+  private long stagedBytes;
   private volatile boolean isDiscarded;
 
   ChunkPull(ActorSystem<?> system, NodeResources node, ChunkInfo info, Protocol.Transfer transfer) {
@@ -65,8 +69,8 @@ final class ChunkPull {
   }
 
   /**
-   * Pulls about {@code stepBytes} of entries with their blobs, and syncs the file after the last
-   * entry. Completes with the size of the entries.
+   * Pulls about {@code stepBytes} of entries and blobs, and syncs the file after the last one.
+   * Completes with their size in bytes.
    */
   CompletionStage<Long> step(List<Source> sources, long stepBytes) {
     return CompletableFuture.supplyAsync(
@@ -82,19 +86,28 @@ final class ChunkPull {
 
   private long pull(List<Source> sources, long stepBytes) throws IOException {
     long bytes = 0;
-    while (!log.isComplete() && bytes < stepBytes) {
+    while (!isComplete() && bytes < stepBytes) {
       checkMayContinue();
-      Appended fetched = fetches.next(sources, stepBytes - bytes);
-      List<Batch> batches = erased.without(info, fetched.batches());
-      pullBlobs(blobsIn(batches), sources);
-      file.append(new PersistedEvent(new Appended(fetched.keep(), batches)));
-      bytes += FetchPipeline.sizeOf(batches);
+      bytes +=
+          pendingBlobs.isEmpty()
+              ? pullEntries(sources, stepBytes - bytes)
+              : pullBlobs(pendingBlobs, sources, stepBytes - bytes);
     }
-    if (log.isComplete()) {
+    if (isComplete()) {
       // The orphan cleaner may have deleted the first blobs of a very slow transfer.
-      pullBlobs(List.copyOf(blobs), sources);
+      bytes += pullBlobs(new ArrayDeque<>(blobs), sources, Long.MAX_VALUE);
       file.sync();
     }
+    return bytes;
+  }
+
+  private long pullEntries(List<Source> sources, long maxBytes) throws IOException {
+    Appended fetched = fetches.next(sources, maxBytes);
+    List<Batch> batches = erased.without(info, fetched.batches());
+    pendingBlobs.addAll(blobsIn(batches));
+    file.append(new PersistedEvent(new Appended(fetched.keep(), batches)));
+    long bytes = FetchPipeline.sizeOf(batches);
+    stagedBytes += bytes;
     return bytes;
   }
 
@@ -121,21 +134,27 @@ final class ChunkPull {
     return found;
   }
 
-  private void pullBlobs(List<Blob> needed, List<Source> sources) throws IOException {
+  /** Takes blobs from the queue until the missing ones reach a size, and returns their size. */
+  private long pullBlobs(Queue<Blob> needed, List<Source> sources, long maxBytes)
+      throws IOException {
     List<NodeId> nodes = sources.stream().map(source -> source.replica().node()).toList();
     Deque<CompletableFuture<BlobHost.Pulled>> inFlight = new ArrayDeque<>();
-    for (Blob blob : needed) {
+    long bytes = 0;
+    while (!needed.isEmpty() && bytes < maxBytes) {
+      Blob blob = needed.remove();
       if (inFlight.size() == MissingBlobs.PARALLELISM) {
         awaitBlob(inFlight.remove());
       }
       checkMayContinue();
       if (!localBlobs.files().holds(info.id(), blob.value())) {
         inFlight.add(requestBlob(blob, nodes));
+        bytes += blob.value().length();
       }
     }
     while (!inFlight.isEmpty()) {
       awaitBlob(inFlight.remove());
     }
+    return bytes;
   }
 
   private CompletableFuture<BlobHost.Pulled> requestBlob(Blob blob, List<NodeId> nodes) {
@@ -164,7 +183,12 @@ final class ChunkPull {
   }
 
   boolean isComplete() {
-    return log.isComplete();
+    return log.isComplete() && pendingBlobs.isEmpty();
+  }
+
+  /** Returns the size of the entries in the staged file, without their blobs. */
+  long stagedBytes() {
+    return stagedBytes;
   }
 
   /** See {@link StagedEvents#install}. */

@@ -52,7 +52,6 @@ final class ChunkReceiver {
   private final NodeResources node;
   private final ChunkId chunk;
   private State state = State.NONE;
-  private long stagedBytes;
 
   /** The transfer and the request for its latest step; null in state {@code NONE}. */
   private ChunkPull pull;
@@ -120,7 +119,6 @@ final class ChunkReceiver {
   }
 
   void onStepFinished(ReplicaLog log, StepFinished step) {
-    stagedBytes += step.bytes();
     if (state == State.PULLING && step.failure() != null) {
       logFailure(step.failure());
     }
@@ -141,7 +139,7 @@ final class ChunkReceiver {
 
   private boolean acquireInstallPermit() {
     CatchUpPermits permits = node.limit().installs();
-    return permits.tryAcquire(chunk, stagedBytes, MAX_REPLAY_BYTES, System.nanoTime());
+    return permits.tryAcquire(chunk, pull.stagedBytes(), MAX_REPLAY_BYTES, System.nanoTime());
   }
 
   void onInstallFinished(InstallFinished finished) {

@@ -395,6 +395,25 @@ final class ChunkTransferTest extends ReplicaOnDisk {
   }
 
   @Test
+  void blobsCountTowardTheSizeOfAStep() throws IOException {
+    byte[] value = new byte[100_000];
+    addBlob("first", value);
+    addBlob("second", value);
+
+    var first = send(claim(REPLICA, EPOCH), value.length, intact());
+    complete(valueHost.expectMessageClass(BlobHost.Pull.class, LIMIT), value);
+    Transferred partial = first.receiveMessage(LIMIT).reply();
+    assertThat(partial.status()).isEqualTo(IN_PROGRESS);
+    assertThat(partial.bytes()).isBetween((long) value.length, value.length + logBytes);
+
+    var second = send(claim(REPLICA, EPOCH), ALL, intact());
+    complete(valueHost.expectMessageClass(BlobHost.Pull.class, LIMIT), value);
+    assertThat(second.receiveMessage(LIMIT).reply())
+        .isEqualTo(
+            new Transferred(EPOCH, INSTALLED, logBytes + 2L * value.length - partial.bytes()));
+  }
+
+  @Test
   void aChunkIsNotInstalledWithoutItsBlobs() {
     String name = addBlob("k0", utf8("<blob>")).name();
     fillAndSeal();
