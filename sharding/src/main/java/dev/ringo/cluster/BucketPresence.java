@@ -33,6 +33,9 @@ public final class BucketPresence {
   /** The members that rely on this node's promise. */
   private final Map<Long, ActorRef<Object>> dependents = new HashMap<>();
 
+  /** The queries that wait for the catalog, by member. */
+  private final Map<Long, Query> deferred = new HashMap<>();
+
   private final CompletableFuture<Boolean> announced = new CompletableFuture<>();
   private final Set<Long> promised = new HashSet<>();
   private final Set<Long> awaited = new HashSet<>();
@@ -95,7 +98,9 @@ public final class BucketPresence {
   private void answer(Query query, ActorRef<Object> self) {
     if (isAssumed) {
       query.replyTo().tell(new Notice(self));
-    } else if (isCatalogLoaded && members.contains(query.uid())) {
+    } else if (!isCatalogLoaded) {
+      deferred.put(query.uid(), query);
+    } else if (members.contains(query.uid())) {
       dependents.put(query.uid(), query.replyTo());
       query.replyTo().tell(new Promise(selfUid));
     }
@@ -109,6 +114,10 @@ public final class BucketPresence {
   synchronized Set<Long> update(Set<Long> allMembers, Set<Long> nodes, ActorRef<Object> self) {
     members = allMembers;
     dependents.keySet().retainAll(members);
+    if (isCatalogLoaded || isAssumed) {
+      deferred.values().forEach(query -> answer(query, self));
+      deferred.clear();
+    }
     if (isAssumed) {
       dependents.values().forEach(member -> member.tell(new Notice(self)));
       if (dependents.isEmpty() && !announced.isDone()) {

@@ -125,6 +125,7 @@ final class ClusterClient extends StatusClient implements Extension {
     byName = new RequestsByName(catalog, chunks);
     requests = RequestSender.get(system);
     gate = new PolicyGate(catalog, view, requests);
+    system.getWhenTerminated().thenRun(gate::onTerminated);
     puts = new Puts(system, chunks, limits, new ConditionalPuts(this));
     ChunkReads reads = new ChunkReads(system, chunks);
     SealedReads sealed =

@@ -2,6 +2,7 @@ package dev.ringo.client.internal;
 
 import dev.ringo.catalog.Catalog;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -62,6 +63,16 @@ final class LeaseQueue {
       waiters.add(new Waiter(nanoTime.getAsLong(), turn));
     }
     renew();
+  }
+
+  /** Completes the futures of all waiting requests with false. */
+  void refuseAll() {
+    List<Waiter> refused;
+    synchronized (this) {
+      refused = List.copyOf(waiters);
+      waiters.clear();
+    }
+    refused.forEach(waiter -> waiter.turn().complete(false));
   }
 
   synchronized boolean hasWaiters() {

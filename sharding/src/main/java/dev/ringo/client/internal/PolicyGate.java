@@ -37,16 +37,29 @@ final class PolicyGate {
           Failure.Reason.UNAVAILABLE,
           "timed out reading the domain's policy from a majority of the nodes, which a cluster with"
               + " S3 buckets requires: try again");
+  private static final Failure TERMINATED =
+      new Failure(Failure.Reason.UNAVAILABLE, RequestSender.TERMINATED);
 
   private final Catalog catalog;
   private final ClusterView view;
   private final RequestSender requests;
   private final Map<DomainName, DomainLease> leases = new ConcurrentHashMap<>();
+  private volatile boolean isTerminated;
 
   PolicyGate(Catalog catalog, ClusterView view, RequestSender requests) {
     this.catalog = catalog;
     this.view = view;
     this.requests = requests;
+  }
+
+  /** Refuses the requests that wait, now or later, because no policy can be read any more. */
+  void onTerminated() {
+    isTerminated = true;
+    leases.values().forEach(lease -> lease.queue.refuseAll());
+  }
+
+  private Optional<Failure> refusalUnless(boolean isRead) {
+    return isRead ? Optional.empty() : Optional.of(isTerminated ? TERMINATED : UNCONFIRMED);
   }
 
   /**
@@ -162,7 +175,7 @@ final class PolicyGate {
                   bytes,
                   requests.checkNodes(),
                   Optional::of,
-                  () -> turn.thenApply(isRead -> Optional.of(UNCONFIRMED).filter(any -> !isRead)),
+                  () -> turn.thenApply(PolicyGate.this::refusalUnless),
                   (outcome, nanos) -> {})
               .toCompletableFuture();
       // Chained first, so that the request is sent within its turn.
@@ -171,6 +184,9 @@ final class PolicyGate {
               it -> it.isPresent() ? completedFuture(failed.apply(it.get())) : send(request));
       if (!refusal.isDone()) {
         queue.enqueue(turn.completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS));
+      }
+      if (isTerminated) {
+        queue.refuseAll();
       }
       return result;
     }

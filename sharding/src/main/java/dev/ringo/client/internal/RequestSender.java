@@ -44,6 +44,11 @@ import java.util.function.ToLongFunction;
  */
 public final class RequestSender implements Extension {
 
+  /** The message of requests that end because the actor system has terminated. */
+  public static final String TERMINATED =
+      "this program's actor system has terminated, possibly because the cluster removed"
+          + " it (see its log): restart the program";
+
   private static final ExtensionId<RequestSender> ID = new OnePerSystem<>(RequestSender::new);
 
   /** Number of request actors, each with its own batchers. */
@@ -105,9 +110,7 @@ public final class RequestSender implements Extension {
 
   private void abort(PendingRequest<?> request) {
     unfinished.remove(request);
-    request.abort(
-        "this program's actor system has terminated, possibly because the cluster removed"
-            + " it (see its log): restart the program");
+    request.abort(TERMINATED);
   }
 
   public static RequestSender get(ActorSystem<?> system) {

@@ -13,6 +13,7 @@ import dev.ringo.client.Table;
 import dev.ringo.client.TableOptions;
 import dev.ringo.client.WriteResult.UnknownWrite;
 import dev.ringo.client.WriteResult.Written;
+import dev.ringo.cluster.ClusterView;
 import dev.ringo.ring.DomainName;
 import dev.ringo.rpc.Reply;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
@@ -55,6 +57,10 @@ final class TerminatedSystemTest {
       assertThat(LocalCluster.await(table.create(TableOptions.within(LIMIT))))
           .isInstanceOf(TableCreated.class);
       assertThat(LocalCluster.await(table.put(KEY, KEY))).isInstanceOf(Written.class);
+      // Until then, a put waits for its domain's policy instead of being sent.
+      Awaitility.await()
+          .atMost(LIMIT)
+          .until(() -> !ClusterView.get(cluster.system(1)).buckets().isPossible());
       terminate(cluster, 0);
 
       var put = cluster.client(1).domain(domain).put(KEY, KEY, PutOptions.within(LIMIT));
@@ -69,6 +75,23 @@ final class TerminatedSystemTest {
       for (var update : updates) {
         assertThat(LocalCluster.await(update)).isInstanceOf(FailedResult.class);
       }
+    }
+  }
+
+  @Test
+  void aPutThatWaitsForItsPolicyIsRefused() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(1, 1, Map.of())) {
+      DomainName domain = cluster.create("d", CreateOptions.within(LIMIT));
+      ClusterView.get(cluster.system(1)).buckets().assume();
+      terminate(cluster, 0);
+
+      var put = cluster.client(1).domain(domain).put(KEY, KEY, PutOptions.within(LIMIT));
+      terminate(cluster, 1);
+
+      assertThat(LocalCluster.await(put))
+          .isInstanceOf(PutResult.NotStored.class)
+          .asString()
+          .contains("actor system has terminated");
     }
   }
 
