@@ -36,7 +36,9 @@ final class SealedGetBatcherTest {
 
   @Test
   void anOwnerWithoutAReplicaIsNotAsked() {
-    Ring equal = Ring.of(Map.of(NodeId.random(), "a", NodeId.random(), "b"), 8);
+    NodeId first = NodeId.random();
+    NodeId second = NodeId.random();
+    Ring equal = Ring.of(Map.of(first, "a", second, "b"), 8);
     NodeId owner = equal.ownerOf(ChunkId.of(0, KEY.domain()).shard());
     NodeId large = equal.neighbours(owner).get(0);
     Ring unequal =
