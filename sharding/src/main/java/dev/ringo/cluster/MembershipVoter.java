@@ -344,7 +344,7 @@ final class MembershipVoter extends AbstractBehavior<Object> {
         .filter(member -> !isDeparting(member))
         .forEach(
             member -> {
-              getContext().getLog().warn("A majority of the stores voted to remove {}", member);
+              getContext().getLog().warn("The remaining nodes voted to remove {}", member);
               cluster.down(member.address());
             });
   }

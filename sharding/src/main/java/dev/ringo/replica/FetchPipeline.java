@@ -76,7 +76,7 @@ final class FetchPipeline {
       inFlight.clear();
       failovers++;
     }
-    throw new IOException("no replica supplied an intact entry " + log.next());
+    throw new IOException("requests for entry " + log.next() + " timed out or returned no valid entry");
   }
 
   /** Requests those of the next ranges that are not in flight. */

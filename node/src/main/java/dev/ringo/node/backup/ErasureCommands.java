@@ -174,9 +174,11 @@ public final class ErasureCommands {
     ClusterErasures erasures = ClusterErasures.read(gateway);
     if (syncedTarget != null) {
       sync(syncedTarget, allClusters, access, erasures, gateway);
+      System.err.println("ringo erasures: synced " + syncedTarget);
     }
     if (confirms) {
       BackupRegistry.read(gateway).confirm();
+      System.err.println("ringo erasures: confirmed the backup targets");
     }
     BackupExposure exposure = exposureOf(erasures, gateway);
     TextTable table =

@@ -545,7 +545,9 @@ final class RestoreCommandTest {
   @Test
   void aRestoreIntoAnotherClusterSaysWhichErasuresItCannotKnow() {
     gateway.on("GET /mon/erasures", 200, "{\"end\":true,\"time\":\"2026-12-24T00:00:00Z\"}\n");
-    assertThat(sync().code()).isZero();
+    CommandRun synced = sync();
+    assertThat(synced.code()).isZero();
+    assertThat(synced.err()).contains("synced " + directory);
     assertThat(run("restore", "d").err()).doesNotContain("may come back");
     switchToNewCluster("c2");
     assertThat(run("restore", "d").err()).contains("since 2026-12-24T00:00:00Z may come back");
