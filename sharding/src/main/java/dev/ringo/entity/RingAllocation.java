@@ -34,6 +34,12 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
   /** The time after which a shard without a new region does not count as moving any more. */
   private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(5);
 
+  /**
+   * Concurrent moves from leaving nodes. Moving hundreds of shards one by one would exceed {@code
+   * ringo.leave.timeout}, although most of them have no running owner.
+   */
+  private static final int LEAVE_PARALLELISM = 8;
+
   private final ClusterView view;
   private final Connectivity connectivity;
   private final Address self;
@@ -102,9 +108,8 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
     forgetMoved(current);
     Set<String> inFlight = new HashSet<>(inProgress);
     inFlight.addAll(moving.keySet());
-    int free = maxConcurrentMoves - inFlight.size();
     Map<Address, ActorRef> regions = byAddress(current.keySet());
-    if (free <= 0 || !membership.isStable() || !allBelongToMembers(regions.keySet(), membership)) {
+    if (!membership.isStable() || !allBelongToMembers(regions.keySet(), membership)) {
       return Future.successful(Set.of());
     }
     Set<ActorRef> staying = new HashSet<>();
@@ -112,11 +117,14 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
         .map(node -> regions.get(membership.addresses().get(node).address()))
         .filter(Objects::nonNull)
         .forEach(staying::add);
-    // Shards of leaving nodes move immediately. Other shards wait until new nodes have settled.
+    // Shards of leaving nodes move immediately. Others wait for them, and for new nodes to settle.
+    boolean isDraining =
+        current.entrySet().stream()
+            .anyMatch(entry -> !staying.contains(entry.getKey()) && !entry.getValue().isEmpty());
+    int limit = isDraining ? Math.max(maxConcurrentMoves, LEAVE_PARALLELISM) : maxConcurrentMoves;
     Set<String> moves =
         current.entrySet().stream()
-            .sorted(Comparator.comparing(entry -> staying.contains(entry.getKey())))
-            .filter(entry -> layout.isSettled() || !staying.contains(entry.getKey()))
+            .filter(entry -> isDraining ? !staying.contains(entry.getKey()) : layout.isSettled())
             .flatMap(
                 entry ->
                     CollectionConverters.asJava(entry.getValue()).stream()
@@ -126,7 +134,7 @@ final class RingAllocation extends AbstractShardAllocationStrategy {
                                 targetRegion(shard, membership, regions)
                                     .filter(region -> !region.equals(entry.getKey()))
                                     .isPresent()))
-            .limit(free)
+            .limit(Math.max(0, limit - inFlight.size()))
             .collect(Collectors.toSet());
     balanced = moves.isEmpty() && inFlight.isEmpty() ? Optional.of(layout) : Optional.empty();
     if (moves.isEmpty() || !connectivity.reachesAll(MAX_PING_AGE)) {

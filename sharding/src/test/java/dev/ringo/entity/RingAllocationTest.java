@@ -21,13 +21,17 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import scala.collection.immutable.IndexedSeq;
 import scala.concurrent.Await;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** The move of shards, which are all on one node when another one joins. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class RingAllocationTest {
 
   private static final int MAX_MOVES = 3;
@@ -104,6 +108,21 @@ final class RingAllocationTest {
     moved.put(regionHere, seq(SHARDS.stream().filter(shard -> !moves.contains(shard)).toList()));
     moved.put(regionThere, seq(List.copyOf(moves)));
     assertThat(firstMovesFrom(moved)).hasSize(MAX_MOVES).doesNotContainAnyElementsOf(moves);
+  }
+
+  /** Runs last, because a node cannot stop leaving. */
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void shardsOfALeavingNodeMoveInLargerBatches() throws Exception {
+    NodeId leaving = view.self().orElseThrow().id();
+    view.leave();
+    Awaitility.await("the node to leave the ring")
+        .atMost(LIMIT)
+        .until(() -> !view.membership().ring().hosts().containsKey(leaving));
+
+    Set<String> moves = firstMovesFrom(allHere());
+    assertThat(moves).hasSize(8);
+    assertThat(await(allocation.rebalance(allHere(), moves))).isEmpty();
   }
 
   @Test
