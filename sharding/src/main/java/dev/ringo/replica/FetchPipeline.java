@@ -76,7 +76,8 @@ final class FetchPipeline {
       inFlight.clear();
       failovers++;
     }
-    throw new IOException("requests for entry " + log.next() + " timed out or returned no valid entry");
+    throw new IOException(
+        "requests for entry " + log.next() + " timed out or returned no valid entry");
   }
 
   /** Requests those of the next ranges that are not in flight. */
