@@ -120,7 +120,7 @@ final class CommandLineTest {
     int code = run((arguments + " --url http://127.0.0.1:1").split(" ", -1));
     assertThat(code).isEqualTo(ExitCode.FAILED);
     assertThat(err.toString())
-        .contains("cannot connect to http://127.0.0.1:1", "ringo start-nodes")
+        .contains("cannot connect to http://127.0.0.1:1", "RINGO_URL", "ringo start-nodes")
         .containsOnlyOnce("\n");
   }
 

@@ -627,7 +627,9 @@ public final class ClusterView implements Extension {
         .forEach(
             node -> {
               missingSince.remove(node);
-              log.info("{} is no longer missing", node);
+              boolean isForgotten =
+                  known().in(State.FORGOTTEN).map(KnownNode::name).anyMatch(node::equals);
+              log.info(isForgotten ? "{} was forgotten" : "{} is no longer missing", node);
             });
   }
 

@@ -121,6 +121,7 @@ final class LastReplicaIT {
     ringo("forget", name(lost.get(0)), name(lost.get(1)), "--yes");
     target = start.join();
     await("GET", "/ready", "", 200);
+    assertThat(target.log()).contains(name(lost.get(0)) + " was forgotten");
   }
 
   private void useEverything() {

@@ -333,8 +333,8 @@ public final class Request {
     return switch (kind) {
       case UNREACHABLE ->
           CommandFailure.temporary(
-              ("cannot connect to %s (%s); start a cluster with 'ringo start-nodes --in-memory 3',"
-                      + " or select another gateway with --url")
+              ("cannot connect to %s (%s); if this node is down, select another with --url or"
+                      + " RINGO_URL; if you have no cluster yet, run 'ringo start-nodes data --nodes 3'")
                   .formatted(base, reason));
       case UNKNOWN_HOST -> CommandFailure.failed("--url " + base + ": unknown host");
       case PLAINTEXT ->
