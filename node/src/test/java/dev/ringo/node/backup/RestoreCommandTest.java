@@ -547,7 +547,7 @@ final class RestoreCommandTest {
     gateway.on("GET /mon/erasures", 200, "{\"end\":true,\"time\":\"2026-12-24T00:00:00Z\"}\n");
     CommandRun synced = sync();
     assertThat(synced.code()).isZero();
-    assertThat(synced.err()).contains("synced " + directory);
+    assertThat(synced.warnings()).contains("synced " + directory);
     assertThat(run("restore", "d").err()).doesNotContain("may come back");
     switchToNewCluster("c2");
     assertThat(run("restore", "d").err()).contains("since 2026-12-24T00:00:00Z may come back");
