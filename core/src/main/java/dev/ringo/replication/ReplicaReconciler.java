@@ -338,7 +338,8 @@ public final class ReplicaReconciler {
     return !(step instanceof AddLearner add) || isUnderReplicated() || nodes.mayMoveTo(add.node());
   }
 
-  private boolean isUnderReplicated() {
+  /** Whether fewer replicas than the replica count are on member nodes. */
+  public boolean isUnderReplicated() {
     Map<NodeId, Long> stores = nodes.stores();
     long present =
         ownership.replicas().members().stream()

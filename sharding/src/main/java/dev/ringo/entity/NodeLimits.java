@@ -12,6 +12,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * The limits that all owners on a node share, and the idempotency keys that they have read.
  *
  * @param uncommitted bytes that all owners have appended and not committed yet
+ * @param catchUp bytes per second for repairs, handovers and open chunks
+ * @param rebalance bytes per second for transfers that no replica count or leaving node depends on
  * @param moves a permit for each chunk that moves a replica although none is missing
  * @param catchUpPermits catch-up permits by target node
  * @param keys idempotency keys that are kept for open chunks
@@ -21,6 +23,7 @@ record NodeLimits(
     long maxUncommitted,
     AtomicLong uncommitted,
     RateLimit catchUp,
+    RateLimit rebalance,
     MovePermits moves,
     Map<NodeId, CatchUpPermits> catchUpPermits,
     AtomicLong keys,
@@ -32,6 +35,7 @@ record NodeLimits(
         settings.maxUncommittedBytesOfNode(),
         new AtomicLong(),
         new RateLimit(settings.catchUpBytesPerSecond()),
+        new RateLimit(settings.rebalanceBytesPerSecond()),
         new MovePermits(settings.maxConcurrentMoves()),
         new ConcurrentHashMap<>(),
         new AtomicLong(),

@@ -444,7 +444,7 @@ final class OwnedChunk extends Replicators {
   @Override
   protected Link startChild(Claim claim) {
     ChildId child = new ChildId(claim.epoch(), claim.replica(), childIncarnations.getAsLong());
-    return new ReplicaLink(child, chunk, claim);
+    return new ReplicaLink(child, chunk, placement, claim);
   }
 
   @Override

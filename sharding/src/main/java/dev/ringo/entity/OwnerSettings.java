@@ -32,6 +32,7 @@ public record OwnerSettings(
     Duration replyTimeout,
     Reconciliation reconciliation,
     long catchUpBytesPerSecond,
+    long rebalanceBytesPerSecond,
     int maxConcurrentMoves,
     int maxConcurrentReconciliations,
     int maxConcurrentRebalances) {
@@ -102,6 +103,7 @@ public record OwnerSettings(
             replication.getDuration("max-replica-lag"),
             ringo.getBoolean("store.on-disk")),
         replication.getBytes("catch-up-bytes-per-second"),
+        replication.getBytes("rebalance-bytes-per-second"),
         section.atLeastOne("replication.max-concurrent-moves"),
         section.atLeastOne("replication.max-concurrent-reconciliations"),
         section.atLeastOne("domain.rebalance-parallelism"));
@@ -121,11 +123,5 @@ public record OwnerSettings(
         ? new DeduplicationWindow.Limits(
             tableWindowEntries, deduplication.keys(), deduplication.keySeconds())
         : deduplication;
-  }
-
-  /** Returns the size of a step of a chunk transfer: 1/8 s of the catch-up rate, up to 4 MiB. */
-  long transferStepBytes() {
-    long max = 4L * 1024 * 1024;
-    return catchUpBytesPerSecond == 0 ? max : Math.min(max, 1 + catchUpBytesPerSecond / 8);
   }
 }

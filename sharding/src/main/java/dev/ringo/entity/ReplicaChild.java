@@ -40,6 +40,9 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
   /** An append or another command from the parent. */
   record FromOwner(ChildProtocol.Command command) implements Message {}
 
+  /** Sets the size of the following steps of a chunk transfer. */
+  record SetTransferStep(long bytes) implements Message {}
+
   private record ClaimReplied(Replica.ClaimReply response) implements Message {}
 
   private record AppendReplied(Replica.AppendReply response) implements Message {}
@@ -71,12 +74,12 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
   private final ActorRef<Replica.AppendReply> appendAdapter;
   private final ActorRef<ReplicaReader.EpochConfirmed> confirmAdapter;
   private final ActorRef<ReplicaReader.Fetched> fetchAdapter;
-  private final long transferStepBytes;
 
   /** The persistent actor that stores the appends; null until the claim is granted. */
   private ActorRef<Replica.Append> replicaActor;
 
   private boolean isRetryScheduled;
+  private long transferStepBytes;
 
   private ReplicaChild(
       ActorContext<Message> context,
@@ -91,7 +94,6 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
     this.timers = timers;
     chunk = claim.info().id();
     retryInterval = settings.resendAfter();
-    transferStepBytes = settings.transferStepBytes();
     view = ClusterView.get(context.getSystem());
     transport = DataTransport.get(context.getSystem());
     claimAdapter = context.messageAdapter(Replica.ClaimReply.class, ClaimReplied::new);
@@ -126,6 +128,7 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
         .onMessage(ConfirmReplied.class, this::onConfirmReplied)
         .onMessage(FetchReplied.class, this::onFetchReplied)
         .onMessage(TransferReplied.class, this::onTransferReplied)
+        .onMessage(SetTransferStep.class, this::onSetTransferStep)
         .onMessage(ClaimReplied.class, this::onClaimReplied)
         .onMessage(RetryTick.class, tick -> onRetryTick())
         .onMessage(RenewWatch.class, this::onRenewWatch)
@@ -161,6 +164,11 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
   private Behavior<Message> onTransferReplied(TransferReplied message) {
     onTransferReply(message.response().reply());
     return scheduleRetry();
+  }
+
+  private Behavior<Message> onSetTransferStep(SetTransferStep step) {
+    transferStepBytes = step.bytes();
+    return this;
   }
 
   private Behavior<Message> onClaimReplied(ClaimReplied message) {

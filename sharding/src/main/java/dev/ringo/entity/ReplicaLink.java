@@ -14,6 +14,7 @@ import dev.ringo.replication.Protocol;
 import dev.ringo.replication.Replicators;
 import dev.ringo.ring.ChunkId;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * A {@link ChunkOwner}'s handle to one {@link ReplicaChild}: spawns, watches and stops the child,
@@ -27,7 +28,16 @@ final class ReplicaLink extends Replicators.Link {
   /** Catch-ups from one node may use 1/8 of the target node's replica memory. */
   private static final int CATCH_UP_SOURCES = 8;
 
+  /** A step of a transfer takes an eighth of a second of its rate limit, up to this size. */
+  private static final long MAX_STEP_BYTES = 4L * 1024 * 1024;
+
+  private static final int STEPS_PER_SECOND = 8;
+
+  /** The bytes that a step of a transfer has taken from a rate limit in advance. */
+  private record Reservation(RateLimit limit, long bytes) {}
+
   private final ChunkContext chunk;
+  private final ReplicaPlacement placement;
   private final ChunkId id;
   private final Ownership ownership;
   private final ActorContext<OwnerMessage> actor;
@@ -42,12 +52,14 @@ final class ReplicaLink extends Replicators.Link {
   /** The first entry of the last fetch, while the replica holds a catch-up permit; otherwise 0. */
   private long catchUpFrom;
 
-  /** The bytes that are reserved for the step of a transfer in flight; otherwise 0. */
-  private long reservedForStep;
+  /** Present while a step of a transfer is in flight. */
+  private Optional<Reservation> step = Optional.empty();
 
-  ReplicaLink(ChildId childId, ChunkContext chunk, Protocol.Claim claim) {
+  ReplicaLink(
+      ChildId childId, ChunkContext chunk, ReplicaPlacement placement, Protocol.Claim claim) {
     super(childId);
     this.chunk = chunk;
+    this.placement = placement;
     this.id = chunk.id();
     this.ownership = chunk.ownership();
     this.actor = chunk.actor();
@@ -91,18 +103,37 @@ final class ReplicaLink extends Replicators.Link {
   /** Admits a repeated request for free, since the replica ignores it during a step. */
   @Override
   protected boolean admitTransfer() {
-    long stepBytes = chunk.settings().transferStepBytes();
-    if (reservedForStep == 0 && admit(1, stepBytes)) {
-      reservedForStep = stepBytes;
+    if (step.isEmpty()) {
+      RateLimit limit = transferLimit();
+      long bytes = stepBytes(limit);
+      if (admit(1, bytes, limit)) {
+        step = Optional.of(new Reservation(limit, bytes));
+        child.tell(new ReplicaChild.SetTransferStep(bytes));
+      }
     }
-    return reservedForStep > 0;
+    return step.isPresent();
+  }
+
+  /** Chosen for each step, so that a move speeds up as soon as a replica is lost. */
+  private RateLimit transferLimit() {
+    return placement.isRebalancing() ? chunk.limits().rebalance() : chunk.limits().catchUp();
+  }
+
+  private static long stepBytes(RateLimit limit) {
+    return limit.perSecond() == 0
+        ? MAX_STEP_BYTES
+        : Math.min(MAX_STEP_BYTES, 1 + limit.perSecond() / STEPS_PER_SECOND);
   }
 
   @Override
   protected void onTransferred(long bytes) {
     long now = System.nanoTime();
-    chunk.limits().catchUp().consume(bytes - reservedForStep, now);
-    reservedForStep = 0;
+    Reservation reserved = step.orElseGet(() -> new Reservation(transferLimit(), 0));
+    reserved.limit().consume(bytes - reserved.bytes(), now);
+    step = Optional.empty();
+    if (bytes > 0) {
+      placement.onTransferProgress();
+    }
     if (catchUpFrom > 0) {
       permits().advance(id, ownership.log().last(), now);
     }
@@ -110,17 +141,16 @@ final class ReplicaLink extends Replicators.Link {
 
   @Override
   protected boolean admitFetch(long from) {
-    return admit(from, chunk.settings().replicator().batchBytes());
+    return admit(from, chunk.settings().replicator().batchBytes(), chunk.limits().catchUp());
   }
 
-  /** Reserves bytes of the rate limit, or schedules another attempt. */
-  private boolean admit(long from, long bytes) {
+  /** Reserves bytes of a rate limit, or schedules another attempt. */
+  private boolean admit(long from, long bytes, RateLimit limit) {
     fetchRetry.cancel();
-    RateLimit catchUp = chunk.limits().catchUp();
     long now = System.nanoTime();
     boolean isNeeded = ownership.isNeeded(replica());
     boolean hasPermit = acquirePermit(from, now);
-    if (!hasPermit || (!isNeeded && catchUp.waitSeconds(now) > 0)) {
+    if (!hasPermit || (!isNeeded && limit.waitSeconds(now) > 0)) {
       OwnerMessage retry =
           new ChunkOwner.ChildReport(childId(), new ChildProtocol.EntriesMissing(from));
       fetchRetry =
@@ -129,7 +159,7 @@ final class ReplicaLink extends Replicators.Link {
     }
     isExempt = isNeeded;
     if (!isExempt) {
-      catchUp.consume(bytes, now);
+      limit.consume(bytes, now);
     }
     return true;
   }

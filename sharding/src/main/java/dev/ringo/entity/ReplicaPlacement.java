@@ -44,10 +44,11 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   private final CountConfirmation confirmation;
   private final ReplicaReconciler reconciler;
 
-  /** Whether a replica move holds one of the node's permits, and since when. */
+  /** Whether a replica move holds one of the node's permits. */
   private boolean isMoving;
 
-  private long movingSinceNanos;
+  /** When the move began, or its transfer last advanced. */
+  private long moveProgressNanos;
 
   /** The returned replicas whose divergent logs wait to be merged. */
   private final Set<ReplicaId> unmerged = new HashSet<>();
@@ -72,7 +73,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   }
 
   void tick() {
-    if (isMoving && now() - movingSinceNanos > MOVE_PERMIT_TIMEOUT.toNanos()) {
+    if (isMoving && now() - moveProgressNanos > MOVE_PERMIT_TIMEOUT.toNanos()) {
       // A replica that cannot catch up must not block the moves of other chunks.
       onMovesFinished();
     }
@@ -121,6 +122,16 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   /** Whether a move waits for its target to answer a ping. The answer is valid only briefly. */
   boolean awaitsPing() {
     return awaitsPing;
+  }
+
+  /** Whether a new replica only improves the balance: none is missing or on a leaving node. */
+  boolean isRebalancing() {
+    return !reconciler.isUnderReplicated() && !isAnyLeaving();
+  }
+
+  /** Renews the permit of a move, which may be throttled for longer than the permit's timeout. */
+  void onTransferProgress() {
+    moveProgressNanos = now();
   }
 
   boolean awaitsOnlyAbsentNodes() {
@@ -267,7 +278,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
     boolean mayBegin = isDue && !awaitsPing;
     if (mayBegin && !isMoving && permits.tryAcquire(wakeOwner)) {
       isMoving = true;
-      movingSinceNanos = now();
+      moveProgressNanos = now();
     }
     return mayBegin && isMoving;
   }

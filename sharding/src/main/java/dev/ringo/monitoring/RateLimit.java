@@ -25,6 +25,11 @@ public final class RateLimit {
     this.perSecond = perSecond;
   }
 
+  /** Returns the quota per second; 0 if there is no limit. */
+  public long perSecond() {
+    return perSecond;
+  }
+
   /** Returns the seconds for which the caller has to wait, or 0. */
   public long waitSeconds(long now) {
     long ahead = perSecond == 0 ? 0 : paidUntil.get() - now - SECOND;

@@ -21,6 +21,7 @@ import dev.ringo.format.file.ChunkFile;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
+import dev.ringo.replica.PublishedReplica;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -254,6 +255,56 @@ final class MovingReplicasTest {
       long perChunk = framesIn(ChunkFile.of(node, domain(0), 0).resolve("data"));
       assertThat(logged).isBetween(1L, 3 * perChunk);
     }
+  }
+
+  /** At the repair rate, each chunk would take hours. */
+  @Test
+  void rebalancingHasItsOwnRateLimit(@TempDir Path root) throws Exception {
+    try (LocalCluster cluster = withSealedChunks(root, 3, "catch-up-bytes-per-second")) {
+      int added = cluster.join(NodeDirectory.create(root, NodeId.random()));
+      LocalReplicaInventory replicas = LocalReplicaInventory.get(cluster.system(added));
+      Awaitility.await("three sealed chunks on the new node")
+          .atMost(AWAIT_TIMEOUT)
+          .until(
+              () ->
+                  replicas.after(Optional.empty()).stream()
+                          .filter(PublishedReplica::isClosed)
+                          .count()
+                      >= 3);
+    }
+  }
+
+  /** At the rebalance rate, each chunk would take hours. */
+  @Test
+  void handoversAndRepairsIgnoreTheRebalanceRateLimit(@TempDir Path root) throws Exception {
+    try (LocalCluster cluster = withSealedChunks(root, 5, "rebalance-bytes-per-second")) {
+      RingoClient client = cluster.client(0);
+      cluster.client(5).leave();
+      cluster.awaitTermination(5);
+      cluster.crash(4);
+      cluster.forgetMissing(0, 1);
+      Awaitility.await("three replicas of all chunks")
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> await(client.health(AWAIT_TIMEOUT)).state() == ClusterHealth.State.OK);
+    }
+  }
+
+  /** Starts a client and nodes on disk with one rate limit of a byte per second, and fills them. */
+  private static LocalCluster withSealedChunks(Path root, int nodes, String slowLimit)
+      throws Exception {
+    Map<String, Object> settings = new HashMap<>(SOON);
+    settings.put("ringo.domain.chunk-size", "16 KiB");
+    settings.put("ringo.replication." + slowLimit, "1 B");
+    LocalCluster cluster = LocalCluster.start(0, 1, settings);
+    for (int i = 0; i < nodes; i++) {
+      cluster.join(NodeDirectory.create(root, NodeId.random()));
+    }
+    DomainName name = cluster.create("sealed", CreateOptions.within(AWAIT_TIMEOUT).withReplicas(3));
+    for (int i = 0; i < 60; i++) {
+      assertThat(await(cluster.client(0).put(name, bytes("k"), new byte[10_000], PUT)))
+          .isInstanceOf(Stored.class);
+    }
+    return cluster;
   }
 
   private static long framesIn(Path file) throws IOException {
