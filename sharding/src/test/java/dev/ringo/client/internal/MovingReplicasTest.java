@@ -257,20 +257,20 @@ final class MovingReplicasTest {
     }
   }
 
-  /** At the repair rate, each chunk would take hours. */
+  /** At the repair rate, each of the four nodes could send only its first chunk in time. */
   @Test
   void rebalancingHasItsOwnRateLimit(@TempDir Path root) throws Exception {
     try (LocalCluster cluster = withSealedChunks(root, 3, "catch-up-bytes-per-second")) {
       int added = cluster.join(NodeDirectory.create(root, NodeId.random()));
       LocalReplicaInventory replicas = LocalReplicaInventory.get(cluster.system(added));
-      Awaitility.await("three sealed chunks on the new node")
+      Awaitility.await("ten sealed chunks on the new node")
           .atMost(AWAIT_TIMEOUT)
           .until(
               () ->
                   replicas.after(Optional.empty()).stream()
                           .filter(PublishedReplica::isClosed)
                           .count()
-                      >= 3);
+                      >= 10);
     }
   }
 
