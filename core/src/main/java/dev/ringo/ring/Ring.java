@@ -208,6 +208,10 @@ public final class Ring {
         .nodes();
   }
 
+  public boolean hasFullNodes() {
+    return hasFullNodes;
+  }
+
   /** Returns the nodes for the replicas of a new chunk. Full nodes come last. */
   public List<NodeId> placementOfNew(ChunkId chunk, int replicas) {
     return placement(chunk, replicas, List.of(), node -> false);

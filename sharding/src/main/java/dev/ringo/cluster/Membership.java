@@ -68,6 +68,13 @@ public record Membership(
     return !ring.isEmpty() && reachable.contains(ring.placement(chunk, 1).get(0));
   }
 
+  /** Whether a node is waiting for replicas to move away, because it is leaving or full. */
+  public boolean isDraining() {
+    return ring.hasFullNodes()
+        || addresses.keySet().stream()
+            .anyMatch(node -> !joining.contains(node) && !ring.hosts().containsKey(node));
+  }
+
   /** Whether a store is a member. */
   public boolean contains(Voter store) {
     return Long.valueOf(store.store()).equals(stores.get(store.node()));

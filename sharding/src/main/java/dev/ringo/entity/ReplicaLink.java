@@ -104,7 +104,7 @@ final class ReplicaLink extends Replicators.Link {
   @Override
   protected boolean admitTransfer() {
     if (step.isEmpty()) {
-      RateLimit limit = transferLimit();
+      RateLimit limit = placement.transferLimit();
       long bytes = stepBytes(limit);
       if (admit(1, bytes, limit)) {
         step = Optional.of(new Reservation(limit, bytes));
@@ -112,11 +112,6 @@ final class ReplicaLink extends Replicators.Link {
       }
     }
     return step.isPresent();
-  }
-
-  /** Chosen for each step, so that a move speeds up as soon as a replica is lost. */
-  private RateLimit transferLimit() {
-    return placement.isRebalancing() ? chunk.limits().rebalance() : chunk.limits().catchUp();
   }
 
   private static long stepBytes(RateLimit limit) {
@@ -128,7 +123,7 @@ final class ReplicaLink extends Replicators.Link {
   @Override
   protected void onTransferred(long bytes) {
     long now = System.nanoTime();
-    Reservation reserved = step.orElseGet(() -> new Reservation(transferLimit(), 0));
+    Reservation reserved = step.orElseGet(() -> new Reservation(placement.transferLimit(), 0));
     reserved.limit().consume(bytes - reserved.bytes(), now);
     step = Optional.empty();
     if (bytes > 0) {

@@ -6,6 +6,7 @@ import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Connectivity;
 import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.Voter;
+import dev.ringo.monitoring.RateLimit;
 import dev.ringo.replica.OwnerMessage;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Ownership;
@@ -38,7 +39,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   private final ClusterView view;
   private final Connectivity connectivity;
   private final OwnerSettings.Reconciliation settings;
-  private final MovePermits permits;
+  private final NodeLimits limits;
   private final Runnable wakeOwner;
   private final Catalog catalog;
   private final CountConfirmation confirmation;
@@ -63,7 +64,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
     this.view = chunk.view();
     this.connectivity = Connectivity.get(chunk.actor().getSystem());
     this.settings = chunk.settings().reconciliation();
-    this.permits = chunk.limits().moves();
+    this.limits = chunk.limits();
     ActorRef<OwnerMessage> owner = chunk.actor().getSelf();
     this.wakeOwner = () -> owner.tell(ChunkOwner.Tick.INSTANCE);
     this.catalog = Catalog.get(chunk.actor().getSystem());
@@ -82,6 +83,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
         replica -> !Long.valueOf(replica.store()).equals(stores().get(replica.node())));
     ownership.onReplicaCount(catalog.counts(info.domain()).highestOf(info));
     reconciler.tick();
+    reportUrgency();
     if (!hasLaggingReplica()) {
       laggingSinceNanos = OptionalLong.empty();
     } else if (laggingSinceNanos.isEmpty()) {
@@ -124,9 +126,16 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
     return awaitsPing;
   }
 
-  /** Whether a new replica only improves the balance: none is missing or on a leaving node. */
-  boolean isRebalancing() {
-    return !reconciler.isUnderReplicated() && !isAnyLeaving();
+  /** Returns the rate limit for the next step of a transfer to a new replica. */
+  RateLimit transferLimit() {
+    reportUrgency();
+    return limits.transferLimit(view.membership(), now());
+  }
+
+  private void reportUrgency() {
+    if (reconciler.isUnderReplicated() || !unmerged.isEmpty()) {
+      limits.markUrgent(now());
+    }
   }
 
   /** Renews the permit of a move, which may be throttled for longer than the permit's timeout. */
@@ -276,7 +285,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
     boolean isDue = view.isSettled() || isAnyLeaving();
     awaitsPing = isDue && !connectivity.reaches(node, RingAllocation.MAX_PING_AGE);
     boolean mayBegin = isDue && !awaitsPing;
-    if (mayBegin && !isMoving && permits.tryAcquire(wakeOwner)) {
+    if (mayBegin && !isMoving && limits.moves().tryAcquire(wakeOwner)) {
       isMoving = true;
       moveProgressNanos = now();
     }
@@ -293,7 +302,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   @Override
   public void onMovesFinished() {
     isMoving = false;
-    permits.release(wakeOwner);
+    limits.moves().release(wakeOwner);
   }
 
   @Override

@@ -200,6 +200,7 @@ final class ReplicaCountIT {
     eventually(
         () ->
             assertThat(ringo("status"))
+                .containsPattern("replica count: up to 3, \\d+ chunks? left")
                 .containsPattern("replica count: down to 1, \\d+ chunks? left"));
 
     cluster.crash(1);

@@ -261,17 +261,30 @@ final class MovingReplicasTest {
   @Test
   void rebalancingHasItsOwnRateLimit(@TempDir Path root) throws Exception {
     try (LocalCluster cluster = withSealedChunks(root, 3, "catch-up-bytes-per-second")) {
-      int added = cluster.join(NodeDirectory.create(root, NodeId.random()));
-      LocalReplicaInventory replicas = LocalReplicaInventory.get(cluster.system(added));
-      Awaitility.await("ten sealed chunks on the new node")
-          .atMost(AWAIT_TIMEOUT)
-          .until(
-              () ->
-                  replicas.after(Optional.empty()).stream()
-                          .filter(PublishedReplica::isClosed)
-                          .count()
-                      >= 10);
+      awaitTenSealedChunks(cluster, cluster.join(NodeDirectory.create(root, NodeId.random())));
     }
+  }
+
+  /** The chunks of a full node would otherwise wait for the permits of these moves. */
+  @Test
+  void rebalancingSpeedsUpWhileANodeIsFull(@TempDir Path root) throws Exception {
+    try (LocalCluster cluster = withSealedChunks(root, 3, "rebalance-bytes-per-second")) {
+      int added = cluster.join(NodeDirectory.create(root, NodeId.random()));
+      cluster.join(
+          NodeDirectory.create(root, NodeId.random()),
+          Map.of("ringo.store.min-free-space", "1 PiB"));
+      awaitTenSealedChunks(cluster, added);
+    }
+  }
+
+  private static void awaitTenSealedChunks(LocalCluster cluster, int node) {
+    LocalReplicaInventory replicas = LocalReplicaInventory.get(cluster.system(node));
+    Awaitility.await("ten sealed chunks on the new node")
+        .atMost(AWAIT_TIMEOUT)
+        .until(
+            () ->
+                replicas.after(Optional.empty()).stream().filter(PublishedReplica::isClosed).count()
+                    >= 10);
   }
 
   /** At the rebalance rate, each chunk would take hours. */

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
 import dev.ringo.cluster.Membership;
+import dev.ringo.cluster.NodeProfiles;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.server.Endpoint;
 import dev.ringo.node.server.NodeAddress;
@@ -41,6 +43,17 @@ final class NodeConfigTest {
     assertThatThrownBy(() -> rolesWith("ringo.store.zone=a/b"))
         .isInstanceOf(CommandFailure.class)
         .hasMessageContaining("ringo.store.zone");
+  }
+
+  @Test
+  void theDefaultCapacityIsTheSizeOfTheFileSystem(@TempDir Path directory) {
+    Config config =
+        config(List.of())
+            .withValue("ringo.store.on-disk", ConfigValueFactory.fromAnyRef(true))
+            .withValue(
+                "ringo.journal.directory", ConfigValueFactory.fromAnyRef(directory.toString()));
+    assertThat(NodeProfiles.roles(config))
+        .containsExactly("capacity-" + directory.toFile().getTotalSpace());
   }
 
   private static List<String> rolesWith(String... settings) {
