@@ -1488,7 +1488,6 @@ components:
             - unsafe-operation
             - unsupported-encoding
             - unsupported-type
-            - upgrading
             - uri-too-long
             - value-too-large
             - version-conflict

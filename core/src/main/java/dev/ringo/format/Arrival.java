@@ -10,10 +10,7 @@ package dev.ringo.format;
  */
 public record Arrival(long second, boolean isRestored) {
 
-  /**
-   * Returns the frame, which must be the first of its entry. Earlier releases take it for block
-   * checksums, which they ignore for an inline value and replace with a blob's own.
-   */
+  /** Returns the frame, which must be the first of its entry. */
   public byte[] metadataFrame() {
     return Frame.control(
         Frame.METADATA | Frame.BLOCKS | Frame.ARRIVAL,

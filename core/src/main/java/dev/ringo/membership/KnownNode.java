@@ -24,10 +24,6 @@ public record KnownNode(
     @JsonProperty("mergedAt") long mergedAt,
     @JsonProperty("history") StoreHistory history) {
 
-  public KnownNode {
-    history = history == null ? StoreHistory.NONE : history;
-  }
-
   /** Of two concurrent changes, the later state in this list wins. */
   public enum State {
     /** Counts for the majority, and is missing while it is absent. */

@@ -17,7 +17,7 @@ public record StoreHistory(
     @JsonProperty("outlived") long outlived,
     @JsonProperty("rolledBack") long rolledBack) {
 
-  /** The history of a store in memory, or of an earlier release. */
+  /** The history of a store in memory, or of one that has just joined. */
   public static final StoreHistory NONE = new StoreHistory(new Run(0, 0, 0, 0, false), 0, 0);
 
   /**

@@ -44,7 +44,7 @@ public record ChunkInfo(
 
   /**
    * Returns the properties of a partition of a table that supersedes those of its name with a lower
-   * rank. The rank lowers {@code creation}, because every release's catalog keeps the lowest one.
+   * rank. The rank lowers {@code creation}, because the catalog keeps the lowest one.
    *
    * @param rank not negative; all ranks from 32,767 are equal
    */

@@ -44,7 +44,6 @@ public record CompactedSpan(
     int bytes = HEADER_BYTES + entries.stream().mapToInt(live -> bytesOf(live.entry())).sum();
     ByteBuffer value = ByteBuffer.allocate(bytes).putLong(completeFrom).putLong(newestSecond);
     entries.forEach(live -> value.putLong(live.index()).put(live.entry()));
-    // Earlier releases ignore the key.
     byte[] key =
         droppedUpTo == 0
             ? new byte[0]

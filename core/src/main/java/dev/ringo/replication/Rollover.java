@@ -43,9 +43,6 @@ public class Rollover {
     /** Whether the catalog lists the next chunk. */
     boolean isListed();
 
-    /** Whether every node that may own the next chunk understands {@link #prepare}. */
-    boolean canPrepare();
-
     /**
      * Asks the next chunk's owner to prepare; {@link #onPrepared} receives the reply.
      *
@@ -119,7 +116,7 @@ public class Rollover {
       return;
     }
     boolean isListed = successor.isListed();
-    boolean isUnprepared = !isPrepared && !isListed && successor.canPrepare();
+    boolean isUnprepared = !isPrepared && !isListed;
     if (!ownership.isSealed() && (!isUnprepared || fill == Fill.OVERFULL)) {
       ownership.seal();
       hasWrittenSeal = true;
@@ -130,7 +127,7 @@ public class Rollover {
     } else if (ownership.isSealCommitted() && isListed) {
       ownership.next();
     } else if (ownership.isSealCommitted()) {
-      send(() -> successor.create(offer.filter(any -> mayPermit() && successor.canPrepare())));
+      send(() -> successor.create(offer.filter(any -> mayPermit())));
     }
   }
 

@@ -17,7 +17,7 @@ public record ErasureOrder(RetentionPolicy policy) {
   private static final String ERASURES = "erasures by ";
   private static final String PROTECTIONS = "protections by ";
 
-  /** Whether all pairs are ordered. False without any, because earlier releases count nothing. */
+  /** Whether all pairs are ordered. False without any, as the counts may not have arrived yet. */
   public boolean isKnown() {
     long pairs = sum(ERASURES, Register::version) * sum(PROTECTIONS, Register::version);
     return pairs > 0 && pairs == sum(ERASURES, Register::value) + sum(PROTECTIONS, Register::value);
@@ -35,16 +35,9 @@ public record ErasureOrder(RetentionPolicy policy) {
 
   private RetentionPolicy count(String name, String otherKind) {
     Register last = policy.register(name);
-    // A conflict with an uncounted decision of an earlier release must not end here.
-    long seen = mayHaveConflict() ? 0 : sum(otherKind, Register::version);
+    long seen = sum(otherKind, Register::version);
     Register next = new Register(last.version() + 1, last.value() + seen);
     return new RetentionPolicy(new TreeMap<>(Map.of(name, next)));
-  }
-
-  private boolean mayHaveConflict() {
-    return policy.wasReunited()
-        && !isKnown()
-        && (policy.lockEnd().getEpochSecond() > 0 || !policy.holds().isEmpty());
   }
 
   private long sum(String kind, ToLongFunction<Register> field) {

@@ -9,8 +9,7 @@ import java.util.stream.LongStream;
 /**
  * The last write of each node to one rule, which stays live until a node that has seen it revokes
  * it: an observed-remove set (Shapiro et al. 2011) with one element per node. It is stored in plain
- * registers, which earlier releases merge without knowing them. Write n has the version 2n, and 2n
- * + 1 once it is revoked.
+ * registers. Write n has the version 2n, and 2n + 1 once it is revoked.
  */
 record ObservedWrites(String prefix, SortedMap<String, Register> byNode) {
 

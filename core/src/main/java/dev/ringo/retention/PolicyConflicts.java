@@ -33,7 +33,7 @@ public record PolicyConflicts(RetentionPolicy policy) {
   long strictest(String rule, Register last) {
     ObservedWrites writes = writes(rule);
     if (last.version() > writes.last()) {
-      // An earlier release wrote last, and could not revoke anything.
+      // The rule was set by RetentionPolicy.with, which records no writer.
       return last.value();
     }
     boolean isUnlimited =
@@ -164,13 +164,5 @@ public record PolicyConflicts(RetentionPolicy policy) {
   public RetentionPolicy unpin() {
     PolicyConflicts all = confirm().conflicts();
     return policy.merge(all.writes(PIN).revocation()).merge(all.writes(CREATED).revocation());
-  }
-
-  /**
-   * Returns the name that accompanies a tombstone to show that its writer has revoked the pins that
-   * it knew. The tombstones of earlier releases lack it, and are final.
-   */
-  public static String revocableMarker(String internalName) {
-    return "\0?" + Integer.toHexString(internalName.hashCode());
   }
 }

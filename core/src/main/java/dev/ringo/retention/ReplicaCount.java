@@ -52,10 +52,6 @@ public record ReplicaCount(RetentionPolicy policy) {
     return policy.value(INITIAL) == 0 ? OptionalInt.empty() : OptionalInt.of((int) value());
   }
 
-  public boolean differsFromInitial() {
-    return changed().isPresent() && value() != policy.value(INITIAL);
-  }
-
   /** Returns the number of replicas that a chunk should have. */
   public int of(ChunkInfo chunk) {
     return changed().orElse(chunk.replicationFactor());

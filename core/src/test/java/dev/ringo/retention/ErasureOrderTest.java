@@ -43,10 +43,4 @@ final class ErasureOrderTest {
     assertThat(isKnown(merged)).isFalse();
     assertThat(isKnown(on(A, merged, HOLD, ERASURE))).isFalse();
   }
-
-  @Test
-  void aConflictWithAnEarlierReleaseOutlastsLaterDecisions() {
-    assertThat(isKnown(on(A, NONE.with(List.of(HOLD)), ERASURE, REUNITED, HOLD))).isFalse();
-    assertThat(isKnown(on(A, NONE, HOLD, REUNITED, ERASURE))).isFalse();
-  }
 }

@@ -68,7 +68,7 @@ final class ReplicaCountTest {
   @Test
   void formerCountsBoundOnlyTheChunksThatMayHaveHadThem() {
     ReplicaCount back = set(set(set(THREE, 1, A), 5, A), 3, A);
-    assertThat(back.differsFromInitial()).isFalse();
+    assertThat(back.of(CHUNK)).isEqualTo(3);
     assertThat(back.highestOf(CHUNK)).isEqualTo(5);
     assertThat(back.lowestOf(CHUNK.at(1))).isEqualTo(1);
     assertThat(back.lowestOf(CHUNK.at(2))).isEqualTo(3);

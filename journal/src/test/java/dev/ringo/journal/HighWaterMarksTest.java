@@ -75,7 +75,7 @@ final class HighWaterMarksTest {
   }
 
   @Test
-  void aFileThatAnEarlierReleaseReplacedIsAccepted() throws IOException {
+  void aFileWithAnUnrelatedIdIsAccepted() throws IOException {
     try (JournalFiles files = open(Fsync.ALWAYS)) {
       WrittenEvents.write(files, new Random(1), 4);
     }

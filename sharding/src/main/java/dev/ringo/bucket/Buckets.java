@@ -37,11 +37,6 @@ public final class Buckets {
 
   private static final int PAGE_SIZE = 500;
 
-  private static final Failure UPGRADING =
-      new Failure(
-          Failure.Reason.UPGRADING,
-          "a node of an earlier release cannot serve buckets: finish the upgrade");
-
   private static final Failure LIST_TIMEOUT =
       new Failure(Failure.Reason.UNAVAILABLE, "timed out reading the list of domains: try again");
 
@@ -70,9 +65,6 @@ public final class Buckets {
    * @return false if the domain exists, which then stays as it is
    */
   public CompletionStage<Boolean> create(DomainName name, List<PolicyChange> rules) {
-    if (!client.supportsMetadata()) {
-      return failedFuture(new ReadException(UPGRADING));
-    }
     List<PolicyChange> unknownToForgotten =
         new ForgetMark(view.known().forgetVersion()).set(0, clock.now());
     PolicyChange[] policy =
@@ -94,9 +86,6 @@ public final class Buckets {
    * in constant use. Fails with {@link Failure.Reason#NO_SUCH_DOMAIN} if there is none.
    */
   public CompletionStage<Bucket> find(DomainName name) {
-    if (!client.supportsMetadata()) {
-      return failedFuture(new ReadException(UPGRADING));
-    }
     // A creation does not wait for leases, and neither does a change to a domain that is no bucket.
     CompletionStage<?> read =
         catalog.policy(catalog.current(name)).marksBucket()

@@ -19,7 +19,6 @@ import com.typesafe.config.Config;
 import dev.ringo.cluster.ClockStatus;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.cluster.Feature;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.membership.KnownNode;
@@ -28,7 +27,6 @@ import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.PolicyChange;
-import dev.ringo.retention.PolicyConflicts;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.retention.WriteFence;
 import dev.ringo.ring.BuiltInTables;
@@ -375,10 +373,7 @@ public final class Catalog extends CatalogView implements Extension {
     } else if (data instanceof PolicySet policies) {
       policies.domains().forEach((name, policy) -> learn(new DomainName(name), policy));
     } else {
-      Set<String> names = ((GSet<String>) data).getElements();
-      for (String name : names) {
-        delete(new DomainName(name), names.contains(PolicyConflicts.revocableMarker(name)));
-      }
+      ((GSet<String>) data).getElements().forEach(name -> delete(new DomainName(name)));
     }
   }
 
@@ -632,8 +627,8 @@ public final class Catalog extends CatalogView implements Extension {
   }
 
   /**
-   * Follows a successful creation. Rewrites a staged policy for earlier releases and for readers of
-   * the files, and pins the domain or table if absent nodes may use its name. Never fails.
+   * Follows a successful creation. Rewrites a staged policy for readers of the files, and pins the
+   * domain or table if absent nodes may use its name. Never fails.
    */
   public CompletionStage<Decision> completeCreation(
       ChunkInfo first, boolean hasPolicy, Duration timeout) {
@@ -645,9 +640,6 @@ public final class Catalog extends CatalogView implements Extension {
   private CompletionStage<Decision> onAnyNode(
       Function<ActorRef<CatalogHost.Reply<Decision>>, CatalogHost.Command> request,
       Duration timeout) {
-    if (!isStoredLocally() && !nodes.allSupport(Feature.POLICY_CONFLICTS)) {
-      return completedFuture(Decision.UNAVAILABLE);
-    }
     return nodes
         .self()
         .map(self -> nodes.ask(self.id(), NAME, request, timeout))

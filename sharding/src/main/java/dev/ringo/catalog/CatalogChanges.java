@@ -12,7 +12,6 @@ import dev.ringo.membership.Voter;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.PolicyChange;
-import dev.ringo.retention.PolicyConflicts;
 import dev.ringo.retention.ReplicaCount;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.retention.WriteFence;
@@ -216,13 +215,10 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
             GSet.<String>create(),
             new WriteMajority(DECISION_TIMEOUT),
             DECISION_TIMEOUT,
-            names ->
-                names.contains(name)
-                    ? names
-                    : names.add(PolicyConflicts.revocableMarker(name)).add(name))
+            names -> names.add(name))
         .thenCompose(
             isWritten -> {
-              catalog.delete(internalName, true);
+              catalog.delete(internalName);
               return isWritten ? announceDeletion(internalName) : completedFuture(Decision.UNKNOWN);
             });
   }

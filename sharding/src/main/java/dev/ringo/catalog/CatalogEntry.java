@@ -4,7 +4,6 @@ import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.util.Comparator;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
@@ -33,10 +32,6 @@ public record CatalogEntry(
           .thenComparingInt(CatalogEntry::nrepl)
           .thenComparing(CatalogEntry::keycache)
           .thenComparing(CatalogEntry::noindex);
-
-  public CatalogEntry {
-    alias = Objects.requireNonNullElse(alias, Optional.empty());
-  }
 
   public CatalogEntry(
       DomainName domain,

@@ -19,7 +19,6 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.rpc.ControlMessage;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -105,7 +104,7 @@ final class CatalogHost {
    * A request to change a retention policy.
    *
    * @param isExact whether {@code visibleName} is the internal name, as in {@link Delete}
-   * @param basedOn see {@link CatalogChanges#change}; empty from earlier releases
+   * @param basedOn see {@link CatalogChanges#change}
    */
   record ChangePolicy(
       DomainName visibleName,
@@ -114,9 +113,6 @@ final class CatalogHost {
       Optional<Long> basedOn,
       ActorRef<Reply<Decision>> replyTo)
       implements Command, ControlMessage {
-    ChangePolicy {
-      basedOn = Objects.requireNonNullElse(basedOn, Optional.empty());
-    }
 
     @Override
     public void run(Catalog catalog) {
@@ -177,19 +173,16 @@ final class CatalogHost {
   /**
    * The announcement that a domain or table was deleted.
    *
-   * @param policy has the pins that the deletion revoked; empty from earlier releases
+   * @param policy has the pins that the deletion revoked
    */
   record LearnDeletion(
-      DomainName internalName, Optional<RetentionPolicy> policy, ActorRef<Reply<Decision>> replyTo)
+      DomainName internalName, RetentionPolicy policy, ActorRef<Reply<Decision>> replyTo)
       implements Command, ControlMessage {
-    LearnDeletion {
-      policy = Objects.requireNonNullElse(policy, Optional.empty());
-    }
 
     @Override
     public void run(Catalog catalog) {
-      policy.ifPresent(revoked -> catalog.learn(internalName, revoked));
-      catalog.delete(internalName, policy.isPresent());
+      catalog.learn(internalName, policy);
+      catalog.delete(internalName);
       replyTo.tell(new Outcome(Decision.DONE));
     }
   }
@@ -204,11 +197,7 @@ final class CatalogHost {
    *
    * @param displaced the requested domain, if it is a {@link Catalog#displaced} one
    */
-  record ResolvedName(DomainName name, RetentionPolicy policy, Optional<ResolvedName> displaced) {
-    ResolvedName {
-      displaced = Objects.requireNonNullElse(displaced, Optional.empty());
-    }
-  }
+  record ResolvedName(DomainName name, RetentionPolicy policy, Optional<ResolvedName> displaced) {}
 
   record NameReply(ResolvedName value) implements Reply<ResolvedName> {}
 
@@ -229,7 +218,7 @@ final class CatalogHost {
   static CompletionStage<Void> broadcastDeletion(
       ClusterView nodes, DomainName deleted, RetentionPolicy policy) {
     Function<ActorRef<Reply<Decision>>, Command> notification =
-        replyTo -> new LearnDeletion(deleted, Optional.of(policy), replyTo);
+        replyTo -> new LearnDeletion(deleted, policy, replyTo);
     return broadcast(nodes, notification);
   }
 

@@ -9,7 +9,6 @@ import dev.ringo.ring.DomainName;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,9 +35,6 @@ class CatalogView {
    */
   private final ConcurrentNavigableMap<String, List<CatalogEntry>> byName =
       new ConcurrentSkipListMap<>();
-
-  /** Like {@link #deletions}, for those that no pin can revoke. */
-  private final Map<DomainName, Integer> finalDeletions = new HashMap<>();
 
   /** The domains whose deletion does not apply, because it has not seen one of their pins. */
   private final Set<DomainName> survivors = ConcurrentHashMap.newKeySet();
@@ -93,13 +89,6 @@ class CatalogView {
   /** Returns a number that increases after any {@link #changedCount} has changed. */
   public long countsVersion() {
     return countsVersion.get();
-  }
-
-  /** Whether a domain or table has another replica count than at its creation. */
-  public boolean hasChangedCounts() {
-    return changedCounts.keySet().stream()
-        .map(this::counts)
-        .anyMatch(ReplicaCount::differsFromInitial);
   }
 
   private void updateCount(DomainName internalName) {
@@ -243,32 +232,22 @@ class CatalogView {
   /** Records a domain's internal name, which implies that all earlier generations were deleted. */
   synchronized void deleteUpTo(DomainName internalName) {
     if (internalName.deletions() > 0) {
-      delete(internalName.after(internalName.deletions() - 1), true);
+      delete(internalName.after(internalName.deletions() - 1));
       survivorsOf(internalName)
           .filter(name -> name.deletions() < internalName.deletions())
           .forEach(name -> learn(name, policy(name).conflicts().unpin()));
     }
   }
 
-  /** Deletes a domain or table for good, and those that had its name before. */
-  void delete(DomainName internalName) {
-    delete(internalName, false);
-  }
-
-  /** Records a tombstone. A revocable one has no effect on a domain while that is pinned. */
-  synchronized void delete(DomainName internalName, boolean isRevocable) {
-    if (!isRevocable) {
-      finalDeletions.merge(internalName.baseName(), internalName.deletions() + 1, Math::max);
-      survivorsOf(internalName).forEach(this::applyTombstone);
-    }
+  /** Records a tombstone. It has no effect on a domain while that is pinned. */
+  synchronized void delete(DomainName internalName) {
     for (int before = deletionsOf(internalName); before <= internalName.deletions(); before++) {
       applyTombstone(internalName.after(before));
     }
   }
 
   private void applyTombstone(DomainName name) {
-    boolean survives =
-        isPinned(name) && name.deletions() >= finalDeletions.getOrDefault(name.baseName(), 0);
+    boolean survives = isPinned(name);
     // Readers take no lock, and must never see a survivor as deleted.
     if (survives) {
       survivors.add(name);
@@ -312,11 +291,6 @@ class CatalogView {
   /** Returns the user-visible names that have been deleted at least once. */
   List<DomainName> deletedNames() {
     return List.copyOf(deletions.keySet());
-  }
-
-  /** Whether a domain or table exists although it has a tombstone. */
-  public boolean hasRevokedDeletion() {
-    return !survivors.isEmpty();
   }
 
   private int deletionsOf(DomainName name) {

@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.cluster.Feature;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.ReplicaCount;
@@ -76,7 +75,7 @@ record ReplicaCountChanges(Catalog catalog, SharedData shared, ClusterView nodes
             isRead -> {
               DomainName internalName = catalog.current(name);
               Optional<CatalogEntry> entry = catalog.find(internalName);
-              if (!isRead || !nodes.allSupport(Feature.REPLICA_COUNTS)) {
+              if (!isRead) {
                 return completedFuture(Decision.UNAVAILABLE);
               } else if (basedOn.isPresent() && !internalName.equals(name)) {
                 return completedFuture(Decision.UNKNOWN);

@@ -85,8 +85,6 @@ public record Failure(Reason reason, String message) {
     /** A stream has reached a position at which missing nodes may have more entries. */
     INCOMPLETE,
     NO_NODES,
-    /** The request needs a feature that a node of an earlier release lacks. */
-    UPGRADING,
     /** The idempotency key was used for another key or value: the entry is not stored. */
     IDEMPOTENCY_KEY_REUSED,
     /** The key of a put {@linkplain PutOptions#ifAbsent if absent} has a value. */

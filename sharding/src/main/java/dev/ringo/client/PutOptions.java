@@ -85,18 +85,14 @@ public record PutOptions(
    * A retry of the stored one succeeds if it has the same idempotency key.
    *
    * <p>The put fails with {@link Failure.Reason#UNAVAILABLE} without a majority of the nodes and
-   * while missing nodes may have a value, and with {@link Failure.Reason#UPGRADING} during an
-   * upgrade. It is {@link Failure.Reason#INVALID} in a {@code noindex} domain, with an id, and in a
-   * sequence.
+   * while missing nodes may have a value. It is {@link Failure.Reason#INVALID} in a {@code noindex}
+   * domain, with an id, and in a sequence.
    */
   public PutOptions ifAbsent() {
     return new PutOptions(ack, idempotencyKey, timeout, id, sequence, isKeyUnused, true, metadata);
   }
 
-  /**
-   * Stores metadata with the value. The put is refused with {@link Failure.Reason#UPGRADING} unless
-   * {@link RingoClient#supportsMetadata}.
-   */
+  /** Stores metadata with the value. */
   public PutOptions withMetadata(Metadata newMetadata) {
     return new PutOptions(
         ack, idempotencyKey, timeout, id, sequence, isKeyUnused, isIfAbsent, newMetadata);

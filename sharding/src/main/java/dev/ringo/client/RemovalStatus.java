@@ -11,13 +11,9 @@ import java.util.Optional;
  * @param pause why removal is paused and what to do; empty if it is not
  * @param clock empty until a majority of the clocks has been read
  * @param conflicts removals by one side of a split cluster that conflict with the other side
- * @param rollbackBlock why the previous release cannot replace this node; empty if it can
  */
 public record RemovalStatus(
-    Optional<String> pause,
-    Optional<ClockStatus> clock,
-    List<Conflict> conflicts,
-    Optional<String> rollbackBlock) {
+    Optional<String> pause, Optional<ClockStatus> clock, List<Conflict> conflicts) {
 
   /** A conflict about a domain or table, with a sentence for the operator. */
   public record Conflict(DomainName domain, String description) {

@@ -220,9 +220,8 @@ public interface RingoClient {
   /**
    * Like {@link #erase}, but only for the value with an entry id. Concurrent erasures share their
    * work on the nodes. Repeating one succeeds, and counts no value. Fails with {@link
-   * Failure.Reason#NO_SUCH_VERSION} if the key has no such value, with {@link
-   * Failure.Reason#UPGRADING} during an upgrade, and with {@link Failure.Reason#INVALID} in a
-   * {@code noindex} domain.
+   * Failure.Reason#NO_SUCH_VERSION} if the key has no such value, and with {@link
+   * Failure.Reason#INVALID} in a {@code noindex} domain.
    */
   CompletionStage<EraseResult> eraseVersion(
       DomainName domain, byte[] key, EntryId version, Duration timeout);

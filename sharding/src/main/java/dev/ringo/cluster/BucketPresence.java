@@ -109,7 +109,7 @@ public final class BucketPresence {
   /**
    * Sends the notices that are due, and returns the nodes that are due a {@link Query}.
    *
-   * @param nodes the members that store replicas and support buckets
+   * @param nodes the members that store replicas
    */
   synchronized Set<Long> update(Set<Long> allMembers, Set<Long> nodes, ActorRef<Object> self) {
     members = allMembers;

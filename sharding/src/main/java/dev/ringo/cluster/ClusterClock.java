@@ -20,7 +20,6 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -66,23 +65,15 @@ public final class ClusterClock implements Extension {
    * @param expected the sender's expectation, which spreads an operator's confirmation
    */
   record GetTime(ActorRef<NodeTime> replyTo, Optional<ExpectedTime> expected)
-      implements ControlMessage {
-    GetTime {
-      expected = Objects.requireNonNullElse(expected, Optional.empty());
-    }
-  }
+      implements ControlMessage {}
 
   /**
    * A node's wall-clock time.
    *
    * @param millis milliseconds since the epoch
-   * @param expected empty on a new node, and from earlier releases
+   * @param expected empty on a new node
    */
-  record NodeTime(long millis, Optional<ExpectedTime> expected) implements ControlMessage {
-    NodeTime {
-      expected = Objects.requireNonNullElse(expected, Optional.empty());
-    }
-  }
+  record NodeTime(long millis, Optional<ExpectedTime> expected) implements ControlMessage {}
 
   /**
    * The clocks of a majority of the nodes, as they were when this object was created.

@@ -96,7 +96,6 @@ public final class ClusterView implements Extension {
   private final NodeProfiles profiles;
   private final ActorSystem<?> system;
   private volatile Membership membership;
-  private volatile Map<UniqueAddress, Integer> featureLevels;
 
   /** The stores that are about to leave. */
   private final Set<Long> leaving = ConcurrentHashMap.newKeySet();
@@ -141,7 +140,6 @@ public final class ClusterView implements Extension {
     this.membership =
         Membership.of(
             cluster.state(), leaving, nodes -> Ring.ofProfiles(profilesOf(nodes), tokensPerNode));
-    this.featureLevels = readFeatureLevels();
     this.buckets =
         new BucketPresence(
             cluster.selfMember().uniqueAddress().longUid(),
@@ -218,20 +216,12 @@ public final class ClusterView implements Extension {
     refresh();
   }
 
-  /**
-   * Whether a store leaves the Akka cluster after a complete handover. Earlier releases announce
-   * only its start.
-   */
+  /** Whether a store leaves the Akka cluster after a complete handover. */
   private boolean hasHandedOver(MemberEvent event) {
     MemberStatus status =
         event instanceof MemberRemoved removed ? removed.previousStatus() : event.member().status();
-    Set<Long> complete = tracksHandovers(event.member()) ? handedOver : leaving;
     return (status.equals(MemberStatus.leaving()) || status.equals(MemberStatus.exiting()))
-        && Membership.storeOf(event.member().getRoles()).filter(complete::contains).isPresent();
-  }
-
-  private static boolean tracksHandovers(Member member) {
-    return Membership.featureLevelOf(member.getRoles()) >= Feature.KNOWN_NODES.level();
+        && Membership.storeOf(event.member().getRoles()).filter(handedOver::contains).isPresent();
   }
 
   private void refresh() {
@@ -240,7 +230,6 @@ public final class ClusterView implements Extension {
       joinedNanos = System.nanoTime();
     }
     List<Long> sameProcesses = now.storesNotRestartedSince(membership);
-    featureLevels = readFeatureLevels();
     updateBuckets(now);
     updateLastNodes(now);
     updateFirstReports(now);
@@ -262,10 +251,8 @@ public final class ClusterView implements Extension {
         buckets.assume();
       }
     }
-    int level = Feature.BUCKETS.level();
     Map<Long, Address> nodes =
         now.addresses().values().stream()
-            .filter(node -> featureLevels.getOrDefault(node, 0) >= level)
             .collect(Collectors.toMap(UniqueAddress::longUid, UniqueAddress::address));
     ActorRef<Object> self = localActor(NAME);
     long uid = cluster.selfMember().uniqueAddress().longUid();
@@ -275,7 +262,9 @@ public final class ClusterView implements Extension {
   }
 
   private Set<Long> memberUids() {
-    return featureLevels.keySet().stream().map(UniqueAddress::longUid).collect(Collectors.toSet());
+    Set<Long> uids = new HashSet<>();
+    cluster.state().getMembers().forEach(member -> uids.add(member.uniqueAddress().longUid()));
+    return uids;
   }
 
   public BucketPresence buckets() {
@@ -286,16 +275,12 @@ public final class ClusterView implements Extension {
     profiles.update(memberUids()).ifPresent(this::tellOthers);
   }
 
-  /** Client members have no feature level, and get the announcement once all nodes support it. */
   private void tellOthers(NodeProfiles.Announcement state) {
-    boolean isSupported = allSupport(Feature.PLACEMENT);
-    featureLevels.forEach(
-        (member, level) -> {
-          if (member.longUid() != state.uid()
-              && (isSupported || level >= Feature.PLACEMENT.level())) {
-            actorAt(member.address(), NAME).tell(state);
-          }
-        });
+    for (Member member : cluster.state().getMembers()) {
+      if (member.uniqueAddress().longUid() != state.uid()) {
+        actorAt(member.address(), NAME).tell(state);
+      }
+    }
   }
 
   /** Sets the parts of this node's {@link NodeProfile} that are not cluster roles. */
@@ -313,7 +298,7 @@ public final class ClusterView implements Extension {
   private void updateLastNodes(Membership now) {
     // A member that is shutting down sees all others as removed.
     if (isUp(now) && CoordinatedShutdown.get(system).getShutdownReason().isEmpty()) {
-      lastNodes.observe(known(), now, it -> registry.hasRecordFrom(it) || neverReports(it));
+      lastNodes.observe(known(), now, it -> registry.hasRecordFrom(it) || isOwnProcess(it));
       if (self().isPresent()) {
         registry.update(known -> lastNodes.witness(known, now));
       }
@@ -328,7 +313,7 @@ public final class ClusterView implements Extension {
           .forEach(
               (node, process) -> {
                 if (!now.joining().contains(node)) {
-                  boolean isDone = registry.hasHeardFrom(process) || neverReports(process);
+                  boolean isDone = registry.hasHeardFrom(process) || isOwnProcess(process);
                   up.put(process, isDone || !now.reachable().contains(node));
                 }
               });
@@ -336,10 +321,8 @@ public final class ClusterView implements Extension {
     }
   }
 
-  private boolean neverReports(UniqueAddress process) {
-    int level = Feature.KNOWN_NODES.level();
-    return process.equals(cluster.selfMember().uniqueAddress())
-        || featureLevels.getOrDefault(process, level) < level;
+  private boolean isOwnProcess(UniqueAddress process) {
+    return process.equals(cluster.selfMember().uniqueAddress());
   }
 
   /** Whether this store has saved that the others must wait for it even if they see it depart. */
@@ -377,10 +360,9 @@ public final class ClusterView implements Extension {
   }
 
   private void updateRegistry(Membership now) {
-    Predicate<NodeId> speaksFor = node -> isSelf(node) || !supports(node, Feature.KNOWN_NODES);
     Predicate<Voter> hasLostMemory =
         store -> isInMemory && absences.isDead(store.node(), store.store());
-    registry.update(known -> new NodeTracker(now).track(known, speaksFor, hasLostMemory));
+    registry.update(known -> new NodeTracker(now).track(known, this::isSelf, hasLostMemory));
     registry.get().addressesOf(State.FORGOTTEN, State.RETIRED).forEach(unseen::forget);
     // Once this member is up, all others know of it, and include it in their surveys.
     Set<UniqueAddress> reachable =
@@ -396,44 +378,11 @@ public final class ClusterView implements Extension {
   }
 
   private Stream<NodeId> otherRegistries(Membership now) {
-    return now.reachable().stream()
-        .filter(node -> !isSelf(node) && supports(node, Feature.KNOWN_NODES));
+    return now.reachable().stream().filter(node -> !isSelf(node));
   }
 
   private boolean isSelf(NodeId node) {
     return Membership.nodeOf(cluster.selfMember().getRoles()).filter(node::equals).isPresent();
-  }
-
-  private Map<UniqueAddress, Integer> readFeatureLevels() {
-    Map<UniqueAddress, Integer> levels = new HashMap<>();
-    for (Member member : cluster.state().getMembers()) {
-      levels.put(member.uniqueAddress(), Membership.featureLevelOf(member.getRoles()));
-    }
-    return levels;
-  }
-
-  /** Whether a node is a member, and understands the messages of a feature. */
-  public boolean supports(NodeId node, Feature feature) {
-    return featureLevels.getOrDefault(membership.addresses().get(node), 0) >= feature.level();
-  }
-
-  /** Whether all nodes that are members understand the messages of a feature. */
-  public boolean allSupport(Feature feature) {
-    for (int level : featureLevels.values()) {
-      if (level < feature.level()) {
-        // That member may be a client, or may just have been removed.
-        return lacking(feature).isEmpty();
-      }
-    }
-    return true;
-  }
-
-  /** Returns the members that certainly lack a feature, even while the membership changes. */
-  public List<NodeId> lacking(Feature feature) {
-    return membership.addresses().entrySet().stream()
-        .filter(it -> featureLevels.getOrDefault(it.getValue(), feature.level()) < feature.level())
-        .map(Map.Entry::getKey)
-        .toList();
   }
 
   static String hostPort(Address address) {
@@ -588,7 +537,7 @@ public final class ClusterView implements Extension {
     return known().hasMajority(membership::reaches, unidentified().size());
   }
 
-  /** Returns the addresses of missing nodes that only an earlier release has seen. */
+  /** Returns the addresses of missing nodes whose records are lost, as with a damaged file. */
   private List<String> unidentified() {
     return unseen.missing().stream()
         .filter(address -> known().all().stream().noneMatch(it -> it.address().equals(address)))
@@ -670,12 +619,8 @@ public final class ClusterView implements Extension {
 
   /** Announces that this node's handover is complete. Otherwise it is missing after it has left. */
   public void announceHandedOver() {
-    Optional<Long> store = Membership.storeOf(cluster.selfMember().getRoles());
-    for (Member member : cluster.state().getMembers()) {
-      if (store.isPresent() && tracksHandovers(member)) {
-        actorAt(member.address(), NAME).tell(new HandedOver(store.get()));
-      }
-    }
+    Membership.storeOf(cluster.selfMember().getRoles())
+        .ifPresent(store -> tellAll(new HandedOver(store)));
   }
 
   /** Whether replicas are kept in memory, so that they are lost when their node stops. */
@@ -711,14 +656,9 @@ public final class ClusterView implements Extension {
     return known.profiles().equals(current) ? known : Ring.ofProfiles(current, tokensPerNode);
   }
 
-  /** Uses only the hosts while a node of an earlier release does, so that all agree on the ring. */
   private Map<NodeId, NodeProfile> profilesOf(Map<NodeId, Member> nodes) {
     Map<NodeId, NodeProfile> all = new HashMap<>();
     nodes.forEach((node, member) -> all.put(node, profiles.of(member)));
-    if (nodes.values().stream()
-        .anyMatch(it -> Membership.featureLevelOf(it.getRoles()) < Feature.PLACEMENT.level())) {
-      all.replaceAll((node, profile) -> NodeProfile.on(profile.host()));
-    }
     return all;
   }
 

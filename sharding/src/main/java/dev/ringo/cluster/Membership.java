@@ -46,7 +46,6 @@ public record Membership(
   public static final String S3_ROLE = "ringo-s3";
 
   private static final String ID_ROLE = "id-";
-  private static final String FEATURE_LEVEL_ROLE = "features-";
   private static final String HOST_ROLE = "host-";
   private static final String STORE_ID_ROLE = "store-";
 
@@ -111,25 +110,13 @@ public record Membership(
 
   public static Set<String> roles(NodeId id, long store, String host) {
     return Set.of(
-        STORE_ROLE,
-        ID_ROLE + id,
-        HOST_ROLE + host,
-        STORE_ID_ROLE + Long.toHexString(store),
-        FEATURE_LEVEL_ROLE + Feature.CURRENT_LEVEL);
+        STORE_ROLE, ID_ROLE + id, HOST_ROLE + host, STORE_ID_ROLE + Long.toHexString(store));
   }
 
   public static Optional<NodeId> nodeOf(Set<String> roles) {
     return roles.contains(STORE_ROLE)
         ? valueOf(roles, ID_ROLE).map(NodeId::parse)
         : Optional.empty();
-  }
-
-  /** Returns the {@link Feature} level in a member's roles; 0 if they have none. */
-  static int featureLevelOf(Set<String> roles) {
-    return valueOf(roles, FEATURE_LEVEL_ROLE)
-        .filter(level -> level.matches("\\d{1,9}"))
-        .map(Integer::parseInt)
-        .orElse(0);
   }
 
   public static Optional<String> hostOf(Set<String> roles) {

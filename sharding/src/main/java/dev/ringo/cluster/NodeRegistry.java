@@ -21,7 +21,6 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -53,19 +52,14 @@ final class NodeRegistry {
   /**
    * A member's set. The receiver merges and saves it, and replies with its own.
    *
-   * @param uid the Akka uid of the sender; 0 from an earlier release
+   * @param uid the Akka uid of the sender
    */
   record Exchange(List<KnownNode> nodes, long uid, ActorRef<Exchanged> replyTo)
       implements ControlMessage {}
 
   /** The reply of the process with the Akka {@code uid}, and the last roster that it saved. */
   record Exchanged(List<KnownNode> nodes, boolean saved, long uid, Roster roster)
-      implements ControlMessage {
-
-    Exchanged {
-      roster = Objects.requireNonNullElse(roster, Roster.NONE);
-    }
-  }
+      implements ControlMessage {}
 
   private record Peers(Map<UniqueAddress, ActorRef<Object>> reachable) {}
 

@@ -16,16 +16,16 @@ record NodeTracker(Membership membership) {
   /**
    * Adds the members that are up, and retires the stores that they replace.
    *
-   * @param speaksFor the nodes whose return this member may record. A view can be stale, so
-   *     normally each node speaks only for itself
+   * @param isSelf whether a node is this member. A view can be stale, so each node records only its
+   *     own return
    * @param hasLostMemory whether an absent store has certainly ended with its process
    */
-  KnownNodes track(KnownNodes before, Predicate<NodeId> speaksFor, Predicate<Voter> hasLostMemory) {
+  KnownNodes track(KnownNodes before, Predicate<NodeId> isSelf, Predicate<Voter> hasLostMemory) {
     List<KnownNode> serving = membership.ring().nodes().stream().map(this::describe).toList();
     KnownNodes known = before;
     for (KnownNode member : serving) {
       if (known.find(member.store()).isEmpty()
-          || (speaksFor.test(member.store().node()) && membership.reaches(member.store()))) {
+          || (isSelf.test(member.store().node()) && membership.reaches(member.store()))) {
         known = known.confirm(member);
       }
     }

@@ -226,7 +226,7 @@ public final class VoteStorage extends Setup {
               Long.parseLong(fields[4]),
               parts.length < 3 ? 0 : Long.parseLong(parts[2]),
               parts.length < 4 ? 0 : Long.parseLong(parts[3]),
-              parts.length == 1 ? StoreHistory.NONE : parseHistory(parts[1])));
+              parseHistory(parts[1])));
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       LOG.warn("Ignoring a damaged line in the file {}: {}", KNOWN_NODES, e.toString());
       return Stream.empty();
@@ -235,7 +235,7 @@ public final class VoteStorage extends Setup {
 
   private static StoreHistory parseHistory(String text) {
     long[] fields = Stream.of(text.split(" ", -1)).mapToLong(Long::parseLong).toArray();
-    boolean ahead = fields.length > 6 && fields[6] != 0;
+    boolean ahead = fields[6] != 0;
     return new StoreHistory(
         new StoreHistory.Run(fields[0], fields[1], fields[2], fields[3], ahead),
         fields[4],

@@ -15,7 +15,6 @@ import dev.ringo.client.ValueLimits;
 import dev.ringo.client.internal.RejoinCheck;
 import dev.ringo.cluster.Connectivity;
 import dev.ringo.cluster.LeaveRequests;
-import dev.ringo.cluster.RemovedSettings;
 import dev.ringo.entity.HandOver;
 import dev.ringo.entity.Owners;
 import dev.ringo.extension.PermanentActor;
@@ -28,13 +27,12 @@ import dev.ringo.maintenance.retention.ExpiryHook;
 import dev.ringo.maintenance.salvage.TableSalvage;
 import dev.ringo.monitoring.HealthHost;
 import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.MinorityGuard;
 import dev.ringo.replica.ReplicaBounds;
 import dev.ringo.replica.ReplicaHost;
-import dev.ringo.replica.RollbackGuard;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.slf4j.LoggerFactory;
 import scala.jdk.javaapi.FutureConverters;
 
 /** Starts a storage node in the actor system of a cluster member. */
@@ -57,10 +55,9 @@ public final class RingoStore {
   public static void start(ActorSystem<?> system) {
     Config ringo = system.settings().config().getConfig("ringo");
     checkFrameSize(system.settings().config());
-    RemovedSettings.warn(system.settings().config(), LoggerFactory.getLogger(RingoStore.class));
     long maxBytes = new ConfigSection(ringo, "ringo").bytesOrShare("memory.max-bytes");
     ActorRef<ReplicaHost.Command> host = LocalReplicaInventory.get(system).start(system, maxBytes);
-    RollbackGuard.get(system);
+    MinorityGuard.get(system);
     ExpiryHook.get(system).install(replica -> new PartExpiry(system, replica));
     RepairService.start(system, host);
     PermanentActor.start(

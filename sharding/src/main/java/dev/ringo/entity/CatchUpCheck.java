@@ -1,7 +1,6 @@
 package dev.ringo.entity;
 
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.cluster.Feature;
 import dev.ringo.cluster.Membership;
 import dev.ringo.entity.InventoryDiff.Compare;
 import dev.ringo.entity.InventoryDiff.Differences;
@@ -42,11 +41,10 @@ final class CatchUpCheck {
     this.census = census;
   }
 
-  /** Asks the nodes for their replicas of a chunk. Ignores nodes that are too old to be asked. */
+  /** Asks the nodes for their replicas of a chunk. */
   static CompletableFuture<ReplicaCensus> takeCensus(ClusterView view, NodeId self, ChunkId chunk) {
     Membership membership = view.membership();
-    Map<NodeId, Long> stores = new HashMap<>(membership.stores());
-    stores.keySet().removeIf(node -> !view.supports(node, Feature.INVENTORY_DIFF));
+    Map<NodeId, Long> stores = membership.stores();
     InventoryDiff.Page probe = InventoryDiff.probe(self, chunk);
     Map<NodeId, RemoteReplica> replicas = new ConcurrentHashMap<>();
     CompletableFuture<Boolean> isAnswered = CompletableFuture.completedFuture(true);

@@ -8,7 +8,7 @@ import dev.ringo.rpc.DataMessage;
 import java.util.List;
 import java.util.Optional;
 
-/** A {@link PutBatch} in which some entries have conditions. Earlier releases cannot read it. */
+/** A {@link PutBatch} in which some entries have conditions. */
 public record ConditionalPutBatch(PutBatch batch, List<Optional<PutCondition>> conditions)
     implements PutRequest, DataMessage {
 

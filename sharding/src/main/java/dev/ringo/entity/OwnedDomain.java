@@ -2,7 +2,6 @@ package dev.ringo.entity;
 
 import akka.actor.typed.ActorRef;
 import dev.ringo.catalog.Catalog;
-import dev.ringo.cluster.Feature;
 import dev.ringo.entity.Acknowledgements.Condition;
 import dev.ringo.entity.GetReplicaNodes.ReplicaNodes;
 import dev.ringo.format.DamagedEntryException;
@@ -187,11 +186,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   /** Reads a suspended chunk. The replica marks its reply as incomplete. */
   private void readPrefix(Read get, CommittedPrefix prefix) {
     long upTo = get.upTo() > 0 ? Math.min(get.upTo(), prefix.upTo()) : prefix.upTo();
-    if (chunk.view().allSupport(Feature.UNRESOLVED_TAILS)) {
-      chunk.ask(prefix.holder(), get.forReplica(prefix.holder(), upTo, sealing.chunks()));
-    } else {
-      get.refuse(ReadStatus.UNAVAILABLE, chunk.self());
-    }
+    chunk.ask(prefix.holder(), get.forReplica(prefix.holder(), upTo, sealing.chunks()));
   }
 
   @Override

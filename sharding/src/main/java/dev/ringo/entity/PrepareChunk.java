@@ -1,7 +1,6 @@
 package dev.ringo.entity;
 
 import akka.actor.typed.ActorRef;
-import dev.ringo.cluster.Feature;
 import dev.ringo.replica.OwnerMessage;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
@@ -11,7 +10,7 @@ import dev.ringo.rpc.ControlMessage;
 
 /**
  * A request from the owner of a full chunk to the owner of the next one, to prepare its creation.
- * Changes nothing on any replica. Requires {@link Feature#PREPARED_CREATION}.
+ * Changes nothing on any replica.
  *
  * @param isUrgent see {@link PreparedCreation#prepare}
  */

@@ -13,8 +13,7 @@ import java.util.Arrays;
  *
  * @param statuses of the entries in order; a single status applies to all
  * @param ids that the entries are stored under: where an idempotency key was known, the earlier id.
- *     If earlier chunks have any of the entries, one chunk number for each entry follows, which
- *     clients of earlier releases ignore
+ *     If earlier chunks have any of the entries, one chunk number for each entry follows
  * @param horizonSeconds an entry whose status is {@code FORGOTTEN} needs an id above this second
  * @param chunks lower bound on the domain's chunk count
  */

@@ -3,7 +3,6 @@ package dev.ringo.entity;
 import akka.actor.Cancellable;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
-import dev.ringo.cluster.Feature;
 import dev.ringo.monitoring.RateLimit;
 import dev.ringo.replica.CatchUpPermits;
 import dev.ringo.replica.OwnerMessage;
@@ -96,8 +95,7 @@ final class ReplicaLink extends Replicators.Link {
 
   @Override
   protected boolean supportsTransfer() {
-    return chunk.settings().reconciliation().onDisk()
-        && chunk.view().supports(replica().node(), Feature.CHUNK_TRANSFER);
+    return chunk.settings().reconciliation().onDisk();
   }
 
   /** Admits a repeated request for free, since the replica ignores it during a step. */

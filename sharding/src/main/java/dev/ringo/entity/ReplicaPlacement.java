@@ -190,7 +190,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   @Override
   public boolean mayReturn(ReplicaId replica) {
     Voter store = new Voter(replica.node(), replica.store());
-    // After an upgrade, a missing node may be known only by its address.
+    // If its record is lost, a missing node is known only by its address.
     boolean isAwaited =
         view.known().find(store).isPresent()
             ? view.awaitedStores().contains(store)

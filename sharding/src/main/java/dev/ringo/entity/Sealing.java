@@ -3,12 +3,11 @@ package dev.ringo.entity;
 import akka.actor.typed.ActorRef;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
-import dev.ringo.cluster.Feature;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
 import dev.ringo.entity.PrepareChunk.CreatePrepared;
 import dev.ringo.entity.PrepareChunk.PrepareReply;
-import dev.ringo.replica.RollbackGuard;
+import dev.ringo.replica.MinorityGuard;
 import dev.ringo.replication.Appender;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
@@ -97,20 +96,13 @@ final class Sealing implements Rollover.Successor {
   }
 
   @Override
-  public boolean canPrepare() {
-    return chunk.view().allSupport(Feature.PREPARED_CREATION);
-  }
-
-  @Override
   public void prepare(boolean isUrgent) {
     owners().route(new PrepareChunk(request, next(), isUrgent, onPrepared));
   }
 
   @Override
   public void create(Optional<Epoch> permit) {
-    if (ownership.isSuspended()
-        && !RollbackGuard.get(chunk.actor().getSystem()).ensureBlockedForTail()) {
-      // An owner of the previous release would add values to this chunk, ahead of older ones.
+    if (ownership.isSuspended() && !MinorityGuard.get(chunk.actor().getSystem()).mayContinue()) {
       return;
     }
     chunk

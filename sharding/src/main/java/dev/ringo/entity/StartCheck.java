@@ -7,7 +7,6 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.UniqueAddress;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.cluster.Feature;
 import dev.ringo.cluster.Membership;
 import dev.ringo.entity.InventoryDiff.Compare;
 import dev.ringo.entity.InventoryDiff.Differences;
@@ -17,7 +16,6 @@ import dev.ringo.replica.BackgroundTask;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.ReplicaHost;
-import dev.ringo.replica.ReplicaHost.ReplicaList;
 import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
@@ -169,10 +167,7 @@ final class StartCheck {
   private boolean compareWith(NodeId node, long store, Consumer<RemoteReplica> handler) {
     Optional<ChunkId> after = Optional.empty();
     do {
-      Optional<Differences> page =
-          view.supports(node, Feature.INVENTORY_DIFF)
-              ? diff(node, store, after)
-              : list(node, after);
+      Optional<Differences> page = diff(node, store, after);
       if (page.isEmpty()) {
         return false;
       }
@@ -186,25 +181,6 @@ final class StartCheck {
     InventoryDiff.Page page = InventoryDiff.page(self, store, after, local.after(after));
     return view.await(
         node, InventoryDiff.NAME, replyTo -> new Compare(page, replyTo), REPLY_TIMEOUT);
-  }
-
-  /** Lists all replicas of a node that runs an earlier release. */
-  private Optional<Differences> list(NodeId node, Optional<ChunkId> after) {
-    return view.<ReplicaHost.Command, ReplicaList>await(
-            node,
-            ReplicaHost.NAME,
-            replyTo -> new ReplicaHost.ListReplicas(Optional.empty(), after, replyTo),
-            REPLY_TIMEOUT)
-        .map(StartCheck::differencesOf);
-  }
-
-  private static Differences differencesOf(ReplicaList page) {
-    List<RemoteReplica> all =
-        page.replicas().stream()
-            .map(status -> new RemoteReplica(status.info(), status.list(), status.last()))
-            .toList();
-    return new Differences(
-        all, page.more() ? Optional.of(all.get(all.size() - 1).info().id()) : Optional.empty());
   }
 
   /** Records a difference; the maps collect the last indexes of longer replicas, and newer sets. */

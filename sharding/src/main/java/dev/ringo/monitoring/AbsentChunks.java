@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -18,7 +17,7 @@ import java.util.stream.Stream;
  * bound: it overlooks a lost chunk that shares its bit with a chunk that has a replica.
  *
  * @param words the bitmap of hashes as {@link BitSet#toLongArray} gives it, at most 16 KiB
- * @param groups the groups with absent chunks; none from a node of an earlier release
+ * @param groups the groups with absent chunks
  */
 public record AbsentChunks(List<Long> words, List<Group> groups) {
 
@@ -34,10 +33,6 @@ public record AbsentChunks(List<Long> words, List<Group> groups) {
    * @param words a bit for each of these chunks, in the order of their ids
    */
   public record Group(int number, long digest, List<Long> words) {}
-
-  public AbsentChunks {
-    groups = Objects.requireNonNullElse(groups, List.of());
-  }
 
   static int bitOf(ChunkId chunk) {
     return Math.floorMod(chunk.position().low(), GROUPS * BITS_PER_GROUP);

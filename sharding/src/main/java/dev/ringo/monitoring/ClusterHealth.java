@@ -247,7 +247,7 @@ public record ClusterHealth(
 
   /**
    * Counts the chunks that are incomplete on any node. The result is an upper bound while catalogs
-   * differ, or during a rolling upgrade.
+   * differ.
    */
   private static long incomplete(List<NodeHealth> reports) {
     long known = reports.stream().mapToLong(NodeHealth::known).reduce(1, Math::max);

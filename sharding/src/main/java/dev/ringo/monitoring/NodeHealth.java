@@ -9,7 +9,6 @@ import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -60,15 +59,6 @@ public record NodeHealth(
     implements ControlMessage {
 
   public static final int MAX_MOVING = 20;
-
-  /** Nodes of earlier releases report no progress. */
-  public NodeHealth {
-    complete = Objects.requireNonNullElse(complete, AbsentChunks.NONE);
-    certificate = Objects.requireNonNullElse(certificate, Optional.empty());
-    outage = Objects.requireNonNullElse(outage, Outage.NONE);
-    index = Objects.requireNonNullElse(index, IndexProgress.NONE);
-    rebuild = Objects.requireNonNullElse(rebuild, RebuildProgress.NONE);
-  }
 
   /** Returns the unhealthy states that the replicas and the disk are in. */
   Set<State> badStates() {

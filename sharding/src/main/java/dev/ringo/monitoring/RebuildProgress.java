@@ -2,7 +2,6 @@ package dev.ringo.monitoring;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -19,10 +18,6 @@ public record RebuildProgress(
     long replicas, long bytes, long bytesPerSecond, List<CountProgress> countChanges) {
 
   public static final RebuildProgress NONE = new RebuildProgress(0, 0, 0);
-
-  public RebuildProgress {
-    countChanges = Objects.requireNonNullElse(countChanges, List.of());
-  }
 
   public RebuildProgress(long replicas, long bytes, long bytesPerSecond) {
     this(replicas, bytes, bytesPerSecond, List.of());

@@ -2,7 +2,6 @@ package dev.ringo.replica;
 
 import akka.actor.typed.ActorRef;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.cluster.Feature;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import java.util.ArrayList;
@@ -20,11 +19,6 @@ public interface BlobNodes {
   /** Returns all reachable nodes, first those on which the ring places the chunk's replicas. */
   List<NodeId> nearest(ChunkId chunk);
 
-  /** Whether a node's release understands the messages of {@link BlobPusher}. */
-  default boolean acceptsPushes(NodeId node) {
-    return true;
-  }
-
   /** Returns the given nodes followed by all other reachable nodes, without duplicates. */
   default List<NodeId> startingWith(List<NodeId> first, ChunkId chunk) {
     Set<NodeId> nodes = new LinkedHashSet<>(first);
@@ -37,11 +31,6 @@ public interface BlobNodes {
       @Override
       public Optional<ActorRef<BlobHost.Command>> hostOn(NodeId node) {
         return view.actorOn(node, BlobHost.NAME);
-      }
-
-      @Override
-      public boolean acceptsPushes(NodeId node) {
-        return view.supports(node, Feature.BLOB_PUSH);
       }
 
       @Override

@@ -52,7 +52,6 @@ public final class BlobPusher {
   /** Asks nodes to delete the blob of a put that is certainly not stored. */
   public void abandon(BlobRef blob, Collection<NodeId> receivers) {
     receivers.stream()
-        .filter(nodes::acceptsPushes)
         .flatMap(node -> nodes.hostOn(node).stream())
         .forEach(host -> transport.tellBulk(host, new BlobHost.Abandon(blob.name())));
   }
@@ -85,7 +84,7 @@ public final class BlobPusher {
     public void onBlock(int block, byte[] bytes) {
       for (NodeId node : targets.get()) {
         Optional<ActorRef<BlobHost.Command>> host = nodes.hostOn(node);
-        if (host.isPresent() && nodes.acceptsPushes(node) && tryAcquire(node)) {
+        if (host.isPresent() && tryAcquire(node)) {
           CompletableFuture<?> answered =
               transport
                   .<BlobHost.Command, BlockPushed>askBulk(

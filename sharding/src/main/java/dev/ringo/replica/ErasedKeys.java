@@ -58,9 +58,6 @@ public final class ErasedKeys extends ErasureList implements Extension {
   /** The complete erasures, by their ids. */
   private final Map<String, Erasure> finished = new ConcurrentHashMap<>();
 
-  /** The erasures of one version that some node may not have completed, by their ids. */
-  private final Map<String, Erasure> unconfirmed = new ConcurrentHashMap<>();
-
   /** The copy that outlives the actor system of a node without a disk. */
   private final Optional<Map<String, Erasure>> memory;
 
@@ -69,7 +66,6 @@ public final class ErasedKeys extends ErasureList implements Extension {
   private final LongAdder searchedReplicas = new LongAdder();
 
   private volatile Optional<ErasureConflicts> conflicts = Optional.empty();
-  private volatile long newest;
   private volatile long generation;
 
   private ErasedKeys(ActorSystem<?> system) {
@@ -79,12 +75,9 @@ public final class ErasedKeys extends ErasureList implements Extension {
     for (Erasure erasure : node.map(it -> tryLoad(it.resolve(FILE))).orElse(List.of())) {
       finished.put(erasure.id(), erasure);
       unfinished.remove(erasure);
-      unconfirmed.remove(erasure.id());
     }
     node.ifPresent(directory -> tryLoad(directory.resolve(PENDING_FILE)));
     memory.ifPresent(known -> List.copyOf(known.values()).forEach(this::add));
-    // The versions in the file may be those of another table.
-    newest = 0;
   }
 
   private List<Erasure> tryLoad(Path file) {
@@ -105,30 +98,11 @@ public final class ErasedKeys extends ErasureList implements Extension {
     boolean isNew = super.add(erasure);
     if (isNew) {
       unfinished.add(erasure);
-      requireConfirmation(erasure);
       memory.ifPresent(known -> known.put(erasure.id(), erasure));
       generation++;
       listeners.forEach(listener -> listener.accept(erasure.domain()));
     }
-    newest = Math.max(newest, erasure.version());
     return isNew;
-  }
-
-  /** Adds an erasure to the {@link #unconfirmed} ones, unless it is that of a whole key. */
-  void requireConfirmation(Erasure erasure) {
-    if (erasure.isOfOneEntry()) {
-      unconfirmed.put(erasure.id(), erasure);
-    }
-  }
-
-  /** Returns the erasures of one version that some node may not have completed. */
-  public Stream<Erasure> unconfirmed() {
-    return unconfirmed.values().stream();
-  }
-
-  /** Records that all nodes have completed an erasure. */
-  public void confirm(String id) {
-    unconfirmed.remove(id);
   }
 
   void attach(ErasureConflicts started) {
@@ -154,7 +128,6 @@ public final class ErasedKeys extends ErasureList implements Extension {
   synchronized void withdraw(Erasure erasure) {
     remove(erasure);
     finished.remove(erasure.id());
-    unconfirmed.remove(erasure.id());
     memory.ifPresent(known -> known.remove(erasure.id()));
     unfinished.removeIf(other -> other.id().equals(erasure.id()));
   }
@@ -182,23 +155,6 @@ public final class ErasedKeys extends ErasureList implements Extension {
   /** Returns a counter that increases whenever a new or extended erasure is added. */
   public long generation() {
     return generation;
-  }
-
-  /** Returns the newest version that was read from the table of erasures. */
-  public long newest() {
-    return newest;
-  }
-
-  /** Records the newest version of the table, which is lower if another table has replaced it. */
-  public synchronized void readUpTo(long version) {
-    newest = version;
-  }
-
-  /** Returns the version up to which the erasures are complete in all replicas of this node. */
-  public synchronized long completedVersion() {
-    return unfinished.stream()
-        .mapToLong(erasure -> erasure.version() - 1)
-        .reduce(newest, Math::min);
   }
 
   /** Returns the erasures whose entries may still be in replicas of this node. */

@@ -11,7 +11,6 @@ import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.cluster.Feature;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.format.Frame;
@@ -372,8 +371,7 @@ public final class ErasureConflicts implements Extension {
                 return CompletableFuture.completedFuture(Optional.empty());
               }
               return view.membership().reachable().stream()
-                  .filter(
-                      node -> isContested(domain) && view.supports(node, Feature.POLICY_CONFLICTS))
+                  .filter(node -> isContested(domain))
                   .map(node -> requestReview(node, domain))
                   .reduce(none, (all, one) -> all.thenCombine(one, ErasureConflicts::union));
             });

@@ -139,19 +139,6 @@ public record NodeDirectory(Path path, NodeId node, long store) {
     }
   }
 
-  /** Whether the previous release refuses to open a directory. */
-  static boolean blocksRollback(Path path) throws IOException {
-    return contentsOf(path.resolve(FILE)).format() == NO_ROLLBACK_FORMAT;
-  }
-
-  static void setBlocksRollback(Path path, boolean blocks) throws IOException {
-    Contents old = contentsOf(path.resolve(FILE));
-    Contents next = new Contents(blocks ? NO_ROLLBACK_FORMAT : FORMAT, old.node(), old.store());
-    if (!next.equals(old)) {
-      CheckedFile.replace(path.resolve(FILE), JSON.writeValueAsString(next));
-    }
-  }
-
   private static Contents contentsOf(Path file) throws IOException {
     Contents contents;
     try {

@@ -3,7 +3,6 @@ package dev.ringo.replica;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
-import dev.ringo.cluster.Feature;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.ring.ChunkId;
@@ -18,7 +17,7 @@ import java.util.function.Function;
 
 /**
  * The actor that reports the time spans and the ends of many replicas at once. It uses only their
- * published state, so it does no I/O and activates none. Requires {@link Feature#REPLICA_BOUNDS}.
+ * published state, so it does no I/O and activates none.
  */
 public final class ReplicaBounds {
   public static final String NAME = "ringo-replica-bounds";

@@ -22,7 +22,6 @@ import dev.ringo.ring.ChunkSpan;
 import dev.ringo.ring.DomainName;
 import dev.ringo.rpc.ControlMessage;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -68,7 +67,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
   /**
    * Drops a replica that the owner of an epoch has removed from all replica sets.
    *
-   * @param remaining empty if the entries are not needed, or the owner runs an earlier release
+   * @param remaining empty if the entries are not needed
    */
   public record DropReplica(
       ReplicaId replica, ChunkId chunk, Epoch epoch, Optional<Remaining> remaining)
@@ -81,10 +80,6 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
      */
     public record Remaining(EpochRuns log, List<ReplicaId> holders, boolean merged) {}
 
-    public DropReplica {
-      remaining = Objects.requireNonNullElse(remaining, Optional.empty());
-    }
-
     public DropReplica(ReplicaId replica, ChunkId chunk, Epoch epoch) {
       this(replica, chunk, epoch, Optional.empty());
     }
@@ -94,7 +89,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
    * Asks for the replicas on this node in the order of their chunks' ids.
    *
    * @param of the domain whose replicas to list; empty for all replicas
-   * @param chunks the chunks to list. Nodes of earlier releases ignore it
+   * @param chunks the chunks to list
    * @param after the chunk of the last replica in the previous reply; empty for the first replicas
    */
   public record ListReplicas(
@@ -103,10 +98,6 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
       Optional<ChunkId> after,
       ActorRef<ReplicaList> replyTo)
       implements Command {
-
-    public ListReplicas {
-      chunks = Objects.requireNonNullElse(chunks, ChunkSpan.ALL);
-    }
 
     public ListReplicas(
         Optional<DomainName> of, Optional<ChunkId> after, ActorRef<ReplicaList> replyTo) {

@@ -139,7 +139,7 @@ final class CatalogChangesTest {
     }
   }
 
-  /** Deletes as an earlier release would on one side of a network partition. */
+  /** A deletion revokes the pin of a lock that has reached only this node. */
   @Test
   void theReplicasOfADeletedDomainStayWhileALockOrAHoldProtectsThem() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
@@ -157,6 +157,7 @@ final class CatalogChangesTest {
       for (int i = 0; i < names.size(); i++) {
         await(RingoClient.get(system).create(names.get(i), CreateOptions.within(AWAIT_TIMEOUT)));
         await(node.changePolicy(names.get(i), List.of(rules.get(i)), AWAIT_TIMEOUT));
+        node.learn(names.get(i), node.policy(names.get(i)).conflicts().unpin());
         node.delete(names.get(i));
       }
       Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> !hasReplica.test(names.get(2)));

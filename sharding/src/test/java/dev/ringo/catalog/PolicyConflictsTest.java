@@ -57,9 +57,9 @@ final class PolicyConflictsTest {
     assertThat(merged.lockEnd().getEpochSecond()).isEqualTo(20);
     assertThat(merged.holds()).containsExactly(KEY);
     assertThat(merged.retentionTime()).isEmpty();
-    RetentionPolicy byEarlierRelease = merged.with(List.of(lock(0), RELEASE, keep(1)));
+    RetentionPolicy withoutWriter = merged.with(List.of(lock(0), RELEASE, keep(1)));
     for (RetentionPolicy lifted :
-        List.of(on(RIGHT, merged, lock(0), RELEASE, keep(1)), byEarlierRelease)) {
+        List.of(on(RIGHT, merged, lock(0), RELEASE, keep(1)), withoutWriter)) {
       assertThat(lifted.merge(merged).checkRemoval(Optional.empty(), Optional.empty()))
           .isEqualTo(Decision.DONE);
       assertThat(lifted.retentionTime()).contains(Duration.ofSeconds(1));
@@ -88,7 +88,7 @@ final class PolicyConflictsTest {
             on(LEFT, NONE, HOLD, RELEASE),
             NONE.conflicts().created(LEFT, 7))) {
       CatalogView node = new CatalogView();
-      node.delete(NAME, true);
+      node.delete(NAME);
       node.learn(NAME, deleted);
       assertThat(node.isDeleted(NAME)).isTrue();
       node.learn(NAME, other);
@@ -110,13 +110,13 @@ final class PolicyConflictsTest {
       assertThat(confirmed.conflicts().isPinned()).isTrue();
 
       CatalogView missedProposal = new CatalogView();
-      missedProposal.delete(NAME, true);
+      missedProposal.delete(NAME);
       missedProposal.learn(NAME, proposed);
       assertThat(missedProposal.isDeleted(NAME)).isTrue();
 
       CatalogView missedConfirmation = new CatalogView();
       missedConfirmation.learn(NAME, proposed.conflicts().unpin());
-      missedConfirmation.delete(NAME, true);
+      missedConfirmation.delete(NAME);
       missedConfirmation.learn(NAME, confirmed);
       assertThat(missedConfirmation.isDeleted(NAME)).isTrue();
     }
@@ -131,18 +131,11 @@ final class PolicyConflictsTest {
   }
 
   @Test
-  void theDeletionOfAnEarlierReleaseIsFinal() {
-    view.delete(NAME);
-    view.learn(NAME, on(LEFT, NONE, lock(1)));
-    assertThat(view.isDeleted(NAME)).isTrue();
-  }
-
-  @Test
   void aSurvivorKeepsItsNameAndItsSuccessorGetsAnother() {
     view.learn(entry(NAME));
     view.learn(NAME, on(LEFT, NONE, HOLD));
     view.learn(entry(NAME.successor()));
-    view.delete(NAME, true);
+    view.delete(NAME);
     assertThat(view.current(NAME)).isEqualTo(NAME);
     CatalogEntry listed = entry(NAME.successor()).withAlias(DomainName.of("letters~1"));
     assertThat(view.page(Optional.empty(), 9)).containsExactly(entry(NAME), listed);
@@ -155,7 +148,7 @@ final class PolicyConflictsTest {
     assertThat(view.page(Optional.empty(), 9))
         .hasSize(3)
         .allMatch(it -> view.current(it.visibleName()).equals(it.domain()));
-    view.delete(NAME.successor(), true);
+    view.delete(NAME.successor());
     assertThat(view.displaced()).isEmpty();
     assertThat(view.find(NAME)).isPresent();
   }

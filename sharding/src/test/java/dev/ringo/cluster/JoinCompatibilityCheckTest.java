@@ -27,10 +27,10 @@ final class JoinCompatibilityCheckTest {
 
   @Test
   void aNodeWithAnotherProtocolIsRejected() {
-    assertThat(join(tokens("64\nringo.ring.protocol = 1")).toString())
-        .contains("ringo.ring.protocol is 1, not 2");
-    assertThat(join(tokens("64\nringo.ring.protocol = 3")).toString())
-        .contains("ringo.ring.protocol is 3, not 2");
+    assertThat(join(tokens("64\nringo.ring.protocol = 2")).toString())
+        .contains("ringo.ring.protocol is 2, not 3");
+    assertThat(join(tokens("64\nringo.ring.protocol = 4")).toString())
+        .contains("ringo.ring.protocol is 4, not 3");
     assertThat(join(tokens("64").withoutPath("ringo.ring.protocol")).toString())
         .contains("ringo.ring.protocol is missing");
   }

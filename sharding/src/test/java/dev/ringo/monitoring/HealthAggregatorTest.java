@@ -492,8 +492,6 @@ final class HealthAggregatorTest {
 
     one.update(chunk("not yet known to the other").id(), true, true);
     assertThat(AbsentChunks.onAll(List.of(one.report(0), other.report(0)))).isBetween(495, 500);
-    AbsentChunks earlierRelease = new AbsentChunks(other.report(0).words(), null);
-    assertThat(AbsentChunks.onAll(List.of(one.report(0), earlierRelease))).isBetween(200, 300);
   }
 
   @Test

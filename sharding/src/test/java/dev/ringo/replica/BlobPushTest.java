@@ -108,10 +108,11 @@ final class BlobPushTest extends NodesWithBlobs {
   }
 
   @Test
-  void anOldReleasePullsAllBlocksFromOneOpenFile() throws IOException {
-    oldReleases.add(node(2));
+  void aNodeThatMissedThePushPullsAllBlocksFromOneOpenFile() throws IOException {
+    var host = hosts.remove(node(2));
     sendBody();
     SpooledBlob spooled = upload.finish();
+    hosts.put(node(2), host);
     Runnable close = gateway.keepOpen(spooled);
 
     assertIsPulled(spooled.value(), bytes);

@@ -330,7 +330,7 @@ class KeyIndexTest {
   }
 
   @Test
-  void anErasureThatAnOlderBuildCompletedLeavesTheIndex() throws IOException {
+  void anErasureCompletedWhileIndexingWasStoppedLeavesTheIndex() throws IOException {
     indexTwoChunks();
     stop();
     publish(0, 1, entry("a", "first"), erased(entry(SECRET, "old")));
@@ -426,7 +426,7 @@ class KeyIndexTest {
   }
 
   @Test
-  void entriesThatMovedUnderAnOlderBuildAreIndexedAgainAfterAFailedRead() throws IOException {
+  void entriesThatMovedUnnoticedAreIndexedAgainAfterAFailedRead() throws IOException {
     publish(0, 1, entry("a", "first"));
     runFor(2);
     stop();

@@ -21,7 +21,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,17 +43,11 @@ abstract class NodesWithBlobs {
 
   final Map<NodeId, ActorRef<BlobHost.Command>> hosts = new HashMap<>();
 
-  final Set<NodeId> oldReleases = new HashSet<>();
   final BlobNodes nodes =
       new BlobNodes() {
         @Override
         public Optional<ActorRef<BlobHost.Command>> hostOn(NodeId node) {
           return Optional.ofNullable(hosts.get(node));
-        }
-
-        @Override
-        public boolean acceptsPushes(NodeId node) {
-          return !oldReleases.contains(node);
         }
 
         @Override

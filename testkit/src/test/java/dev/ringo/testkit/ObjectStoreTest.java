@@ -36,7 +36,6 @@ import dev.ringo.objects.VersionId;
 import dev.ringo.objects.Versioning;
 import dev.ringo.objects.WriteOptions;
 import dev.ringo.reader.DomainReader;
-import dev.ringo.replica.RollbackGuard;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
@@ -51,7 +50,6 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -318,16 +316,6 @@ final class ObjectStoreTest {
     assertThat(all(store(2).buckets().list(Optional.empty()).map(Bucket::name)))
         .contains(bucket.name())
         .doesNotContain(DomainName.of("log"));
-  }
-
-  @Test
-  void aBucketBlocksARollback() {
-    Awaitility.await()
-        .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(RollbackGuard.get(cluster.system(2)).reason())
-                    .contains("a domain is an S3 bucket"));
   }
 
   @Test

@@ -11,7 +11,6 @@ import dev.ringo.cluster.ClusterView;
 import dev.ringo.httpclient.Ringo;
 import dev.ringo.node.Main;
 import dev.ringo.replica.LocalReplicaInventory;
-import dev.ringo.replica.RollbackGuard;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.testkit.harness.ApplicationMember;
@@ -140,7 +139,6 @@ final class ReplicaCountIT {
     awaitReplicas("archive", 2);
     assertValues("archive", 24);
     cluster.awaitHealthy();
-    assertThat(RollbackGuard.get(cluster.system(1)).reason()).isPresent();
 
     ringo("backup", backups);
     assertThat(RawHttp.send(cluster.node(0), "DELETE", "/mon/data/archive", "").statusCode())

@@ -8,7 +8,6 @@ import dev.ringo.format.file.CheckedFile;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.format.file.EventReader;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.retention.PolicyConflicts;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.retention.RetentionPolicy.Register;
 import dev.ringo.ring.DomainName;
@@ -111,12 +110,10 @@ record NodeFiles(List<Path> nodes) {
   }
 
   private boolean isDeleted(DomainName internalName) throws IOException {
-    String marker = PolicyConflicts.revocableMarker(internalName.latin1());
     for (Path node : nodes) {
       for (Object names : objectIn(node.resolve("deleted")).values()) {
         if (((Collection<?>) names).contains(internalName.latin1())) {
-          return !((Collection<?>) names).contains(marker)
-              || !retentionPolicyOf(internalName).conflicts().isPinned();
+          return !retentionPolicyOf(internalName).conflicts().isPinned();
         }
       }
     }

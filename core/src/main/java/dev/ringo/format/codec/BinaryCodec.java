@@ -259,10 +259,7 @@ public final class BinaryCodec<T> {
     return read(WireReader.of(bytes));
   }
 
-  /**
-   * Encodes a value followed by a number, unless that is 0. This extends a stored format
-   * compatibly, as earlier releases ignore trailing bytes. See {@link WireReader#suffix}.
-   */
+  /** Encodes a value followed by a number, unless that is 0. See {@link WireReader#suffix}. */
   public byte[] encodeWithSuffix(T value, long suffix) {
     byte[] bytes = encode(value);
     return suffix == 0

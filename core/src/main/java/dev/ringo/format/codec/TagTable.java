@@ -67,7 +67,7 @@ final class TagTable<V> {
     int tag = in.int8() & MAX_TAG;
     V variant = variants.get(tag);
     if (variant == null) {
-      throw invalid("unknown tag " + tag + "; the data is corrupt or from a newer release");
+      throw invalid("unknown tag " + tag + "; the data is corrupt or in another format");
     }
     return variant;
   }

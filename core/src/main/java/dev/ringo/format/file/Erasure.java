@@ -20,9 +20,6 @@ public record Erasure(DomainName domain, String id, long upTo, long version) {
   private static final int HASH_BYTES = 16;
   private static final char SEPARATOR = '-';
 
-  /** Ends the line of an erasure of one entry. Earlier releases drop it when they rewrite it. */
-  private static final String ENTRY_MARKER = " entry";
-
   /**
    * Returns the hash that stands for a key.
    *
@@ -35,10 +32,7 @@ public record Erasure(DomainName domain, String id, long upTo, long version) {
     return HexFormat.of().formatHex(digest.digest(key), 0, HASH_BYTES);
   }
 
-  /**
-   * Returns the id of the erasure of one entry. Earlier releases take it for the hash of a key that
-   * does not exist, and erase nothing.
-   */
+  /** Returns the id of the erasure of one entry. */
   public static String idOf(String keyHash, EntryId entry) {
     return keyHash + SEPARATOR + entry;
   }
@@ -65,11 +59,6 @@ public record Erasure(DomainName domain, String id, long upTo, long version) {
     return isOfOneEntry() ? id.substring(0, id.indexOf(SEPARATOR)) : id;
   }
 
-  /** Whether the release that wrote a line could carry out its erasure. */
-  static boolean wasUnderstood(String line) {
-    return !parse(line).isOfOneEntry() || line.endsWith(ENTRY_MARKER);
-  }
-
   static Erasure parse(String line) {
     String[] parts = line.split(" ", -1);
     return new Erasure(
@@ -81,14 +70,6 @@ public record Erasure(DomainName domain, String id, long upTo, long version) {
 
   public String line() {
     String name = HexFormat.of().formatHex(domain.bytes());
-    return version
-        + " "
-        + upTo
-        + " "
-        + id
-        + " "
-        + name
-        + (isOfOneEntry() ? ENTRY_MARKER : "")
-        + "\n";
+    return version + " " + upTo + " " + id + " " + name + "\n";
   }
 }

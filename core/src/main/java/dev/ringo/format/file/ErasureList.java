@@ -46,13 +46,14 @@ public class ErasureList {
     load(nodeDirectory.resolve(FILE));
   }
 
-  /** Adds the erasures in a file, if it exists. Returns those that its writer understood. */
+  /** Adds the erasures in a file, if it exists, and returns them. */
   protected final List<Erasure> load(Path file) throws IOException {
     if (Files.exists(file)) {
       String lines = CheckedFile.read(file);
       try {
-        lines.lines().map(Erasure::parse).toList().forEach(this::add);
-        return lines.lines().filter(Erasure::wasUnderstood).map(Erasure::parse).toList();
+        List<Erasure> erasures = lines.lines().map(Erasure::parse).toList();
+        erasures.forEach(this::add);
+        return erasures;
       } catch (RuntimeException e) {
         throw new IOException(file + " is damaged", e);
       }

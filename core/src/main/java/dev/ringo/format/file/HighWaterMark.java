@@ -6,7 +6,7 @@ package dev.ringo.format.file;
  * al., "Protocol-Aware Recovery for Consensus-Based Storage" (FAST 2018).
  *
  * <p>A file that replaces another one gets a slightly higher id. Ids that are far apart are
- * unrelated and prove nothing: the file was created again, or replaced by an earlier release.
+ * unrelated and prove nothing: the file was created again.
  *
  * @param id of the data file
  * @param end its length in bytes

@@ -68,10 +68,7 @@ public final class MetadataCodec {
     }
   }
 
-  /**
-   * Returns the frame, or no bytes for empty metadata. It must precede a blob's checksums: earlier
-   * releases take it for such checksums, and use only the last ones of an entry.
-   */
+  /** Returns the frame, or no bytes for empty metadata. It precedes a blob's checksums. */
   public static byte[] toFrame(Metadata metadata) {
     return metadata.isEmpty()
         ? new byte[0]
@@ -80,7 +77,7 @@ public final class MetadataCodec {
   }
 
   /**
-   * Decodes a frame, and ignores the fields of later releases.
+   * Decodes a frame, and ignores unknown fields.
    *
    * @throws DamagedEntryException if it is unreadable
    */

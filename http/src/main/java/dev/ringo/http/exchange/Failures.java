@@ -75,7 +75,6 @@ public final class Failures {
       case INCOMPLETE -> ErrorCode.INCOMPLETE;
       case NO_NODES -> ErrorCode.NO_NODES;
       case IDEMPOTENCY_KEY_REUSED -> ErrorCode.IDEMPOTENCY_KEY_REUSED;
-      case UPGRADING -> ErrorCode.UPGRADING;
       case INVALID -> ErrorCode.INVALID;
       case KEY_EXISTS -> ErrorCode.KEY_EXISTS;
       case NO_SUCH_VERSION -> ErrorCode.NO_SUCH_KEY;

@@ -27,7 +27,6 @@ record RemovalReplies(RingoClient client) {
         .clock()
         .flatMap(ClockStatus::delayReason)
         .ifPresent(reason -> fields.put("removal_delayed", reason));
-    status.rollbackBlock().ifPresent(reason -> fields.put("rollback_blocked", reason));
     List<String> conflicts =
         status.conflicts().stream()
             .filter(conflict -> caller.mayRead(conflict.domain()))

@@ -39,21 +39,6 @@ public final class UncheckedBlobs {
     Disk.forceDirectory(markers.toAbsolutePath().getParent());
   }
 
-  /** Adds all chunks with blobs, once: earlier releases did not record them durably. */
-  public void addUnrecorded(BlobFiles files) throws IOException {
-    Path complete = markers.resolve("complete");
-    if (Files.notExists(complete)) {
-      Files.createDirectories(markers);
-      for (Path directory : files.chunkDirectories()) {
-        if (!BlobFiles.blobsIn(directory).isEmpty()) {
-          Files.write(markers.resolve(directory.getFileName()), new byte[0]);
-        }
-      }
-      sync();
-      Files.write(complete, new byte[0]);
-    }
-  }
-
   /** Removes a replica's chunk unless its directory now has a blob that is not needed. */
   synchronized void removeIfNoOrphans(Path directory, Set<String> needed) throws IOException {
     List<Path> blobs = BlobFiles.blobsIn(directory);

@@ -11,7 +11,7 @@ import java.util.Arrays;
  *   domain (8 bytes) | key, 00 as 00 FF | 00 01 | chunk | index | offset | length | source (4 bytes)
  * </pre>
  *
- * <p>A tombstone has the byte {@code FF} before its source, which earlier releases ignore.
+ * <p>A tombstone has the byte {@code FF} before its source.
  */
 final class IndexRecord {
   private static final int KEY_END = 1;

@@ -4,7 +4,6 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import dev.ringo.client.GetOptions;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.cluster.Feature;
 import dev.ringo.replica.ErasedKeys;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
@@ -72,12 +71,12 @@ final class ChunkReads {
    * may instead be truncated, without a value.
    */
   CompletionStage<ChunkRead> newest(ReadRequest request, boolean isSealed, ReplyBudget budget) {
-    ReadRequest sent = view.allSupport(Feature.KEY_INDEX) ? request.forNewest() : request;
+    ReadRequest sent = request.forNewest();
     return read(sent, isSealed, budget)
         .thenCompose(first -> skipToLast(first, sent, isSealed, budget));
   }
 
-  /** Pages through a key's values, as nodes of earlier releases return all of them. */
+  /** Pages through a key's values, as a replica returns all of them if the newest is erased. */
   private CompletionStage<ChunkRead> skipToLast(
       ChunkRead outcome, ReadRequest request, boolean isSealed, ReplyBudget budget) {
     if (!(outcome instanceof ChunkRead.Values page)) {

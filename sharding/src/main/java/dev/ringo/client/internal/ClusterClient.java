@@ -35,7 +35,6 @@ import dev.ringo.client.ValueLimits;
 import dev.ringo.client.ValueResult;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.cluster.Connectivity;
-import dev.ringo.cluster.Feature;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
 import dev.ringo.entity.HandOver;
@@ -388,11 +387,6 @@ final class ClusterClient extends StatusClient implements Extension {
   protected CompletionStage<ValuesResult<Value>> getFrom(
       DomainName domain, byte[] key, long chunk, GetOptions options) {
     return getByName(domain, key, Mode.ALL, chunk, options);
-  }
-
-  @Override
-  public boolean supportsMetadata() {
-    return view.allSupport(Feature.VALUE_METADATA);
   }
 
   private CompletionStage<ValuesResult<Value>> getByName(

@@ -13,7 +13,6 @@ import dev.ringo.client.PutResult.NotStored;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult;
-import dev.ringo.cluster.Feature;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.lookup.ValueSearch.Mode;
 import dev.ringo.replication.ChunkInfo;
@@ -35,11 +34,6 @@ record ConditionalPuts(ClusterClient client) {
   static final PutResult KEY_EXISTS =
       new NotStored(new Failure(Reason.KEY_EXISTS, "the key already has a value"));
 
-  private static final Failure UPGRADING =
-      new Failure(
-          Reason.UPGRADING,
-          "a node of an earlier release cannot check conditions: finish the upgrade");
-
   private static final Failure NO_MAJORITY =
       new Failure(
           Reason.UNAVAILABLE,
@@ -53,13 +47,10 @@ record ConditionalPuts(ClusterClient client) {
 
   /** Returns the reason why a put's condition cannot be checked, if there is one. */
   Optional<Failure> check(PutOptions options) {
-    if (!options.isIfAbsent()) {
-      return Optional.empty();
-    } else if (options.id().isPresent() || options.sequence().isPresent()) {
-      return Optional.of(
-          new Failure(Reason.INVALID, "a restored or sequenced put cannot have a condition"));
-    }
-    return Optional.of(UPGRADING).filter(any -> !client.view.allSupport(Feature.CONDITIONAL_PUTS));
+    return options.isIfAbsent() && (options.id().isPresent() || options.sequence().isPresent())
+        ? Optional.of(
+            new Failure(Reason.INVALID, "a restored or sequenced put cannot have a condition"))
+        : Optional.empty();
   }
 
   /**

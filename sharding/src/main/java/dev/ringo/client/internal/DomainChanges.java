@@ -14,8 +14,6 @@ import dev.ringo.client.ReplicaCountResult;
 import dev.ringo.client.ReplicaCountResult.Count;
 import dev.ringo.client.ReplicaCountResult.CountFailed;
 import dev.ringo.cluster.ClusterClock;
-import dev.ringo.cluster.Feature;
-import dev.ringo.replica.RollbackGuard;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.PolicyChange;
@@ -37,11 +35,6 @@ import java.util.function.Supplier;
 record DomainChanges(StatusClient client, Catalog catalog) {
 
   private static final Duration RETRY_BACKOFF = Duration.ofMillis(600);
-
-  private static final Failure NOT_UPGRADED =
-      new Failure(
-          Failure.Reason.UNAVAILABLE,
-          "a node runs an earlier release, in which replica counts are fixed");
 
   /** Runs the creation of a domain, which gets all of a policy or is not created. */
   CompletionStage<CreateResult> create(
@@ -141,9 +134,6 @@ record DomainChanges(StatusClient client, Catalog catalog) {
   }
 
   CompletionStage<ReplicaCountResult> replicaCount(DomainName name, Duration timeout) {
-    if (!catalog.isStoredLocally() && !client.view.allSupport(Feature.REPLICA_COUNTS)) {
-      return CompletableFuture.completedFuture(new CountFailed(NOT_UPGRADED));
-    }
     return withRetries(
         name,
         System.nanoTime() + timeout.toNanos(),
@@ -192,11 +182,7 @@ record DomainChanges(StatusClient client, Catalog catalog) {
       return Optional.of(
           new Failure(Failure.Reason.INVALID, "the replica count of a system table is fixed"));
     }
-    boolean isUpgraded =
-        client.view.allSupport(Feature.REPLICA_COUNTS)
-            && !(catalog.isStoredLocally()
-                && RollbackGuard.get(client.system).knowsEarlierRelease());
-    return isUpgraded ? Optional.empty() : Optional.of(NOT_UPGRADED);
+    return Optional.empty();
   }
 
   /**

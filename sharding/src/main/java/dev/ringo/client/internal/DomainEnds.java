@@ -8,7 +8,6 @@ import dev.ringo.client.DomainEnd;
 import dev.ringo.client.PolicyResult;
 import dev.ringo.client.ScanCursor;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.cluster.Feature;
 import dev.ringo.replica.ReplicaBounds;
 import dev.ringo.replica.ReplicaBounds.End;
 import dev.ringo.replica.ReplicaBounds.Ends;
@@ -37,10 +36,7 @@ record DomainEnds(ClusterView view, Catalog catalog, Duration timeout) {
             .filter(entry -> !entry.table())
             .map(entry -> entry.firstChunk().at(entry.chunks() - 1))
             .toList();
-    if (newest.isEmpty()
-        || !catalog.isStoredLocally()
-        || !view.lastNodes().isEmpty()
-        || !view.allSupport(Feature.REPLICA_BOUNDS)) {
+    if (newest.isEmpty() || !catalog.isStoredLocally() || !view.lastNodes().isEmpty()) {
       return completedFuture(Map.of());
     }
     return catalog

@@ -23,14 +23,12 @@ import dev.ringo.client.UpdateResult;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.cluster.ClusterClock;
-import dev.ringo.cluster.Feature;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.maintenance.erasure.ErasedKey;
 import dev.ringo.maintenance.erasure.Eraser;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
-import dev.ringo.replica.RollbackGuard;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.NativeErasures;
@@ -64,11 +62,6 @@ record Erasures(StatusClient client) {
 
   /** The number of erasures in one request for progress, about 40 bytes each. */
   private static final int PROGRESS_PAGE_SIZE = 10_000;
-
-  private static final Failure UPGRADING =
-      new Failure(
-          Failure.Reason.UPGRADING,
-          "a node of an earlier release cannot erase one version: finish the upgrade");
 
   private static final Failure NEW_BUCKET =
       new Failure(Failure.Reason.BUSY, "the domain became a bucket during the erasure: try again");
@@ -129,9 +122,6 @@ record Erasures(StatusClient client) {
   /** Like {@link #erase}, for one version. */
   CompletionStage<EraseResult> eraseVersion(
       DomainName domain, byte[] key, EntryId version, Duration timeout) {
-    if (isUpgrading()) {
-      return CompletableFuture.completedFuture(new NotErased(UPGRADING));
-    }
     long deadline = System.nanoTime() + timeout.toNanos();
     Target target = new Target(key, Optional.of(version));
     return client
@@ -144,12 +134,6 @@ record Erasures(StatusClient client) {
                     .thenApply(count -> new Existing(count, version.seconds(), true))
                     .thenCompose(found -> commitAndAwait(newest, target, found, deadline)))
         .exceptionally(failed -> new NotErased(ReadException.failureOf(failed)));
-  }
-
-  private boolean isUpgrading() {
-    return !client.view.allSupport(Feature.VERSION_ERASURES)
-        || (client.view.self().isPresent()
-            && RollbackGuard.get(client.system).knowsEarlierRelease());
   }
 
   /**
@@ -379,7 +363,7 @@ record Erasures(StatusClient client) {
     List<PolicyChange> marks = new ArrayList<>(client.catalog.forgottenStores());
     if (isBucket(internalName)) {
       marks.addAll(List.of(PolicyChange.OBJECT_ERASURE, Bucket.ALLOW_REMOVALS));
-    } else if (client.view.allSupport(Feature.POLICY_CONFLICTS)) {
+    } else {
       marks.add(PolicyChange.ERASURE);
       if (target.version().isEmpty()) {
         marks.add(NativeErasures.intent(target.key(), upTo, now));
@@ -453,10 +437,6 @@ record Erasures(StatusClient client) {
     return prepare(newest, target)
         .thenCompose(
             creations -> {
-              // Nodes refuse the previous release only since they were prepared.
-              if (target.version().isPresent() && isUpgrading()) {
-                throw new ReadException(UPGRADING);
-              }
               DomainName domain = newest.domain();
               CompletionStage<TableItem<String, ErasedKey>> last =
                   CompletableFuture.completedFuture(null);
@@ -474,15 +454,7 @@ record Erasures(StatusClient client) {
   private CompletionStage<List<Long>> prepare(ChunkInfo newest, Target target) {
     List<CompletionStage<List<Long>>> replies = new ArrayList<>();
     for (NodeId node : client.view.membership().reachable()) {
-      if (client.view.supports(node, Feature.ERASURE_HINTS)) {
-        replies.add(prepare(node, newest, target));
-      }
-    }
-    if (!client.view.allSupport(Feature.ERASURE_HINTS)) {
-      replies.add(
-          client
-              .replicasOf(newest.domain(), REPLY_TIMEOUT)
-              .thenApply(all -> all.stream().map(one -> one.state().info().creation()).toList()));
+      replies.add(prepare(node, newest, target));
     }
     return RequestSender.all(replies)
         .thenApply(all -> all.stream().flatMap(List::stream).distinct().toList());
@@ -559,15 +531,14 @@ record Erasures(StatusClient client) {
             .distinct()
             .sorted()
             .toList(),
-        !nodesWhere(reports, node -> node.report().orElseThrow().suspends(erasure.key()))
+        !nodesWhere(
+                reports, node -> node.report().orElseThrow().suspended().contains(erasure.key()))
             .isEmpty());
   }
 
-  /** A node of an earlier release claims to have erased a version without doing so. */
-  private boolean isDone(TableItem<String, ErasedKey> erasure, NodeReport<Eraser.Progress> node) {
-    return node.report().orElseThrow().includes(erasure.key(), erasure.version())
-        && (Erasure.entryIn(erasure.key()).isEmpty()
-            || client.view.supports(node.node().id(), Feature.VERSION_ERASURES));
+  private static boolean isDone(
+      TableItem<String, ErasedKey> erasure, NodeReport<Eraser.Progress> node) {
+    return node.report().orElseThrow().finished().contains(erasure.key());
   }
 
   private static List<String> nodesWhere(

@@ -6,7 +6,6 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.ringo.client.internal.LookupBatcher.Answer;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.cluster.Feature;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.lookup.Candidates;
 import dev.ringo.lookup.ChunkRange;
@@ -140,9 +139,7 @@ final class NodeLookups {
     List<NodeId> responsive = new ArrayList<>();
     List<NodeId> slow = new ArrayList<>();
     for (NodeId node : new TreeSet<>(view.membership().reachable())) {
-      if (view.supports(node, Feature.KEY_INDEX)) {
-        (slowUntil.containsKey(node) ? slow : responsive).add(node);
-      }
+      (slowUntil.containsKey(node) ? slow : responsive).add(node);
     }
     Optional<NodeId> local = self.filter(responsive::contains);
     local.ifPresent(responsive::remove);

@@ -11,7 +11,6 @@ import dev.ringo.client.PutResult.NotStored;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.ValueLimits;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.cluster.Feature;
 import dev.ringo.cluster.Membership;
 import dev.ringo.entity.BlobTransfer;
 import dev.ringo.entity.Owners;
@@ -21,7 +20,6 @@ import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.IdempotencyKey;
-import dev.ringo.format.Metadata;
 import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.replica.BlobNodes;
 import dev.ringo.replica.BlobPusher;
@@ -367,9 +365,7 @@ final class Puts {
             domain,
             options.ack() == PutOptions.Ack.ALL,
             options.id().isPresent(),
-            options.isKeyUnused()
-                && options.sequence().isEmpty()
-                && view.allSupport(Feature.UNRESOLVED_TAILS),
+            options.isKeyUnused() && options.sequence().isEmpty(),
             options.sequence());
     return requests.add(
         key,
@@ -397,18 +393,7 @@ final class Puts {
                                     .formatted(
                                         PutOptions.MAX_IDEMPOTENCY_KEY_BYTES,
                                         text.getBytes(StandardCharsets.UTF_8).length))))
-        .or(() -> check(options.metadata()))
         .or(() -> chunks.checkIsDomain(domain));
-  }
-
-  private Optional<Failure> check(Metadata metadata) {
-    return metadata.isEmpty() || view.allSupport(Feature.VALUE_METADATA)
-        ? Optional.empty()
-        : Optional.of(
-            new Failure(
-                Reason.UPGRADING,
-                "a node runs a release without metadata: finish the upgrade, or put the value"
-                    + " without metadata"));
   }
 
   private Optional<Failure> check(byte[] value) {

@@ -6,7 +6,6 @@ import static java.util.stream.Collectors.toSet;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.cluster.Feature;
 import dev.ringo.cluster.Membership;
 import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.KnownNodes;
@@ -92,11 +91,7 @@ public final class RejoinCheck {
   private void endSplitIfMerged() {
     List<KnownNode> split = view.known().unmerged();
     Set<Voter> stores = servingStores(view.membership());
-    Optional<NodeId> lowest =
-        stores.stream()
-            .map(Voter::node)
-            .filter(node -> view.supports(node, Feature.KNOWN_NODES))
-            .min(Comparator.naturalOrder());
+    Optional<NodeId> lowest = stores.stream().map(Voter::node).min(Comparator.naturalOrder());
     if (!split.isEmpty()
         && lowest.equals(view.self().map(NodeName::id))
         && split.stream().map(KnownNode::store).allMatch(stores::contains)

@@ -17,8 +17,6 @@ import dev.ringo.client.Scan;
 import dev.ringo.client.ScanCursor;
 import dev.ringo.client.ScanResult.Page;
 import dev.ringo.cluster.ClusterClock;
-import dev.ringo.cluster.ClusterView;
-import dev.ringo.cluster.Feature;
 import dev.ringo.format.Arrival;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
@@ -52,12 +50,6 @@ final class RestoreGuard {
       new Failure(
           Failure.Reason.LOCKED,
           "the bucket has object lock, and restored entries could lift its locks: restore under another name");
-
-  private static final Failure NOT_UPGRADED =
-      new Failure(
-          Failure.Reason.LOCKED,
-          "a locked domain can be restored only when all nodes are upgraded: finish the upgrade,"
-              + " or restore under another name");
 
   private static final Failure ERASED =
       new Failure(
@@ -188,9 +180,6 @@ final class RestoreGuard {
       throw new ReadException(OBJECT_LOCK);
     } else if (!now.isBefore(Catalog.get(system).policy(domain).lockEnd())) {
       return completedFuture(null);
-    } else if (!ClusterView.get(system).allSupport(Feature.ARRIVAL_TIMES)) {
-      // Nodes of an earlier release make restored entries look like ordinary ones.
-      throw new ReadException(NOT_UPGRADED);
     }
     return checks.asMap().compute(domain, this::checkAfter);
   }

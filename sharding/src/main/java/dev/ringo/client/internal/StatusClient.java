@@ -36,7 +36,6 @@ import dev.ringo.monitoring.NodeHealth;
 import dev.ringo.replica.ErasureConflicts;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.ReplicaHost.ReplicaList;
-import dev.ringo.replica.RollbackGuard;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.ChunkSpan;
@@ -158,8 +157,7 @@ abstract class StatusClient extends AbstractRingoClient {
                     .distinct()
                     .map(RemovalStatus.Conflict::suspendedErasure))
             .flatMap(conflicts -> conflicts)
-            .toList(),
-        view.self().flatMap(node -> RollbackGuard.get(system).reason()));
+            .toList());
   }
 
   @Override

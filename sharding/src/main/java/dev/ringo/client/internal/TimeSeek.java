@@ -1,7 +1,6 @@
 package dev.ringo.client.internal;
 
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.cluster.Feature;
 import dev.ringo.replica.ReplicaBounds;
 import dev.ringo.replica.ReplicaBounds.FindByTime;
 import dev.ringo.replica.ReplicaBounds.TimeQuery;
@@ -44,7 +43,7 @@ final class TimeSeek {
     return firstToRead(
         query,
         view.membership().reachable().stream()
-            .filter(node -> timeout.toMillis() > 0 && view.supports(node, Feature.REPLICA_BOUNDS))
+            .filter(node -> timeout.toMillis() > 0)
             .map(
                 node ->
                     view.<FindByTime, TimeReply>ask(

@@ -2,7 +2,6 @@ package dev.ringo.client.internal;
 
 import dev.ringo.client.Failure;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.cluster.Feature;
 import dev.ringo.cluster.Membership;
 import dev.ringo.cluster.MissingNode;
 import dev.ringo.monitoring.ClusterHealth;
@@ -64,13 +63,12 @@ public record UnmergedNodes(ClusterView view) {
                         .orElse(true))
             .map(node -> node.node().toString())
             .toList();
-    // The remaining replica reports an unresolved tail. Only an earlier release abandons a replica
-    // that may return, so otherwise an outage after a recovery hides nothing.
+    // The remaining replica reports an unresolved tail. A replica that may return is never
+    // abandoned, so an outage after a recovery hides nothing.
     boolean isSettled =
         present.isEmpty()
             && !reports.isEmpty()
-            && membership.reachable().containsAll(membership.addresses().keySet())
-            && view.allSupport(Feature.UNRESOLVED_TAILS);
+            && membership.reachable().containsAll(membership.addresses().keySet());
     if (isSettled) {
       return List.of();
     }

@@ -14,7 +14,6 @@ import dev.ringo.client.RingoClient;
 import dev.ringo.client.ScanCursor;
 import dev.ringo.client.internal.RecentScans;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.cluster.Feature;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.journal.ConfigSection;
 import dev.ringo.journal.FileJournal;
@@ -152,7 +151,7 @@ public final class Compactor {
   private Duration run() {
     long start = System.nanoTime();
     handleChanges();
-    if (buckets.isEmpty() || !view.allSupport(Feature.COMPACTION)) {
+    if (buckets.isEmpty()) {
       return rule.pollInterval();
     }
     if (start - nextPollNanos >= 0) {

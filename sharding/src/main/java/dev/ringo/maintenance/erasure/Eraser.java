@@ -21,7 +21,6 @@ import dev.ringo.client.Table;
 import dev.ringo.client.TableChange;
 import dev.ringo.client.TableCursor;
 import dev.ringo.client.TableOptions;
-import dev.ringo.cluster.ClusterView;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.file.Erasure;
@@ -30,7 +29,6 @@ import dev.ringo.replica.ErasedKeys;
 import dev.ringo.replica.ErasureConflicts;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.ReplicaHost;
-import dev.ringo.replica.RollbackGuard;
 import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.DomainName;
 import dev.ringo.rpc.ControlMessage;
@@ -39,7 +37,6 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -94,8 +91,7 @@ public final class Eraser {
   /**
    * Asks which erasures are complete in all replicas of the node.
    *
-   * @param erasures by key hash, the epoch second up to which it is erased; null from an earlier
-   *     release
+   * @param erasures by key hash, the epoch second up to which it is erased
    */
   public record GetProgress(ActorRef<Progress> replyTo, Map<String, Long> erasures)
       implements Command, ControlMessage {}
@@ -117,28 +113,15 @@ public final class Eraser {
   /**
    * The erasures that are complete in all replicas of the node.
    *
-   * @param done the version up to which they are, in the table that the node has read. Only earlier
-   *     releases rely on it, because another table may have replaced that one
-   * @param finished those of the requested erasure ids; null from an earlier release
-   * @param suspended the requested erasure ids whose erasure is suspended; likewise
+   * @param finished those of the requested erasure ids
+   * @param suspended the requested erasure ids whose erasure is suspended
    */
-  public record Progress(long done, Set<String> finished, Set<String> suspended)
-      implements ControlMessage {
-
-    public boolean suspends(String erasureId) {
-      return suspended != null && suspended.contains(erasureId);
-    }
-
-    public boolean includes(String keyHash, long version) {
-      return finished == null ? done >= version : finished.contains(keyHash);
-    }
-  }
+  public record Progress(Set<String> finished, Set<String> suspended) implements ControlMessage {}
 
   private final ActorSystem<?> system;
   private final ErasedKeys erased;
   private final ErasureConflicts conflicts;
   private final PlaceholderRepair placeholders;
-  private final ErasureConfirmations confirmations;
   private final ActorRef<ReplicaHost.Command> host;
   private final long startNanos = System.nanoTime();
   private final KeyHints hints = new KeyHints();
@@ -166,7 +149,6 @@ public final class Eraser {
     this.erased = ErasedKeys.get(system);
     this.conflicts = ErasureConflicts.get(system);
     this.placeholders = new PlaceholderRepair(system, host);
-    this.confirmations = new ErasureConfirmations(ClusterView.get(system), erased);
   }
 
   /** Starts the eraser of a node that stores replicas. */
@@ -194,12 +176,12 @@ public final class Eraser {
   }
 
   private Behavior<Command> onGetProgress(GetProgress request) {
-    Map<String, Long> asked = Objects.requireNonNullElse(request.erasures(), Map.of());
+    Map<String, Long> asked = request.erasures();
     Set<String> finished = new HashSet<>(asked.keySet());
     finished.removeIf(hash -> !erased.isFinished(hash, asked.get(hash)));
     Set<String> suspended = new HashSet<>(asked.keySet());
     suspended.removeIf(hash -> !conflicts.isSuspended(hash));
-    request.replyTo().tell(new Progress(erased.completedVersion(), finished, suspended));
+    request.replyTo().tell(new Progress(finished, suspended));
     return Behaviors.same();
   }
 
@@ -208,12 +190,7 @@ public final class Eraser {
     Optional<EntryId> entry = Optional.ofNullable(request.entry()).map(EntryId::new);
     Stream.concat(creations.stream(), Stream.of(request.creation()))
         .forEach(salt -> hints.add(Erasure.idOf(salt, request.key(), entry), request.key()));
-    Runnable reply = () -> request.replyTo().tell(new Prepared(List.copyOf(creations)));
-    if (entry.isPresent()) {
-      RollbackGuard.get(system).blockForVersionErasure().thenRun(reply);
-    } else {
-      reply.run();
-    }
+    request.replyTo().tell(new Prepared(List.copyOf(creations)));
     // The catalog may not list the table yet.
     follow();
     return Behaviors.same();
@@ -233,7 +210,6 @@ public final class Eraser {
     Catalog catalog = Catalog.get(system);
     hints.removeExpired();
     conflicts.reviewAll();
-    confirmations.poll();
     if (hasCaughtUp && placeholders.step()) {
       wakeUps.release();
     }
@@ -312,7 +288,6 @@ public final class Eraser {
       listed.add(erasure);
       return conflicts.admit(erasure).thenApply(any -> Done.getInstance());
     } else if (change instanceof TableChange.CaughtUp<String, ErasedKey>) {
-      erased.readUpTo(listed.stream().mapToLong(Erasure::version).max().orElse(0));
       conflicts.onCaughtUp();
       hasCaughtUp = true;
       wakeUps.release();

@@ -208,7 +208,6 @@ final class ErasurePass {
   private List<Leftovers.Leftover> eraseOnDisk() throws IOException {
     BlobFiles blobs = local.blobs().orElseThrow().files();
     blobs.eraseSpools(this::mayBeErased);
-    blobs.unchecked().addUnrecorded(blobs);
     Set<ChunkId> unchecked = new HashSet<>(blobs.unchecked().chunks());
     unchecked.removeIf(id -> local.replicaOf(id).filter(it -> !isSearched(it.info())).isPresent());
     Leftovers leftovers = new Leftovers(blobs);

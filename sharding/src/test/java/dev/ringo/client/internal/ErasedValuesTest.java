@@ -33,7 +33,6 @@ import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.Replica;
-import dev.ringo.replica.RollbackGuard;
 import dev.ringo.replica.StoreHealth;
 import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.ChunkId;
@@ -47,7 +46,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -280,13 +278,12 @@ final class ErasedValuesTest {
       assertVersions(cluster, ids[0], ids[2], ids[3]);
       awaitGone(node, "secret-1", "secret-4", "secret-5");
 
-      // An earlier release records such an erasure as done, without the marker.
+      // The node crashes before it has carried out an erasure.
       long creation = Catalog.get(cluster.system(1)).find(NAME).orElseThrow().creation();
       String id = Erasure.idOf(creation, key, Optional.of(ids[3]));
       cluster.crash(1);
-      Path list = node.path().resolve("erased");
-      String line = new Erasure(NAME, id, ids[3].seconds(), 9).line().replace(" entry", "");
-      CheckedFile.replace(list, line + CheckedFile.read(list));
+      CheckedFile.replace(
+          node.path().resolve("erased-pending"), new Erasure(NAME, id, ids[3].seconds(), 9).line());
       cluster.join(node);
       assertVersions(cluster, ids[0], ids[2]);
       awaitGone(node, "secret-3");
@@ -299,7 +296,7 @@ final class ErasedValuesTest {
 
   @Test
   @Tag("system")
-  void aRollbackIsBlockedUntilEveryNodeHasErasedAVersion(@TempDir Path root) throws Exception {
+  void aReturningNodeErasesTheVersionThatItMissed(@TempDir Path root) throws Exception {
     List<NodeDirectory> nodes = new ArrayList<>();
     try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
       for (int i = 0; i < 3; i++) {
@@ -310,25 +307,19 @@ final class ErasedValuesTest {
       await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT)));
       PutOptions options = PutOptions.within(AWAIT_TIMEOUT);
       EntryId id = ((Stored) await(client.put(NAME, bytes("k"), bytes("secret"), options))).entry();
-      await(client.erase(NAME, bytes("other"), AWAIT_TIMEOUT));
-      assertThat(nodes.get(0).path().resolve("node")).content().contains("\"format\":1");
 
       cluster.crash(3);
       ClusterView view = ClusterView.get(cluster.system(1));
       Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> !view.missing().isEmpty());
       assertThat(await(client.eraseVersion(NAME, bytes("k"), id, AWAIT_TIMEOUT)))
           .isInstanceOf(Erased.class);
-      RollbackGuard guard = RollbackGuard.get(cluster.system(1));
-      Awaitility.await("the block outlasts its first lease")
-          .atMost(AWAIT_TIMEOUT)
-          .during(Duration.ofSeconds(12))
-          .until(() -> guard.reason().orElse("").contains("the erasure of a version"));
-      assertThat(nodes.get(0).path().resolve("node")).content().contains("\"format\":2");
 
       cluster.join(nodes.get(2));
-      ErasedKeys erased = ErasedKeys.get(cluster.system(1));
-      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> erased.unconfirmed().count() == 0);
-      assertThat(nodes.get(2).path().resolve("erased")).content().contains("-" + id);
+      awaitGone(nodes.get(2), "secret");
+      Awaitility.await()
+          .atMost(AWAIT_TIMEOUT)
+          .untilAsserted(
+              () -> assertThat(nodes.get(2).path().resolve("erased")).content().contains("-" + id));
     }
   }
 
@@ -547,7 +538,7 @@ final class ErasedValuesTest {
           .atMost(AWAIT_TIMEOUT)
           .until(() -> !Files.readString(data, StandardCharsets.ISO_8859_1).contains("secret"));
       ErasedKeys erased = ErasedKeys.get(cluster.system(1));
-      assertThat(erased.completedVersion()).isLessThan(erased.newest());
+      assertThat(erased.unfinished()).isNotEmpty();
     }
   }
 }

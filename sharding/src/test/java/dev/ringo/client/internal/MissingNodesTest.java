@@ -107,7 +107,6 @@ final class MissingNodesTest {
     Awaitility.await("the domain to continue")
         .atMost(AWAIT_TIMEOUT)
         .until(() -> await(client.put(DOMAIN, bytes("one"), bytes("v"), PUT)) instanceof Stored);
-    assertThat(directories.get(0).path().resolve("node")).content().contains("\"format\":2");
     return directories.get(1);
   }
 

@@ -33,7 +33,7 @@ final class OvertakenScansTest {
     assertThat(isOvertaken(0, 4)).isTrue();
     assertThat(isOvertaken(0, 5)).isFalse();
 
-    // An earlier release records no end.
+    // Without a recorded end, every position in the chunk counts.
     expire(1, false);
     assertThat(isOvertaken(0, 5)).isTrue();
     assertThat(isOvertaken(1, 99)).isTrue();

@@ -243,11 +243,6 @@ final class SplitRemovalTest {
     erase(MERGED);
     awaitValues(LOCKED, "common");
     eventually().until(() -> node().removalStatus().conflicts().isEmpty());
-    eventually()
-        .untilAsserted(
-            () ->
-                assertThat(node().removalStatus().rollbackBlock())
-                    .contains("a deletion was revoked"));
   }
 
   /** Once all nodes know of the hold, the first get that succeeds has all values in order. */

@@ -116,7 +116,7 @@ final class LookupWorld {
 
   private void run() {
     chunks.add(new ArrayList<>());
-    // Some worlds begin with many chunks and no index, as after an upgrade.
+    // Some worlds begin with many chunks and no index, as after its loss.
     for (int puts = random.nextInt(4) == 0 ? 300 : 0; puts > 0; puts--) {
       put(randomKey());
     }

@@ -64,7 +64,7 @@ public interface Rules {
     return true;
   }
 
-  /** Whether new replicas receive closed chunks as files. Nodes of earlier releases do not. */
+  /** Whether new replicas receive closed chunks as files. Nodes in memory do not. */
   default boolean transfersChunks() {
     return true;
   }

@@ -61,11 +61,6 @@ final class SimulatedSuccessor implements Rollover.Successor {
   }
 
   @Override
-  public boolean canPrepare() {
-    return true;
-  }
-
-  @Override
   public void prepare(boolean isUrgent) {
     ask(
         "prepare",

@@ -12,7 +12,7 @@ import picocli.CommandLine;
 
 /**
  * The command with a short scenario. {@code docs/testing.md} runs another one, and {@code
- * UpgradeIT} restarts all nodes under load.
+ * RollingRestartIT} restarts all nodes under load.
  */
 @Tag("system")
 final class AcceptanceIT {

@@ -50,7 +50,7 @@ public final class S3Exception extends RuntimeException {
           case BODY_CUT_OFF -> S3Error.INCOMPLETE_BODY;
           case BODY_TOO_SLOW -> S3Error.REQUEST_TIMEOUT;
           case VALUE_TOO_LARGE -> S3Error.ENTITY_TOO_LARGE;
-          case TIMEOUT, UNAVAILABLE, DAMAGED, EXPIRED, INCOMPLETE, NO_NODES, UPGRADING ->
+          case TIMEOUT, UNAVAILABLE, DAMAGED, EXPIRED, INCOMPLETE, NO_NODES ->
               S3Error.SERVICE_UNAVAILABLE;
           default -> S3Error.INTERNAL_ERROR;
         };

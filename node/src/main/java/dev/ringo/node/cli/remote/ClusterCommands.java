@@ -87,7 +87,7 @@ public final class ClusterCommands {
   }
 
   private static void printRemoval(Map<?, ?> health) {
-    for (String field : List.of("removal_paused", "removal_delayed", "rollback_blocked")) {
+    for (String field : List.of("removal_paused", "removal_delayed")) {
       if (health.get(field) != null) {
         System.out.println(field.replace('_', ' ') + ": " + health.get(field));
       }

@@ -8,7 +8,6 @@ import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
-import dev.ringo.cluster.RemovedSettings;
 import dev.ringo.node.cli.CommandFailure;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -64,8 +63,7 @@ public record KnownSettings(Config defaults) {
 
   private ConfigValue read(String key, String value) {
     ConfigValue text = ConfigValueFactory.fromAnyRef(value, "--set");
-    return !RemovedSettings.KEYS.contains(key)
-            && require("--set " + key, key, text) == SettingKind.LIST
+    return require("--set " + key, key, text) == SettingKind.LIST
         ? ConfigValueFactory.fromIterable(listOf(value), "--set")
         : text;
   }
@@ -98,7 +96,7 @@ public record KnownSettings(Config defaults) {
     }
     String key = ConfigUtil.joinPath(names);
     ConfigValue defaultValue = find(names);
-    if (value.equals(defaultValue) || RemovedSettings.KEYS.contains(key)) {
+    if (value.equals(defaultValue)) {
       return;
     }
     if (names.get(0).equals(RINGO) || BY_OPTION.containsKey(key)) {

@@ -106,14 +106,4 @@ final class KnownSettingsTest {
     assertThat(SimilarKeys.distance("", "abc")).isEqualTo(3);
     assertThat(SimilarKeys.distance("same", "same")).isZero();
   }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {"ringo.client.keycache-keys", "ringo.replication.reconciliations-per-second"})
-  void aSettingOfThePreviousReleaseIsAccepted(String key) {
-    Config given = parse(key + "=7");
-    new KnownSettings(DEFAULTS).check(given.withFallback(DEFAULTS));
-
-    assertThat(given.getInt(key)).isEqualTo(7);
-  }
 }

@@ -1,10 +1,7 @@
 package dev.ringo.testkit.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import dev.ringo.replica.NodeDirectory;
-import dev.ringo.ring.NodeId;
 import dev.ringo.testkit.harness.GatewayClient;
 import dev.ringo.testkit.harness.NodeSpec;
 import dev.ringo.testkit.harness.ProcessHarness;
@@ -19,11 +16,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -34,9 +29,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An upgrade of a cluster from the last release, node by node and under load, and its reversal. */
+/** A restart of a cluster, node by node and under load. */
 @Tag("system")
-final class UpgradeIT {
+final class RollingRestartIT {
 
   private static final int WRITERS = 4;
   private static final int KEYS = 50;
@@ -58,33 +53,25 @@ final class UpgradeIT {
   private volatile boolean stopped;
 
   @Test
-  void nodesAreReplacedOneByOneAndBackAgainWithoutAFailedRequest() throws Exception {
-    NodeSpec current = NodeSpec.SMALL.withData(directory);
-    NodeSpec last = current.withLauncher(LastRelease.launcher());
-    try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "upgrade"))) {
-      cluster.start(3, last);
+  void nodesAreRestartedOneByOneWithoutAFailedRequest() throws Exception {
+    NodeSpec spec = NodeSpec.SMALL.withData(directory);
+    try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "rolling-restart"))) {
+      cluster.start(3, spec);
       GatewayClient reader = client(cluster);
       reader.create();
       assertThat(reader.put("key0", "first")).isEqualTo(Outcome.STORED);
-      HttpResponse<String> latest =
-          send(cluster.nodes().get(0), "GET", "/mon/data/archive/key0?latest", "");
-      assertThat(latest.headers().firstValue("ETag")).as("how clients detect it").isEmpty();
+      putWithMetadata(cluster.nodes().get(0));
       send(cluster.nodes().get(0), "POST", "/mon/table/settings?create&timeout=60000", "");
       List<Thread> writers = IntStream.range(0, WRITERS).mapToObj(i -> writer(cluster, i)).toList();
       writers.forEach(Thread::start);
-      for (NodeSpec release : List.of(current, last)) {
-        for (ProcessNode node : List.copyOf(cluster.nodes())) {
-          awaitHealthyAndProgressing(cluster);
-          assertThat(node.terminate()).isZero();
-          cluster.start(release.withId(node.id()));
-          useTable(cluster);
-        }
-        if (release.equals(current)) {
-          putWithMetadata(cluster.nodes().get(0));
-        }
-        assertThat(send(cluster.nodes().get(0), "GET", "/mon/data/archive/file", "").body())
-            .isEqualTo("1 ok x300000 ok " + "x".repeat(300_000));
+      for (ProcessNode node : List.copyOf(cluster.nodes())) {
+        awaitHealthyAndProgressing(cluster);
+        assertThat(node.terminate()).isZero();
+        cluster.start(spec.withId(node.id()));
+        useTable(cluster);
       }
+      assertThat(send(cluster.nodes().get(0), "GET", "/mon/data/archive/file", "").body())
+          .isEqualTo("1 ok x300000 ok " + "x".repeat(300_000));
       awaitHealthyAndProgressing(cluster);
       stopped = true;
       for (Thread writer : writers) {
@@ -92,14 +79,14 @@ final class UpgradeIT {
       }
       IntStream.range(0, KEYS).forEach(key -> assertThat(reader.get("key" + key)).isPresent());
       System.out.printf(
-          "%,d puts while six nodes were replaced, the longest took %d ms%n",
+          "%,d puts while three nodes were restarted, the longest took %d ms%n",
           puts.get(), Duration.ofNanos(longestNanos.get()).toMillis());
       assertThat(failures).hasValue(0);
       assertThat(DomainChecker.check(history).violations()).isEmpty();
     }
   }
 
-  /** Puts an inline value and a blob, which the last release must still be able to read. */
+  /** Puts an inline value and a blob. */
   private void putWithMetadata(ProcessNode node) {
     for (int length : new int[] {1, 300_000}) {
       HttpRequest put =
@@ -111,40 +98,6 @@ final class UpgradeIT {
           .atMost(GENEROUS)
           .ignoreExceptionsInstanceOf(IOException.class)
           .until(() -> http.send(put, BodyHandlers.discarding()).statusCode() == 200);
-    }
-  }
-
-  @Test
-  void theLastReleaseIsLockedOutUntilTheClocksAreTrusted() throws Exception {
-    NodeSpec current = NodeSpec.SMALL.withData(directory);
-    NodeSpec last = current.withLauncher(LastRelease.launcher());
-    NodeId id = NodeId.random();
-    Path data = NodeDirectory.create(directory, id).path();
-    Files.writeString(data.resolve("clock"), "0 0 true");
-    try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "rollback"))) {
-      ProcessNode node = cluster.start(current.withId(id));
-      Callable<Boolean> isBlocked = () -> node.get("/mon/ring/health").has("rollback_blocked");
-      Awaitility.await().atMost(GENEROUS).until(isBlocked);
-      assertThat(run(last, "start", "--data", data.toString())).contains("is in format 2");
-      assertThatIllegalStateException().isThrownBy(() -> cluster.start(last));
-      assertThat(node.log()).contains("an earlier release cannot join: the clocks are not trusted");
-
-      assertThat(run(current, "clock", "--confirm", "--url", node.gateway().toString()))
-          .contains("trusted");
-      Awaitility.await().atMost(GENEROUS).until(isBlocked, blocked -> !blocked);
-      assertThat(data.resolve("node")).content().contains("\"format\":1");
-    }
-  }
-
-  private String run(NodeSpec release, String... command) throws Exception {
-    Path output = directory.resolve("output");
-    ProcessBuilder program = release.program(List.of(command)).redirectErrorStream(true);
-    Process process = program.redirectOutput(output.toFile()).start();
-    try {
-      assertThat(process.waitFor(GENEROUS.toSeconds(), TimeUnit.SECONDS)).isTrue();
-      return Files.readString(output);
-    } finally {
-      process.destroyForcibly();
     }
   }
 
