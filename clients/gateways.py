@@ -33,7 +33,6 @@ QUIET = 7
 
 REFUSALS = {
     "busy": ("503 Service Unavailable", "busy"),
-    "upgrading": ("503 Service Unavailable", "upgrading"),
     "full": ("507 Insufficient Storage", "full"),
     "too-many": ("429 Too Many Requests", "too-many-requests", "Retry-After: 1"),
 }
@@ -135,10 +134,6 @@ class Gateway(GatewayStub):
             return response(json.dumps(failure).encode(), "504 Gateway Timeout", "Ringo-Result: unknown")
         if fault == "unresolved":
             return self.forward(request) if "partial" in request.target else unresolved(request)
-        if fault == "old":
-            return self.old(request)
-        if fault == "mixed":
-            return (part.replace(b"Metadata-Status: kept", b"Metadata-Status: unknown") for part in self.forward(request))
         if fault == "redirect":
             location = f"Location: http://{self.scenario.address(other)}{request.target}"
             return response(b"", "307 Temporary Redirect", location)
@@ -153,16 +148,6 @@ class Gateway(GatewayStub):
             b"".join(reply)
             return None
         return {"pass": lambda: reply, "cut": lambda: half(reply), "one": lambda: one_event(reply), "slow": lambda: slowly(reply)}[fault]()
-
-    def old(self, request: Request) -> Iterator[bytes]:
-        """Answers like a release without metadata, versions and folders, which ignores unknown parameters."""
-        path, _, query = request.target.partition("?")
-        unknown = ("latest", "version", "versions", "raw", "delimiter")
-        query = "&".join(each for each in query.split("&") if each.partition("=")[0] not in unknown)
-        path = path.replace("/mon/versions/", "/mon/unknown/")
-        reply = self.forward(request._replace(target=f"{path}?{query}"))
-        yield re.sub(rb"Ringo-Metadata-Status: \w+\r\n", b"", next(reply))
-        yield from reply
 
     def quiet(self) -> Iterator[bytes]:
         """An idle watch that disconnects after the client's timeout has elapsed."""

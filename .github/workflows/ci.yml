@@ -14,9 +14,6 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
-        with:
-          # A test builds the last release.
-          fetch-depth: 0
       - name: Allow unprivileged user namespaces, for the test of the container image
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - name: Run all checks as root, which the network partition tests require

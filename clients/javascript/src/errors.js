@@ -33,11 +33,6 @@ export class RingoError extends Error {
   }
 }
 
-/** Returns the error for a gateway of an earlier release that does not support a request. */
-export function gatewayTooOld(consequence, details) {
-  return new RingoError('gateway-too-old', `The gateway must be upgraded: ${consequence}.`, details);
-}
-
 /** Converts an error response to a RingoError. */
 export function errorOf(status, headers, text) {
   let body;
@@ -57,9 +52,6 @@ export function errorOf(status, headers, text) {
   const result = headers.get('ringo-result');
   if (result === 'no-such-domain') {
     [code, message] = [result, 'The domain does not exist: create it first.'];
-  }
-  if (code === 'no-such-path') {
-    return gatewayTooOld('it does not know this request', { status, stored: false });
   }
   if (!code) {
     code = status === 503 || status === 408 ? 'unavailable' : 'unexpected-reply';

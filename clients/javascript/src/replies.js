@@ -1,11 +1,6 @@
 import { fromBase64, unquote } from './bytes.js';
 import { RingoError } from './errors.js';
 
-/** Gives a line empty metadata, if it has none and the gateway omitted none. */
-export function withDefaultMetadata(line, reply) {
-  return line.id && reply.headers.get('ringo-metadata-status') === 'kept' ? { metadata: {}, ...line } : line;
-}
-
 /** Parses an NDJSON response and verifies its end marker. */
 export async function* lines(reply, idleTimeout) {
   let isComplete = false;
@@ -13,7 +8,7 @@ export async function* lines(reply, idleTimeout) {
   for await (const text of split(reply.parts(idleTimeout))) {
     const line = parse(text);
     if (!('end' in line)) {
-      yield withDefaultMetadata(line, reply);
+      yield line;
     } else if (line.end) {
       // Keep reading to the end, so that the connection can be reused.
       isComplete = true;

@@ -66,15 +66,14 @@ export interface StoredValue {
   value: Uint8Array;
   id: string;
   time: Date;
-  /** Null if it is unknown, because a node runs an earlier release. */
-  metadata: Metadata | null;
+  metadata: Metadata;
 }
 
 /** Describes one value of a key. */
 export interface Version extends Omit<StoredValue, 'value'> {
   /** In bytes. */
   size: number;
-  /** In lower-case hex. Large values from early releases have none. */
+  /** In lower-case hex. Multipart objects have none. */
   sha256?: string;
 }
 

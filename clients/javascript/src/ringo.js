@@ -1,9 +1,9 @@
 import { fromBase64, quote, segment, splitStream, toBase64, toBytes, unquote } from './bytes.js';
-import { RingoError, hadNoEffect, errorOf, gatewayTooOld, undefinedIfMissing } from './errors.js';
+import { RingoError, hadNoEffect, errorOf, undefinedIfMissing } from './errors.js';
 import { Gateways } from './gateways.js';
-import { lines, parse, withDefaultMetadata } from './replies.js';
+import { lines, parse } from './replies.js';
 import { Table } from './table.js';
-import { describe, metadataToSend, rawValueQuery, requireVersion, versionId } from './versions.js';
+import { describe, metadataToSend, rawValueQuery, versionId } from './versions.js';
 
 export { RingoError } from './errors.js';
 
@@ -29,12 +29,7 @@ export class Ringo {
 
   async create(domain, { replicas, keep, keepSize, lock, compliance, timeout } = {}) {
     const query = { create: true, replicas, keep, 'keep-size': keepSize, lock, compliance };
-    const checkPolicy = (reply) => {
-      if ([keep, keepSize, lock, compliance].some(Boolean) && !reply.headers.get('ringo-retention')) {
-        throw gatewayTooOld("it created the domain without its retention policy, which 'ringo retention' sets");
-      }
-    };
-    await this.#acknowledged('POST', data(domain), query, { timeout }, checkPolicy);
+    await this.#acknowledged('POST', data(domain), query, { timeout });
   }
 
   async delete(domain, { timeout } = {}) {
@@ -84,9 +79,6 @@ export class Ringo {
           if (result[0] !== 'ok') {
             throw Object.assign(errorOf(reply.status, reply.headers, JSON.stringify(result)), { item });
           }
-          if (batch.hasMetadata[item - stored] && !reply.headers.has('ringo-metadata-status')) {
-            throw gatewayTooOld('it stored the value without its metadata', { item });
-          }
           item++;
         }
       };
@@ -134,7 +126,7 @@ export class Ringo {
     const query = { ...selection, read: anyReplica ? 'any' : undefined, partial };
     const headers = { Accept: 'application/json' };
     const read = async (reply) => {
-      const line = withDefaultMetadata(parse(await requireVersion(reply).text()), reply);
+      const line = parse(await reply.text());
       return { value: fromBase64(line.value), ...describe(line) };
     };
     return this.call('GET', path, query, { timeout, headers }, read).catch(undefinedIfMissing);
@@ -143,9 +135,6 @@ export class Ringo {
   async *versions(domain, key, options = {}) {
     const query = { versions: true, ...times(options.since, options.until) };
     for await (const line of this.#listing(pathOfKey(domain, key), query, options)) {
-      if ('value' in line) {
-        throw gatewayTooOld('it cannot list versions');
-      }
       yield { ...describe(line), size: line.size, sha256: line.sha256 };
     }
   }
@@ -161,7 +150,7 @@ export class Ringo {
         pathOfKey(domain, key),
         { ...rawValueQuery(version), partial },
         { timeout, headers },
-        (opened) => (version === undefined ? opened : requireVersion(opened)),
+        (opened) => opened,
       );
       if (offset && reply.status !== 206) {
         reply.close();
@@ -200,9 +189,6 @@ export class Ringo {
       throw new TypeError('A delimiter must not be empty.');
     }
     for await (const line of this.#listing(data(domain), { keys: true, prefix, delimiter }, options)) {
-      if (!('folder' in line)) {
-        throw gatewayTooOld('it cannot list folders');
-      }
       yield { name: unquote(line.path), isFolder: line.folder };
     }
   }
@@ -320,13 +306,12 @@ export class Ringo {
   }
 
   /** Sends a write and returns the elements after "ok" in its response. */
-  async #acknowledged(method, path, query, options, check = () => {}) {
+  async #acknowledged(method, path, query, options{} => => {}) {
     return this.call(method, path, query, options, async (reply) => {
       const result = await reply.json();
       if (result[0] !== 'ok') {
         throw errorOf(reply.status, reply.headers, JSON.stringify(result));
       }
-      check(reply);
       return result.slice(1);
     });
   }
@@ -340,7 +325,6 @@ function pathOfKey(domain, key) {
   return `${data(domain)}/${segment(key)}`;
 }
 
-/** A path of the key that earlier releases refuse instead of ignoring parts of the request. */
 function pathOfVersions(domain, key) {
   return `/mon/versions/${segment(domain)}/${segment(key)}`;
 }
@@ -356,16 +340,15 @@ function times(since, until) {
 }
 
 async function* batches(items) {
-  let batch = { lines: [], hasMetadata: [], size: 0 };
+  let batch = { lines: [], size: 0 };
   for await (const [key, value, given] of items) {
     const metadata = metadataToSend(given);
     const line = `${JSON.stringify({ path: quote(key), value: toBase64(value), metadata })}\n`;
     if (batch.lines.length === BATCH_ITEMS || (batch.size > 0 && batch.size + line.length > MIB)) {
       yield batch;
-      batch = { lines: [], hasMetadata: [], size: 0 };
+      batch = { lines: [], size: 0 };
     }
     batch.lines.push(line);
-    batch.hasMetadata.push(metadata !== undefined);
     batch.size += line.length;
   }
   if (batch.size > 0) {

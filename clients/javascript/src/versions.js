@@ -1,5 +1,3 @@
-import { gatewayTooOld } from './errors.js';
-
 /** Returns the metadata to send, or undefined if it is empty. The gateway validates the contents. */
 export function metadataToSend(metadata = {}) {
   const { type, encoding, disposition, user = {}, ...unknown } = metadata;
@@ -12,7 +10,7 @@ export function metadataToSend(metadata = {}) {
 }
 
 /** Returns the fields that all JSON forms of a value have. */
-export function describe({ id, time, metadata = null }) {
+export function describe({ id, time, metadata = {} }) {
   return { id, time: new Date(time * 1000), metadata };
 }
 
@@ -30,13 +28,4 @@ export function rawValueQuery(version) {
   }
   // With metadata as headers, fetch would decompress the value, and Node.js would reject more than 16 kB of them.
   return { raw: true, ...(version === 'latest' ? { latest: true } : { version: versionId(version) }) };
-}
-
-/** Rejects the list of all values, which earlier releases send instead of a version. */
-export function requireVersion(reply) {
-  if (!reply.headers.has('etag')) {
-    reply.close();
-    throw gatewayTooOld('it cannot read a version');
-  }
-  return reply;
 }

@@ -1,4 +1,4 @@
-/** Arguments that are invalid or that a gateway ignores. The scenarios cannot express them. */
+/** Invalid arguments. The scenarios cannot express them. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Ringo } from '../src/ringo.js';
@@ -13,16 +13,6 @@ test('a missing key does not mean the whole domain', async () => {
 test('a version that may be rounded is rejected', async () => {
   const table = new Ringo('127.0.0.1:1', { timeout: 100 }).table('sessions');
   await assert.rejects(table.put('k', 'v', { version: 2 ** 53 }), /RangeError: The version/);
-});
-
-test('create reports a policy that an older gateway ignored', async (t) => {
-  let headers = { 'Ringo-Retention': 'set' };
-  t.mock.method(globalThis, 'fetch', async () => new Response('["ok",["node","CHUNK"]]', { headers }));
-  const client = new Ringo('http://127.0.0.1:1');
-  await client.create('locked', { lock: '2030-12-31' });
-  headers = {};
-  await client.create('plain');
-  await assert.rejects(client.create('unlocked', { lock: '2030-12-31' }), /without its retention policy/);
 });
 
 test('a missing id does not mean the whole key', async () => {

@@ -51,15 +51,6 @@ class RetryTest(unittest.TestCase):
             ringo.put("packages", "bash", b"value", idempotency_key="given")
             self.assertEqual([True, True, False, False], ["ringo-unused-key" in r.headers for r in stub.requests])
 
-    def test_a_policy_that_an_older_gateway_ignored_is_reported(self) -> None:
-        created = b'["ok",["node","CHUNK"]]'
-        confirmed = response(created, "200 OK", "Ringo-Retention: set")
-        with GatewayStub(confirmed, response(created), response(created)) as stub, Ringo(stub.host) as ringo:
-            ringo.create("locked", lock="2030-12-31")
-            ringo.create("plain")
-            with self.assertRaisesRegex(Fault, "without its retention policy"):
-                ringo.create("unlocked", lock="2030-12-31")
-
     def test_a_put_is_retried_with_the_same_idempotency_key(self) -> None:
         lost = [None, BUSY, TIMEOUT, response(STORED)[:-5] + CLOSE]
         bodies: List[Value] = [b"value", io.BytesIO(b"value"), [b"val", b"ue"]]

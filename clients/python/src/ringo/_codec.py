@@ -10,7 +10,7 @@ from typing import Any, Dict, Iterable, Iterator, List, NamedTuple, Optional, Tu
 
 from ._connection import Reply
 from ._request import name_bytes
-from .errors import CutOff, Fault, Incomplete, RingoError, Unavailable, error_from_code, gateway_too_old
+from .errors import CutOff, Fault, Incomplete, RingoError, Unavailable, error_from_code
 from .models import Item, Metadata, Stored
 
 _MAX_LINE_BYTES = 512 * 1024 * 1024
@@ -42,18 +42,8 @@ def encode_metadata(metadata: Optional[Metadata]) -> Dict[str, Any]:
     return {name: value for name, value in fields.items() if value is not None}
 
 
-def has_all_metadata(headers: Any) -> bool:
-    """Whether a value without metadata in a response really has none."""
-    return bool(headers.get("Ringo-Metadata-Status") == "kept")
-
-
-def default_fields(reply: Reply) -> Dict[str, Any]:
-    """Returns the fields that the lines of a response omit if they are empty."""
-    return {"metadata": {}} if has_all_metadata(reply.headers) else {}
-
-
-def metadata_in(line: Dict[str, Any]) -> Optional[Metadata]:
-    return decode_metadata(line["metadata"]) if "metadata" in line else None
+def metadata_in(line: Dict[str, Any]) -> Metadata:
+    return decode_metadata(line.get("metadata", {}))
 
 
 def decode_metadata(fields: Dict[str, Any]) -> Metadata:
@@ -65,12 +55,6 @@ def value_in(line: Dict[str, Any]) -> bytes:
     if len(value) != line["size"]:
         raise Fault("unexpected-reply", f"a value of {len(value)} bytes, not {line['size']}")
     return value
-
-
-def require_version(reply: Reply) -> None:
-    """Rejects the list of all values, which earlier releases send instead of a version."""
-    if "ETag" not in reply.headers:
-        raise gateway_too_old("it cannot read a version", reply.status)
 
 
 def decode_values(reply: Reply) -> Iterator[bytes]:
@@ -95,7 +79,6 @@ def decode_values(reply: Reply) -> Iterator[bytes]:
 def decode_lines(reply: Reply, what: str) -> Iterator[Dict[str, Any]]:
     """Decodes NDJSON and verifies the end marker, which carries the item count or an error."""
     count = 0
-    defaults = default_fields(reply)
     while True:
         text = reply.read_until(b"\n", _MAX_LINE_BYTES)
         if text is None:
@@ -103,7 +86,7 @@ def decode_lines(reply: Reply, what: str) -> Iterator[Dict[str, Any]]:
         line = parse_json(text)
         if "end" not in line:
             count += "path" in line or "id" in line
-            yield {**defaults, **line}
+            yield line
             continue
         if line["end"] is not True:
             error = error_from_code(str(line.get("code", "error")), str(line.get("message", "")))
@@ -178,11 +161,9 @@ def split_batches(items: Iterable[Item]) -> Iterator[List[BatchItem]]:
         yield batch
 
 
-def decode_batch_results(reply: Reply, dedup_key: str, batch: List[BatchItem]) -> List[Union[Stored, RingoError]]:
+def decode_batch_results(reply: Reply, dedup_key: str, count: int) -> List[Union[Stored, RingoError]]:
     """Decodes the results of a batch. They end early at an item that the gateway could not parse."""
     results: List[Union[Stored, RingoError]] = []
-    count = len(batch)
-    keeps_metadata = "Ringo-Metadata-Status" in reply.headers
     while True:
         text = reply.read_until(b"\n", _MAX_LINE_BYTES)
         if text is None:
@@ -190,9 +171,7 @@ def decode_batch_results(reply: Reply, dedup_key: str, batch: List[BatchItem]) -
         line = parse_json(text)
         if isinstance(line, dict):
             break
-        if line[0] == "ok" and not keeps_metadata and len(results) < count and batch[len(results)].metadata:
-            results.append(gateway_too_old("it stored the value without its metadata"))
-        elif line[0] == "ok":
+        if line[0] == "ok":
             results.append(Stored(line[1], line[2], line[3]))
         else:
             error = error_from_code(line[1], line[2])

@@ -158,7 +158,6 @@ def key_path(domain: Name, key: Name) -> str:
 
 
 def versions_path(domain: Name, key: Name) -> str:
-    """Returns a path of the key that earlier releases refuse instead of ignoring parts of the request."""
     return f"/mon/versions/{path_segment(domain, 'domain')}/{path_segment(key, 'key')}"
 
 

@@ -310,7 +310,6 @@ class Transport:
         headers: Optional[Mapping[str, str]] = None,
         body: Optional[Body] = None,
         fresh: bool = False,
-        check: Callable[[Reply], None] = lambda reply: None,
     ) -> List[Any]:
         """Sends a request whose response is ``["ok", ...]``, and returns the elements after ``"ok"``."""
         with self.open(method, target, deadline.socket_timeout, headers or {}, body, fresh) as reply:
@@ -318,7 +317,6 @@ class Transport:
         response = parse_json(payload)
         if not isinstance(response, list) or not response or response[0] != "ok":
             raise error_from_response(reply.status, reply.headers, payload)
-        check(reply)
         return response[1:]
 
     def open(

@@ -29,13 +29,11 @@ from ._codec import (
     decode_entries,
     decode_lines,
     decode_values,
-    default_fields,
     encode_batch,
     encode_json,
     encode_metadata,
     metadata_in,
     parse_json,
-    require_version,
     split_batches,
     value_in,
 )
@@ -62,7 +60,7 @@ from ._transport import (
     Transport,
     WriteOutcome,
 )
-from .errors import Fault, Incomplete, RingoError, Unavailable, error_from_code, gateway_too_old
+from .errors import Fault, Incomplete, RingoError, Unavailable, error_from_code
 from .models import (
     Created,
     Domain,
@@ -173,16 +171,12 @@ class Ringo:
         policy = {"keep": keep, "keep-size": keep_size, "lock": lock, "compliance": compliance}
         deadline = self._transport.deadline(timeout, WRITE_TIMEOUT)
 
-        def check_policy(reply: Reply) -> None:
-            if any(policy.values()) and reply.headers.get("ringo-retention") is None:
-                raise gateway_too_old("it created the domain without its retention policy, which retention() sets")
-
         def attempt() -> Created:
             target = with_query(
                 domain_path(domain), "create", *flags, replicas=replicas, **policy, timeout=deadline.server_timeout_ms()
             )
             # A pooled connection could be closed with the request in flight, leaving the outcome unknown.
-            owner = self._transport.request_ok("POST", target, deadline, fresh=True, check=check_policy)[0]
+            owner = self._transport.request_ok("POST", target, deadline, fresh=True)[0]
             return Created(owner[0], owner[1])
 
         return self._transport.retry(deadline, attempt)
@@ -364,7 +358,7 @@ class Ringo:
             target = with_query(path, "batch", timeout=deadline.server_timeout_ms())
             with outcome:
                 with self._transport.open("POST", target, deadline.socket_timeout, headers, body) as reply:
-                    results[:] = decode_batch_results(reply, dedup_key, batch)
+                    results[:] = decode_batch_results(reply, dedup_key, len(batch))
                 for response in results:
                     if isinstance(response, Unavailable):
                         raise response
@@ -527,8 +521,6 @@ class Ringo:
         def attempt() -> bytes:
             target = with_query(path, raw_value_query(version), *flags, read=read, timeout=deadline.server_timeout_ms())
             with self._transport.open("GET", target, deadline.socket_timeout, headers) as reply:
-                if version is not None:
-                    require_version(reply)
                 if byte_range and reply.status != 206:
                     raise Fault("unexpected-reply", "the gateway sent the whole value, not a part", reply.status)
                 return reply.read()
@@ -601,8 +593,6 @@ class Ringo:
             before = done
             try:
                 with self._transport.stream(path, {}, Deadline(seconds), seconds, query, headers=headers) as reply:
-                    if version is not None:
-                        require_version(reply)
                     if done and reply.status != 206:
                         raise Fault("value-changed", "the value changed during the download", reply.status)
                     tag = reply.headers.get("ETag")
@@ -672,8 +662,7 @@ class Ringo:
         def attempt() -> StoredValue:
             target = with_query(path, *flags, read="any" if any_replica else None, timeout=deadline.server_timeout_ms())
             with self._transport.open("GET", target, deadline.socket_timeout, {"Accept": "application/json"}) as reply:
-                require_version(reply)
-                line = {**default_fields(reply), **parse_json(reply.read())}
+                line = parse_json(reply.read())
             return StoredValue(value_in(line), line["id"], line["time"], metadata_in(line))
 
         return self._transport.retry(deadline, attempt)
@@ -700,8 +689,6 @@ class Ringo:
         """
         flags = [*time_range(since, until), *_flags(partial=partial)]
         for line in self._transport.listing(key_path(domain, key), "versions", after, limit, timeout, *flags):
-            if "value" in line:
-                raise gateway_too_old("it cannot list versions")
             yield Version(line["id"], line["time"], line["size"], line.get("sha256"), metadata_in(line))
 
     def erase_version(
@@ -763,8 +750,6 @@ class Ringo:
         flags = ["prefix=" + urllib.parse.quote(prefix, safe=""), "delimiter=" + path_segment(delimiter, "delimiter")]
         flags += _flags(partial=partial)
         for line in self._transport.listing(domain_path(domain), "keys", after, limit, timeout, *flags):
-            if "folder" not in line:
-                raise gateway_too_old("it cannot list folders")
             yield KeyOrFolder(urllib.parse.unquote_to_bytes(line["path"]), line["folder"])
 
     def entries(

@@ -61,7 +61,7 @@ class Full(RingoError):
 
 
 class Fault(RingoError):
-    """An internal server error, a malformed response, or a gateway that is too old for the request."""
+    """An internal server error, or a malformed response."""
 
 
 class Unavailable(RingoError):
@@ -132,11 +132,6 @@ _UNAVAILABLE = {
 }
 
 
-def gateway_too_old(consequence: str, status: int = 0) -> Fault:
-    """Returns the error for a gateway of an earlier release that does not support a request."""
-    return Fault("gateway-too-old", f"the gateway must be upgraded: {consequence}", status)
-
-
 def error_from_code(code: str, message: str, status: int = 0) -> RingoError:
     """Maps an error code, from a response or from a line of a stream, to an exception."""
     if code in _NOT_FOUND:
@@ -147,10 +142,6 @@ def error_from_code(code: str, message: str, status: int = 0) -> RingoError:
         return Conflict(code, message, status)
     if code == "key-exists":
         return KeyExists(code, message, status)
-    if code == "no-such-path":
-        return gateway_too_old("it does not know this request", status)
-    if code == "upgrading":
-        return Refused(code, message, status)
     if code == "expired":
         return Expired(code, message, status)
     if code == "incomplete":

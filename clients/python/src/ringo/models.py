@@ -28,8 +28,6 @@ Value = Union[bytes, bytearray, memoryview, Readable, Iterable[bytes]]
 class Metadata:
     """The metadata of a value. A put with invalid metadata fails with the code ``bad-metadata``.
 
-    Reads return None in its place if it is unknown, because a node runs an earlier release.
-
     :ivar type: the ``Content-Type``
     :ivar encoding: the ``Content-Encoding``; the client never compresses or decompresses
     :ivar disposition: the ``Content-Disposition``
@@ -49,14 +47,14 @@ Item = Union[Tuple[Name, bytes], Tuple[Name, bytes, Metadata]]
 class Version(NamedTuple):
     """Describes one value of a key. ``time`` is Unix time in seconds.
 
-    ``sha256`` is in lower-case hex. Large values from early releases have none.
+    ``sha256`` is in lower-case hex. Multipart objects have none.
     """
 
     id: str
     time: int
     size: int
     sha256: Optional[str]
-    metadata: Optional[Metadata]
+    metadata: Metadata
 
 
 class StoredValue(NamedTuple):
@@ -65,7 +63,7 @@ class StoredValue(NamedTuple):
     value: bytes
     id: str
     time: int
-    metadata: Optional[Metadata]
+    metadata: Metadata
 
 
 class KeyOrFolder(NamedTuple):
@@ -115,7 +113,7 @@ class _EntryFields(NamedTuple):
 class Entry(_EntryFields):
     """A tuple of ``key``, ``value``, ``id`` and ``time``, which is Unix time in seconds by the writer's clock.
 
-    :ivar metadata: not part of the tuple. None if it may be lost to damage, or omitted by an earlier release.
+    :ivar metadata: not part of the tuple. None if it may be lost to damage.
     """
 
     metadata: Optional[Metadata] = None

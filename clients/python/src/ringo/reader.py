@@ -11,7 +11,7 @@ import struct
 import zlib
 from typing import Any, Callable, Dict, Iterator, List, NamedTuple, Optional, Tuple, Union
 
-from ._codec import decode_metadata, has_all_metadata, parse_json
+from ._codec import decode_metadata, parse_json
 from ._connection import BLOCK_SIZE
 from ._request import name_bytes
 from .errors import CutOff, Damaged, RingoError, error_from_code
@@ -285,7 +285,6 @@ def ringo_reader(
 def _read_stream(source: Readable) -> Iterator[Entry]:
     count = 0
     position: Dict[str, Any] = {}
-    is_complete = has_all_metadata(getattr(source, "headers", {}))
     metadata: Optional[Metadata] = None
 
     def cut_off(code: str, message: str) -> RingoError:
@@ -319,7 +318,7 @@ def _read_stream(source: Readable) -> Iterator[Entry]:
         key, value = header.split(body)
         if not header.flags & _SKIP:
             count += 1
-            yield header.entry(key, value, metadata or (Metadata() if is_complete else None))
+            yield header.entry(key, value, metadata or Metadata())
             metadata = None
         elif header.flags & _METADATA:
             metadata = decode_metadata(parse_json(value))

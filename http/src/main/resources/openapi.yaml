@@ -256,10 +256,6 @@ paths:
         '200':
           description: Each value as `<decimal length> ok <bytes>`, the raw bytes with `single` or `latest`, or JSON
           headers:
-            Ringo-Metadata-Status:
-              description: '`unknown` if a node of an earlier release may have omitted metadata; otherwise `kept` for JSON'
-              schema:
-                type: string
             Ringo-Incomplete:
               description: Present if missing nodes may have more values, like `incomplete` in the JSON end marker
               schema:
@@ -1312,7 +1308,7 @@ components:
       description: >-
         The value's metadata as JSON in base64, with the optional strings `type`, `encoding` and `disposition`, and
         `user`, an object of strings. Without it, Content-Type, Content-Encoding, Content-Disposition and
-        Ringo-Meta-NAME are stored. The reply confirms this with `Ringo-Metadata-Status: kept`
+        Ringo-Meta-NAME are stored
       schema:
         type: string
     latest:

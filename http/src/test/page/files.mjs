@@ -136,11 +136,9 @@ test('the newest of many versions comes first, and doubtful answers say so', asy
   await page.route(/\?versions/, (route) => route.fulfill({
     contentType: 'application/x-ndjson', body: `${JSON.stringify(oldest)}\n{"end":false,"code":"incomplete","message":"nodes are missing"}\n`,
   }));
-  await page.route(/\?version=/, (route) => route.fulfill({ body: '2 ok v02 ok v1' }));
   await page.reload();
   await page.getByText('Incomplete: nodes are missing').waitFor();
-  await page.getByText('runs an earlier release').waitFor();
-  assert.equal(await page.locator('.values .tag, .values pre').count(), 0);
+  assert.equal(await page.locator('.values .tag').count(), 0);
 });
 
 test('dropped files and directories are uploaded to the open folder, with progress', async (t) => {

@@ -4,15 +4,13 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
  * A reference to a blob, a large value stored in a separate file: the file's name, the CRC-32 of
  * each block, so that a block can be verified independently, and the SHA-256 of the whole value. In
- * an entry, a metadata frame has the CRCs and the SHA-256, which older entries lack. The user's
- * frame has the MD5 (RFC 1321) of the whole value, followed by the name, as in the Erlang system
- * Ringo.
+ * an entry, a metadata frame has the CRCs and the SHA-256. The user's frame has the MD5 (RFC 1321)
+ * of the whole value, followed by the name, as in the Erlang system Ringo.
  */
 public final class BlobRef {
 
@@ -55,8 +53,7 @@ public final class BlobRef {
             && value.blockBytes > 0
             && value.blockBytes <= MAX_BLOCK_BYTES
             && value.length <= (long) MAX_BLOCKS * value.blockBytes
-            && (blocks.length == value.sha256Offset()
-                || blocks.length == value.sha256Offset() + SHA256_BYTES);
+            && blocks.length == value.sha256Offset() + SHA256_BYTES;
     if (!valid) {
       throw new DamagedEntryException(0, "invalid reference to a large value");
     }
@@ -133,19 +130,17 @@ public final class BlobRef {
     return Arrays.copyOf(link, MD5_BYTES);
   }
 
-  /** Returns the SHA-256 of the value; empty if an early release wrote the entry. */
-  public Optional<byte[]> sha256() {
-    return blocks.length == sha256Offset()
-        ? Optional.empty()
-        : Optional.of(Arrays.copyOfRange(blocks, sha256Offset(), blocks.length));
+  /** Returns the SHA-256 of the value. */
+  public byte[] sha256() {
+    return Arrays.copyOfRange(blocks, sha256Offset(), blocks.length);
   }
 
-  /** Whether this refers to the same content as another reference, which must have a SHA-256. */
+  /** Whether this refers to the same content as another reference. */
   public boolean hasSameContentAs(BlobRef other) {
     return length == other.length
         && blockBytes == other.blockBytes
         && Arrays.equals(link, 0, MD5_BYTES, other.link, 0, MD5_BYTES)
-        && Arrays.equals(blocks, 0, blocks.length, other.blocks, 0, blocks.length);
+        && Arrays.equals(blocks, other.blocks);
   }
 
   /** Returns the position at which a block begins; blocks are counted from 0. */

@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * <p>Wider damage looks like one wrong byte once in some 70,000 frames of 250 bytes. So a
  * correction counts only if an independent checksum, the CRC-32C in the frame's id, confirms it.
- * Frames of earlier releases have the id 0, and their values are never changed.
+ * The value of a frame with the id 0, such as a compacted span, is never changed.
  */
 public final class FrameCorrection {
 

@@ -29,7 +29,7 @@ public record UploadedPart(ObjectEntry entry) {
         .mark(EntryKind.PART, attributes)
         .with(NUMBER, Integer.toString(number))
         .with(CRC, hex.toHexDigits(digests.crc()))
-        .with(SHA_256, hex.formatHex(digests.sha256().orElseThrow()))
+        .with(SHA_256, hex.formatHex(digests.sha256()))
         .withEtag(hex.formatHex(digests.md5()))
         .applyTo(Metadata.NONE);
   }

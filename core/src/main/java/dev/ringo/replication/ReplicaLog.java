@@ -389,9 +389,7 @@ public class ReplicaLog {
   }
 
   private void apply(Appended appended) {
-    // An earlier release may have truncated committed entries.
-    persistedCommitted =
-        Math.max(Math.min(persistedCommitted, appended.keep()), appended.committed());
+    persistedCommitted = Math.max(persistedCommitted, appended.committed());
     log = log.upTo(appended.keep());
     end = end.upTo(appended.keep());
     while (replicaSet.size() > 1 && replicaSet.getFirst().position().index() > appended.keep()) {

@@ -233,7 +233,7 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
    */
   private long strength(String rule, long chunk) {
     long strength = strength(rule);
-    // Older data directories store no first chunk for a rule, so it applies to all chunks.
+    // After concurrent changes, the strictest rule may lack its marker, and applies to all chunks.
     boolean isMarkerMissing =
         strength != FOREVER && markedStrength(rule, Long.MAX_VALUE) < strength;
     return isMarkerMissing ? strength : Math.min(strength, markedStrength(rule, chunk));

@@ -34,8 +34,8 @@ final class FrameCorrectionTest {
   @Test
   void damageWithTheCrcOfOneWrongByteIsNotCorrected() {
     byte[] value = new byte[100];
-    byte[] legacy = Frame.encode(new EntryId(0), Frame.SKIP | Frame.TRAILER, new byte[0], value);
-    for (byte[] frame : List.of(Frame.control(Frame.TRAILER, value), legacy)) {
+    byte[] withoutId = Frame.encode(new EntryId(0), Frame.SKIP | Frame.TRAILER, new byte[0], value);
+    for (byte[] frame : List.of(Frame.control(Frame.TRAILER, value), withoutId)) {
       // Adding the generator polynomial does not change a CRC-32.
       byte[] polynomial = {0x41, 0x06, 0x71, (byte) 0xdb, 0x01};
       System.arraycopy(polynomial, 0, frame, 50, polynomial.length);

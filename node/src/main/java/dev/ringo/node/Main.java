@@ -71,9 +71,6 @@ public final class Main {
   private static final String COMPLETION = "completion";
   private static final String VERSION = "--version";
 
-  /** Accepted for existing scripts, but not listed in the help. */
-  private static final String RETENTION_ALIAS = "rules";
-
   private static final List<String> NAMES =
       List.of(
           ("start start-nodes create-node invite config create replicas retention delete put get head versions ls keys status"
@@ -115,9 +112,6 @@ public final class Main {
     if (first.equals(VERSION)) {
       return List.of();
     }
-    if (first.equals(RETENTION_ALIAS)) {
-      return List.of(first);
-    }
     return NAMES.contains(first) && !first.equals(COMPLETION) ? List.of(first) : NAMES;
   }
 
@@ -142,10 +136,9 @@ public final class Main {
       case "verify-backup" -> method(ReadBackupCommands.class, "verify");
       case "cat", "tail" -> method(ReadCommands.class, name);
       case "erase", "erasures" -> method(ErasureCommands.class, name);
-      case "retention", RETENTION_ALIAS -> method(RetentionCommands.class, "retention");
       case "replicas" -> method(ReplicasCommand.class, name);
       case "versions" -> method(Versions.class, name);
-      case "clock" -> method(RetentionCommands.class, name);
+      case "retention", "clock" -> method(RetentionCommands.class, name);
       case "domains" -> method(DomainsCommand.class, name);
       case "status", "ring", "leave", "forget", "scrub" -> method(ClusterCommands.class, name);
       default -> method(DomainCommands.class, name);

@@ -147,13 +147,6 @@ final class CommandLineTest {
   }
 
   @Test
-  void rulesIsAHiddenAliasOfRetention() {
-    assertThat(run("rules", "--help")).isEqualTo(ExitCode.OK);
-    assertThat(out.toString()).contains("ringo retention archive");
-    assertThat(Main.ringo().getSubcommands()).doesNotContainKey("rules");
-  }
-
-  @Test
   void everyCommandHasHelpWithExamples() {
     for (String command : Main.ringo().getSubcommands().keySet()) {
       out.getBuffer().setLength(0);

@@ -105,9 +105,7 @@ public final class FakeGateway implements AutoCloseable {
         String body = "{\"code\":\"no-such-path\",\"message\":\"No such path: " + request + "\"}";
         answer(exchange, 404, body.getBytes(StandardCharsets.UTF_8));
       } else {
-        if (request.startsWith("GET /mon/data/")) {
-          exchange.getResponseHeaders().set("Ringo-Metadata-Status", "kept");
-        }
+        if (request.startsWith("GET /mon/data/")) {}
         answer.to(exchange);
       }
     }

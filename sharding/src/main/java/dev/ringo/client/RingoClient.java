@@ -197,14 +197,6 @@ public interface RingoClient {
   Source<Version, NotUsed> versions(
       DomainName domain, byte[] key, Optional<EntryId> after, GetOptions options);
 
-  /**
-   * Whether all nodes support metadata. While one runs an earlier release, puts with metadata are
-   * refused, and reads may omit the metadata of existing values.
-   */
-  default boolean supportsMetadata() {
-    return true;
-  }
-
   /** Fetches the next page of a get. */
   default CompletionStage<ValuesResult<Value>> next(ValuesResult.Cursor cursor) {
     return cursor.next();

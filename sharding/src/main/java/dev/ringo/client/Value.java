@@ -149,7 +149,7 @@ public final class Value {
     Optional<byte[]> sha256 =
         isInline()
             ? Optional.of(Digests.sha256().digest(bytes))
-            : blobLocation().flatMap(blob -> blob.value().sha256());
+            : blobLocation().map(blob -> blob.value().sha256());
     return new Version(entry, length(), sha256.map(HexFormat.of()::formatHex), metadata);
   }
 

@@ -9,7 +9,6 @@ import java.util.Optional;
  *
  * @param id the id of its entry, which contains the second of the put
  * @param size in bytes
- * @param sha256 of the bytes, in lower-case hex; empty for an object that was uploaded in parts,
- *     and for a blob that an early release stored
+ * @param sha256 of the bytes, in lower-case hex; empty for an object that was uploaded in parts
  */
 public record Version(EntryId id, long size, Optional<String> sha256, Metadata metadata) {}

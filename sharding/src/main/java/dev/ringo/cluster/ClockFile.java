@@ -57,9 +57,9 @@ final class ClockFile {
               Long.parseLong(fields[0]),
               Long.parseLong(fields[1]),
               Boolean.parseBoolean(fields[2]) ? downtime : 0,
-              fields.length > 3 ? Long.parseLong(fields[3]) : 0,
+              Long.parseLong(fields[3]),
               Long.parseLong(fields[1]),
-              fields.length > 4 ? Long.parseLong(fields[4]) : 0));
+              Long.parseLong(fields[4])));
     } catch (IOException | NumberFormatException | IndexOutOfBoundsException e) {
       LOG.warn("{} is unreadable, so another node or an operator must confirm the time", file, e);
       return Optional.of(new ExpectedTime(0, 0, downtime, 0, 0, Long.MAX_VALUE));

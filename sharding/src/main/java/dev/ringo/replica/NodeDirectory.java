@@ -3,6 +3,7 @@ package dev.ringo.replica;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.ringo.format.file.CheckedFile;
+import dev.ringo.format.file.DirectoryFormat;
 import dev.ringo.format.file.Disk;
 import dev.ringo.ring.NodeId;
 import java.io.IOException;
@@ -23,11 +24,7 @@ import java.util.stream.Stream;
  */
 public record NodeDirectory(Path path, NodeId node, long store) {
 
-  private static final String FILE = "node";
-  private static final int FORMAT = 1;
-
-  /** Has the same contents as {@link #FORMAT}, but the previous release refuses to open it. */
-  private static final int NO_ROLLBACK_FORMAT = 2;
+  private static final String FILE = DirectoryFormat.FILE;
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -54,7 +51,8 @@ public record NodeDirectory(Path path, NodeId node, long store) {
 
   private static NodeDirectory initialize(Path path, NodeId node) throws IOException {
     long store = ThreadLocalRandom.current().nextLong();
-    Contents contents = new Contents(FORMAT, node.toString(), Long.toHexString(store));
+    Contents contents =
+        new Contents(DirectoryFormat.VERSION, node.toString(), Long.toHexString(store));
     CheckedFile.replace(path.resolve(FILE), JSON.writeValueAsString(contents));
     Disk.forceDirectory(path.toAbsolutePath().getParent());
     return new NodeDirectory(path, node, store);
@@ -91,7 +89,7 @@ public record NodeDirectory(Path path, NodeId node, long store) {
 
   /**
    * Opens a node's directory. If it is empty and named by a node's id, it becomes that node's
-   * directory, with a new store id. Fails if it belongs to another node or to a newer version.
+   * directory, with a new store id. Fails if it belongs to another node or has another format.
    */
   public static NodeDirectory open(Path path) throws IOException {
     return isNew(path) ? openWithoutFile(path, nameOf(path)) : read(path);
@@ -112,6 +110,7 @@ public record NodeDirectory(Path path, NodeId node, long store) {
       throw new IOException(
           path + " is not a node directory: create one with './ringo create-node'");
     }
+    DirectoryFormat.check(path);
     Contents contents = contentsOf(path.resolve(FILE));
     NodeId node = NodeId.parse(contents.node());
     if (!node.toString().equals(nameOf(path))) {
@@ -148,11 +147,7 @@ public record NodeDirectory(Path path, NodeId node, long store) {
     } catch (IOException | RuntimeException e) {
       throw new IOException(file + " is damaged: " + e.getMessage(), e);
     }
-    if (contents.format() > NO_ROLLBACK_FORMAT) {
-      throw new IOException(
-          "%s is in format %d, and this version reads up to %d: start a newer version"
-              .formatted(file, contents.format(), NO_ROLLBACK_FORMAT));
-    }
+
     return contents;
   }
 }

@@ -6,7 +6,6 @@ import akka.actor.typed.PreRestart;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.persistence.typed.EventAdapter;
 import akka.persistence.typed.PersistenceId;
 import akka.persistence.typed.RecoveryCompleted;
 import akka.persistence.typed.RecoveryFailed;
@@ -147,15 +146,9 @@ public final class PromiseLedger
       @Override
       public Promises fromJournal(Object facts) {
         hasSnapshot = true;
-        return (facts instanceof LegacyLedgerRecord legacy ? legacy.toSnapshot() : (Facts) facts)
-            .promises();
+        return ((Facts) facts).promises();
       }
     };
-  }
-
-  @Override
-  public EventAdapter<Fact, ?> eventAdapter() {
-    return new LegacyLedgerRecord.Adapter();
   }
 
   @Override

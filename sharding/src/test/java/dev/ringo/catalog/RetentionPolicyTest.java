@@ -93,8 +93,8 @@ final class RetentionPolicyTest {
     assertThat(policy.with(minute).protects(0, fresh, now)).as("too old").isFalse();
     assertThat(policy.with(List.of(PolicyChange.retentionBytes(0))).protects(0, fresh, now))
         .isFalse();
-    RetentionPolicy fromOlderDirectory = policy.with(List.of(PolicyChange.first(3)));
-    assertThat(fromOlderDirectory.protects(2, fresh, now)).isFalse();
+    RetentionPolicy withoutNewest = policy.with(List.of(PolicyChange.first(3)));
+    assertThat(withoutNewest.protects(2, fresh, now)).isFalse();
     assertThat(policy.with(policy.expire(2, false, fresh)).protects(0, fresh, now)).isFalse();
   }
 

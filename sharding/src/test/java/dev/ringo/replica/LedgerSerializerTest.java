@@ -15,8 +15,6 @@ import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -33,20 +31,6 @@ final class LedgerSerializerTest {
   private static final Gone REMOVED = new Gone(CHUNK, REPLICA, EPOCH);
   private static final PromiseLedger.Facts SNAPSHOT =
       new PromiseLedger.Facts(List.of(RESERVED), List.of(CREATED), List.of(REMOVED));
-
-  private static final int JACKSON_CBOR = 33;
-
-  /** A former class name, in Base64 so that refactoring tools leave it alone. */
-  private static final String LEGACY_MANIFEST = "ZGV2LnJpbmdvLnN0b3JlLlByb21pc2VMZWRnZXIkRmFjdHM=";
-
-  private static final String LEGACY_SNAPSHOT =
-      """
-      v2hyZXNlcnZlZIG/ZWNodW5rv2hwb3NpdGlvbr9kaGlnaAFjbG93If//ZWVwb2Nov2ZudW1iZXIHaGNs
-      YWltYW50O3////////////9kbWFkZYG/ZWNodW5rv2hwb3NpdGlvbr9kaGlnaAFjbG93If//Z3JlcGxp
-      Y2G/ZG5vZGW/aHBvc2l0aW9uv2RoaWdoA2Nsb3cE//9lc3RvcmUFZGNvcHkG//9kZ29uZYG/ZWNodW5r
-      v2hwb3NpdGlvbr9kaGlnaAFjbG93If//Z3JlcGxpY2G/ZG5vZGW/aHBvc2l0aW9uv2RoaWdoA2Nsb3cE
-      //9lc3RvcmUFZGNvcHkG/2hwcm9taXNlZL9mbnVtYmVyB2hjbGFpbWFudDt//////////////w==
-      """;
 
   private static ActorSystem system;
   private static Serialization serialization;
@@ -82,14 +66,5 @@ final class LedgerSerializerTest {
     byte[] bytes = HexFormat.of().parseHex(String.join("", hex));
     assertThat(serialization.serialize(value).get()).isEqualTo(bytes);
     assertThat(serialization.deserialize(bytes, 7467, manifest).get()).isEqualTo(value);
-  }
-
-  @Test
-  void aLegacySnapshotIsReadable() {
-    Base64.Decoder base64 = Base64.getMimeDecoder();
-    String manifest = new String(base64.decode(LEGACY_MANIFEST), StandardCharsets.UTF_8);
-    Object stored =
-        serialization.deserialize(base64.decode(LEGACY_SNAPSHOT), JACKSON_CBOR, manifest).get();
-    assertThat(((LegacyLedgerRecord) stored).toSnapshot()).isEqualTo(SNAPSHOT);
   }
 }

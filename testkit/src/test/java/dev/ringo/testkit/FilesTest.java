@@ -220,7 +220,7 @@ final class FilesTest {
       assertThat(warnings).doesNotContain("metadata");
       ringo("create", format);
       ringo("import", format, directory.resolve("a." + format));
-      assertThat(domain(format).versions("k").map(it -> it.metadata().orElseThrow()))
+      assertThat(domain(format).versions("k").map(it -> it.metadata()))
           .containsExactly(metadata, metadata);
     }
   }
@@ -259,10 +259,10 @@ final class FilesTest {
     Versioned<String> latest =
         ((ValueResult.Found<Versioned<String>>) domain.getLatest("a/b")).value();
     assertThat(latest.value()).isEqualTo("2");
-    assertThat(latest.version().metadata()).contains(metadata);
+    assertThat(latest.version().metadata()).isEqualTo(metadata);
     assertThat(domain.versions("a/b").map(Version::id))
         .containsExactly(first, latest.version().id());
-    assertThat(domain.entries().map(it -> it.metadata().orElseThrow()))
+    assertThat(domain.entries().map(it -> it.metadata()))
         .containsExactlyInAnyOrder(metadata, Metadata.NONE, metadata);
     assertThat(domain.openVersion("a/b", first)).hasContent("1");
     assertThat(domain.list("", "/"))

@@ -37,7 +37,7 @@ final class Batches {
    *
    * @param ownKey its own idempotency key; otherwise it has that of its batch and its number
    */
-  private record Item(byte[] bytes, Optional<String> ownKey, boolean hasMetadata) {}
+  private record Item(byte[] bytes, Optional<String> ownKey) {}
 
   private final Gateways gateways;
   private final GatewayRequest request;
@@ -64,7 +64,7 @@ final class Batches {
     ByteBuffer item =
         ByteBuffer.allocate(8 + key.length + value.length).order(ByteOrder.LITTLE_ENDIAN);
     item.putInt(key.length).putInt(value.length).put(key).put(value);
-    add(new Item(item.array(), Optional.empty(), false));
+    add(new Item(item.array(), Optional.empty()));
   }
 
   /** Adds an item as JSON, as all items must then be. All or none have an idempotency key. */
@@ -77,7 +77,7 @@ final class Batches {
     if (!metadata.isEmpty()) {
       line.put("metadata", metadata.toMap());
     }
-    add(new Item((Json.text(line) + "\n").getBytes(UTF_8), idempotencyKey, !metadata.isEmpty()));
+    add(new Item((Json.text(line) + "\n").getBytes(UTF_8), idempotencyKey));
   }
 
   private void add(Item item) {
@@ -165,12 +165,6 @@ final class Batches {
                 ? new NotStored(failed.failure())
                 : new Unknown(failed.failure(), keyOf(found.size())));
         retryable = failed.failure().isRetryable() ? failed : retryable;
-      } else if (batch.get(found.size()).hasMetadata()
-          && reply.header("Ringo-Metadata-Status").isEmpty()) {
-        Failure dropped =
-            ReadException.gatewayTooOld("it stored the value without its metadata", false)
-                .failure();
-        found.add(new Unknown(dropped, keyOf(found.size())));
       } else {
         found.add(new Stored((String) answer.get(3)));
       }

@@ -59,10 +59,6 @@ public final class CreateOptions {
     return new CreateOptions(more);
   }
 
-  boolean hasPolicy() {
-    return !parameters.keySet().stream().allMatch(REPLICAS::equals);
-  }
-
   Map<String, String> parameters() {
     return parameters;
   }

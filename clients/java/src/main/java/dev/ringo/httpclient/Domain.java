@@ -12,7 +12,6 @@ import dev.ringo.httpclient.PutResult.Unknown;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -52,10 +51,9 @@ public final class Domain<K, V> {
    * An entry of a domain.
    *
    * @param next the cursor from which to resume after it
-   * @param metadata empty if it is unknown, as in a {@link Version}
    */
   public record Entry<K, V>(
-      K key, V value, String id, Instant time, String next, Optional<Metadata> metadata) {}
+      K key, V value, String id, Instant time, String next, Metadata metadata) {}
 
   /** A value to put, with its key. */
   public record Item<K, V>(K key, V value, Metadata metadata) {
@@ -164,22 +162,14 @@ public final class Domain<K, V> {
 
   /**
    * Creates the domain with its whole retention policy, or not at all. The policy of a domain that
-   * already exists is not changed. After the code {@code gateway-too-old}, the domain exists
-   * without a policy.
+   * already exists is not changed.
    */
   public CreateResult create(CreateOptions options) {
     try {
       gateways.call(
           GatewayRequest.of("POST", path).with("create", "").withAll(options.parameters()),
           settings.writeTimeout(),
-          reply -> {
-            List<?> answer = acknowledgement(reply);
-            if (options.hasPolicy() && reply.header("Ringo-Retention").isEmpty()) {
-              throw ReadException.gatewayTooOld(
-                  "it created the domain without its policy, which 'ringo retention' sets", false);
-            }
-            return answer;
-          });
+          Domain::acknowledgement);
       return new Created();
     } catch (ReadException failed) {
       return failed.failure().code().equals("domain-exists")
@@ -373,8 +363,7 @@ public final class Domain<K, V> {
   }
 
   private ValueResult<Versioned<V>> versionedIn(GatewayResponse reply) throws IOException {
-    Map<?, ?> fields =
-        Metadata.withDefault(Json.object(ValueStream.requireOneValue(reply).readAllBytes()), reply);
+    Map<?, ?> fields = Json.object(reply.readAllBytes());
     return new ValueResult.Found<>(new Versioned<>(valueOf(fields, values), Version.of(fields)), 0);
   }
 
@@ -385,8 +374,7 @@ public final class Domain<K, V> {
   public Stream<Version> versions(K key) throws ReadException {
     GatewayRequest request =
         read(pathOf(key)).with("versions", "").withHeader("Accept", "application/x-ndjson");
-    return lines(request, "", line -> "after=" + line.get("id"))
-        .map(line -> Version.of(requireSupport(line, !line.containsKey("value"), "versions")));
+    return lines(request, "", line -> "after=" + line.get("id")).map(Version::of);
   }
 
   /** Erases all values of a key from all nodes. Needs the admin permission. */
@@ -470,7 +458,6 @@ public final class Domain<K, V> {
             .withQuoted("prefix=" + GatewayRequest.quote(keys.encode(prefix)))
             .withQuoted("delimiter=" + GatewayRequest.segment(keys.encode(delimiter)));
     return lines(request, cursor, line -> "after=" + line.get("path"))
-        .map(line -> requireSupport(line, line.containsKey("folder"), "folders"))
         .map(line -> new KeyOrFolder<>(keyOf(line, keys), (Boolean) line.get("folder")));
   }
 
@@ -478,13 +465,6 @@ public final class Domain<K, V> {
       throws ReadException {
     Duration timeout = settings.readTimeout();
     return Listing.open(gateways, request, from, timeout, timeout, cursor, line -> line);
-  }
-
-  private static Map<?, ?> requireSupport(Map<?, ?> line, boolean isSupported, String items) {
-    if (!isSupported) {
-      throw new UncheckedIOException(ReadException.gatewayTooOld("it cannot list " + items, true));
-    }
-    return line;
   }
 
   /** All keys in the order of their bytes. Close the stream if you do not read it to its end. */
@@ -603,7 +583,6 @@ public final class Domain<K, V> {
     return path + "/" + GatewayRequest.segment(keys.encode(key));
   }
 
-  /** Returns a path of the key that earlier releases refuse instead of misinterpreting it. */
   private String versionsPathOf(K key) {
     return "/mon/versions/" + pathOf(key).substring(DOMAINS.length());
   }

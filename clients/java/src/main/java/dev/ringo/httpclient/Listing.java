@@ -129,7 +129,7 @@ final class Listing extends Spliterators.AbstractSpliterator<Map<?, ?>> {
     }
     Map<?, ?> line = Json.object(text);
     if (!line.containsKey("end")) {
-      return Metadata.withDefault(line, reply);
+      return line;
     } else if (Boolean.TRUE.equals(line.get("end"))) {
       reply.readAllBytes();
       return Map.of();

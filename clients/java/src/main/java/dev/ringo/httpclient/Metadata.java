@@ -51,19 +51,9 @@ public record Metadata(
     return equals(NONE);
   }
 
-  /** Gives a line of a reply empty metadata, if it has none and the gateway omitted none. */
-  static Map<?, ?> withDefault(Map<?, ?> line, GatewayResponse reply) {
-    if (!reply.header("Ringo-Metadata-Status").equals(Optional.of("kept"))) {
-      return line;
-    }
-    Map<Object, Object> completed = new HashMap<>(line);
-    completed.putIfAbsent("metadata", Map.of());
-    return completed;
-  }
-
   /** Reads the optional field {@code metadata} of a JSON object. */
-  static Optional<Metadata> in(Map<?, ?> line) {
-    return Optional.ofNullable((Map<?, ?>) line.get("metadata")).map(Metadata::fromMap);
+  static Metadata in(Map<?, ?> line) {
+    return line.get("metadata") instanceof Map<?, ?> fields ? fromMap(fields) : NONE;
   }
 
   /**

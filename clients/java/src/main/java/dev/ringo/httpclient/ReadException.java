@@ -41,12 +41,6 @@ public final class ReadException extends IOException {
     return failure.isRetryable() || failure.code().equals("outcome-unknown");
   }
 
-  /** Returns the failure for a gateway that ignored a part of the request. */
-  static ReadException gatewayTooOld(String consequence, boolean hadNoEffect) {
-    return new ReadException(
-        "gateway-too-old", "The gateway must be upgraded: " + consequence, hadNoEffect);
-  }
-
   static ReadException truncated() {
     return new ReadException("cut-off", "The reply was cut off. Try again", false);
   }
@@ -83,8 +77,6 @@ public final class ReadException extends IOException {
     if (result.equals("no-such-domain")) {
       code = result;
       message = "The domain does not exist: create it first";
-    } else if (code.equals("no-such-path")) {
-      return gatewayTooOld("it does not know this request", true);
     } else if (code.equals("unexpected-reply")) {
       message = "The reply is not Ringo's: is this the address of a node? Status " + status;
     }

@@ -21,15 +21,7 @@ final class ValueStream extends InputStream {
         gateways.call(
             request,
             settings.readTimeout(),
-            opened -> requireOneValue(opened).withIdleTimeout(settings.readTimeout()));
-  }
-
-  /** Fails for the list of all values, which earlier releases send instead of a version. */
-  static GatewayResponse requireOneValue(GatewayResponse reply) throws ReadException {
-    if (reply.header("ETag").isEmpty()) {
-      throw ReadException.gatewayTooOld("it cannot read a version", true);
-    }
-    return reply;
+            opened -> opened.withIdleTimeout(settings.readTimeout()));
   }
 
   @Override

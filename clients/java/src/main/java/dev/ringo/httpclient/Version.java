@@ -10,13 +10,11 @@ import java.util.Optional;
  * @param id the id of its entry, as in {@link PutResult.Stored}
  * @param time when it was put, with one-second resolution
  * @param size its length in bytes
- * @param sha256 its digest in hex; only in listings, and absent for some large values of early
- *     releases
- * @param metadata {@link Metadata#NONE} if it has none; empty if that is unknown, because a node
- *     runs an earlier release
+ * @param sha256 its digest in hex; only in listings, and absent for a multipart object
+ * @param metadata {@link Metadata#NONE} if it has none
  */
 public record Version(
-    String id, Instant time, long size, Optional<String> sha256, Optional<Metadata> metadata) {
+    String id, Instant time, long size, Optional<String> sha256, Metadata metadata) {
 
   static Version of(Map<?, ?> line) {
     return new Version(

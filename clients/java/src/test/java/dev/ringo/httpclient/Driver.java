@@ -31,7 +31,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A program that makes the calls of the scenarios, each a line of JSON, and prints the replies. */
@@ -225,7 +224,7 @@ final class Driver {
   }
 
   private PutOptions putOptions() {
-    PutOptions options = PutOptions.DEFAULT.withMetadata(Metadata.in(call).orElse(Metadata.NONE));
+    PutOptions options = PutOptions.DEFAULT.withMetadata(Metadata.in(call));
     options = call.containsKey("if_absent") ? options.ifAbsent() : options;
     return call.get("idempotency_key") instanceof String once
         ? options.withIdempotencyKey(once)
@@ -361,8 +360,6 @@ final class Driver {
           generator, Collections.singletonMap("bytes", Base64.getEncoder().encodeToString(bytes)));
     } else if (value instanceof Metadata metadata) {
       write(generator, metadata.toMap());
-    } else if (value instanceof Optional<?> optional) {
-      write(generator, optional.orElse(null));
     } else if (value instanceof Map<?, ?> map) {
       generator.writeStartObject();
       for (Map.Entry<?, ?> entry : map.entrySet()) {

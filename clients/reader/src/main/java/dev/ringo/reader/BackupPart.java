@@ -31,8 +31,7 @@ import java.util.stream.Stream;
  * @param keyFile the file with the key that decrypts it; empty if there is none
  * @param erased the keys that were erased, and may still be in the object
  */
-record BackupPart(String file, long count, String keyFile, Erased erased, boolean mayLackMetadata)
-    implements Part {
+record BackupPart(String file, long count, String keyFile, Erased erased) implements Part {
 
   private static final String BACKUPS = "backups";
 
@@ -100,9 +99,7 @@ record BackupPart(String file, long count, String keyFile, Erased erased, boolea
     List<Part> parts = new ArrayList<>();
     for (StoredObject object : dataset.objects()) {
       String file = directory.resolve("objects").resolve(object.name()).toString();
-      parts.add(
-          new BackupPart(
-              file, object.entries(), keyFile, erased, object.metadata().mayBeMissing()));
+      parts.add(new BackupPart(file, object.entries(), keyFile, erased));
     }
     if (manifest.incomplete().contains(source.path())) {
       parts.add(new MissingEntries(newest + " is missing entries of " + domain));
@@ -195,8 +192,7 @@ record BackupPart(String file, long count, String keyFile, Erased erased, boolea
           }
           read++;
           if (!erased.has(frame)) {
-            boolean isKnown = !mayLackMetadata || !metadata.isEmpty();
-            return Optional.of(new BackedUpEntry(frame, metadata.toMap(), isKnown));
+            return Optional.of(new BackedUpEntry(frame, metadata.toMap()));
           }
           metadata = Metadata.NONE;
         }
@@ -216,8 +212,7 @@ record BackupPart(String file, long count, String keyFile, Erased erased, boolea
     }
   }
 
-  private record BackedUpEntry(Frame frame, Map<String, Object> metadata, boolean isMetadataKnown)
-      implements Entry {
+  private record BackedUpEntry(Frame frame, Map<String, Object> metadata) implements Entry {
 
     private EntryId entryId() {
       return frame.id();

@@ -180,10 +180,5 @@ record BucketPart(List<Part> all, int index, long[] dead, long end, long live) i
       fields.remove(ATTRIBUTES);
       return fields;
     }
-
-    @Override
-    public boolean isMetadataKnown() {
-      return stored.isMetadataKnown();
-    }
   }
 }

@@ -29,11 +29,6 @@ public interface Entry {
     return Map.of();
   }
 
-  /** Returns false if the entry came from a node of an earlier release, which omits metadata. */
-  default boolean isMetadataKnown() {
-    return true;
-  }
-
   /** Returns the key read as UTF-8. */
   default String keyText() {
     return new String(key(), StandardCharsets.UTF_8);

@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigSyntax;
 import dev.ringo.format.file.CheckedFile;
 import dev.ringo.format.file.ChunkFile;
+import dev.ringo.format.file.DirectoryFormat;
 import dev.ringo.format.file.EventReader;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.RetentionPolicy;
@@ -45,11 +46,14 @@ record NodeFiles(List<Path> nodes) {
   }
 
   private static boolean isNode(Path path) {
-    return Files.isRegularFile(path.resolve("node"));
+    return Files.isRegularFile(path.resolve(DirectoryFormat.FILE));
   }
 
   /** Returns the unexpired chunks of a domain, including those that no node has. */
   List<Part> partsOf(String domain) throws IOException {
+    for (Path node : nodes) {
+      DirectoryFormat.check(node);
+    }
     List<ChunkInfo> known = chunksOf(DomainName.of(domain));
     if (known.isEmpty()) {
       throw new NoSuchFileException(nodes + " have no domain " + domain);

@@ -23,7 +23,7 @@ final class BackupPartTest {
   void writeManifest() throws IOException {
     byte[] list =
         """
-        {"format":1,"begin":"2026-12-21T00:00:00Z","erased":{},"incomplete":["a%20b"]}
+        {"format":3,"begin":"2026-12-21T00:00:00Z","erased":{},"incomplete":["a%20b"]}
         {"domain":"a b","path":"a%20b","creation":"c1","chunks":1}
         {"domain":"whole","path":"whole","creation":"c2","chunks":1}
         """
@@ -43,11 +43,11 @@ final class BackupPartTest {
 
   @Test
   void aNewerManifestFormatIsRejected() throws IOException {
-    byte[] manifest = "{\"format\":3}\n".getBytes(StandardCharsets.UTF_8);
+    byte[] manifest = "{\"format\":4}\n".getBytes(StandardCharsets.UTF_8);
     String digest = HexFormat.of().formatHex(Digests.sha256().digest(manifest));
     Files.write(directory.resolve("backups/2026-12-22T00:00:00Z-" + digest), manifest);
     assertThatThrownBy(() -> DomainReader.open("whole", directory))
-        .hasMessageContaining("it has format 3");
+        .hasMessageContaining("it has format 4");
   }
 
   @Test

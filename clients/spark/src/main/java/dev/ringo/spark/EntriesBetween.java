@@ -1,7 +1,6 @@
 package dev.ringo.spark;
 
 import dev.ringo.httpclient.Domain;
-import dev.ringo.httpclient.Metadata;
 import dev.ringo.httpclient.ReadException;
 import dev.ringo.reader.Entry;
 import dev.ringo.reader.Part;
@@ -51,12 +50,7 @@ record EntriesBetween(Gateways gateways, AllowedGaps gaps, Position from, Positi
 
     @Override
     public Map<String, Object> metadata() {
-      return read.metadata().orElse(Metadata.NONE).toMap();
-    }
-
-    @Override
-    public boolean isMetadataKnown() {
-      return read.metadata().isPresent();
+      return read.metadata().toMap();
     }
   }
 }

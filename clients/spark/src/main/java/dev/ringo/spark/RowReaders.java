@@ -35,7 +35,7 @@ record RowReaders(String[] columns, boolean ignoresMissing) implements Partition
       case "value" -> Entry::value;
       case "id" -> entry -> UTF8String.fromString(entry.id());
       case "time" -> entry -> entry.time().getEpochSecond() * MICROS;
-      case "metadata" -> entry -> entry.isMetadataKnown() ? jsonOf(entry.metadata()) : null;
+      case "metadata" -> entry -> jsonOf(entry.metadata());
       default -> throw new IllegalArgumentException("no column " + name);
     };
   }

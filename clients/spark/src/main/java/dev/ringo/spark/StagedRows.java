@@ -185,12 +185,8 @@ final class StagedRows implements DataWriter<InternalRow> {
     }
   }
 
-  private Item<byte[], byte[]> itemOf(Domain.Entry<byte[], byte[]> entry) {
-    if (hasMetadata && entry.metadata().isEmpty()) {
-      throw new IllegalStateException(
-          "cannot compare metadata while a node runs an earlier release: finish the upgrade");
-    }
-    return new Item<>(entry.key(), entry.value(), entry.metadata().orElse(Metadata.NONE));
+  private static Item<byte[], byte[]> itemOf(Domain.Entry<byte[], byte[]> entry) {
+    return new Item<>(entry.key(), entry.value(), entry.metadata());
   }
 
   private Item<byte[], byte[]> readItem(DataInputStream in) throws IOException {

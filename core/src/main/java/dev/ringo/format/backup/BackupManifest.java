@@ -1,7 +1,6 @@
 package dev.ringo.format.backup;
 
 import com.fasterxml.jackson.jr.ob.JSON;
-import dev.ringo.format.file.Erasure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -23,7 +22,7 @@ import java.util.regex.Pattern;
  * @param begin the time of the last full backup; no entry was read earlier
  * @param erased by key hash, the epoch second up to which the key's values were erased
  * @param incomplete the paths of the datasets with entries that could not be read
- * @param origin describes the cluster that was backed up; empty if an earlier release wrote it
+ * @param origin describes the cluster that was backed up; may be empty
  */
 public record BackupManifest(
     Instant begin,
@@ -32,10 +31,7 @@ public record BackupManifest(
     Map<?, ?> origin,
     List<Dataset> datasets) {
 
-  private static final long FORMAT = 1;
-
-  /** The same syntax, for contents that earlier releases would misread and must refuse. */
-  private static final long FORMAT_WITH_VERSIONS = 2;
+  private static final long FORMAT = 3;
 
   private static final Pattern SHA_256 = Pattern.compile("\\p{XDigit}{64}");
   private static final JSON MAPPER =
@@ -58,7 +54,7 @@ public record BackupManifest(
    * @param size the size of the file in bytes
    * @param cursor the object ends {@code skip} entries after this cursor
    * @param from the cursor at which it starts, unless that is the end of the previous object
-   * @param lastEntry the id of its last entry; empty if an earlier release wrote it
+   * @param lastEntry the id of its last entry; may be empty in a table
    */
   public record StoredObject(
       String name,
@@ -67,33 +63,7 @@ public record BackupManifest(
       String cursor,
       long skip,
       Optional<String> from,
-      Optional<String> lastEntry,
-      ValueMetadata metadata) {}
-
-  /** What an object has of the metadata of its values. */
-  public enum ValueMetadata {
-    NONE,
-    PRESENT,
-    /** A node of an earlier release may have omitted it. */
-    UNKNOWN,
-    /** Like {@link #UNKNOWN}, but some is present. */
-    PARTIAL;
-
-    public static ValueMetadata of(boolean isPresent, boolean mayBeMissing) {
-      if (mayBeMissing) {
-        return isPresent ? PARTIAL : UNKNOWN;
-      }
-      return isPresent ? PRESENT : NONE;
-    }
-
-    public boolean isPresent() {
-      return this == PRESENT || this == PARTIAL;
-    }
-
-    public boolean mayBeMissing() {
-      return this == UNKNOWN || this == PARTIAL;
-    }
-  }
+      Optional<String> lastEntry) {}
 
   /** Thrown if a manifest is malformed or has an unsupported format version. */
   public static final class InvalidManifestException extends IOException {
@@ -129,15 +99,16 @@ public record BackupManifest(
   }
 
   private static void checkFormat(long format) throws IOException {
-    if (format != FORMAT && format != FORMAT_WITH_VERSIONS) {
+    if (format != FORMAT) {
       throw new IOException(
-          "it has format %d, and this release of Ringo supports only formats %d and %d"
-              .formatted(format, FORMAT, FORMAT_WITH_VERSIONS));
+          ("it has format %d, and this version of Ringo supports only format %d: use the version"
+                  + " that wrote it, or another target")
+              .formatted(format, FORMAT));
     }
   }
 
   private static Map<String, Long> parseErased(Map<?, ?> header) throws IOException {
-    Map<?, ?> times = header.containsKey("erased") ? field(header, "erased", Map.class) : Map.of();
+    Map<?, ?> times = field(header, "erased", Map.class);
     Map<String, Long> erased = new TreeMap<>();
     for (Object hash : times.keySet()) {
       erased.put(hash.toString(), number(times, hash.toString()));
@@ -146,8 +117,7 @@ public record BackupManifest(
   }
 
   private static List<String> parseIncomplete(Map<?, ?> header) throws IOException {
-    List<?> paths =
-        header.containsKey("incomplete") ? field(header, "incomplete", List.class) : List.of();
+    List<?> paths = field(header, "incomplete", List.class);
     return paths.stream().map(String::valueOf).toList();
   }
 
@@ -179,8 +149,7 @@ public record BackupManifest(
         field(fields, "next", String.class),
         number(fields, "after"),
         Optional.ofNullable(fields.get("from")).map(Object::toString),
-        Optional.ofNullable(fields.get("last")).map(Object::toString),
-        ValueMetadata.of(fields.containsKey("metadata"), fields.containsKey("metadata_unknown")));
+        Optional.ofNullable(fields.get("last")).map(Object::toString));
   }
 
   private static Map<?, ?> parseLine(String line) throws IOException {
@@ -205,7 +174,7 @@ public record BackupManifest(
   /** Writes the manifest, and leaves the stream open. */
   public void writeTo(OutputStream out) throws IOException {
     Map<String, Object> header = new LinkedHashMap<>();
-    header.put("format", format());
+    header.put("format", FORMAT);
     header.put("begin", begin.toString());
     header.put("erased", erased);
     header.put("incomplete", incomplete);
@@ -221,16 +190,6 @@ public record BackupManifest(
     }
   }
 
-  private long format() {
-    boolean hasMetadata =
-        datasets.stream()
-            .flatMap(dataset -> dataset.objects().stream())
-            .anyMatch(object -> object.metadata().isPresent());
-    return hasMetadata || erased.keySet().stream().anyMatch(id -> Erasure.entryIn(id).isPresent())
-        ? FORMAT_WITH_VERSIONS
-        : FORMAT;
-  }
-
   private static Map<String, Object> fieldsOf(StoredObject object) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("object", object.name());
@@ -240,12 +199,6 @@ public record BackupManifest(
     fields.put("after", object.skip());
     object.from().ifPresent(from -> fields.put("from", from));
     object.lastEntry().ifPresent(id -> fields.put("last", id));
-    if (object.metadata().isPresent()) {
-      fields.put("metadata", true);
-    }
-    if (object.metadata().mayBeMissing()) {
-      fields.put("metadata_unknown", true);
-    }
     return fields;
   }
 

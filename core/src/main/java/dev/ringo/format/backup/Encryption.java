@@ -21,14 +21,13 @@ import java.util.zip.GZIPInputStream;
 /**
  * Encrypts and decrypts backup files with Tink's <a
  * href="https://developers.google.com/tink/streaming-aead/aes_gcm_hkdf_streaming">AES-GCM-HKDF
- * streaming AEAD</a>. Also decrypts the legacy format; one backup may contain files of both.
+ * streaming AEAD</a>.
  */
 public final class Encryption {
 
   /** Precedes the ciphertext, and is its associated data. */
   private static final byte[] MAGIC = "RINGOTNK".getBytes(StandardCharsets.US_ASCII);
 
-  private static final byte[] LEGACY_MAGIC = "RINGOGCM".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] GZIP_MAGIC = {0x1f, (byte) 0x8b};
   private static final int BUFFER_BYTES = 1 << 17;
   private static final int AES_KEY_BYTES = 32;
@@ -140,7 +139,7 @@ public final class Encryption {
   }
 
   private static boolean isEncrypted(InputStream in) throws IOException {
-    return startsWith(in, MAGIC) || startsWith(in, LEGACY_MAGIC);
+    return startsWith(in, MAGIC);
   }
 
   /** Creates the primitive directly, because Tink's keyset API would require Protobuf. */
@@ -160,10 +159,8 @@ public final class Encryption {
 
   private InputStream decrypting(InputStream file) throws IOException {
     try {
-      return new Plaintext(
-          Arrays.equals(file.readNBytes(MAGIC.length), LEGACY_MAGIC)
-              ? new LegacyDecryptingStream(file, secret)
-              : aead().newDecryptingStream(file, MAGIC));
+      file.skipNBytes(MAGIC.length);
+      return new Plaintext(aead().newDecryptingStream(file, MAGIC));
     } catch (GeneralSecurityException e) {
       throw new IOException(e);
     }

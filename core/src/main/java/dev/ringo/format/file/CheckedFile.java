@@ -10,7 +10,7 @@ import java.util.zip.CRC32;
 /**
  * Small text files with a trailing CRC-32 encoded as whitespace: a space, then one character per
  * bit, most significant first, with a tab for 1. They remain valid JSON or word lists for readers
- * that ignore the checksum. Older files and empty files have no CRC.
+ * that ignore the checksum. Empty files have no CRC.
  */
 public final class CheckedFile {
 
@@ -32,11 +32,10 @@ public final class CheckedFile {
     byte[] all = Files.readAllBytes(file);
     byte[] bytes = Arrays.copyOf(all, Math.max(0, all.length - LENGTH));
     byte[] crc = Arrays.copyOfRange(all, bytes.length, all.length);
-    boolean isChecked = crc.length == LENGTH && new String(crc, StandardCharsets.UTF_8).isBlank();
-    if (isChecked && !Arrays.equals(crc, crcOf(bytes))) {
+    if (all.length > 0 && !Arrays.equals(crc, crcOf(bytes))) {
       throw new IOException(file + " is damaged: its CRC is wrong");
     }
-    return new String(isChecked ? bytes : all, StandardCharsets.UTF_8);
+    return new String(bytes, StandardCharsets.UTF_8);
   }
 
   private static byte[] crcOf(byte[] text) {

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ringo.format.backup.BackupManifest.ValueMetadata;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -18,7 +17,7 @@ final class BackupManifestTest {
   private static final String OBJECT = "ab".repeat(32);
   private static final String MANIFEST =
       """
-      {"format":1,"begin":"2026-12-21T00:00:00Z","erased":{"f0":2},"incomplete":["d"]}
+      {"format":3,"begin":"2026-12-21T00:00:00Z","erased":{"f0":2},"incomplete":["d"]}
       {"domain":"d","path":"d","rules":{"holds":["ä"]}}
       {"object":"%s","size":5000000000,"entries":4,"next":"0:5","after":1}
       """
@@ -34,14 +33,7 @@ final class BackupManifestTest {
     assertThat(manifest.datasets().get(0).objects())
         .containsExactly(
             new BackupManifest.StoredObject(
-                OBJECT,
-                5_000_000_000L,
-                4,
-                "0:5",
-                1,
-                Optional.empty(),
-                Optional.empty(),
-                ValueMetadata.NONE));
+                OBJECT, 5_000_000_000L, 4, "0:5", 1, Optional.empty(), Optional.empty()));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     manifest.writeTo(out);
     assertThat(out.toString(UTF_8)).isEqualTo(MANIFEST);
@@ -52,8 +44,9 @@ final class BackupManifestTest {
       delimiter = '|',
       textBlock =
           """
-          "format":1 | "format":3 | it has format 3
-          "format":1 | "other":1  | field 'format' is missing
+          "format":3 | "format":2 | it has format 2
+          "format":3 | "format":4 | it has format 4
+          "format":3 | "other":1  | field 'format' is missing
           {"f0":2}   | []         | field 'erased' is missing or has the wrong type
           2026-12-21 | yesterday  | could not be parsed
           "domain"   | "object"   | precedes the first domain
@@ -63,12 +56,5 @@ final class BackupManifestTest {
     assertThatThrownBy(() -> read(MANIFEST.replace(original, replacement)))
         .isInstanceOf(BackupManifest.InvalidManifestException.class)
         .hasMessageContainingAll("backups/x", reason);
-  }
-
-  @Test
-  void earlierReleasesMustRefuseTheErasureOfAVersion() throws IOException {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    read(MANIFEST.replace("f0", "f0-200000001")).writeTo(out);
-    assertThat(out.toString(UTF_8)).startsWith("{\"format\":2,");
   }
 }

@@ -1,6 +1,5 @@
 package dev.ringo.format.backup;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,16 +8,10 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.Random;
-import javax.crypto.Cipher;
-import javax.crypto.Mac;
-import javax.crypto.spec.GCMParameterSpec;
-import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,24 +51,6 @@ final class EncryptionTest {
     return file.toByteArray();
   }
 
-  private static byte[] legacyEncrypted(byte[] bytes) throws GeneralSecurityException {
-    byte[] salt = new byte[32];
-    Mac mac = Mac.getInstance("HmacSHA256");
-    mac.init(new SecretKeySpec("a".repeat(64).getBytes(US_ASCII), "HmacSHA256"));
-    SecretKeySpec key = new SecretKeySpec(mac.doFinal(salt), "AES");
-    ByteArrayOutputStream file = new ByteArrayOutputStream();
-    file.writeBytes("RINGOGCM".getBytes(US_ASCII));
-    file.writeBytes(salt);
-    for (int at = 0; at == 0 || at < bytes.length; at += BLOCK) {
-      int last = at + BLOCK >= bytes.length ? 1 : 0;
-      byte[] nonce = ByteBuffer.allocate(12).putInt(last).putLong(at / BLOCK).array();
-      Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-      cipher.init(Cipher.ENCRYPT_MODE, key, new GCMParameterSpec(128, nonce));
-      file.writeBytes(cipher.doFinal(bytes, at, Math.min(BLOCK, bytes.length - at)));
-    }
-    return file.toByteArray();
-  }
-
   private static byte[] decrypted(Encryption key, byte[] file) throws IOException {
     return Encryption.decode(new ByteArrayInputStream(file), () -> key).readAllBytes();
   }
@@ -87,7 +62,6 @@ final class EncryptionTest {
     new Random(length).nextBytes(bytes);
     byte[] file = encrypted(bytes);
     assertThat(decrypted(encryption, file)).isEqualTo(bytes);
-    assertThat(decrypted(encryption, legacyEncrypted(bytes))).isEqualTo(bytes);
     assertThat(encrypted(bytes)).isNotEqualTo(file);
   }
 
@@ -119,11 +93,10 @@ final class EncryptionTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aChangedOrMissingByteOrBlockIsNoticed(boolean isLegacy) throws Exception {
+  @Test
+  void aChangedOrMissingByteOrBlockIsNoticed() throws Exception {
     byte[] bytes = new byte[2 * BLOCK + 5];
-    byte[] file = isLegacy ? legacyEncrypted(bytes) : encrypted(bytes);
+    byte[] file = encrypted(bytes);
     for (int offset : new int[] {10, 50, BLOCK + 100, file.length - 1}) {
       byte[] changed = file.clone();
       changed[offset] ^= 1;

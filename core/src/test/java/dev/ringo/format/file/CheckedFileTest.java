@@ -31,11 +31,13 @@ final class CheckedFileTest {
   }
 
   @Test
-  void aFileOfAnOlderVersionHasNoCheck() throws IOException {
+  void onlyAnEmptyFileNeedsNoCrc() throws IOException {
     Path file = directory.resolve("rules");
-    for (String text : new String[] {"", "{}", TEXT + "\n"}) {
+    CheckedFile.replace(file, "");
+    assertThat(CheckedFile.read(file)).isEmpty();
+    for (String text : new String[] {"{}", TEXT + "\n"}) {
       Files.writeString(file, text);
-      assertThat(CheckedFile.read(file)).isEqualTo(text);
+      assertThatThrownBy(() -> CheckedFile.read(file)).hasMessageContaining("rules is damaged");
     }
   }
 }

@@ -28,7 +28,7 @@ public enum Route {
   DOMAINS("/mon/data", GET, HEAD, POST),
   DOMAIN("/mon/data/<domain>", GET, HEAD, POST, DELETE),
   VALUES("/mon/data/<domain>/<key>", GET, HEAD, POST, DELETE),
-  /** Writes that a gateway of an earlier release would misread on {@link #VALUES}. */
+  /** Writes of one version. Unlike on {@link #VALUES}, a deletion cannot erase the whole key. */
   VERSIONS("/mon/versions/<domain>/<key>", POST, DELETE),
   RETENTION("/mon/retention/<domain>", GET, HEAD, POST),
   REPLICA_COUNT("/mon/replicas/<domain>", GET, HEAD, POST),

@@ -4,8 +4,6 @@ const TIMEOUT_MS = 5000;
 const READ_TIMEOUT_MS = 15000;
 const WRITE_TIMEOUT_MS = 65000;
 
-const TOO_OLD = 'This node runs an earlier release that does not support versions. Upgrade it.';
-
 /** An error with a message for the user, and the gateway's error code if there is one. */
 export class ApiError extends Error {
   constructor(message, code) {
@@ -190,9 +188,7 @@ export async function tableValue(table, key) {
 
 async function listVersions(domain, key, query, limit) {
   const response = await send(`/mon/data/${domain.path}/${key}?versions&${query}&timeout=10000`, {}, READ_TIMEOUT_MS);
-  if (!response.headers.get('Content-Type')?.includes('json')) throw new ApiError(TOO_OLD);
-  const mayLackMetadata = response.headers.get('Ringo-Metadata-Status') === 'unknown';
-  return { mayLackMetadata, ...await itemsOf(response, limit, { allowsIncomplete: true }) };
+  return itemsOf(response, limit, { allowsIncomplete: true });
 }
 
 /** Lists one page of a key's versions without their bytes, oldest first. */
@@ -200,11 +196,8 @@ export const versions = (domain, key, after, limit) => listVersions(domain, key,
 
 export const newestVersion = async (domain, key) => (await listVersions(domain, key, 'latest')).items[0];
 
-async function getVersion(domain, key, { id }, options) {
-  const response = await send(`/mon/data/${domain.path}/${key}?version=${id}&timeout=10000`, options, READ_TIMEOUT_MS);
-  // An earlier release ignores the parameter and returns all values.
-  if (!response.headers.has('ETag')) throw new ApiError(TOO_OLD);
-  return response;
+function getVersion(domain, key, { id }, options) {
+  return send(`/mon/data/${domain.path}/${key}?version=${id}&timeout=10000`, options, READ_TIMEOUT_MS);
 }
 
 /** Returns a version's bytes as stored. The JSON form keeps the browser from undoing a content encoding. */
@@ -266,7 +259,6 @@ export async function put(domain, key, body, idempotencyKey, { isKeyUnused, ...o
     'Ringo-Unused-Key': `${isKeyUnused}`,
     ...(isFile && { 'Ringo-Metadata': btoa(JSON.stringify(metadataOf(body))) }),
   };
-  // An earlier release refuses /mon/versions instead of dropping the metadata.
   const path = `/mon/${isFile ? 'versions' : 'data'}/${domain.path}/${key}`;
   return requireOk(await send(path, { method: 'POST', body, headers, ...options }, WRITE_TIMEOUT_MS));
 }

@@ -102,7 +102,7 @@ async function nextPage(domain, path, before) {
 
 /** The versions of a key, newest first. */
 export function Versions({ domain, path, changes, onChange }) {
-  const [{ items, newest, isComplete, warning, mayLackMetadata, error }, setList] = useState({});
+  const [{ items, newest, isComplete, warning, error }, setList] = useState({});
   const [notice, setNotice] = useState('');
   const request = useRef(0);
   const load = (before) => {
@@ -127,6 +127,5 @@ export function Versions({ domain, path, changes, onChange }) {
     <p role="status" data-state="done">${notice}</p>
     <p role="status">${rows.length === 0 && !warning ? 'This key has no value.' : total}</p>
     ${warning && html`<p role="alert">Incomplete: ${warning}</p>`}
-    ${mayLackMetadata && html`<p role="alert">Metadata may be missing until all nodes are upgraded.</p>`}
     <ol class="values">${rows}</ol>`;
 }

@@ -16,10 +16,7 @@ import dev.ringo.format.Frame;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.storage.blob.BlobFiles;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.URI;
-import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -270,22 +267,6 @@ final class DomainReadsTest {
     assertThatThrownBy(() -> gateway.on(wire -> wire.request("GET", TARGET, accept)))
         .isInstanceOf(RuntimeException.class);
     gateway.awaitBudgetsReleased();
-  }
-
-  @Test
-  void aScanThatPromisedMetadataEndsWhenAnEarlierReleaseJoins() throws Exception {
-    put("k", "v");
-    URLConnection scan =
-        URI.create("http://127.0.0.1:" + gateway.address().getPort() + TARGET + "?follow")
-            .toURL()
-            .openConnection();
-    scan.setReadTimeout(60_000);
-    assertThat(scan.getHeaderField("Ringo-Metadata-Status")).isEqualTo("kept");
-    gateway.ringo.supportsMetadata = false;
-    try (InputStream body = scan.getInputStream()) {
-      assertThat(latin1(body.readNBytes(1000))).contains("unavailable", "earlier release");
-    }
-    assertThat(getJson("").header("ringo-metadata-status")).contains("unknown");
   }
 
   @Test

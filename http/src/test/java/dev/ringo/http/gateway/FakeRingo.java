@@ -71,7 +71,6 @@ final class FakeRingo extends FakeStatus {
   final AtomicInteger pages = new AtomicInteger();
   volatile CreateOptions createOptions;
   volatile PutOptions putOptions;
-  volatile boolean supportsMetadata = true;
   volatile GetOptions getOptions;
 
   /** The key of the last get, and its domain. */
@@ -105,7 +104,6 @@ final class FakeRingo extends FakeStatus {
 
   @Override
   void reset() {
-    supportsMetadata = true;
     super.reset();
     domains.clear();
     large.clear();
@@ -208,11 +206,6 @@ final class FakeRingo extends FakeStatus {
     }
     value.delete();
     return done(store(domain, key, id -> new Value(id, ChunkId.of(0, domain), external)));
-  }
-
-  @Override
-  public boolean supportsMetadata() {
-    return supportsMetadata;
   }
 
   @Override

@@ -62,7 +62,7 @@ final class MetadataAndVersionsTest {
         headers.keySet().stream()
             .map(name -> name + ": " + headers.get(name))
             .toArray(String[]::new);
-    assertThat(post("png", "bytes", lines).header("ringo-metadata-status")).contains("kept");
+    assertThat(post("png", "bytes", lines).status()).isEqualTo(200);
 
     assertThat(get("png?latest").headers()).containsAllEntriesOf(headers);
     assertThat(node.send("HEAD", "/mon/data/D/png?latest", "").headers())

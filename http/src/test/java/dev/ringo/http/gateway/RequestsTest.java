@@ -3,7 +3,6 @@ package dev.ringo.http.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.PutOptions;
-import dev.ringo.format.Metadata;
 import dev.ringo.ring.DomainName;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -288,20 +287,6 @@ final class RequestsTest {
             wire -> wire.request(parts[0], parts[1], new byte[] {31}, "Content-Encoding: gzip"));
     assertThat(encoded.status()).isEqualTo(415);
     assertThat(encoded.text()).startsWith("{\"code\":\"unsupported-encoding\"").contains("gzip");
-  }
-
-  @Test
-  void duringAnUpgradeOnlyALoneContentTypeIsIgnored() {
-    gateway.ringo.supportsMetadata = false;
-    Reply put = gateway.post("/mon/data/D/K", "v", "Content-Type: text/csv");
-    assertThat(put.header("ringo-metadata-status")).isEmpty();
-    assertThat(gateway.ringo.putOptions.metadata()).isEqualTo(Metadata.NONE);
-    assertThat(gateway.get("/mon/data/D/K?versions").header("ringo-metadata-status"))
-        .contains("unknown");
-
-    gateway.post("/mon/data/D/K", "v", "Content-Type: text/csv", "Content-Encoding: gzip");
-    assertThat(gateway.ringo.putOptions.metadata())
-        .isEqualTo(Metadata.NONE.withType("text/csv").withEncoding("gzip"));
   }
 
   @ParameterizedTest

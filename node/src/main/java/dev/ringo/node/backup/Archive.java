@@ -69,8 +69,14 @@ record Archive(Store store, Optional<Encryption> encryption, Set<String> damaged
   /** A file that was added: its name without the folder, and its size in bytes. */
   record Added(String name, long size) {}
 
-  /** Prevents other commands from writing to the target until this one exits. */
+  /**
+   * Prevents other commands from writing to the target until this one exits. Fails without writing
+   * anything if the target has another format.
+   */
   void lock() throws IOException {
+    if (last().isEmpty()) {
+      checkpoints();
+    }
     store.lock();
   }
 

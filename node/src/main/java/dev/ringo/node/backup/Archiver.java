@@ -1,7 +1,6 @@
 package dev.ringo.node.backup;
 
 import dev.ringo.format.EntryId;
-import dev.ringo.format.backup.BackupManifest.ValueMetadata;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.backup.Backup.Piece;
 import dev.ringo.node.backup.Listing.Expiry;
@@ -319,7 +318,7 @@ final class Archiver {
       if (checkpoint.options().get(FROM) instanceof String cursor) {
         DomainPosition from = new DomainPosition(cursor, Reply.number(checkpoint.options(), AFTER));
         checkpoint.pieces().stream()
-            .filter(piece -> piece.next().after() == 0 && from.isBefore(piece.next()))
+            .filter(piece -> from.isBefore(piece.next()))
             .forEach(piece -> byStart.put(from, piece.spanning(from, piece.next())));
       }
     }
@@ -384,9 +383,10 @@ final class Archiver {
   /** Returns the pieces of a partition under its number, or nothing if it is unreadable. */
   private Map<Integer, List<Piece>> readPartition(Part part, int partition) throws IOException {
     Retries once = new Retries(Duration.ZERO, Duration.ZERO);
+    // The timeout is short, because the whole table has already been waited for.
+    String path = Paths.TABLES + part.path() + "?timeout=5000&partition=" + partition;
     try {
-      return Map.of(
-          partition, snapshot(part, once, () -> new PartitionEntries(gateway, part, partition)));
+      return Map.of(partition, snapshot(part, once, () -> new TableEntries(gateway, path)));
     } catch (CommandFailure e) {
       if (e.exitCode() == ExitCode.NOT_FOUND) {
         throw e;
@@ -533,7 +533,6 @@ final class Archiver {
     private Optional<CommandFailure> failure = Optional.empty();
     private Optional<EntryId> lastEntry = Optional.empty();
     private boolean isAtEnd;
-    private boolean hasMetadata;
     private long length;
     private long count;
 
@@ -569,19 +568,12 @@ final class Archiver {
     Piece next(DomainPosition start) throws IOException {
       length = 0;
       count = 0;
-      hasMetadata = false;
       Archive.Added object = archive.addObject(compresses, this::writeTo);
       entries.addAndGet(count);
       DomainPosition next =
           entry.isPresent() ? DomainPosition.at(from.position().cursor()) : from.position();
       return new Piece(
-          object.name(),
-          object.size(),
-          count,
-          start,
-          next,
-          lastEntry.map(EntryId::toString),
-          ValueMetadata.of(hasMetadata, from.mayLackMetadata()));
+          object.name(), object.size(), count, start, next, lastEntry.map(EntryId::toString));
     }
 
     private void writeTo(OutputStream out) throws IOException {
@@ -594,7 +586,6 @@ final class Archiver {
         }
         long added = (long) current.head().length + current.length();
         lastEntry = Optional.of(current.id());
-        hasMetadata = hasMetadata || !current.metadata().isEmpty();
         count++;
         length += added;
         reportBytes(added);

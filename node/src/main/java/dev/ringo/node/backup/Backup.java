@@ -5,21 +5,16 @@ import dev.ringo.format.backup.BackupManifest;
 import dev.ringo.format.backup.BackupManifest.Dataset;
 import dev.ringo.format.backup.BackupManifest.InvalidManifestException;
 import dev.ringo.format.backup.BackupManifest.StoredObject;
-import dev.ringo.format.backup.BackupManifest.ValueMetadata;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.bulk.DomainPosition;
 import dev.ringo.node.bulk.Entry;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.remote.Reply;
-import dev.ringo.retention.PolicyChange;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -78,29 +73,18 @@ record Backup(
       long entries,
       DomainPosition from,
       DomainPosition next,
-      Optional<String> lastEntry,
-      ValueMetadata metadata) {
+      Optional<String> lastEntry) {
 
-    /** Creates a piece without a recorded last entry, whose values have no metadata. */
+    /** Creates a piece without a recorded last entry. */
     Piece(String object, long size, long entries, DomainPosition from, DomainPosition next) {
-      this(object, size, entries, from, next, Optional.empty(), ValueMetadata.NONE);
-    }
-
-    boolean mayLackMetadata() {
-      return metadata.mayBeMissing();
+      this(object, size, entries, from, next, Optional.empty());
     }
 
     private static Piece of(StoredObject stored, DomainPosition previous) {
       DomainPosition from = stored.from().map(DomainPosition::at).orElse(previous);
       DomainPosition next = new DomainPosition(stored.cursor(), stored.skip());
       return new Piece(
-          stored.name(),
-          stored.size(),
-          stored.entries(),
-          from,
-          next,
-          stored.lastEntry(),
-          stored.metadata());
+          stored.name(), stored.size(), stored.entries(), from, next, stored.lastEntry());
     }
 
     private StoredObject toStored(DomainPosition previous) {
@@ -109,11 +93,11 @@ record Backup(
               ? Optional.empty()
               : Optional.of(DomainPosition.at(from.chunk(), from.index() + from.after()).cursor());
       return new StoredObject(
-          object, size, entries, next.cursor(), next.after(), afterGap, lastEntry, metadata);
+          object, size, entries, next.cursor(), next.after(), afterGap, lastEntry);
     }
 
     Piece spanning(DomainPosition start, DomainPosition end) {
-      return new Piece(object, size, entries, start, end, lastEntry, metadata);
+      return new Piece(object, size, entries, start, end, lastEntry);
     }
 
     long lastChunk() {
@@ -212,8 +196,7 @@ record Backup(
               if (value instanceof List<?> holds) {
                 holds.forEach(key -> queries.add("?hold=" + key));
               } else if (RULES.contains(setting) && !existing.contains(setting)) {
-                queries.add(
-                    "?" + setting + "=" + (setting.equals("compliance") ? capped(value) : value));
+                queries.add("?" + setting + "=" + value);
               }
             });
       }
@@ -231,12 +214,6 @@ record Backup(
               && policy.get("bucket") instanceof String settings
           ? Optional.of("?bucket=" + PercentEncoding.encode(settings))
           : Optional.empty();
-    }
-
-    /** Earlier releases allowed longer compliance locks. The ordinary lock keeps the full date. */
-    private static Instant capped(Object complianceEnd) {
-      Instant max = Instant.now().plus(Duration.ofDays(365L * PolicyChange.MAX_COMPLIANCE_YEARS));
-      return Collections.min(List.of(Instant.parse(complianceEnd.toString()), max));
     }
 
     long entries() {

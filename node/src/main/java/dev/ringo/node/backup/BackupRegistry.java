@@ -28,8 +28,8 @@ import java.util.stream.Stream;
 
 /**
  * A snapshot of the table {@code ringo.backups}, and its updates. The cluster has no access to its
- * backup targets, so the commands record them there. Earlier releases parse every value as a {@link
- * KnownTarget}, so other facts are keys with an empty array, or with a line that they skip.
+ * backup targets, so the commands record them there. Each value is a {@link KnownTarget}, except
+ * under the reserved keys.
  */
 final class BackupRegistry {
 
@@ -182,8 +182,7 @@ final class BackupRegistry {
   }
 
   private void putFact(String key, String field, Object value) {
-    // No erasure is newer than this begin, so earlier releases never list the record.
-    put(key, List.of(Json.object(field, value, "begin", Instant.MAX.toString(), "number", 0)));
+    put(key, List.of(Json.object(field, value)));
   }
 
   /** Records the creation id of a restored domain, which its erasures need after its deletion. */

@@ -190,7 +190,6 @@ final class BackupRun {
     return archive
         .last(listing::sharesDomainWith)
         .map(last -> last.backup().generation().cluster())
-        .filter(cluster -> !cluster.isEmpty())
         .orElseGet(() -> UUID.randomUUID().toString());
   }
 
@@ -217,11 +216,6 @@ final class BackupRun {
     } else if (check.rejected() > 0) {
       notices.accept(
           check.rejected() + " objects are missing or damaged: reading their entries again");
-    }
-    if (base.filter(it -> it.backup().generation().cluster().isEmpty()).isPresent()) {
-      notices.accept(
-          "continuing a backup of an earlier release, which has no metadata: if that release ran"
-              + " after a rollback, make a backup with --full");
     }
     return found;
   }

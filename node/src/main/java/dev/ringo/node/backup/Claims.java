@@ -124,7 +124,7 @@ final class Claims {
     }
   }
 
-  /** Returns no addresses if the gateway is of an earlier release, which does not list them. */
+  /** Returns no addresses if the gateway refuses to list them. */
   private static Set<String> addressesOf(GatewayClient gateway) {
     try {
       Map<?, ?> reply = new Retries().retry(() -> gateway.get("/cluster/members").map());

@@ -50,9 +50,6 @@ final class DomainRestore {
 
   private long restored;
 
-  /** Whether an entry of the current request has metadata. */
-  private boolean hasSentMetadata;
-
   /** The position in the backup of the last entry that counts as restored. */
   private long counted;
 
@@ -146,12 +143,10 @@ final class DomainRestore {
           gateway
               .post(path + "/" + key + "?restore=" + entry.id())
               .with("Content-Type", "application/octet-stream");
-      hasSentMetadata = !entry.metadata().isEmpty();
-      if (hasSentMetadata) {
+      if (!entry.metadata().isEmpty()) {
         request.with("Ringo-Metadata", MetadataCodec.toBase64(entry.metadata()));
       }
       Reply.ok(request.send(entry.value(), entry.length()).text());
-      requireMetadataKept(request);
     }
     next = entries.next();
   }
@@ -166,22 +161,11 @@ final class DomainRestore {
 
   /** Puts the entries up to the next blob in one request. */
   private void sendBatch(BackupEntries entries) {
-    hasSentMetadata = false;
-    Request request =
-        gateway
-            .post(path + "?restore")
-            .with("Content-Type", "application/octet-stream")
-            .send(-1, out -> write(entries, out));
-    request.text();
-    requireMetadataKept(request);
-  }
-
-  private void requireMetadataKept(Request request) {
-    if (hasSentMetadata && !"kept".equals(request.header("Ringo-Metadata-Status"))) {
-      throw CommandFailure.failed(
-          "the gateway runs an earlier release and stored values without their metadata; upgrade"
-              + " it, delete the domain and restore again");
-    }
+    gateway
+        .post(path + "?restore")
+        .with("Content-Type", "application/octet-stream")
+        .send(-1, out -> write(entries, out))
+        .text();
   }
 
   private void write(BackupEntries entries, OutputStream out) throws IOException {
@@ -191,7 +175,6 @@ final class DomainRestore {
         && bytes < REQUEST_BYTES) {
       if (!erased.test(next.get())) {
         count(entries);
-        hasSentMetadata |= !next.get().metadata().isEmpty();
         next.get().copyTo(out);
         bytes += next.get().length();
       }

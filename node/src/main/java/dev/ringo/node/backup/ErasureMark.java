@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  * Identifies the erasures that were known at some point, in constant space. If a wrong clock later
  * backdates an erasure, the digest no longer matches, and the mark vouches for none.
  *
- * @param digest of the erasures up to {@code time}; empty if an earlier release did not record it
+ * @param digest of the erasures up to {@code time}
  */
 record ErasureMark(Instant time, String digest) {
 
@@ -44,9 +44,6 @@ record ErasureMark(Instant time, String digest) {
 
   /** Returns a test for the erasures that were known, given all that the cluster has now. */
   Predicate<Map<?, ?>> among(List<Map<?, ?>> erasures) {
-    if (digest.isEmpty()) {
-      return erasure -> timeOf(erasure).isBefore(time);
-    }
     boolean matches = equals(of(time, erasures));
     return erasure -> matches && !timeOf(erasure).isAfter(time);
   }

@@ -121,10 +121,8 @@ record KnownTarget(
         new Location(Reply.text(first, "target"), field(first, "endpoint").map(URI::create)),
         Reply.text(first, "cluster"),
         field(first, "ledger_key"),
-        first.containsKey("synced") ? mark(first, "synced_until", "synced") : ErasureMark.NONE,
-        first.containsKey("shared")
-            ? new Shared(mark(first, "shared_until", "shared"), Reply.text(first, "shared_last"))
-            : Shared.NONE,
+        mark(first, "synced_until", "synced"),
+        new Shared(mark(first, "shared_until", "shared"), Reply.text(first, "shared_last")),
         lines.stream().map(line -> backupsOf(Reply.map(line))).toList());
   }
 

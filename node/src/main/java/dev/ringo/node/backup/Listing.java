@@ -48,9 +48,8 @@ final class Listing {
   /** Lists once, without retries. */
   Listing(GatewayClient gateway) throws IOException {
     this.gateway = gateway;
-    // Gateways of earlier releases do not send the field.
     isConfirmed =
-        !Boolean.FALSE.equals(gateway.get(PATH).list("domains", this::add).get("confirmed"));
+        Boolean.TRUE.equals(gateway.get(PATH).list("domains", this::add).get("confirmed"));
   }
 
   static Listing of(GatewayClient gateway) throws IOException {

@@ -149,10 +149,6 @@ final class Pruner {
             && old.pieces().stream()
                 .filter(piece -> names.contains(piece.object()))
                 .allMatch(piece -> wasReadAgain(old, piece));
-      } else if (now.pieces().stream().anyMatch(Piece::mayLackMetadata)
-          && old.pieces().stream()
-              .anyMatch(piece -> names.contains(piece.object()) && piece.metadata().isPresent())) {
-        return false;
       }
       NavigableMap<Long, List<Piece>> before = byChunk(old);
       NavigableMap<Long, List<Piece>> after = byChunk(now);

@@ -35,7 +35,7 @@ final class ReadPlan {
           !ahead.isEmpty() && !position.isBefore(ahead.peek().from())
               ? Optional.of(ahead.remove())
               : Optional.ofNullable(checkpoints.get(position))
-                  .filter(it -> it.chunks().noneMatch(expiry::has) && !it.mayLackMetadata())
+                  .filter(it -> it.chunks().noneMatch(expiry::has))
                   .filter(it -> ahead.isEmpty() || !ahead.peek().from().isBefore(it.next()));
       if (piece.isPresent()) {
         reused.add(piece.get());
@@ -60,25 +60,14 @@ final class ReadPlan {
   private static List<Piece> anchored(List<Piece> known, Expiry expiry) {
     List<Piece> anchored = new ArrayList<>();
     for (Piece piece : known) {
-      if (piece.chunks().anyMatch(expiry::has) || piece.mayLackMetadata()) {
+      if (piece.chunks().anyMatch(expiry::has)) {
         continue;
       }
-      if (piece.from().equals(Part.endOf(anchored))) {
-        anchored.add(piece);
-      } else if (piece.from().isChunkStart()) {
-        trim(anchored);
+      if (piece.from().equals(Part.endOf(anchored)) || piece.from().isChunkStart()) {
         anchored.add(piece);
       }
     }
-    trim(anchored);
     return anchored;
-  }
-
-  /** An earlier release ended pieces between two cursors, where no read can begin. */
-  private static void trim(List<Piece> pieces) {
-    while (Part.endOf(pieces).after() > 0) {
-      pieces.remove(pieces.size() - 1);
-    }
   }
 
   List<Piece> reused() {

@@ -243,7 +243,6 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  /** Compares a name with a path, which older backups encode differently if it consists of dots. */
   private static boolean hasName(Part part, String name) {
     return Arrays.equals(
         PercentEncoding.decodeText(part.path()), name.getBytes(StandardCharsets.UTF_8));
@@ -255,9 +254,6 @@ public final class RestoreCommand implements Callable<Integer> {
       if (path.equals(Archiver.TOKENS)
           && !shouldRestoreTokens(TokenRestore.missing(gateway, archive, part))) {
         return;
-      }
-      if (part.pieces().stream().anyMatch(Backup.Piece::mayLackMetadata)) {
-        printNotice(path + " may lack metadata: a node ran an earlier release during the backup");
       }
       long entries =
           part.isTable()

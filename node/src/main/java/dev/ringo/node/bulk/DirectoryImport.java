@@ -67,8 +67,6 @@ final class DirectoryImport {
       }
       workers.awaitAll();
       sendBatch();
-    } catch (CommandFailure e) {
-      throw e.code().equals("upgrading") ? e.withHint(" (--no-metadata stores only the bytes)") : e;
     } finally {
       progress.clear();
     }

@@ -5,7 +5,6 @@ import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Request;
 import dev.ringo.node.cli.remote.Retries;
-import dev.ringo.node.cli.remote.Versions;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,7 +37,6 @@ public final class DomainEntries implements EntrySource {
   private final Queue<EntryId> toSkip = new ArrayDeque<>();
 
   private String cursor;
-  private boolean mayLackMetadata;
   private Optional<EntryStream> stream = Optional.empty();
 
   /**
@@ -61,12 +59,6 @@ public final class DomainEntries implements EntrySource {
       boolean follow,
       String query,
       Retries retries) {
-    if (from.after() > 0) {
-      throw CommandFailure.failed(
-          ("an earlier version stopped %d entries after %s, which is not an exact position"
-                  + " once entries are erased or expire: export to another TARGET")
-              .formatted(from.after(), from.cursor()));
-    }
     this.retries = retries;
     this.gateway = gateway;
     this.path = path;
@@ -201,15 +193,7 @@ public final class DomainEntries implements EntrySource {
     if (follow) {
       request.within(IDLE_TIMEOUT);
     }
-    InputStream body = request.body();
-    gateway.warnOfUnknownMetadata(request);
-    mayLackMetadata |= !Versions.hasAllMetadata(request);
-    return new EntryStream(new BufferedInputStream(body, 1 << 16));
-  }
-
-  @Override
-  public boolean mayLackMetadata() {
-    return mayLackMetadata;
+    return new EntryStream(new BufferedInputStream(request.body(), 1 << 16));
   }
 
   private void takeCursorOf(EntryStream read) {

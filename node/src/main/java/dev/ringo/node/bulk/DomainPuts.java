@@ -12,7 +12,6 @@ import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.node.cli.remote.Reply;
 import dev.ringo.node.cli.remote.Request;
 import dev.ringo.node.cli.remote.Retries;
-import dev.ringo.node.cli.remote.Versions;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -118,7 +117,6 @@ final class DomainPuts implements Puts {
       try {
         request.with(item.metadata()).onUpload(stored::uploaded);
         Reply.ok(item.file().map(request::send).orElseGet(() -> request.send(item.value())).text());
-        requireMetadataKept(item, request);
         retries.reset();
         stored.item(item);
         return;
@@ -159,7 +157,6 @@ final class DomainPuts implements Puts {
         }
         List<?> reply = Reply.list(Reply.parse(line));
         if (!reply.isEmpty() && "ok".equals(reply.get(0))) {
-          requireMetadataKept(item, request);
           pending.remove(item);
           stored.item(item);
         } else {
@@ -170,12 +167,6 @@ final class DomainPuts implements Puts {
       return failure;
     } catch (CommandFailure e) {
       return e;
-    }
-  }
-
-  private static void requireMetadataKept(Item item, Request request) {
-    if (!item.metadata().isEmpty() && request.header(Versions.METADATA_STATUS) == null) {
-      throw Versions.gatewayTooOld("it stored " + item.name() + " without its metadata");
     }
   }
 

@@ -14,9 +14,4 @@ public interface EntrySource extends AutoCloseable {
 
   @Override
   void close() throws IOException;
-
-  /** Whether a node of an earlier release may have omitted metadata of the entries so far. */
-  default boolean mayLackMetadata() {
-    return false;
-  }
 }

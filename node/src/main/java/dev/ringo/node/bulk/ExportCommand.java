@@ -276,10 +276,9 @@ public final class ExportCommand implements Callable<Integer> {
           "the state belongs to the export of another domain or table: choose another"
               + " TARGET or --state");
     }
-    // A state file next to its target is identified by its name, and older state files record no
-    // target.
+    // A state file next to its target is identified by its name.
+    String recorded = Reply.text(last, "target");
     if (!state.existingPath().equals(Optional.of(stateBeside(path)))
-        && last.get("target") instanceof String recorded
         && !recorded.equals(relativeTarget)
         && (Files.exists(path) || Files.exists(stateFile.resolveSibling(recorded)))) {
       throw CommandFailure.failed(
@@ -300,8 +299,7 @@ public final class ExportCommand implements Callable<Integer> {
           target
               + " is the export of an earlier domain of this name: remove it, or choose another");
     }
-    DomainPosition position =
-        new DomainPosition(String.valueOf(last.get("from")), Reply.number(last, "after"));
+    DomainPosition position = DomainPosition.at(Reply.text(last, "from"));
     copy(position, Reply.number(last, "entries"), to, state, before);
   }
 
@@ -372,8 +370,6 @@ public final class ExportCommand implements Callable<Integer> {
     Map<String, Object> fields =
         Json.object("domain", domain, "creation", creation, "from", position.cursor());
     fields.put("target", relativeTarget);
-    // Entries to skip after the cursor; nonzero only in older state files.
-    fields.put("after", 0);
     fields.put("entries", entries);
     fields.putAll(to.sync());
     state.write(fields);

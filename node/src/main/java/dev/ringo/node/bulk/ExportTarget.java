@@ -18,7 +18,9 @@ interface ExportTarget extends AutoCloseable {
   void resume(Map<?, ?> state, List<? extends Map<?, ?>> records) throws IOException;
 
   /** Returns what the user must know about entries that were not exported as they are. */
-  Set<String> notices();
+  default Set<String> notices() {
+    return Set.of();
+  }
 
   void add(Entry entry) throws IOException;
 

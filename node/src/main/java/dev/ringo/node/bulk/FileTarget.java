@@ -23,13 +23,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** A file of JSON lines, or of CSV (RFC 4180) with columns for key, value and metadata. */
 final class FileTarget implements ExportTarget {
-
-  /** The field of the state that the CSV files of earlier releases lack. */
-  private static final String METADATA_COLUMN = "metadata_column";
 
   private final Path file;
 
@@ -37,8 +33,6 @@ final class FileTarget implements ExportTarget {
   private final Optional<String> delimiter;
 
   private final boolean isTable;
-  private boolean hasMetadataColumn;
-  private boolean omittedMetadata;
   private FileChannel channel;
   private OutputStream out = OutputStream.nullOutputStream();
 
@@ -64,9 +58,7 @@ final class FileTarget implements ExportTarget {
     channel.truncate(bytes);
     channel.position(bytes);
     out = new BufferedOutputStream(Channels.newOutputStream(channel), 1 << 16);
-    hasMetadataColumn = state.containsKey(METADATA_COLUMN);
     if (bytes == 0 && delimiter.isPresent()) {
-      hasMetadataColumn = !isTable;
       writeRow(
           isTable ? CsvSource.EXPORT_COLUMNS : CsvSource.COLUMNS_WITH_METADATA, delimiter.get());
     }
@@ -79,11 +71,10 @@ final class FileTarget implements ExportTarget {
       return;
     }
     Metadata metadata = entry.metadata();
-    omittedMetadata |= !hasMetadataColumn && !metadata.isEmpty();
     try {
       List<String> row =
           new ArrayList<>(List.of(text(entry.key()), text(entry.value().readAllBytes())));
-      if (hasMetadataColumn) {
+      if (!isTable) {
         row.add(metadata.isEmpty() ? "" : MetadataCodec.toJson(metadata));
       }
       writeRow(row, delimiter.get());
@@ -93,11 +84,6 @@ final class FileTarget implements ExportTarget {
                   + " .jsonl file")
               .formatted(entry.id(), PercentEncoding.encode(entry.key())));
     }
-  }
-
-  @Override
-  public Set<String> notices() {
-    return omittedMetadata ? Set.of(METADATA_OMITTED) : Set.of();
   }
 
   /** Decodes text. Refuses a zero byte, as an import would take the file for UTF-16. */
@@ -126,9 +112,7 @@ final class FileTarget implements ExportTarget {
   public Map<String, Object> sync() throws IOException {
     out.flush();
     channel.force(false);
-    return hasMetadataColumn
-        ? Map.of("bytes", channel.position(), METADATA_COLUMN, true)
-        : Map.of("bytes", channel.position());
+    return Map.of("bytes", channel.position());
   }
 
   @Override

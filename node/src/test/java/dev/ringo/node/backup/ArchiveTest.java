@@ -19,7 +19,11 @@ final class ArchiveTest {
 
   private static Backup erasing(String id) {
     return new Backup(
-        Generation.since(Instant.EPOCH), Backup.History.NONE, Map.of(id, 1L), List.of(), List.of());
+        new Generation("cluster", ErasureMark.unknown(Instant.EPOCH)),
+        Backup.History.NONE,
+        Map.of(id, 1L),
+        List.of(),
+        List.of());
   }
 
   /** Anybody who can write to the target could otherwise make a restore omit entries as erased. */

@@ -53,7 +53,9 @@ final class ArchiverTest {
   }
 
   private Archiver archiver(Duration retryLimit) {
-    return archiver(retryLimit, ReusablePieces.none(Generation.since(Instant.EPOCH)));
+    return archiver(
+        retryLimit,
+        ReusablePieces.none(new Generation("cluster", ErasureMark.unknown(Instant.EPOCH))));
   }
 
   private Archiver archiver(Duration retryLimit, ReusablePieces before) {
@@ -112,7 +114,8 @@ final class ArchiverTest {
     archiver =
         archiver(
             Duration.ofSeconds(3),
-            new ReusablePieces(Generation.since(Instant.EPOCH), last, notes));
+            new ReusablePieces(
+                new Generation("cluster", ErasureMark.unknown(Instant.EPOCH)), last, notes));
     gateway.on("GET /mon/retention/d", 200, "{}");
     gateway.on("GET /mon/data/d?raw&from=0:2", 500, "{\"message\":\"damaged\"}");
     Backup.Part part = archiver.known(DOMAIN);

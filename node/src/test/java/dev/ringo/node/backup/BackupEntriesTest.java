@@ -108,7 +108,8 @@ final class BackupEntriesTest {
     Path victim = Files.createFile(directory.resolve("victim"));
     Piece forged = new Piece("../victim", 0, 0, DomainPosition.FIRST, DomainPosition.FIRST);
     archive.checkpoint(
-        Generation.since(Instant.EPOCH), new Backup.Part(Map.of("path", "d"), List.of(forged)));
+        new Generation("cluster", ErasureMark.unknown(Instant.EPOCH)),
+        new Backup.Part(Map.of("path", "d"), List.of(forged)));
     assertThatThrownBy(archive::removeLoose).hasMessageContaining("../victim");
     assertThat(victim).exists();
   }

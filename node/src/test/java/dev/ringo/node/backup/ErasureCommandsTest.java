@@ -22,10 +22,16 @@ final class ErasureCommandsTest {
           + "\"working\":[],\"unreachable\":[]%s}";
 
   private static final String BACKUPS =
-      "[{\"target\":\"/b\",\"begin\":\"2026-05-01T00:00:00Z\",\"first\":\"2026-05-01T00:00:00Z\","
-          + "\"last\":\"2026-06-01T12:00:00Z\",\"number\":3},{\"target\":\"/b\",\"begin\":"
-          + "\"2026-06-02T00:00:00Z\",\"first\":\"2026-06-02T00:00:00Z\",\"last\":"
-          + "\"2026-06-02T00:00:00Z\",\"number\":1}]";
+      """
+      [{"target":"/b","begin":"2026-05-01T00:00:00Z","first":"2026-05-01T00:00:00Z",
+        "last":"2026-06-01T12:00:00Z","number":3,"erasures":"%s",
+        "synced_until":"1970-01-01T00:00:00Z","shared_until":"1970-01-01T00:00:00Z"},
+       {"target":"/b","begin":"2026-06-02T00:00:00Z","first":"2026-06-02T00:00:00Z",
+        "last":"2026-06-02T00:00:00Z","number":1,"erasures":"%s"}]
+      """
+          .formatted(
+              ErasureMark.of(List.of()).digest(),
+              ErasureMark.of(List.of(Reply.map(ERASURE.formatted("")))).digest());
 
   private static final String OLD =
       "/b: 2026-05-01T00:00:00Z to 2026-06-01T12:00:00Z, 3 in total (not synced: a restore can bring them back)";
@@ -42,7 +48,7 @@ final class ErasureCommandsTest {
             "{\"path\":\"p\",\"value\":\"" + value + "\"}\n{\"end\":true}\n")
         .on("GET /mon/data", 200, "{\"end\":true}\n")
         .on("GET /mon/data?confirmed&name=ringo.backups", 200, "{\"end\":true}\n")
-        .on("GET /mon/data?confirmed", 200, "{\"end\":true}\n")
+        .on("GET /mon/data?confirmed", 200, "{\"end\":true,\"confirmed\":true}\n")
         .on("GET /mon/ring/health", 200, "{\"unreachable\":[],\"missing_nodes\":[]}")
         .on("GET /mon/erasures", 200, ERASURE.formatted("") + "\n{\"end\":true,\"erasures\":1}\n")
         .on("DELETE /mon/data/d/k", 200, ERASURE.formatted(",\"values\":2"));
@@ -63,7 +69,7 @@ final class ErasureCommandsTest {
   }
 
   @Test
-  void aVersionIsErasedAtAPathThatEarlierGatewaysRefuse() {
+  void aVersionIsErasedAtItsOwnPath() {
     String reply = ERASURE.formatted(",\"values\":1");
     gateway.on("DELETE /mon/versions/d/k?version=100000002", 200, reply);
 

@@ -80,7 +80,12 @@ final class FakeCluster {
   }
 
   void list(String lines) {
-    gateway.on("GET /mon/data", 200, lines).on("GET /mon/data?confirmed", 200, lines);
+    gateway
+        .on("GET /mon/data", 200, lines)
+        .on(
+            "GET /mon/data?confirmed",
+            200,
+            lines.replace("\"end\":true", "\"end\":true,\"confirmed\":true"));
   }
 
   /** Returns the id of the first domain or table with a name. */

@@ -57,7 +57,7 @@ final class IncrementalBackupTest {
   }
 
   private static Backup backup(Instant begin, List<Part> parts) {
-    return new Backup(new Generation("cluster", Generation.since(begin).start()), parts);
+    return new Backup(new Generation("cluster", ErasureMark.unknown(begin)), parts);
   }
 
   /** Lists the domains. The logs of the first two have grown by one record. */
@@ -137,7 +137,7 @@ final class IncrementalBackupTest {
         Instant begin = i < 3 ? TIME : TIME.plusSeconds(3);
         archive.add(TIME.plusSeconds(i).toString(), backup(begin, List.of(part)));
       }
-      archive.checkpoint(Generation.since(TIME), part);
+      archive.checkpoint(new Generation("cluster", ErasureMark.unknown(TIME)), part);
 
       assertThat(archive.known())
           .extracting(KnownBackups::number)

@@ -137,38 +137,6 @@ final class RestoreCommandTest {
   }
 
   @Test
-  void onlyABackupWithMetadataHasAFormatThatEarlierReleasesRefuse() throws IOException {
-    assertThat(newestManifest()).startsWith("{\"format\":1,");
-    read("e?raw&from=0:2", new Entries().end("0:2"));
-    read("d?raw&from=0:2", new Entries().type("a/b").entry("a", "1").entry("b", "2").end("0:4"));
-    read("d?raw&from=0:4", new Entries().end("0:4"));
-    for (int backup = 0; backup < 2; backup++) {
-      assertThat(run("backup").code()).isZero();
-      assertThat(newestManifest()).startsWith("{\"format\":2,");
-    }
-  }
-
-  @Test
-  void entriesThatMayLackMetadataReplaceNoBackupAndAreReadAgain() throws IOException {
-    Entries typed = new Entries().type("a/b").entry("old", "value").end("0:2");
-    read("d?raw&from=0:1", typed);
-    assertThat(keptAfterBackup("--full")).isEqualTo(1);
-    gateway.on(
-        "GET /mon/data/d?raw&from=0:1",
-        get -> {
-          get.getResponseHeaders().remove("Ringo-Metadata-Status");
-          FakeGateway.answer(get, 200, new Entries().entry("old", "value").end("0:2").bytes());
-        });
-    assertThat(keptAfterBackup("--full")).isEqualTo(2);
-    assertThat(run("restore").err()).contains("d may lack metadata");
-
-    read("d?raw&from=0:1", typed);
-    read("e?raw&from=0:2", new Entries().end("0:2"));
-    assertThat(keptAfterBackup()).isEqualTo(1);
-    assertThat(newestManifest()).contains("\"metadata\":true").doesNotContain("metadata_unknown");
-  }
-
-  @Test
   void aValueThatAProgramSetMeanwhileStays() {
     table.put("a", "new");
     assertThat(run("restore").code()).isZero();
@@ -272,14 +240,6 @@ final class RestoreCommandTest {
     onlyReadable(0, lines("3", "d"));
     assertThat(keptAfterBackup("--full")).isEqualTo(3);
     assertThat(restoredTable(ExitCode.FAILED)).isEqualTo(Map.of("d", "3"));
-  }
-
-  @Test
-  void aGatewayThatIgnoresThePartitionLeavesThePreviousSnapshot() {
-    backUpTwoPartitions();
-    Stream.of(0, 1).forEach(i -> gateway.on(PARTITION + i, 200, lines("2", "d", "a")));
-    assertThat(run("backup").err()).contains("t: broken (all partitions)");
-    assertThat(restoredTable(ExitCode.FAILED)).isEqualTo(Map.of("d", "1", "a", "1", "b", "1"));
   }
 
   /** A lost value stays lost, so the target would grow without a limit. */

@@ -289,13 +289,8 @@ final class ExportCommandTest {
     // A kill leaves this: the state is older than the end of the file.
     Path state = directory.resolve("d.jsonl.ringo-export");
     int first = whole.indexOf('\n') + 1;
-    String older =
-        "{\"domain\":\"d\",\"from\":\"0:2\",\"after\":0,\"entries\":1,\"bytes\":" + first;
+    String older = "{\"domain\":\"d\",\"from\":\"0:2\",\"entries\":1,\"bytes\":" + first;
     stream("0:2", new Entries().entry("a", "2").end("0:3"));
-    // Earlier versions counted entries after the cursor, which may be erased by now.
-    Files.writeString(state, older.replace("0:2\",\"after\":0", "0:1\",\"after\":1") + "}\n");
-    assertThat(export(file).err()).contains("an earlier version stopped 1 entries after 0:1");
-    assertThat(file).hasContent(whole);
     Files.writeString(state, older + "}\n");
     Files.writeString(
         directory.resolve("out.ringo-export"), older + "}\n{\"file\":\"a#2\"}\n{\"file\":\"a#");
@@ -463,16 +458,5 @@ final class ExportCommandTest {
       }
     }
     assertThat(out).isEmptyDirectory();
-  }
-
-  @Test
-  void aCsvFileOfAnEarlierReleaseKeepsItsColumnsAndWarns() throws IOException {
-    Path file = Files.writeString(directory.resolve("d.csv"), "key,value\n");
-    Files.writeString(
-        ExportCommand.stateBeside(file),
-        "{\"domain\":\"d\",\"from\":\"0:1\",\"after\":0,\"entries\":0,\"bytes\":10}\n");
-    stream("0:1", new Entries().type("a/b").entry("a", "1").end("0:2"));
-    assertThat(export(file).warnings()).contains("some metadata does not fit");
-    assertThat(file).hasContent("key,value\na,1\n");
   }
 }

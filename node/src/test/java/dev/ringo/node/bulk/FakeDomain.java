@@ -100,9 +100,7 @@ final class FakeDomain {
     }
   }
 
-  static void confirmMetadata(HttpExchange exchange) {
-    exchange.getResponseHeaders().add("Ringo-Metadata-Status", "kept");
-  }
+  static void confirmMetadata(HttpExchange exchange) {}
 
   /** Removes all data, as expiry does. */
   synchronized void clear() {

@@ -425,15 +425,6 @@ final class ImportCommandTest {
     assertThat(domain.stored()).containsExactly("a=1");
   }
 
-  @Test
-  void aGatewayThatDropsMetadataFailsTheImport() throws IOException {
-    Path source = file("in/a", "1").getParent();
-    gateway.on("POST /mon/data/d?batch", 200, "[\"ok\"]\n");
-
-    assertThat(run(source).err()).contains("must be upgraded", "without its metadata");
-    assertThat(run(source, "--no-metadata").code()).isZero();
-  }
-
   /** Two similar imports within the deduplication window must not share idempotency keys. */
   @Test
   void anImportWithoutAStateStoresEveryItem() throws IOException {

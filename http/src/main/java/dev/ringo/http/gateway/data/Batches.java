@@ -114,8 +114,7 @@ record Batches(GatewayContext context, Uploads uploads) {
                     : summaryOnly
                         ? summary(stream, parts, charge)
                         : CompletableFuture.completedFuture(reply(stream, parts, charge)))
-        .thenCompose(reply -> reply)
-        .thenApply(reply -> reply.addHeader(MetadataHeaders.KEPT));
+        .thenCompose(reply -> reply);
   }
 
   private CompletionStage<PutResult> put(

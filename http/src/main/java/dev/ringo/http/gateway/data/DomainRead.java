@@ -71,13 +71,11 @@ final class DomainRead {
   private final GatewayContext context;
   private final RingoClient client;
   private final Charge charge;
-  private final boolean keepsMetadata;
 
   DomainRead(Query query, GatewayContext context) {
     this.query = query;
     this.context = context;
     this.client = context.client();
-    this.keepsMetadata = client.supportsMetadata();
     this.charge = Charge.ofWatch(context.budgets().replies(), chargeOf(client.limits()));
   }
 
@@ -97,13 +95,7 @@ final class DomainRead {
 
   private CompletionStage<ScanResult> fetch(Scan scan, long max) {
     int inOnePage = (int) Math.min(Integer.MAX_VALUE, max);
-    return client
-        .entries(query.domain(), scan, inOnePage, query.options())
-        .thenApply(
-            page ->
-                keepsMetadata && !client.supportsMetadata()
-                    ? new ScanFailed(MetadataHeaders.NO_LONGER_KEPT)
-                    : page);
+    return client.entries(query.domain(), scan, inOnePage, query.options());
   }
 
   private HttpResponse reply(ScanResult first) {

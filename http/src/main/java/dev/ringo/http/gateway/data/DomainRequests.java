@@ -23,7 +23,6 @@ import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult;
 import dev.ringo.client.PutResult.NotStored;
 import dev.ringo.client.PutResult.Stored;
-import dev.ringo.client.ReadException;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Scan;
 import dev.ringo.client.Value;
@@ -31,7 +30,6 @@ import dev.ringo.client.ValuesResult;
 import dev.ringo.client.Version;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
-import dev.ringo.format.Metadata;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.EntityTag;
 import dev.ringo.http.exchange.ErrorCode;
@@ -158,10 +156,7 @@ public final class DomainRequests {
     if (call.is(HttpMethods.DELETE)) {
       return erasures.erase(call, domain, key);
     }
-    return call.is(HttpMethods.POST)
-        ? put(call, domain, key)
-        : withMetadataStatus(
-            get(call, domain, key), call.wantsJson() || call.parameters().flag("versions"));
+    return call.is(HttpMethods.POST) ? put(call, domain, key) : get(call, domain, key);
   }
 
   /** The requests that the Erlang gateway knew keep its reply to a path with further parts. */
@@ -190,17 +185,13 @@ public final class DomainRequests {
             RetentionRequests.changes(
                 parameters, "create", "replicas", "nrepl", "keycache", "noindex"),
             call.timeout(Timeouts::create));
-    return () -> client.create(domain, options).thenApply(result -> created(result, options));
+    return () -> client.create(domain, options).thenApply(DomainRequests::created);
   }
 
-  private static HttpResponse created(CreateResult result, CreateOptions options) {
+  private static HttpResponse created(CreateResult result) {
     if (result instanceof Created created) {
       List<String> where = List.of(created.owner().toString(), created.chunk().toString());
       HttpResponse reply = Replies.ok(List.of("ok", where));
-      if (!options.policy().isEmpty()) {
-        // Earlier releases ignore the policy, and do not send this header.
-        reply = reply.addHeader(RawHeader.create("Ringo-Retention", "set"));
-      }
       return created.replicas() < created.targetReplicas()
           ? reply.addHeader(
               RawHeader.create(
@@ -220,8 +211,7 @@ public final class DomainRequests {
   }
 
   private Operation.OnBody put(Call call, DomainName domain, byte[] key) {
-    Metadata metadata = MetadataHeaders.of(call, client::supportsMetadata);
-    PutOptions fresh = putOptions(call).withMetadata(metadata);
+    PutOptions fresh = putOptions(call).withMetadata(MetadataHeaders.of(call));
     PutOptions options = call.parameters().restoredId().map(fresh::withId).orElse(fresh);
     PutOptions once = idempotencyKey(call, 0).map(options::withIdempotencyKey).orElse(options);
     return () ->
@@ -236,7 +226,7 @@ public final class DomainRequests {
                             client.put(
                                 domain, key, file, optionsFor(call, once, file.value().length())))
                     .orElseGet(() -> client.put(domain, key, upload.bytes(), once))
-                    .thenApply(result -> stored(result, metadata)));
+                    .thenApply(DomainRequests::stored));
   }
 
   /** Adds time for a blob, unless the client sets a timeout. */
@@ -248,10 +238,9 @@ public final class DomainRequests {
         : options.withTimeout(requested.compareTo(maxTimeout) < 0 ? requested : maxTimeout);
   }
 
-  private static HttpResponse stored(PutResult result, Metadata metadata) {
+  private static HttpResponse stored(PutResult result) {
     if (result instanceof Stored stored) {
-      HttpResponse reply = Replies.ok(Replies.stored(stored));
-      return metadata.isEmpty() ? reply : reply.addHeader(MetadataHeaders.KEPT);
+      return Replies.ok(Replies.stored(stored));
     } else if (result instanceof NotStored not) {
       Failure failure = not.failure();
       HttpResponse reply = Failures.reply(failure);
@@ -291,24 +280,6 @@ public final class DomainRequests {
     return () -> batches.put(call.request(), domain, options, key, summaryOnly);
   }
 
-  /**
-   * Tells a reader whether a value without metadata really has none.
-   *
-   * @param confirms whether to say so also if it does, which an earlier gateway never does
-   */
-  private Operation withMetadataStatus(Operation read, boolean confirms) {
-    boolean wasSupported = client.supportsMetadata();
-    return () ->
-        read.execute()
-            .thenApply(
-                reply -> {
-                  if (!wasSupported || !client.supportsMetadata()) {
-                    return reply.addHeader(MetadataHeaders.UNKNOWN);
-                  }
-                  return confirms ? reply.addHeader(MetadataHeaders.KEPT) : reply;
-                });
-  }
-
   private Operation get(Call call, DomainName domain, byte[] key) {
     Parameters parameters = call.parameters();
     GetOptions options = call.getOptions();
@@ -341,16 +312,8 @@ public final class DomainRequests {
   }
 
   private CompletionStage<HttpResponse> list(Source<Version, NotUsed> versions) {
-    boolean wasSupported = client.supportsMetadata();
     return lists.reply(
-        versions.map(
-            version -> {
-              if (wasSupported && !client.supportsMetadata()) {
-                throw new ReadException(MetadataHeaders.NO_LONGER_KEPT);
-              }
-              return Replies.line(EntryFormat.fieldsOf(version));
-            }),
-        "versions");
+        versions.map(version -> Replies.line(EntryFormat.fieldsOf(version))), "versions");
   }
 
   private CompletionStage<HttpResponse> list(Domain<byte[], byte[]> domain, KeyQuery keys) {
@@ -378,7 +341,7 @@ public final class DomainRequests {
     }
     GetOptions options = parameters.flag("raw") ? call.getOptions().raw() : call.getOptions();
     DomainRead.Query requested = new DomainRead.Query(domain, format, scan, limit, follow, options);
-    return withMetadataStatus(() -> new DomainRead(requested, context).respond(), true);
+    return () -> new DomainRead(requested, context).respond();
   }
 
   private static EntryFormat framesFor(Call call) {

@@ -4,7 +4,6 @@ import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.headers.RawHeader;
 import dev.ringo.client.Codec;
 import dev.ringo.client.CodecException;
-import dev.ringo.client.Failure;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.http.exchange.Call;
@@ -17,25 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 /** Converts between a value's metadata and HTTP headers. */
 final class MetadataHeaders {
-
-  private static final String STATUS = "Ringo-Metadata-Status";
-
-  /** Tells a client that metadata was not dropped, as it is by earlier releases. */
-  static final HttpHeader KEPT = RawHeader.create(STATUS, "kept");
-
-  /** Tells a reader that a node of an earlier release may have omitted metadata. */
-  static final HttpHeader UNKNOWN = RawHeader.create(STATUS, "unknown");
-
-  /** Ends a stream that began with {@link #KEPT}, so that the client resumes with a new status. */
-  static final Failure NO_LONGER_KEPT =
-      new Failure(
-          Failure.Reason.UNAVAILABLE,
-          "a node of an earlier release has joined, and omits metadata: resume the read");
 
   private static final String EXACT = "Ringo-Metadata";
   private static final String TYPE = "Content-Type";
@@ -51,13 +35,8 @@ final class MetadataHeaders {
 
   private MetadataHeaders() {}
 
-  /**
-   * Reads the metadata of a put, and refuses the call if it is invalid.
-   *
-   * @param isSupported whether the cluster accepts metadata. If not, a lone Content-Type is
-   *     ignored, so that clients which have always sent one keep working during an upgrade
-   */
-  static Metadata of(Call put, BooleanSupplier isSupported) {
+  /** Reads the metadata of a put, and refuses the call if it is invalid. */
+  static Metadata of(Call put) {
     try {
       Optional<String> exact = put.header(EXACT);
       if (exact.isPresent()) {
@@ -68,8 +47,7 @@ final class MetadataHeaders {
           put.header(ENCODING).filter(it -> !it.isEmpty() && !it.equalsIgnoreCase("identity"));
       Optional<String> disposition = put.header(DISPOSITION).filter(it -> !it.isEmpty());
       Map<String, String> user = userOf(put);
-      boolean hasMore = encoding.isPresent() || disposition.isPresent() || !user.isEmpty();
-      return hasMore || (type.isPresent() && isSupported.getAsBoolean())
+      return type.isPresent() || encoding.isPresent() || disposition.isPresent() || !user.isEmpty()
           ? new Metadata(type, encoding, disposition, user)
           : Metadata.NONE;
     } catch (IllegalArgumentException e) {

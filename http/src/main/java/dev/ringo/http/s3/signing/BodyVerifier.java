@@ -151,7 +151,7 @@ final class BodyVerifier {
     Optional<BlobRef> blob = upload.file().map(SpooledBlob::value);
     ContentStream.Verified digests =
         blob.isPresent()
-            ? verify(blob.get().md5(), () -> blob.get().sha256().orElseThrow())
+            ? verify(blob.get().md5(), blob.get()::sha256)
             : verify(
                 Digests.md5().digest(upload.bytes()),
                 () -> Digests.sha256().digest(upload.bytes()));

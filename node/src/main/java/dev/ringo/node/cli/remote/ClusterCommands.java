@@ -24,8 +24,6 @@ public final class ClusterCommands {
   private static final String SCRUB = "/mon/ring/scrub";
   private static final String LEAVE = "/mon/ring/leave";
   private static final String COMMAND = "Ringo-Command";
-  private static final String NO_FORECAST =
-      "the losses are not known, because the node runs an earlier release";
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   private static final Duration LEAVE_TIMEOUT = Duration.ofMinutes(4);
 
@@ -297,7 +295,7 @@ public final class ClusterCommands {
     Map<?, ?> forecast =
         health.get("forget") instanceof Map<?, ?> given
             ? given
-            : Map.of("nodes", missing(health), "risks", List.of(NO_FORECAST));
+            : Map.of("nodes", List.of(), "risks", List.of());
     List<?> missingNodes = Reply.list(forecast.get("nodes"));
     for (String node : nodes) {
       if (!missingNodes.contains(node)) {

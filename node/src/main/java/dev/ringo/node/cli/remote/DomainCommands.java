@@ -63,9 +63,6 @@ public final class DomainCommands {
                 + (noindex ? "&noindex" : "")
                 + retention.query());
     List<?> created = Reply.list(Reply.ok(request.text()).get(0));
-    if (!retention.query().isEmpty() && request.header("Ringo-Retention") == null) {
-      retention.apply(domain, gateway);
-    }
     String replicaHeader = request.header("Ringo-Replicas");
     json.report(
         "created: chunk %s, owner %s%s"
@@ -181,12 +178,10 @@ public final class DomainCommands {
       throws IOException {
     Optional<String> guessedType = source.guessedType();
     Metadata metadata = metadataOptions.toMetadata(guessedType);
-    // A guessed type may be dropped during an upgrade, but what the user asked for may not.
-    boolean isPlain = metadata.isEmpty() && !ifAbsent;
     String idempotencyKey = givenKey == null ? UUID.randomUUID().toString() : givenKey;
     Request request =
         gateway
-            .post(isPlain ? Paths.item(domain, key) : Paths.versions(domain, key))
+            .post(Paths.item(domain, key))
             .with("Content-Type", guessedType.orElse("application/octet-stream"))
             .with(metadata)
             .with("Idempotency-Key", idempotencyKey)
@@ -199,9 +194,6 @@ public final class DomainCommands {
               .formatted(stored.get(1), stored.get(2), stored.get(0)),
           Json.object("chunk", stored.get(1), "id", stored.get(2), "owner", stored.get(0)));
     } catch (CommandFailure failure) {
-      if (!isPlain && failure.code().equals("no-such-path")) {
-        throw Versions.gatewayTooOld("it supports neither metadata nor --if-absent");
-      }
       throw request.isUnknown()
           ? failure.withHint(
               "; it may be stored: put it again with --idempotency-key " + idempotencyKey)
@@ -277,10 +269,6 @@ public final class DomainCommands {
       String missing = request.header("Ringo-Result");
       if (missing != null) {
         throw Reply.failure(missing, missing, false);
-      } else if (single && !format.single && request.header("ETag") == null) {
-        throw Versions.gatewayTooOld("it cannot read a version");
-      } else if (json.isEnabled()) {
-        gateway.warnOfUnknownMetadata(request);
       }
       progress.begin(
           0, Optional.ofNullable(request.header("Content-Length")).map(Long::parseLong).orElse(0L));
@@ -395,24 +383,12 @@ public final class DomainCommands {
       @Mixin JsonOption json)
       throws IOException {
     String query = keys.query(prefix) + (folders ? "&delimiter=%2F" : "") + partial.query();
-    printKeys(gateway.get(Paths.domain(domain) + query), folders, json);
+    printKeys(gateway.get(Paths.domain(domain) + query), json);
   }
 
   public static void printKeys(Request request, JsonOption json) throws IOException {
-    printKeys(request, false, json);
-  }
-
-  private static void printKeys(Request request, boolean folders, JsonOption json)
-      throws IOException {
     try (OutputStream out = StandardOutput.open()) {
-      request.list(
-          "keys",
-          key -> {
-            if (folders && !key.containsKey("folder")) {
-              throw Versions.gatewayTooOld("it cannot list folders");
-            }
-            out.write(StandardOutput.line(display(key, "key", json)));
-          });
+      request.list("keys", key -> out.write(StandardOutput.line(display(key, "key", json))));
     }
   }
 }

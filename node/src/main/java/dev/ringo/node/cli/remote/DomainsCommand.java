@@ -169,7 +169,6 @@ public final class DomainsCommand {
       throws IOException {
     Map<?, ?> line =
         gateway.get(Paths.listingOf(domain)).list("domains").stream()
-            .filter(listed -> domain.equals(listed.get("domain")))
             .findAny()
             .orElseThrow(
                 () -> CommandFailure.notFound("no such domain: list domains with 'ringo ls'"));

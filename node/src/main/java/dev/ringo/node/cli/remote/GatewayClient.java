@@ -16,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
@@ -60,7 +59,6 @@ public final class GatewayClient {
   private String trustedPem;
 
   private final Map<Path, String> texts = new HashMap<>();
-  private final AtomicBoolean hasWarned = new AtomicBoolean();
 
   public Request get(String path) {
     return request("GET", path);
@@ -77,13 +75,6 @@ public final class GatewayClient {
     Request request = new Request(transportFor(base), method, base, path);
     token().ifPresent(token -> request.with("Authorization", "Bearer " + token));
     return request.onConnectionFailure(() -> gateways.reportFailure(base));
-  }
-
-  /** Warns once if the response to a read may lack metadata. */
-  public void warnOfUnknownMetadata(Request read) {
-    if (!Versions.hasAllMetadata(read) && !hasWarned.getAndSet(true)) {
-      System.err.println("ringo: metadata may be missing while a node runs an earlier release");
-    }
   }
 
   private synchronized GatewaySelector selector() {

@@ -46,7 +46,7 @@ public final class Paths {
     return domain(domain) + "/" + encode("key", key);
   }
 
-  /** Returns a path of a key that earlier releases refuse instead of misinterpreting it. */
+  /** Returns the path at which a deletion never erases more than one version. */
   public static String versions(String domain, String key) {
     return "/mon/versions/" + encode("domain name", domain) + "/" + encode("key", key);
   }
@@ -73,7 +73,7 @@ public final class Paths {
     return replicasOf(domain) + "&chunks=" + first + "-" + last;
   }
 
-  /** Returns the path of a domain's line in the list. Earlier releases return the whole list. */
+  /** Returns the path of a domain's line in the list. */
   public static String listingOf(String domain) {
     return DOMAINS + "?name=" + encode("domain name", domain);
   }

@@ -73,7 +73,6 @@ public final class Reply {
       case "bad-parameter" -> CommandFailure.usage(message);
       // The gateway has looked for an intact replica until its timeout.
       case "damaged" -> CommandFailure.failed(message);
-      case "upgrading" -> CommandFailure.failed(message);
       case "expired" -> CommandFailure.failed(message + " (--skip-expired)");
       case "incomplete" -> CommandFailure.failed(message + " (--partial continues without them)");
       case "busy", "too-many-requests" -> CommandFailure.busy(message);

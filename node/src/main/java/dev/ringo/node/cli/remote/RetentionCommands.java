@@ -1,6 +1,5 @@
 package dev.ringo.node.cli.remote;
 
-import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.cli.JsonOption;
 import java.util.Map;
@@ -50,16 +49,6 @@ public final class RetentionCommands {
           + parameter("lock", lock)
           + parameter("compliance", compliance)
           + parameter("hold", hold);
-    }
-
-    /** Sets the policy of a domain that a node of an earlier release has created without it. */
-    void apply(String domain, GatewayClient gateway) {
-      try {
-        gateway.post(path(domain, query())).map();
-      } catch (CommandFailure e) {
-        throw e.withHint(
-            " (the domain is created, but has no retention policy: 'ringo retention' sets it)");
-      }
     }
   }
 

@@ -18,9 +18,6 @@ import picocli.CommandLine.Parameters;
 /** Lists the versions of a key. */
 public final class Versions {
 
-  /** The response header that says whether metadata was kept, or is unknown. */
-  public static final String METADATA_STATUS = "Ringo-Metadata-Status";
-
   private Versions() {}
 
   @Command(
@@ -69,27 +66,11 @@ public final class Versions {
   public static long list(GatewayClient gateway, String path, String query, Request.Line each)
       throws IOException {
     Request request = gateway.get(path + "?versions" + query);
-    if ("application/octet-stream".equals(request.header("Content-Type"))) {
-      request.body().close();
-      throw gatewayTooOld("it cannot list versions");
-    }
-    long count = Reply.number(request.list("versions", each), "versions");
-    gateway.warnOfUnknownMetadata(request);
-    return count;
-  }
-
-  /** Whether a value without metadata in a scan or JSON response really has none. */
-  public static boolean hasAllMetadata(Request read) {
-    return "kept".equals(read.header(METADATA_STATUS));
+    return Reply.number(request.list("versions", each), "versions");
   }
 
   public static Metadata metadataIn(Map<?, ?> version) {
     Object fields = version.get("metadata");
     return fields == null ? Metadata.NONE : MetadataCodec.fromJson(Json.text(fields));
-  }
-
-  /** Returns the failure for a gateway of a release without metadata and versions. */
-  public static CommandFailure gatewayTooOld(String consequence) {
-    return CommandFailure.failed("the gateway must be upgraded: " + consequence);
   }
 }

@@ -19,7 +19,6 @@ final class ForgetCommandTest {
       value = {
         "{'forget':{'nodes':['lost@h'],'risks':[]}} | nothing is lost",
         "{'forget':{'nodes':['lost@h'],'risks':['replicas move']}} | replicas move",
-        "{'missing_nodes':[{'node':'lost@h'}]} | the losses are not known"
       },
       quoteCharacter = '"')
   void nothingIsLostOnlyIfThatIsKnown(String health, String forecast) {

@@ -103,19 +103,6 @@ final class ListingCommandsTest {
   }
 
   @Test
-  void createReportsAFailureToSetRetentionOnAnOlderGateway() {
-    gateway.on("POST /mon/data/d?create&keep=90", 200, "[\"ok\",[\"node\",\"AA\"]]");
-    gateway.on(
-        "POST /mon/retention/d?keep=90",
-        400,
-        "{\"code\":\"bad-parameter\",\"message\":\"Like 90d.\"}");
-    CommandRun create = run("create d --keep 90");
-    assertThat(create.code()).isEqualTo(ExitCode.USAGE);
-    assertThat(create.err())
-        .contains("Like 90d. (the domain is created, but has no retention policy:");
-  }
-
-  @Test
   void keysArePrintedAsTheyCome() {
     String lines =
         """

@@ -10,7 +10,6 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -61,31 +60,6 @@ final class PutCommandTest {
     writer.destroy();
     assertThat(put.err()).isEmpty();
     assertThat(got).hasValue("chunked piped");
-  }
-
-  @Test
-  void aGatewayOfThePreviousReleaseIsNotMisunderstood() {
-    FakeGateway.Answer allValues =
-        exchange -> {
-          exchange.getResponseHeaders().add("Content-Type", "application/octet-stream");
-          FakeGateway.answer(exchange, 200, "1 ok a1 ok b".getBytes(StandardCharsets.UTF_8));
-        };
-    gateway.on("GET /mon/data/d/k?latest", allValues).on("GET /mon/data/d/k?versions", allValues);
-    gateway.onOtherQuery("keys", 200, "{\"key\":\"a/b\"}\n{\"end\":true}\n");
-    AtomicReference<String> got = received();
-
-    for (String command :
-        List.of(
-            "put d k v --if-absent",
-            "put d k v --meta a=b",
-            "get d k --latest",
-            "versions d k",
-            "keys d --folders")) {
-      CommandRun run = CommandRun.of((command + " --url " + gateway.url()).split(" ", -1));
-      assertThat(run.err()).contains("must be upgraded");
-      assertThat(run.out()).isEmpty();
-    }
-    assertThat(got).hasNullValue();
   }
 
   @Test

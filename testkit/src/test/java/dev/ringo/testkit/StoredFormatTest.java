@@ -2,11 +2,15 @@ package dev.ringo.testkit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.ringo.client.Codec;
 import dev.ringo.client.FetchResult.Present;
+import dev.ringo.format.Digests;
+import dev.ringo.format.file.CheckedFile;
+import dev.ringo.format.file.DirectoryFormat;
 import dev.ringo.http.auth.Token;
 import dev.ringo.http.exchange.Permission;
 import dev.ringo.http.exchange.Route;
@@ -20,15 +24,19 @@ import dev.ringo.testkit.harness.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -44,17 +52,18 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks that files written by an earlier build stay readable. Never regenerate the fixture to make
- * this test pass; add another one when a format changes.
+ * Checks that the stored formats do not change unnoticed, and that others are refused. Run {@code
+ * scripts/record-format} only after raising a format version.
  *
- * <p>{@code format-1.zip} contains the data directory of a single node that was not shut down, a
- * plain backup, a compressed backup in the legacy encryption format, and three proofs. The node
- * had:
+ * <p>{@code stored-format.zip} contains the data directory of a single node that was not shut down,
+ * a plain backup, a compressed and encrypted backup, and three proofs. The node had:
  *
  * <ul>
- *   <li>{@code events}: a domain with five chunks, a blob and an idempotency key
+ *   <li>{@code events}: a domain with several chunks, a blob and an idempotency key
  *   <li>{@code people}: a domain with an erased key
  *   <li>{@code invoices}: a domain with a retention policy, a lock and a legal hold
  *   <li>{@code removed}: a deleted domain
@@ -63,7 +72,7 @@ import org.junit.jupiter.api.io.TempDir;
  * </ul>
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-final class FormatCompatibilityTest {
+final class StoredFormatTest {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final HttpClient HTTP =
@@ -74,7 +83,7 @@ final class FormatCompatibilityTest {
   private static Path keyFile;
 
   /** Runs on the fixture's data directory. */
-  private static LocalNode upgraded;
+  private static LocalNode running;
 
   @BeforeAll
   static void startOnTheDataDirectory() throws IOException {
@@ -82,7 +91,7 @@ final class FormatCompatibilityTest {
     keyFile = Files.writeString(fixture.resolve("key"), "not a secret: the key of a test fixture");
     NodeDirectory directory =
         NodeDirectory.open(NodeDirectory.find(fixture.resolve("data")).orElseThrow());
-    upgraded =
+    running =
         new LocalNode(
             new NodeOptions(
                 directory.node(),
@@ -92,39 +101,40 @@ final class FormatCompatibilityTest {
                 Optional.empty(),
                 // Keeps the fixture's idempotency key from expiring.
                 List.of("ringo.domain.idempotency-period=18000d", "ringo.http.tokens=off")));
-    upgraded.join(List.of());
+    running.join(List.of());
     Awaitility.await()
         .atMost(TIMEOUT)
         .untilAsserted(
             () ->
-                assertThat(get(upgraded, "data"))
+                assertThat(get(running, "data"))
                     .contains("events", "people", "invoices", "sessions"));
   }
 
   @AfterAll
   static void stop() {
-    upgraded.kill();
+    running.kill();
   }
 
   @Test
   void theDataDirectoryIsServed() throws Exception {
-    assertContents(upgraded);
-    JsonNode erasure = JSON.readTree(get(upgraded, "erasures"));
+    assertContents(running);
+    JsonNode erasure = JSON.readTree(get(running, "erasures"));
     assertThat(erasure.path("domain").asText()).isEqualTo("people");
-    assertThat(erasure.path("time").asText()).startsWith("2026-12-29T21:06");
-    assertThat(erasure.path("up_to").asText()).startsWith("2026-12-29T21:06");
+    JsonNode recorded = JSON.readTree(fixture.resolve("erasures.json").toFile());
+    assertThat(erasure.get("time")).isNotNull().isEqualTo(recorded.get("time"));
+    assertThat(erasure.get("up_to")).isNotNull().isEqualTo(recorded.get("up_to"));
   }
 
   @Test
   void anIdempotencyKeyStillDeduplicates() throws Exception {
     succeed(post("data/events/once", "once").header("Idempotency-Key", "7f3a"));
-    assertThat(values(upgraded, "events", "once")).containsExactly("once");
+    assertThat(values(running, "events", "once")).containsExactly("once");
   }
 
   @Test
   void tokensKeepTheirPermissions() throws Exception {
     var result =
-        upgraded
+        running
             .client()
             .table(Route.TOKEN_TABLE, Codec.utf8(), Codec.json(Token.class))
             .fetch("shipper")
@@ -147,7 +157,7 @@ final class FormatCompatibilityTest {
     Path value = Files.writeString(directory.resolve("value"), value(1));
     ringo("check-proof", fixture.resolve("values.proof"), value);
     ringo("check-proof", fixture.resolve("growth.proof"), "--since", earlier);
-    String proof = ringo("prove", "events", "--since", earlier, "--url", upgraded.gateway());
+    String proof = ringo("prove", "events", "--since", earlier, "--url", running.gateway());
     ringo("check-proof", Files.writeString(directory.resolve("proof"), proof), "--since", earlier);
   }
 
@@ -169,26 +179,19 @@ final class FormatCompatibilityTest {
   }
 
   @Test
-  void anIncrementalBackupBuildsOnLegacyEncryptedObjects(@TempDir Path directory) throws Exception {
+  void theEncryptedBackupCanBeContinued(@TempDir Path directory) throws Exception {
     unpack(directory);
     Path backup = directory.resolve("encrypted");
-    URI url = upgraded.gateway();
+    URI url = running.gateway();
     succeed(post("data/events/new", "new"));
-    ringo("backup", backup, "--key-file", keyFile, "--keep", 1, "--url", url);
+    ringo("backup", backup, "--key-file", keyFile, "--keep", 1, "--take-over", "--url", url);
 
-    List<String> magics = new ArrayList<>();
-    try (DirectoryStream<Path> objects = Files.newDirectoryStream(backup.resolve("objects"))) {
-      for (Path object : objects) {
-        magics.add(new String(Files.readAllBytes(object), 0, 8, UTF_8));
-      }
-    }
-    assertThat(magics).containsOnly("RINGOGCM", "RINGOTNK");
     assertThat(values(DomainReader.openBackup("events", backup, keyFile)))
         .isEqualTo(Stream.concat(events().stream(), Stream.of("new")).toList());
     ringo("verify-backup", backup, "--key-file", keyFile);
     ringo("restore", backup, "events", "--as", "mixed", "--key-file", keyFile, "--url", url);
-    assertEvents(upgraded, "mixed");
-    assertThat(values(upgraded, "mixed", "new")).containsExactly("new");
+    assertEvents(running, "mixed");
+    assertThat(values(running, "mixed", "new")).containsExactly("new");
   }
 
   @Test
@@ -198,6 +201,69 @@ final class FormatCompatibilityTest {
     assertThat(values(DomainReader.open("events", directory.resolve("plain")))).isEqualTo(events());
     assertThat(values(DomainReader.openBackup("events", directory.resolve("encrypted"), keyFile)))
         .isEqualTo(events());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {DirectoryFormat.VERSION - 1, DirectoryFormat.VERSION + 1})
+  void aDirectoryOfAnotherFormatIsRefusedAndUntouched(int format, @TempDir Path directory)
+      throws IOException {
+    unpack(directory);
+    Path data = NodeDirectory.find(directory.resolve("data")).orElseThrow();
+    Path file = data.resolve(DirectoryFormat.FILE);
+    CheckedFile.replace(file, withFormat(CheckedFile.read(file), format));
+    Map<Path, String> before = digestsIn(data);
+
+    assertRefused(format, "start", "--data", data);
+    assertRefused(format, "verify", data);
+    assertRefused(format, "cat", data, "events");
+    assertThatThrownBy(() -> DomainReader.open("events", data))
+        .hasMessageContaining("has format " + format);
+    assertThat(digestsIn(data)).isEqualTo(before);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 4})
+  void aBackupOfAnotherFormatIsRefusedAndUntouched(int format, @TempDir Path directory)
+      throws IOException {
+    unpack(directory);
+    Path target = directory.resolve("plain");
+    Path manifest = Collections.max(digestsIn(target.resolve("backups")).keySet());
+    Files.writeString(manifest, withFormat(Files.readString(manifest), format));
+    String time = manifest.getFileName().toString().replaceFirst("-\\p{XDigit}{64}", "");
+    Files.move(manifest, manifest.resolveSibling(time + "-" + digestOf(manifest)));
+    Map<Path, String> before = digestsIn(target);
+
+    URI url = running.gateway();
+    assertRefused(format, "backup", target, "--full", "--take-over", "--keep", 1, "--url", url);
+    assertRefused(format, "restore", target, "--url", url);
+    assertRefused(format, "erasures", "--sync", target, "--url", url);
+    assertRefused(format, "backups", target, "--remove", time);
+    assertThat(digestsIn(target)).isEqualTo(before);
+  }
+
+  private static String withFormat(String json, int format) {
+    return json.replaceFirst("\"format\":\\d+", "\"format\":" + format + ",\"unknown\":0");
+  }
+
+  private static Map<Path, String> digestsIn(Path directory) throws IOException {
+    Map<Path, String> digests = new HashMap<>();
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.toList()) {
+        digests.put(file, Files.isDirectory(file) ? "" : digestOf(file));
+      }
+    }
+    return digests;
+  }
+
+  private static String digestOf(Path file) throws IOException {
+    return HexFormat.of().formatHex(Digests.sha256().digest(Files.readAllBytes(file)));
+  }
+
+  private static void assertRefused(int format, Object... arguments) {
+    String[] words = Stream.of(arguments).map(String::valueOf).toArray(String[]::new);
+    StringWriter errors = new StringWriter();
+    assertThat(Main.ringo(words).setErr(new PrintWriter(errors, true)).execute(words)).isNotZero();
+    assertThat(errors.toString()).contains("has format " + format, "use the version that wrote it");
   }
 
   private static void assertContents(LocalNode node) throws Exception {
@@ -261,7 +327,7 @@ final class FormatCompatibilityTest {
   }
 
   private static HttpRequest.Builder post(String path, String body) {
-    return request(upgraded, path).POST(HttpRequest.BodyPublishers.ofString(body));
+    return request(running, path).POST(HttpRequest.BodyPublishers.ofString(body));
   }
 
   private static HttpRequest.Builder request(LocalNode node, String path) {
@@ -294,11 +360,13 @@ final class FormatCompatibilityTest {
 
   private static void unpack(Path directory) throws IOException {
     try (ZipInputStream zip =
-        new ZipInputStream(FormatCompatibilityTest.class.getResourceAsStream("/format-1.zip"))) {
+        new ZipInputStream(StoredFormatTest.class.getResourceAsStream("/stored-format.zip"))) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
         Path file = directory.resolve(entry.getName());
         Files.createDirectories(file.getParent());
-        Files.copy(zip, file);
+        if (!entry.isDirectory()) {
+          Files.copy(zip, file);
+        }
       }
     }
   }
