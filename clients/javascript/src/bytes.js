@@ -1,7 +1,7 @@
 const encoder = new TextEncoder();
 
-/** Maximum size of an HTTP chunk that the gateway accepts. */
-const MAX_PART_SIZE = 1024 * 1024;
+/** Maximum size of a part of an upload, each of which counts as progress. */
+export const MAX_PART_SIZE = 64 * 1024;
 
 /** Returns bytes unchanged, and encodes strings as UTF-8. */
 export function toBytes(value) {
@@ -78,7 +78,7 @@ export function concat(parts) {
   return result;
 }
 
-/** Splits a stream into parts that the gateway accepts. Records a read error in `source.failure`. */
+/** Splits a stream into parts that are small enough to show progress. Records a read error in `source.failure`. */
 export async function* splitStream(stream, source) {
   try {
     for await (const part of stream) {

@@ -1,4 +1,4 @@
-import { concat } from './bytes.js';
+import { MAX_PART_SIZE, concat, splitStream, toBytes } from './bytes.js';
 import { RingoError, errorOf } from './errors.js';
 
 const PORT = 15000;
@@ -30,8 +30,8 @@ export class Gateways {
   /**
    * Retries with exponential backoff until success, a permanent error, or the deadline.
    *
-   * @param seconds timeout across all attempts
-   * @param attempt receives the read timeout and the total timeout, in milliseconds
+   * @param seconds time after which no further attempt begins
+   * @param attempt receives the maximum time without progress, in milliseconds
    * @param canRetry decides whether an error allows another attempt
    */
   async retry(seconds, attempt, canRetry = () => true) {
@@ -41,7 +41,7 @@ export class Gateways {
       const address = this.#addresses[this.#current];
       try {
         // Reserve time for failover, in case this node is unresponsive.
-        const done = await attempt(this.#addresses.length > 1 && canRetry(undefined) ? remaining / 2 : remaining, remaining);
+        const done = await attempt(this.#addresses.length > 1 && canRetry(undefined) ? remaining / 2 : remaining);
         this.#discover();
         return done;
       } catch (error) {
@@ -66,25 +66,21 @@ export class Gateways {
   /**
    * Sends a request.
    *
-   * @param readTimeout milliseconds to wait for the headers and, by default, for each part of the body
-   * @param totalTimeout milliseconds for the entire response, unless it is read with its own idle timeout
+   * @param readTimeout milliseconds without progress while sending and, by default, while receiving
    */
-  async open(method, target, { headers = {}, body, readTimeout, totalTimeout = readTimeout }) {
+  async open(method, target, { headers = {}, body, readTimeout }) {
     const address = this.#addresses[this.#current];
-    const end = Date.now() + totalTimeout;
     const abort = new AbortController();
-    const within = (promise, milliseconds) => withTimeout(promise, milliseconds, abort, address);
-    const isStream = typeof body?.[Symbol.asyncIterator] === 'function';
+    const within = (start, milliseconds) => withTimeout(start, milliseconds, abort, address);
     const request = {
       method,
-      body,
       headers: validateHeaders({ ...this.#headers, ...headers }),
       redirect: 'manual',
       signal: abort.signal,
-      ...(isStream && { duplex: 'half' }),
     };
-    const response = await within(fetch(address + target, request), readTimeout);
-    const reply = new Reply(response, abort, (promise, idleTimeout = Math.min(readTimeout, end - Date.now())) => within(promise, idleTimeout));
+    const send = (onProgress) => fetch(address + target, withBody(request, body, onProgress));
+    const response = await within(send, readTimeout);
+    const reply = new Reply(response, abort, (promise, idleTimeout = readTimeout) => within(() => promise, idleTimeout));
     if (
       response.type === 'opaqueredirect' ||
       (response.status >= 300 && response.status < 400 && response.status !== 304)
@@ -146,7 +142,7 @@ class Reply {
   /**
    * Yields the parts of the body as they arrive.
    *
-   * @param idleTimeout milliseconds to wait for each part; by default, the request's timeouts apply
+   * @param idleTimeout milliseconds to wait for each part; by default, the request's timeout applies
    */
   async *parts(idleTimeout) {
     const length = Number(this.headers.get('content-length'));
@@ -204,14 +200,45 @@ class Reply {
   }
 }
 
-async function withTimeout(promise, milliseconds, abort, address) {
+/** Adds a body to a request. fetch shows progress only by reading a stream, which browsers cannot send over HTTP/1.1. */
+function withBody(request, body, onProgress) {
+  let parts = body;
+  if (body instanceof Blob || typeof body?.[Symbol.asyncIterator] !== 'function') {
+    if ((body?.size ?? body?.length ?? 0) <= MAX_PART_SIZE || !globalThis.process?.versions?.node) {
+      return { ...request, body };
+    }
+    const content = body instanceof Blob ? body : toBytes(body);
+    request.headers.set('Content-Length', content.size ?? content.length);
+    if (content.type) {
+      request.headers.set('Content-Type', content.type);
+    }
+    parts = splitStream(content.stream?.() ?? [content], {});
+  }
+  async function* observed() {
+    for await (const part of parts) {
+      onProgress();
+      yield part;
+    }
+  }
+  return { ...request, body: observed(), duplex: 'half' };
+}
+
+/** Awaits the result of `start`, which receives a function that restarts the timeout. */
+async function withTimeout(start, milliseconds, abort, address) {
   let timedOut = false;
-  const timer = setTimeout(() => {
+  let isSettled = false;
+  let timer;
+  const expire = () => {
     timedOut = true;
     abort.abort();
-  }, milliseconds);
+  };
+  const restart = () => {
+    clearTimeout(timer);
+    timer = isSettled ? undefined : setTimeout(expire, milliseconds);
+  };
   try {
-    return await promise;
+    restart();
+    return await start(restart);
   } catch (error) {
     if (timedOut) {
       throw new RingoError(
@@ -235,6 +262,7 @@ async function withTimeout(promise, milliseconds, abort, address) {
     }
     throw error;
   } finally {
+    isSettled = true;
     clearTimeout(timer);
   }
 }

@@ -8,7 +8,7 @@ export type Bytes = string | ArrayBuffer | ArrayBufferView;
 export type Time = Date | number | string;
 
 export interface Timeout {
-  /** Timeout in seconds, including retries. For streams, it applies to each read. */
+  /** Seconds for which a call is retried, and may make no progress. A slow transfer may take longer. */
   timeout?: number;
 }
 

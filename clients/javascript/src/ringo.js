@@ -284,13 +284,13 @@ export class Ringo {
     let noAttemptApplied = true;
     // A batch can fail after it has stored some of its items.
     let wasAccepted = false;
-    const attempt = async (readTimeout, totalTimeout) => {
+    const attempt = async (readTimeout) => {
       // A shorter server-side timeout leaves time for the response to arrive.
       const target = path + search({ ...query, timeout: Math.min(60_000, Math.ceil(readTimeout * 0.9)) });
       try {
         const isKeyUnused = isNewKey && noAttemptApplied && !wasAccepted;
         const headers = isKeyUnused ? { ...options.headers, 'Ringo-Unused-Key': 'true' } : options.headers;
-        const reply = await this.#gateways.open(method, target, { headers, body, readTimeout, totalTimeout });
+        const reply = await this.#gateways.open(method, target, { headers, body, readTimeout });
         wasAccepted = true;
         return await read(reply);
       } catch (error) {

@@ -190,6 +190,25 @@ class RetryTest(unittest.TestCase):
             self.assertEqual(part * 7, ringo.get("packages", "bash", single=True))
             self.assertEqual((1, 0), (len(stub.requests), len(other.requests)))
 
+    def test_a_transfer_that_makes_progress_outlasts_the_timeout(self) -> None:
+        def trickle() -> Iterator[bytes]:
+            for _ in range(20):
+                time.sleep(0.1)
+                yield b"v"
+
+        def slow_chunks(_: Request) -> Iterator[bytes]:
+            yield chunked(b"v")[:-5]
+            yield from (b"1\r\n%b\r\n" % part for part in trickle())
+            yield b"0\r\n\r\n"
+
+        def stored(_: Request) -> bytes:
+            time.sleep(0.1)
+            return response(b'["ok","node","chunk","entry"]')
+
+        with GatewayStub(stored, slow_chunks) as stub, Ringo(stub.host, timeout=1.5) as ringo:
+            ringo.put("packages", "bash", trickle())
+            self.assertEqual(b"v" * 21, ringo.get("packages", "bash", single=True))
+
     def test_a_watch_resumes_after_each_connection_that_delivered_data(self) -> None:
         def quiet(_: Request) -> Iterator[bytes]:
             yield chunked(b":\n\n")[:-5]

@@ -10,11 +10,10 @@ import os
 import urllib.parse
 from typing import Any, Callable, Iterable, Iterator, List, Mapping, Optional, Sequence, Union
 
-from ._connection import BLOCK_SIZE
 from .models import Name, Time, Value
 
-MAX_PART_SIZE = 1024 * 1024
-"""Maximum size of an HTTP chunk that the gateway accepts."""
+MAX_PART_SIZE = 64 * 1024
+"""Maximum size of one write. The socket's timeout applies to each write as a whole."""
 
 
 class Body:
@@ -73,7 +72,7 @@ class Body:
             file.seek(self._start)
         remaining = self.length
         while remaining is None or remaining > 0:
-            block = file.read(BLOCK_SIZE if remaining is None else min(BLOCK_SIZE, remaining))
+            block = file.read(MAX_PART_SIZE if remaining is None else min(MAX_PART_SIZE, remaining))
             if not isinstance(block, bytes):
                 raise TypeError(f"the file returned {type(block).__name__}, not bytes; open it with 'rb'")
             if not block:

@@ -45,7 +45,7 @@ _DISCOVERY_INTERVAL = 60.0
 
 
 class Deadline:
-    """The deadline of a call, across all attempts."""
+    """The deadline for the retries of a call. An attempt that keeps sending or receiving bytes may outlast it."""
 
     def __init__(self, seconds: float) -> None:
         if not seconds > 0:
@@ -62,7 +62,7 @@ class Deadline:
 
     def socket_timeout(self) -> float:
         """Returns the socket timeout. It is never 0, which would make the socket non-blocking."""
-        return max(0.001, min(self._attempt_timeout, self.remaining()))
+        return max(0.001, self._attempt_timeout)
 
     def server_timeout_ms(self) -> int:
         """Returns the server-side timeout in milliseconds, which leaves time for the response to arrive."""

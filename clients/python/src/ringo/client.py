@@ -39,7 +39,6 @@ from ._codec import (
 )
 from ._connection import BLOCK_SIZE, Reply
 from ._request import (
-    MAX_PART_SIZE,
     Body,
     domain_path,
     key_path,
@@ -80,8 +79,10 @@ from .table import Table
 if TYPE_CHECKING:
     import pandas
 
-_MIN_UPLOAD_RATE = 1024 * 1024
+_REPLICATION_RATE = 1024 * 1024
 """The timeout of a put grows by one second per this many bytes."""
+_MAX_SHORT_PUT = 1024 * 1024
+"""A put of at most this many bytes leaves half of its timeout for failover."""
 
 
 def _flags(**flags: bool) -> List[str]:
@@ -96,8 +97,8 @@ class Ringo:
     thread-safe. ``close``, or leaving a ``with`` block, closes the idle connections.
 
     A call's ``timeout`` defaults to the client's. If neither is set, it is 10 s for writes (plus 1 s per MiB of a put),
-    30 s for reads and ``erase``, and 5 s for ``domains``, ``nodes``, ``health`` and a table's ``size``. For streams, it
-    applies to each read.
+    30 s for reads and ``erase``, and 5 s for ``domains``, ``nodes``, ``health`` and a table's ``size``. It limits the
+    retries and the time without progress, so a slow transfer may take longer.
 
     Until the timeout, calls are retried on the next gateway after a lost connection or status 408 or 503. A put keeps
     its idempotency key. Deletions, ``erase`` and table writes are retried only if they definitely had no effect.
@@ -271,7 +272,7 @@ class Ringo:
         :raises RingoError: with ``stored`` and ``idempotency_key``
         """
         body = Body(value)
-        more = 50.0 if body.length is None else body.length / _MIN_UPLOAD_RATE
+        more = 50.0 if body.length is None else body.length / _REPLICATION_RATE
         deadline = self._transport.deadline(timeout, WRITE_TIMEOUT + more)
         dedup_key = uuid.uuid4().hex if idempotency_key is None else idempotency_key
         options = {"If-None-Match": "*"} if if_absent else {}
@@ -289,7 +290,7 @@ class Ringo:
                 node, chunk, entry = self._transport.request_ok("POST", target, deadline, headers, body)
                 return Stored(node, chunk, entry)
 
-        is_short = body.length is not None and body.length <= MAX_PART_SIZE
+        is_short = body.length is not None and body.length <= _MAX_SHORT_PUT
         try:
             return self._transport.retry(deadline, attempt, lambda: not body.is_consumed, is_short)
         except RingoError as error:
@@ -347,7 +348,7 @@ class Ringo:
         """Sends a batch and returns its results, up to the first item that the gateway could not parse."""
         content_type, content = encode_batch(batch)
         body = Body(content)
-        deadline = Deadline(seconds + (body.length or 0) / _MIN_UPLOAD_RATE)
+        deadline = Deadline(seconds + (body.length or 0) / _REPLICATION_RATE)
         results: List[Union[Stored, RingoError]] = []
         outcome = WriteOutcome()
 
@@ -371,7 +372,7 @@ class Ringo:
         last = results[-1]
         if (
             isinstance(last, RingoError)
-            and last.code in ("body-cut-off", "body-too-slow")
+            and last.code in ("body-cut-off", "body-too-slow", "busy")
             and not outcome.had_no_effect
         ):
             # Another attempt may have got further, so a new batch could store the rest twice.

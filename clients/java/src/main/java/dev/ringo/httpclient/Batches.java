@@ -30,7 +30,7 @@ final class Batches {
   private static final String LINES = "application/x-ndjson";
 
   /** Error codes for a request body that broke off at an item. Another attempt may get further. */
-  private static final Set<String> BROKEN_BODY = Set.of("body-cut-off", "body-too-slow");
+  private static final Set<String> BROKEN_BODY = Set.of("body-cut-off", "body-too-slow", "busy");
 
   /**
    * An item as it is sent.

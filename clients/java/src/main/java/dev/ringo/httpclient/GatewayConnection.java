@@ -217,7 +217,7 @@ final class GatewayConnection implements AutoCloseable {
   }
 
   /** Closes the connection after a timeout, unless the returned timer is cancelled. */
-  Future<?> abortAfter(Duration timeout) {
+  private Future<?> abortAfter(Duration timeout) {
     return ClientTimer.schedule(
         timeout,
         () -> {

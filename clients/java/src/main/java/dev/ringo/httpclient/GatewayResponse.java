@@ -4,7 +4,6 @@ import dev.ringo.httpclient.TransportException.Kind;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.SocketTimeoutException;
 import java.net.http.HttpHeaders;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -12,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
@@ -47,17 +45,17 @@ public final class GatewayResponse extends InputStream {
   private final AtomicBoolean ownsConnection = new AtomicBoolean(true);
   private volatile boolean closed;
   private boolean complete;
-  private TimeBudget time;
+  private Duration idleTimeout;
 
   GatewayResponse(
       ClassicHttpResponse response,
       GatewayConnection connection,
       ConnectionPool pool,
-      TimeBudget time)
+      Duration idleTimeout)
       throws IOException {
     this.connection = connection;
     this.pool = pool;
-    this.time = time;
+    this.idleTimeout = idleTimeout;
     status = response.getCode();
     Map<String, List<String>> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     for (Header header : response.getHeaders()) {
@@ -81,13 +79,9 @@ public final class GatewayResponse extends InputStream {
     return headers.firstValue(name);
   }
 
-  /** Removes the deadline, for a body that may be streamed for any length of time. */
+  /** Sets the maximum wait for the next bytes of the body. */
   GatewayResponse withIdleTimeout(Duration timeout) {
-    return within(new TimeBudget(timeout, OptionalLong.empty()));
-  }
-
-  GatewayResponse within(TimeBudget budget) {
-    time = budget;
+    idleTimeout = timeout;
     return this;
   }
 
@@ -137,13 +131,10 @@ public final class GatewayResponse extends InputStream {
       if (complete) {
         return -1;
       }
-      Duration timeout = time.nextWait();
       if (!ownsConnection.get()) {
         throw new IOException("the response is closed");
-      } else if (timeout.isNegative()) {
-        throw new SocketTimeoutException();
       }
-      connection.setReadTimeout(timeout);
+      connection.setReadTimeout(idleTimeout);
       int size = content.read(target, offset, length);
       if (size < 0) {
         complete = true;

@@ -4,11 +4,10 @@ import dev.ringo.httpclient.TransportException.Kind;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.concurrent.Future;
 import javax.net.ssl.SSLContext;
-import org.apache.hc.core5.http.ClassicHttpResponse;
 
 /**
  * The low-level client: sends one attempt of any request to one gateway, on the calling thread. Use
@@ -56,14 +55,10 @@ public final class GatewayTransport {
    */
   public GatewayResponse send(URI gateway, GatewayRequest request, Duration idleTimeout)
       throws IOException {
-    return send(gateway, request, new TimeBudget(idleTimeout, OptionalLong.empty()));
-  }
-
-  GatewayResponse send(URI gateway, GatewayRequest request, TimeBudget time) throws IOException {
     Optional<GatewayConnection> pooled = pool.acquire(gateway);
     if (pooled.isPresent()) {
       try {
-        return exchange(pooled.get(), request, time);
+        return exchange(pooled.get(), request, idleTimeout);
       } catch (TransportException e) {
         boolean wasClosed = e.kind() == Kind.NO_RESPONSE || e.kind() == Kind.CONNECTION_LOST;
         if (!wasClosed || !request.isReadOnly() || !request.canRepeat()) {
@@ -72,22 +67,17 @@ public final class GatewayTransport {
       }
     }
     GatewayConnection connection =
-        GatewayConnection.connect(gateway, time.nextWait(connectTimeout));
-    connection.start(trust, time.nextWait());
-    return exchange(connection, request, time);
+        GatewayConnection.connect(gateway, Collections.min(List.of(connectTimeout, idleTimeout)));
+    connection.start(trust, idleTimeout);
+    return exchange(connection, request, idleTimeout);
   }
 
   private GatewayResponse exchange(
-      GatewayConnection connection, GatewayRequest request, TimeBudget time) throws IOException {
-    Optional<Future<?>> deadline = time.remaining().map(connection::abortAfter);
+      GatewayConnection connection, GatewayRequest request, Duration idleTimeout)
+      throws IOException {
     try {
-      ClassicHttpResponse response;
-      try {
-        response = connection.exchange(request, time.idleTimeout());
-      } finally {
-        deadline.ifPresent(timer -> timer.cancel(false));
-      }
-      return new GatewayResponse(response, connection, pool, time);
+      return new GatewayResponse(
+          connection.exchange(request, idleTimeout), connection, pool, idleTimeout);
     } catch (IOException | RuntimeException e) {
       connection.close();
       throw e;

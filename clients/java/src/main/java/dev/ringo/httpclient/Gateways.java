@@ -5,7 +5,6 @@ import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
@@ -41,7 +40,10 @@ final class Gateways {
         new GatewayTransport(settings.authority().map(Addresses::trusting), CONNECT_TIMEOUT);
   }
 
-  /** Retries until an attempt succeeds, fails permanently, or the timeout expires. */
+  /**
+   * Retries until an attempt succeeds, fails permanently, or the timeout expires. An attempt that
+   * keeps sending or receiving bytes may take any time.
+   */
   <T> T call(GatewayRequest request, Duration timeout, ResponseParser<T> parser)
       throws ReadException {
     long deadline = System.nanoTime() + timeout.toNanos();
@@ -57,7 +59,7 @@ final class Gateways {
         Duration attemptTimeout =
             Duration.ofMillis(hasOthers ? (remainingMillis + 1) / 2 : remainingMillis);
         GatewayRequest attempt = hadNoEffect && !wasAccepted ? request : request.withUsedKey();
-        GatewayResponse reply = open(address, attempt, attemptTimeout, deadline);
+        GatewayResponse reply = open(address, attempt, attemptTimeout);
         wasAccepted = true;
         reply.earlierAttemptsHadNoEffect = hadNoEffect;
         T found = read(reply, parser);
@@ -103,10 +105,9 @@ final class Gateways {
   /**
    * Sends a request.
    *
-   * @param timeout timeout for the response headers and for each part of the body
-   * @param deadline deadline for the whole response, in nanoseconds
+   * @param timeout maximum time without progress
    */
-  private GatewayResponse open(URI address, GatewayRequest request, Duration timeout, long deadline)
+  private GatewayResponse open(URI address, GatewayRequest request, Duration timeout)
       throws IOException {
     // The gateway answers before the client gives up.
     long gatewayTimeoutMillis =
@@ -119,9 +120,7 @@ final class Gateways {
             .filter(token -> !token.isEmpty())
             .map(timed::withToken)
             .orElse(timed);
-    GatewayResponse reply =
-        send(address, authorized, timeout)
-            .within(new TimeBudget(timeout, OptionalLong.of(deadline)));
+    GatewayResponse reply = send(address, authorized, timeout);
     int status = reply.status;
     if (status >= 300 && status < 400) {
       reply.close();
@@ -138,9 +137,8 @@ final class Gateways {
 
   private GatewayResponse send(URI address, GatewayRequest request, Duration timeout)
       throws ReadException {
-    OptionalLong deadline = OptionalLong.of(System.nanoTime() + timeout.toNanos());
     try {
-      return transport.send(address, request, new TimeBudget(timeout, deadline));
+      return transport.send(address, request, timeout);
     } catch (TransportException e) {
       throw explain(address, e);
     } catch (IOException e) {
@@ -210,9 +208,8 @@ final class Gateways {
         .execute(
             () -> {
               try {
-                long deadline = System.nanoTime() + DISCOVERY_TIMEOUT.toNanos();
                 GatewayRequest request = GatewayRequest.of("GET", "/mon/ring/nodes");
-                GatewayResponse reply = open(address, request, DISCOVERY_TIMEOUT, deadline);
+                GatewayResponse reply = open(address, request, DISCOVERY_TIMEOUT);
                 List<URI> found =
                     Addresses.ofNodes(address, (List<?>) Json.parse(reply.readAllBytes()));
                 if (!found.isEmpty()) {

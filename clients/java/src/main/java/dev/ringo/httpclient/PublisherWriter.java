@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * Writes the content of a {@link BodyPublisher}. The publisher runs on a separate thread, so that
  * the timeout also applies to one that blocks.
  *
- * @param timeout time limit for the whole content
+ * @param timeout maximum wait for the next buffer
  */
 record PublisherWriter(BodyPublisher publisher, Duration timeout) implements RequestBody.Writer {
 
@@ -28,10 +28,9 @@ record PublisherWriter(BodyPublisher publisher, Duration timeout) implements Req
   public void writeTo(OutputStream out) throws IOException {
     ExecutorService source = Executors.newSingleThreadExecutor(PublisherWriter::newThread);
     Signals signals = new Signals();
-    long deadline = System.nanoTime() + timeout.toNanos();
     try {
       source.execute(signals.reportingErrors(() -> publisher.subscribe(signals)));
-      for (Object next = signals.take(deadline); next != COMPLETE; next = signals.take(deadline)) {
+      for (Object next = signals.take(timeout); next != COMPLETE; next = signals.take(timeout)) {
         ByteBuffer buffer = (ByteBuffer) next;
         byte[] bytes = new byte[buffer.remaining()];
         buffer.get(bytes);
@@ -88,10 +87,9 @@ record PublisherWriter(BodyPublisher publisher, Duration timeout) implements Req
       };
     }
 
-    Object take(long deadlineNanos) throws IOException {
+    Object take(Duration timeout) throws IOException {
       try {
-        long remaining = deadlineNanos - System.nanoTime();
-        Object next = remaining > 0 ? queue.poll(remaining, TimeUnit.NANOSECONDS) : null;
+        Object next = queue.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
         if (next == null) {
           throw new IOException("timed out waiting for the value's source");
         } else if (next instanceof Throwable error) {

@@ -12,8 +12,8 @@ import java.util.Optional;
  * @param addresses of nodes, such as {@code https://10.0.0.1:15000}
  * @param authority the file with the certificate authority of the nodes; by default, the JVM's
  *     trust store is used
- * @param writeTimeout for a write with all of its attempts
- * @param readTimeout for a read with all of its attempts, and for the next part of a stream
+ * @param writeTimeout how long a write is retried, and may make no progress
+ * @param readTimeout how long a read is retried, and may make no progress
  */
 public record Settings(
     List<String> addresses,

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.SubmissionPublisher;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -139,10 +139,10 @@ final class GatewayTransportTest {
 
   @Test
   @Timeout(20)
-  void aSourceThatKeepsProducingDoesNotExtendTheTimeout() {
-    Iterable<byte[]> endless = () -> Stream.generate(() -> new byte[1]).iterator();
+  void aSourceThatProducesNothingTimesOut() {
     PublisherWriter writer =
-        new PublisherWriter(BodyPublishers.ofByteArrays(endless), Duration.ofSeconds(1));
+        new PublisherWriter(
+            BodyPublishers.fromPublisher(new SubmissionPublisher<>()), Duration.ofMillis(100));
     assertThatThrownBy(() -> writer.writeTo(OutputStream.nullOutputStream()))
         .hasMessageContaining("timed out");
   }

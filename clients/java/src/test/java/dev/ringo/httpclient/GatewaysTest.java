@@ -14,10 +14,12 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,6 +55,54 @@ final class GatewaysTest {
 
   private static void refuse(HttpExchange exchange) throws IOException {
     answer(exchange, 503, "{\"code\":\"busy\",\"message\":\"Later.\"}");
+  }
+
+  @Test
+  void aTransferThatMakesProgressOutlastsTheTimeout() throws IOException {
+    int steps = 30;
+    long pauseNanos = Duration.ofMillis(100).toNanos();
+    HttpServer slow =
+        node(
+            exchange -> {
+              try (exchange) {
+                exchange.sendResponseHeaders(200, steps);
+                for (int i = 0; i < steps; i++) {
+                  exchange.getResponseBody().write('v');
+                  exchange.getResponseBody().flush();
+                  LockSupport.parkNanos(pauseNanos);
+                }
+              }
+            });
+    slow.createContext(
+        "/upload",
+        exchange ->
+            answer(exchange, 200, exchange.getRequestBody().readAllBytes().length + " bytes"));
+    RequestBody body =
+        new RequestBody(
+            steps,
+            out -> {
+              for (int i = 0; i < steps; i++) {
+                out.write('v');
+                out.flush();
+                LockSupport.parkNanos(pauseNanos);
+              }
+            });
+    try {
+      Settings settings = Settings.of(addressOf(slow)).withTimeout(Duration.ofSeconds(2));
+      CompletableFuture<ValueResult<byte[]>> download =
+          CompletableFuture.supplyAsync(
+              () -> Ringo.connect(settings).domain("d").getOne("k"), threads);
+      byte[] reply =
+          new Gateways(settings)
+              .call(
+                  GatewayRequest.of("POST", "/upload").withBody(body),
+                  settings.writeTimeout(),
+                  GatewayResponse::readAllBytes);
+      assertThat(reply).asString(UTF_8).isEqualTo("30 bytes");
+      assertThat(download.join()).isInstanceOf(Found.class);
+    } finally {
+      slow.stop(0);
+    }
   }
 
   @Test
