@@ -37,6 +37,7 @@ final class BlobPushTest extends NodesWithBlobs {
   private BlobFiles gateway;
   private BlobFiles replica;
   private IncomingBlob upload;
+  private int spooledBlocks;
 
   @BeforeEach
   void startUpload() throws IOException {
@@ -56,12 +57,18 @@ final class BlobPushTest extends NodesWithBlobs {
     }
   }
 
+  /** The gateway reads each block once to push it, and again if it is pulled. */
+  private long pulledBlocks() {
+    return gatewayDisk.reads.get() - spooledBlocks;
+  }
+
   private void stageBody() throws IOException {
     sendBody();
     await(() -> replicaDisk.writes.get() == 4);
   }
 
   private void assertIsPulled(BlobRef value, byte[] expected) throws IOException {
+    spooledBlocks = value.blockCount();
     assertThat(pull(2, value, node(1))).isEqualTo(Outcome.COMPLETE);
     assertThat(Arrays.mismatch(Files.readAllBytes(path(replica, value)), expected)).isEqualTo(-1);
     assertThat(replica.incoming()).isEmptyDirectory();
@@ -69,18 +76,18 @@ final class BlobPushTest extends NodesWithBlobs {
   }
 
   @Test
-  void eachNodeOpensOneFileWritesEachBlockOnceAndReadsNothing() throws IOException {
+  void eachNodeOpensOneFileAndNoBlockIsPulled() throws IOException {
     stageBody();
     BlobRef value = upload.finish().value();
     assertThat(value.crc()).isEqualTo(Frame.crcOf(bytes));
     assertThat(replica.holds(CHUNK, value)).isFalse();
 
     assertIsPulled(value, bytes);
-    for (FaultyDisk disk : List.of(gatewayDisk, replicaDisk)) {
-      assertThat(disk.opens).hasValue(1);
-      assertThat(disk.writes).hasValue(5);
-      assertThat(disk.reads).hasValue(0);
-    }
+    assertThat(gatewayDisk.opens).hasValue(1);
+    assertThat(gatewayDisk.reads).as("once to push each block").hasValue(value.blockCount());
+    assertThat(replicaDisk.opens).hasValue(1);
+    assertThat(replicaDisk.writes).hasValue(5);
+    assertThat(replicaDisk.reads).hasValue(0);
     assertThat(replicaDisk.fileSyncs).hasValue(1);
     assertThat(replicaDisk.forced()).containsExactly(replica.directoryOf(CHUNK));
   }
@@ -92,7 +99,7 @@ final class BlobPushTest extends NodesWithBlobs {
     replica.staged().write(UPLOAD, 9, new byte[BLOCK], Runnable::run);
 
     assertIsPulled(upload.finish().value(), bytes);
-    assertThat(gatewayDisk.reads).hasValue(1);
+    assertThat(pulledBlocks()).isEqualTo(1);
   }
 
   @Test
@@ -104,7 +111,7 @@ final class BlobPushTest extends NodesWithBlobs {
     }
 
     assertIsPulled(upload.finish().value(), bytes);
-    assertThat(gatewayDisk.reads).hasValue(5);
+    assertThat(pulledBlocks()).isEqualTo(5);
   }
 
   @Test
@@ -117,7 +124,7 @@ final class BlobPushTest extends NodesWithBlobs {
 
     assertIsPulled(spooled.value(), bytes);
     close.run();
-    assertThat(gatewayDisk.reads).hasValue(5);
+    assertThat(pulledBlocks()).isEqualTo(5);
     assertThat(gatewayDisk.opens).as("to write and to read").hasValue(2);
     assertThat(gatewayDisk.closes).hasValue(2);
   }
@@ -135,7 +142,7 @@ final class BlobPushTest extends NodesWithBlobs {
     await(() -> replicaDisk.writes.get() == BlobPusher.WINDOW);
 
     assertIsPulled(upload.finish().value(), large);
-    assertThat(gatewayDisk.reads).hasValue(3);
+    assertThat(pulledBlocks()).isEqualTo(3);
   }
 
   @Test

@@ -5,6 +5,8 @@ package dev.ringo.http.exchange;
  *
  * @param uploads for values from their arrival to the reply
  * @param replies for values on their way to clients
+ * @param blocks for the blocks of large values on their way to clients
  * @param watches for idle watches
  */
-public record Budgets(ByteBudget uploads, ByteBudget replies, ByteBudget watches) {}
+public record Budgets(
+    ByteBudget uploads, ByteBudget replies, ByteBudget blocks, ByteBudget watches) {}

@@ -3,13 +3,25 @@ package dev.ringo.http.exchange;
 import akka.Done;
 import akka.NotUsed;
 import akka.stream.javadsl.Source;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A limit for the number of bytes in memory. Thread-safe. */
+/**
+ * A limit for the number of bytes in memory. Before it refuses a request, it reclaims the memory of
+ * the transfers that have waited longest for their clients. Thread-safe.
+ */
 public final class ByteBudget {
 
+  private static final Duration DEFAULT_GRACE_PERIOD = Duration.ofSeconds(1);
+
+  /** When each current stall began, in nanoseconds, oldest first. */
+  private final Map<Charge.Stall, Long> stalls = new LinkedHashMap<>();
+
   private final long limit;
+  private final Duration gracePeriod;
   private long used;
 
   /** The number of bytes for which {@link #waiter} waits. */
@@ -18,22 +30,47 @@ public final class ByteBudget {
   private CompletableFuture<Done> waiter = CompletableFuture.completedFuture(Done.getInstance());
 
   public ByteBudget(long limit) {
+    this(limit, DEFAULT_GRACE_PERIOD);
+  }
+
+  /** Creates a budget that reclaims memory only after a stall of at least {@code gracePeriod}. */
+  public ByteBudget(long limit, Duration gracePeriod) {
     this.limit = limit;
+    this.gracePeriod = gracePeriod;
   }
 
   /**
-   * Whether the bytes fit. Always true if nothing is in use, so that oversized requests can
-   * proceed.
+   * Reclaims memory from stalled transfers until the bytes fit, and returns whether they do. They
+   * always fit if nothing is in use, so that oversized requests can proceed.
    */
-  public synchronized boolean hasCapacity(long bytes) {
-    return used == 0 || used + bytes <= limit;
+  public synchronized boolean makeRoom(long bytes) {
+    while (used > 0 && used + bytes > limit) {
+      if (!reclaimOldest()) {
+        return false;
+      }
+    }
+    return true;
   }
 
-  /** Acquires bytes if {@link #hasCapacity}. The caller must release them exactly once. */
-  synchronized boolean tryAcquire(long bytes) {
-    boolean hasCapacity = hasCapacity(bytes);
-    used += hasCapacity ? bytes : 0;
-    return hasCapacity;
+  private boolean reclaimOldest() {
+    if (stalls.isEmpty()) {
+      return false;
+    }
+    Charge.Stall oldest = stalls.keySet().iterator().next();
+    if (System.nanoTime() - stalls.get(oldest) < gracePeriod.toNanos()) {
+      return false;
+    }
+    stalls.remove(oldest);
+    oldest.reclaim();
+    return true;
+  }
+
+  synchronized void addStall(Charge.Stall stall) {
+    stalls.putIfAbsent(stall, System.nanoTime());
+  }
+
+  synchronized void removeStall(Charge.Stall stall) {
+    stalls.remove(stall);
   }
 
   /** Acquires bytes as soon as they fit. Only one caller may wait. */
@@ -55,19 +92,24 @@ public final class ByteBudget {
   }
 
   private void serve() {
-    if (!waiter.isDone() && tryAcquire(requested)) {
+    if (!waiter.isDone() && makeRoom(requested)) {
+      used += requested;
       waiter.complete(Done.getInstance());
     }
   }
 
-  /** Acquires bytes when a stream starts, and releases them when it terminates. */
+  /**
+   * Holds bytes while a reply is sent. The stream can run once, and fails if they are reclaimed.
+   */
   public <T> Source<T, NotUsed> holdDuring(Source<T, ?> stream, long bytes) {
-    return stream.watchTermination(
-        (nothing, done) -> {
-          forceAcquire(bytes);
-          done.whenComplete((end, failure) -> release(bytes));
-          return NotUsed.getInstance();
-        });
+    Charge charge = Charge.to(this);
+    return stream
+        .via(new ChargedReply<>(charge))
+        .mapMaterializedValue(
+            started -> {
+              charge.overdraw(bytes);
+              return NotUsed.getInstance();
+            });
   }
 
   public synchronized long used() {

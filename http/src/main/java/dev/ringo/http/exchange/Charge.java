@@ -18,7 +18,12 @@ public final class Charge {
           "this node has no memory left to buffer changes for this reader; resume after the"
               + " last one received");
 
+  /** Ending a transfer that holds at most this many bytes would gain too little. */
+  private static final long NEGLIGIBLE_BYTES = 8 * 1024;
+
+  /** Also the lock for this charge, since the budget closes a charge to reclaim it. */
   private final ByteBudget budget;
+
   private final long free;
   private final long max;
   private long held;
@@ -41,25 +46,92 @@ public final class Charge {
   }
 
   /** Changes the number of held bytes. Returns false if the budget is exhausted. */
-  public synchronized boolean hold(long bytes) {
-    held = bytes;
-    long more = isClosed ? 0 : Math.max(0, Math.min(max, held) - free) - charged;
-    if (more > 0 && !budget.tryAcquire(more)) {
-      return false;
+  public boolean hold(long bytes) {
+    synchronized (budget) {
+      held = bytes;
+      boolean fits = makeRoom();
+      if (fits) {
+        settle();
+      }
+      return fits;
     }
-    budget.release(Math.max(0, -more));
-    charged += more;
-    return true;
   }
 
   /** Adds to the held bytes, or subtracts from them. Returns false if the budget is exhausted. */
-  public synchronized boolean add(long bytes) {
-    return hold(held + bytes);
+  public boolean add(long bytes) {
+    synchronized (budget) {
+      return hold(held + bytes);
+    }
+  }
+
+  /**
+   * Adds bytes that are in memory already, or subtracts them. Returns false if the transfer should
+   * end, which is only at twice the budget's limit, so that new requests are refused first.
+   */
+  public boolean overdraw(long bytes) {
+    synchronized (budget) {
+      held += bytes;
+      boolean fits = makeRoom();
+      settle();
+      return fits || budget.used() - charged <= 2 * budget.limit();
+    }
+  }
+
+  private long unsettled() {
+    return isClosed ? 0 : Math.max(0, Math.min(max, held) - free) - charged;
+  }
+
+  private boolean makeRoom() {
+    return unsettled() <= 0 || budget.makeRoom(unsettled());
+  }
+
+  private void settle() {
+    long more = unsettled();
+    charged += more;
+    budget.release(-more);
   }
 
   /** Releases all bytes. Later changes have no effect. */
-  public synchronized void close() {
-    hold(0);
-    isClosed = true;
+  public void close() {
+    synchronized (budget) {
+      hold(0);
+      isClosed = true;
+    }
+  }
+
+  /**
+   * Lets the budget close this charge during a stall.
+   *
+   * @param onReclaim makes the transfer drop its memory. Runs on any thread, and must not block
+   */
+  public Stall reclaimable(Runnable onReclaim) {
+    return new Stall(onReclaim);
+  }
+
+  /** Marks the times in which a transfer waits for its client. */
+  public final class Stall {
+
+    private final Runnable onReclaim;
+
+    private Stall(Runnable onReclaim) {
+      this.onReclaim = onReclaim;
+    }
+
+    /** Begins a stall, unless one has begun already. */
+    public void begin() {
+      budget.addStall(this);
+    }
+
+    /** Ends the stall, if any. Must also be called when the transfer ends. */
+    public void end() {
+      budget.removeStall(this);
+    }
+
+    void reclaim() {
+      if (charged > NEGLIGIBLE_BYTES) {
+        close();
+        onReclaim.run();
+      }
+    }
   }
 }

@@ -1,9 +1,11 @@
 package dev.ringo.http.exchange;
 
+import akka.Done;
 import akka.stream.Attributes;
 import akka.stream.FlowShape;
 import akka.stream.Inlet;
 import akka.stream.Outlet;
+import akka.stream.stage.AsyncCallback;
 import akka.stream.stage.GraphStage;
 import akka.stream.stage.GraphStageLogic;
 import akka.stream.stage.InHandler;
@@ -37,6 +39,12 @@ public abstract class FlowStage<I, O> extends GraphStage<FlowShape<I, O>> {
 
     protected FlowLogic() {
       super(shape);
+    }
+
+    /** Returns a task that any thread may run to have an action run in this stage. */
+    protected final Runnable inStage(Runnable action) {
+      AsyncCallback<Done> callback = createAsyncCallback(done -> action.run());
+      return () -> callback.invoke(Done.getInstance());
     }
 
     @Override

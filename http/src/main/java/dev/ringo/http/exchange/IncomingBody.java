@@ -3,6 +3,7 @@ package dev.ringo.http.exchange;
 import akka.http.javadsl.model.HttpResponse;
 import akka.util.ByteString;
 import dev.ringo.client.ValueLimits;
+import dev.ringo.format.BlobRef;
 import dev.ringo.storage.blob.IncomingBlob;
 import dev.ringo.storage.blob.SpooledBlob;
 import java.io.IOException;
@@ -18,8 +19,8 @@ import org.slf4j.LoggerFactory;
 /** A request body being received into an array or a file. Not thread-safe. */
 public final class IncomingBody {
 
-  /** Bytes charged for a body that is spooled to a file. */
-  public static final int SPOOL_CHARGE = 1024 * 1024;
+  /** Bytes charged for a complete blob while the replicas fetch it. */
+  static final int SPOOL_CHARGE = BlobRef.BLOCK_BYTES;
 
   private static final int INITIAL_CAPACITY = 4096;
   private static final byte[] NONE = {};
@@ -33,16 +34,17 @@ public final class IncomingBody {
 
   private final ValueLimits limits;
   private final boolean isBlob;
+  private final long maxCapacity;
   private final long drainLimit;
   private final Charge charge;
   private final Files files;
-  private byte[] held;
+  private byte[] held = NONE;
   private IncomingBlob file;
   private long length;
   private long dropped;
   private Refusal refusal;
 
-  /** Creates a body of a declared length. The charge already holds {@link #chargeOf} the length. */
+  /** Creates a body of a declared length. Memory is charged only as bytes arrive. */
   public IncomingBody(
       OptionalLong declared, ValueLimits limits, long drainLimit, Charge charge, Files files) {
     this.limits = limits;
@@ -50,11 +52,7 @@ public final class IncomingBody {
     this.drainLimit = drainLimit;
     this.charge = charge;
     this.files = files;
-    this.held = isBlob ? NONE : new byte[(int) declared.orElse(0)];
-  }
-
-  public static long chargeOf(long length, ValueLimits limits) {
-    return length > limits.inline() ? SPOOL_CHARGE : length;
+    this.maxCapacity = declared.orElse(limits.inline());
   }
 
   /** Adds bytes. Returns false if the rest of the body need not be read. */
@@ -81,12 +79,10 @@ public final class IncomingBody {
         return hold(part, before) ? null : Refusal.TOO_MANY_PUTS;
       }
       if (file == null) {
-        if (!charge.hold(SPOOL_CHARGE)) {
-          return Refusal.TOO_MANY_PUTS;
-        }
         file = files.receive();
         file.add(ByteBuffer.wrap(held, 0, before));
         held = NONE;
+        charge.hold(0);
       }
       for (ByteBuffer buffer : part.getByteBuffers()) {
         file.add(buffer);
@@ -99,8 +95,8 @@ public final class IncomingBody {
 
   private boolean hold(ByteString part, int before) {
     if (length > held.length) {
-      long capacity = Math.max(length, Math.max(INITIAL_CAPACITY, 2L * before));
-      int newCapacity = (int) Math.min(limits.inline(), capacity);
+      long doubled = Math.min(maxCapacity, Math.max(INITIAL_CAPACITY, 2L * before));
+      int newCapacity = (int) Math.max(length, doubled);
       if (!charge.hold(newCapacity)) {
         return false;
       }
@@ -133,6 +129,7 @@ public final class IncomingBody {
     if (refusal == null && file != null) {
       try {
         spooled = Optional.of(file.finish());
+        charge.overdraw(SPOOL_CHARGE);
       } catch (IOException e) {
         refusal = diskFailure(e);
       }

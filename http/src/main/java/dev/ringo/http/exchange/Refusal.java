@@ -13,7 +13,13 @@ public record Refusal(ErrorCode code, String message) {
       AttributeKey.create("refusal", Refusal.class);
 
   public static final Refusal TOO_SLOW =
-      new Refusal(ErrorCode.BODY_TOO_SLOW, "The body took too long to arrive.");
+      new Refusal(
+          ErrorCode.BODY_TOO_SLOW,
+          "No more of the body arrived within ringo.http.body-timeout. Send it again.");
+
+  public static final Refusal RECLAIMED =
+      new Refusal(
+          ErrorCode.BUSY, "The body stalled, and other requests needed its memory. Send it again.");
 
   public static final Refusal TRUNCATED =
       new Refusal(ErrorCode.BODY_CUT_OFF, "The body ended early, or its chunks are malformed.");

@@ -12,7 +12,6 @@ import akka.stream.Materializer;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
-import dev.ringo.client.RingoClient;
 import dev.ringo.client.Value;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -52,26 +51,21 @@ public final class StreamedReply {
     if (body.size() <= PIECE) {
       return HttpResponse.create().withEntity(HttpEntities.create(type, body.compact()));
     }
-    return budget.hasCapacity(held)
+    return budget.makeRoom(held)
         ? ofLength(type, body.size(), budget.holdDuring(pieces(body), held))
         : Refusal.TOO_MANY_REPLIES.reply();
   }
 
   /** Returns a range of a value, or a refusal if the budget is exhausted. */
   public static HttpResponse ofValue(
-      ContentType type, Value value, ByteRange range, RingoClient client, ByteBudget budget) {
+      ContentType type, Value value, ByteRange range, GatewayContext context) {
     if (value.isInline()) {
       ByteString part =
           ByteString.fromArrayUnsafe(value.bytes()).slice((int) range.from(), (int) range.to());
-      return inMemory(type, part, value.metadata().size() + value.length(), budget);
+      return inMemory(
+          type, part, value.metadata().size() + value.length(), context.budgets().replies());
     }
-    long charge = value.metadata().size() + Math.min(value.length(), IncomingBody.SPOOL_CHARGE);
-    return budget.hasCapacity(charge)
-        ? ofLength(
-            type,
-            range.length(),
-            budget.holdDuring(client.stream(value, range.from(), range.to()), charge))
-        : Refusal.TOO_MANY_REPLIES.reply();
+    return ofLength(type, range.length(), BlobDownload.of(context, value, range));
   }
 
   /** Splits bytes into pieces, so that few are still in buffers when the last piece is taken. */

@@ -15,7 +15,6 @@ import dev.ringo.client.RingoClient;
 import dev.ringo.client.ValueLimits;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.blob.SpooledBlob;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -24,8 +23,8 @@ import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 
 /**
- * Receives complete request bodies, within time limits and a budget. Reads a refused body up to a
- * limit before replying, as the client might miss the reply otherwise.
+ * Receives complete request bodies, within a budget. Reads a refused body up to a limit before
+ * replying, as the client might miss the reply otherwise.
  */
 public final class Uploads {
 
@@ -33,6 +32,9 @@ public final class Uploads {
 
   /** Limits the number of a body's parts that wait for the disk. */
   private static final Attributes SMALL_BUFFER = Attributes.inputBuffer(2, 4);
+
+  /** A part that waits for the disk also stands for one that backs up in its connection. */
+  private static final long QUEUED_COPIES = 2;
 
   /** A complete body, in memory or in a file. */
   public record Upload(byte[] bytes, Optional<SpooledBlob> file) {}
@@ -128,7 +130,7 @@ public final class Uploads {
     Charge charge = Charge.to(context.budgets().uploads());
     if (expected > limits.max()) {
       return refuse(request, IncomingBody.tooLarge(limits));
-    } else if (!charge.hold(IncomingBody.chargeOf(expected, limits))) {
+    } else if (!context.budgets().uploads().makeRoom(Math.min(expected, limits.inline()))) {
       return refuse(request, Refusal.TOO_MANY_PUTS);
     }
     IncomingBody body = new IncomingBody(declared, limits, context.bodies().drain(), charge, files);
@@ -136,7 +138,8 @@ public final class Uploads {
       body.add(coding.decoder().apply(strict.getData()));
       return body.finish(Optional.empty(), store);
     }
-    return receive(new StreamedBody(request), coding, limits, body, store);
+    return receive(
+        new StreamedBody(request, context.bodies().timeout(), charge), coding, limits, body, store);
   }
 
   private CompletionStage<HttpResponse> receive(
@@ -145,16 +148,47 @@ public final class Uploads {
     boolean mayBeBlob = max > limits.inline();
     Flow<ByteString, ByteString, NotUsed> consume =
         Flow.<ByteString>create().takeWhile(part -> body.add(coding.decoder().apply(part)));
-    Duration extraTime = mayBeBlob ? context.bodies().extraTime(max) : Duration.ZERO;
     return parts
         .parts()
-        .completionTimeout(context.bodies().timeout().plus(extraTime))
-        .via(mayBeBlob ? consume.async(DISK).addAttributes(SMALL_BUFFER) : consume)
+        .via(mayBeBlob ? onDisk(consume, parts) : consume)
         .runWith(Sink.ignore(), context.materializer())
         .handleAsync(
-            (done, failure) -> body.finish(parts.readError(failure), store),
+            (done, failure) ->
+                body.finish(
+                    failure == null ? parts.readError() : Optional.of(parts.failure()), store),
             mayBeBlob ? disk : Runnable::run)
         .thenCompose(answer -> answer);
+  }
+
+  /** Runs a flow on the disk's threads, and charges for the parts that wait for it. */
+  private Flow<ByteString, ByteString, NotUsed> onDisk(
+      Flow<ByteString, ByteString, NotUsed> consume, StreamedBody body) {
+    Charge queued = Charge.to(context.budgets().uploads());
+    return Flow.<ByteString>create()
+        .map(
+            part -> {
+              if (!queued.overdraw(QUEUED_COPIES * part.size())) {
+                throw body.abort(Refusal.TOO_MANY_PUTS);
+              }
+              return part;
+            })
+        .via(consume.async(DISK).addAttributes(SMALL_BUFFER))
+        .map(
+            part -> {
+              queued.add(-QUEUED_COPIES * part.size());
+              return part;
+            })
+        .watchTermination(
+            (nothing, done) -> {
+              done.whenCompleteAsync((end, failure) -> queued.close(), Runnable::run);
+              return nothing;
+            });
+  }
+
+  /** Returns a body for a reader that keeps none of it in memory. */
+  public StreamedBody stream(HttpRequest request) {
+    return new StreamedBody(
+        request, context.bodies().timeout(), Charge.to(context.budgets().uploads()));
   }
 
   /** Deletes a received blob that will not be stored. Does not block. */
@@ -179,7 +213,7 @@ public final class Uploads {
     }
     return entity
         .getDataBytes()
-        .completionTimeout(context.bodies().timeout())
+        .idleTimeout(context.bodies().timeout())
         .runWith(Sink.ignore(), context.materializer())
         .handle(
             (done, failure) ->

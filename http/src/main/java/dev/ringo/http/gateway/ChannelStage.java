@@ -13,8 +13,10 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.nio.AbstractNioChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
+import io.netty.handler.timeout.IdleState;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -233,6 +235,10 @@ final class ChannelStage extends FlowStage<ByteString, ByteString> {
       public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
           ended.invoke(Done.getInstance());
+        } else if (event instanceof IdleStateEvent idle && idle.state() == IdleState.WRITER_IDLE) {
+          // Linux reports a socket as writable only once a third of its buffer, up to megabytes,
+          // is free. A write shows a slow reader's progress earlier.
+          ((AbstractNioChannel.NioUnsafe) channel.unsafe()).forceFlush();
         } else if (event instanceof IdleStateEvent || event instanceof SslCloseCompletionEvent) {
           close();
         }

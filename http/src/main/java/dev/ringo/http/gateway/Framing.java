@@ -83,6 +83,8 @@ final class Framing {
   private static final Pattern CHUNKED = Pattern.compile("(?i)[ \t]*chunked[ \t]*");
   private static final int VERSION_LENGTH = " HTTP/1.1".length();
   private static final int MAX_SIZE_DIGITS = 15;
+  private static final int MAX_EXTENSION_BYTES = 256;
+  private static final int MAX_TRAILER_LINES = 128;
 
   private static final boolean[] IS_TOKEN = new boolean[256];
 
@@ -102,6 +104,7 @@ final class Framing {
   private final ByteArrayOutputStream partialLine = new ByteArrayOutputStream(0);
 
   private int unchecked;
+  private int trailerLines;
 
   /** Bytes of the complete lines of the last head. */
   private int head;
@@ -206,7 +209,16 @@ final class Framing {
       case HEADERS -> checkHeader(bytes, from, end);
       case CHUNK_SIZE -> checkChunkSize(bytes, from, end);
       case CHUNK_END -> require(from == end, Fault.CHUNK, Line.CHUNK_SIZE);
-      case TRAILERS -> checkHeader(bytes, from, end);
+      case TRAILERS -> checkTrailer(bytes, from, end);
+    }
+  }
+
+  private void checkTrailer(byte[] bytes, int from, int end) {
+    trailerLines = from == end ? 0 : trailerLines + 1;
+    if (trailerLines > MAX_TRAILER_LINES) {
+      fault = Fault.TOO_LONG;
+    } else {
+      checkHeader(bytes, from, end);
     }
   }
 
@@ -287,7 +299,7 @@ final class Framing {
       digits++;
     }
     boolean isValid = digits > from && digits - from <= MAX_SIZE_DIGITS;
-    isValid &= digits == end || bytes[digits] == ';';
+    isValid &= digits == end || (bytes[digits] == ';' && end - digits <= MAX_EXTENSION_BYTES);
     for (int i = digits; i < end && isValid; i++) {
       isValid = isText(bytes[i]);
     }

@@ -3,9 +3,11 @@ package dev.ringo.http.gateway;
 import akka.stream.TLSProtocol.SessionBytes;
 import akka.stream.TLSProtocol.SslTlsInbound;
 import akka.util.ByteString;
+import akka.util.ByteStringBuilder;
 import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.Charge;
 import dev.ringo.http.exchange.FlowStage;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
@@ -40,6 +42,51 @@ final class FramingStage extends FlowStage<ByteString, SslTlsInbound> {
     return new Logic();
   }
 
+  /**
+   * Builds the parser's input from one network read. Each piece of a chunked body becomes a chunk:
+   * Akka HTTP buffers whole chunks, which hides their progress, and limits them to 1 MiB.
+   */
+  private final class Rewriter implements Framing.Listener {
+
+    private final ByteStringBuilder output = new ByteStringBuilder();
+    private final ByteString bytes;
+
+    /** How many of the bytes {@link Framing} has read before. */
+    private final int origin;
+
+    Rewriter(ByteString bytes, int origin) {
+      this.bytes = bytes;
+      this.origin = origin;
+    }
+
+    @Override
+    public void onHead(int from, int to) {
+      ByteString head = bytes.slice(origin + from, origin + to);
+      output.append(rawHeads.map(raw -> raw.replace(head)).orElse(head));
+    }
+
+    @Override
+    public void onData(int from, int to, boolean isChunked) {
+      ByteString data = bytes.slice(origin + from, origin + to);
+      if (isChunked) {
+        write(Integer.toHexString(data.size()) + "\r\n");
+        output.putBytes(data.toArrayUnsafe());
+        write("\r\n");
+      } else {
+        output.append(data);
+      }
+    }
+
+    @Override
+    public void onChunkedBodyEnd() {
+      write("0\r\n\r\n");
+    }
+
+    private void write(String text) {
+      output.putBytes(text.getBytes(StandardCharsets.US_ASCII));
+    }
+  }
+
   private final class Logic extends FlowLogic {
 
     private final Framing framing = new Framing();
@@ -63,16 +110,10 @@ final class FramingStage extends FlowStage<ByteString, SslTlsInbound> {
         return;
       }
       ByteString all = held.concat(bytes);
-      Optional<RawHeads.Rewriter> rewriter = rawHeads.map(raw -> raw.rewriter(all, held.size()));
-      int passed =
-          framing.read(
-              bytes.toArrayUnsafe(), rewriter.isPresent() ? rewriter.get() : Framing.Listener.NONE);
-      ByteString checked =
-          passed == 0 ? ByteString.emptyByteString() : all.dropRight(bytes.size() - passed);
-      hold(all.drop(checked.size()), passed > 0);
-      if (rewriter.isPresent()) {
-        checked = rewriter.get().result();
-      }
+      Rewriter rewriter = new Rewriter(all, held.size());
+      int passed = framing.read(bytes.toArrayUnsafe(), rewriter);
+      hold(passed == 0 ? all : bytes.drop(passed), passed > 0);
+      ByteString checked = rewriter.output.result().compact();
       Optional<Framing.Fault> fault = framing.fault().or(this::chargeHead);
       if (fault.isPresent()) {
         refuse(checked, fault.get());

@@ -5,11 +5,11 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import dev.ringo.client.ValueLimits;
 import dev.ringo.http.auth.TokenSettings;
+import dev.ringo.http.exchange.BlobDownload;
 import dev.ringo.http.exchange.BodyLimits;
 import dev.ringo.http.exchange.Budgets;
 import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.HostNames;
-import dev.ringo.http.exchange.IncomingBody;
 import dev.ringo.http.exchange.Timeouts;
 import dev.ringo.journal.ConfigSection;
 import dev.ringo.journal.OpenFiles;
@@ -78,15 +78,17 @@ public record GatewaySettings(
     ConfigSection section = new ConfigSection(http, "ringo.http");
     ValueLimits values = ValueLimits.from(config.getConfig("ringo"));
     // Each budget must fit at least one value.
-    long minBudget = values.max() > values.inline() ? IncomingBody.SPOOL_CHARGE : values.inline();
+    long minBudget = values.max() > values.inline() ? ValueLimits.MAX_INLINE : values.inline();
     int port = http.getInt("port");
     section.require(port >= 0 && port <= 65_535, "port", "0 to 65535");
     int connections = section.atLeastOne("max-connections");
     long connectionMemory = section.bytesOrShare("connection-memory");
+    long replyBytes = Math.max(minBudget, section.bytesOrShare("max-reply-bytes"));
     Budgets budgets =
         new Budgets(
             new ByteBudget(Math.max(minBudget, section.bytesOrShare("max-upload-bytes"))),
-            new ByteBudget(Math.max(minBudget, section.bytesOrShare("max-reply-bytes"))),
+            new ByteBudget(replyBytes),
+            new ByteBudget(replyBytes, BlobDownload.GRACE_PERIOD),
             new ByteBudget(section.bytesOrShare("watch-memory")));
     long drain = http.getBytes("drain-limit");
     section.require(drain >= 0, "drain-limit", "0 or more");
@@ -100,8 +102,6 @@ public record GatewaySettings(
         "heartbeat-interval",
         "less than ringo.http.server.idle-timeout");
     Duration body = section.positive("body-timeout");
-    long minUploadRate = http.getBytes("min-upload-bytes-per-second");
-    section.require(minUploadRate >= 1, "min-upload-bytes-per-second", "1 or more bytes");
     section.require(
         idle.compareTo(timeouts.max()) > 0 && idle.compareTo(body) > 0,
         "server.idle-timeout",
@@ -113,7 +113,7 @@ public record GatewaySettings(
         values,
         effective,
         budgets,
-        new BodyLimits(drain, body, minUploadRate),
+        new BodyLimits(drain, body),
         timeouts,
         heartbeat,
         S3Settings.of(config),
@@ -154,7 +154,8 @@ public record GatewaySettings(
               - OpenFiles.descriptorBudget()
               - MAX_REFUSED_CONNECTIONS
               - RESERVED_DESCRIPTORS;
-      limit = Math.min(limit, spare);
+      // A connection has a socket, and may have the file of an upload.
+      limit = Math.min(limit, spare / 2);
     }
     return (int) Math.max(limit, 1);
   }

@@ -51,6 +51,9 @@ final class HttpPort {
   /** Bytes that each connection adds to the shared budget for large request heads. */
   private static final int HEAD_BYTES_PER_CONNECTION = 4096;
 
+  /** How often a blocked write is tried again within the idle timeout. */
+  private static final int WRITE_PROBES = 8;
+
   private final ServerSettings server;
   private final Optional<Supplier<SSLEngine>> tls;
   private final Supplier<Flow<ByteString, ByteString, NotUsed>> http;
@@ -159,7 +162,7 @@ final class HttpPort {
         .addLast(
             new FlushConsolidationHandler(
                 FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true))
-        .addLast(new IdleStateHandler(true, 0, 0, idle, TimeUnit.NANOSECONDS));
+        .addLast(new IdleStateHandler(true, 0, idle / WRITE_PROBES, idle, TimeUnit.NANOSECONDS));
     http.get().join(Flow.fromGraph(new ChannelStage(connection))).run(materializer);
   }
 

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import akka.http.javadsl.model.AttributeKey;
 import akka.http.javadsl.model.HttpRequest;
 import akka.util.ByteString;
-import akka.util.ByteStringBuilder;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -38,60 +37,14 @@ final class RawHeads {
   private final AtomicInteger queuedBytes = new AtomicInteger();
   private final Queue<String> heads = new ConcurrentLinkedQueue<>();
 
-  /** Returns the rewriter for bytes of which {@link Framing} has read some before. */
-  Rewriter rewriter(ByteString bytes, int readBefore) {
-    return new Rewriter(bytes, readBefore);
-  }
-
-  /**
-   * Builds the parser's input from one network read. Each piece of a chunked body becomes a chunk:
-   * Akka HTTP buffers whole chunks and limits them to 1 MiB, which those of S3 clients exceed.
-   */
-  final class Rewriter implements Framing.Listener {
-
-    private final ByteStringBuilder output = new ByteStringBuilder();
-    private final ByteString bytes;
-    private final int origin;
-
-    private Rewriter(ByteString bytes, int origin) {
-      this.bytes = bytes;
-      this.origin = origin;
+  /** Keeps a head for its request, and returns the substitute for the parser. */
+  ByteString replace(ByteString bytes) {
+    if (queuedBytes.addAndGet(bytes.size()) > MAX_QUEUED_BYTES) {
+      throw new IllegalStateException("too many unread requests on a connection");
     }
-
-    @Override
-    public void onHead(int from, int to) {
-      if (queuedBytes.addAndGet(to - from) > MAX_QUEUED_BYTES) {
-        throw new IllegalStateException("too many unread requests on a connection");
-      }
-      String head = bytes.slice(origin + from, origin + to).decodeString(ISO_8859_1);
-      heads.add(head);
-      write(substitute(head));
-    }
-
-    @Override
-    public void onData(int from, int to, boolean isChunked) {
-      ByteString data = bytes.slice(origin + from, origin + to);
-      if (isChunked) {
-        write(Integer.toHexString(data.size()) + "\r\n");
-        output.putBytes(data.toArrayUnsafe());
-        write("\r\n");
-      } else {
-        output.append(data);
-      }
-    }
-
-    @Override
-    public void onChunkedBodyEnd() {
-      write("0\r\n\r\n");
-    }
-
-    private void write(String text) {
-      output.putBytes(text.getBytes(ISO_8859_1));
-    }
-
-    ByteString result() {
-      return output.result();
-    }
+    String head = bytes.decodeString(ISO_8859_1);
+    heads.add(head);
+    return ByteString.fromString(substitute(head), ISO_8859_1);
   }
 
   /** Gives the next request its head. */

@@ -101,7 +101,7 @@ public final class ClusterManagement {
   }
 
   private CompletionStage<HttpResponse> events(Call call) {
-    if (!context.budgets().watches().hasCapacity(Charge.IDLE_WATCH_BYTES)) {
+    if (!context.budgets().watches().makeRoom(Charge.IDLE_WATCH_BYTES)) {
       return CompletableFuture.completedFuture(Refusal.TOO_MANY_WATCHES.reply());
     }
     return read(call).thenApply(reply -> reply.status().isSuccess() ? bounded(reply) : reply);

@@ -176,7 +176,8 @@ public final class Metrics {
         .callback(gauge -> gauge.call(connections.getAsInt()))
         .register(registry);
     Map<String, ByteBudget> buffers =
-        Map.of("uploads", budgets.uploads(), "replies", budgets.replies());
+        Map.of(
+            "uploads", budgets.uploads(), "replies", budgets.replies(), "blocks", budgets.blocks());
     buffered("ringo_http_buffered_bytes", "Bytes of values in flight", buffers, ByteBudget::used);
     buffered(
         "ringo_http_buffered_limit_bytes",

@@ -217,15 +217,20 @@ final class BatchesTest {
   }
 
   @Test
-  void aChunkThatIsTooLongForTheGatewayEndsTheBatch() {
+  void aRunningBatchEndsAtTwiceTheBudget() {
+    long others = 2 * gateway.budgets.uploads().limit() + 1;
     try (Wire wire = gateway.connect()) {
-      wire.head("POST", TARGET, LINES, "Transfer-Encoding: chunked");
-      // The length alone makes the gateway end the connection, whatever follows.
-      wire.chunkLength(1_500_000);
+      wire.head("POST", TARGET, BYTES, "Expect: 100-continue", "Transfer-Encoding: chunked");
+      assertThat(wire.readHead().status()).isEqualTo(100);
+      gateway.budgets.uploads().forceAcquire(others);
+      wire.chunk(item(bytes("a"), new byte[200_000]));
+      wire.lastChunk();
       List<String> lines = lines(wire.read());
-      assertThat(lines.get(0)).startsWith("[\"error\",\"body-cut-off\"");
-      assertThat(lines.get(1)).startsWith("{\"end\":false");
+      gateway.budgets.uploads().release(others);
+      assertThat(lines.get(0)).startsWith("[\"error\",\"busy\"");
+      assertThat(lines.get(1)).isEqualTo("{\"end\":false,\"items\":1,\"stored\":0}");
     }
+    gateway.awaitBudgetsReleased();
   }
 
   @Test
@@ -263,7 +268,8 @@ final class BatchesTest {
 
   @Test
   void putsInFlightAreBoundedInBytesAndInNumber() {
-    gateway.ringo.putAnswer = Optional.of(new CompletableFuture<>());
+    CompletableFuture<PutResult> answer = new CompletableFuture<>();
+    gateway.ringo.putAnswer = Optional.of(answer);
     try (Wire wire = gateway.connect()) {
       wire.head("POST", TARGET, BYTES, "Transfer-Encoding: chunked");
       for (int i = 0; i < 30; i++) {
@@ -272,11 +278,14 @@ final class BatchesTest {
       gateway.eventually(() -> assertThat(gateway.ringo.puts.get()).isEqualTo(10));
       gateway.pagesOnceStable();
       assertThat(gateway.ringo.puts.get()).isEqualTo(10);
-      assertThat(gateway.budgets.uploads().used()).isEqualTo(6L * 1024 * 1024);
-      wire.reset();
+      assertThat(gateway.budgets.uploads().used()).isBetween(3_000_000L, 6L * 1024 * 1024);
+      answer.complete(new PutResult.Unknown("late"));
+      wire.lastChunk();
+      assertThat(lines(wire.read())).hasSize(31);
     }
     gateway.awaitBudgetsReleased();
     gateway.ringo.puts.set(0);
+    gateway.ringo.putAnswer = Optional.of(new CompletableFuture<>());
     try (Wire wire = gateway.connect()) {
       wire.head("POST", TARGET, BYTES, "Transfer-Encoding: chunked");
       for (int i = 0; i < 1_000; i++) {
@@ -355,12 +364,12 @@ final class BatchesTest {
   }
 
   @Test
-  void aBatchIsChargedBeforeItsFirstPartIsThere() {
+  void aBatchWithoutAFirstPartHoldsNothingAndFails() {
     gateway.awaitBudgetsReleased();
     try (Wire wire = gateway.connect()) {
       wire.head("POST", TARGET, BYTES, "Expect: 100-continue", "Content-Length: 1000");
       assertThat(wire.readHead().status()).isEqualTo(100);
-      assertThat(gateway.budgets.uploads().used()).isEqualTo(6L * 1024 * 1024);
+      assertThat(gateway.budgets.uploads().used()).isZero();
       Reply slow = wire.read();
       assertThat(slow.status()).isEqualTo(408);
       assertThat(slow.text()).startsWith("{\"code\":\"body-too-slow\"");

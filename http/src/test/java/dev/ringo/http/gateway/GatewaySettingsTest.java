@@ -70,7 +70,6 @@ final class GatewaySettingsTest {
     "ringo.value.max, 0",
     "ringo.value.max, 2 MiB",
     "ringo.value.inline-max, 2 MiB",
-    "ringo.http.min-upload-bytes-per-second, 0",
     "ringo.http.port, 70000",
     "ringo.http.port, -1",
     "ringo.http.max-connections, 0",

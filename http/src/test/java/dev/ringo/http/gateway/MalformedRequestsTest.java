@@ -20,7 +20,8 @@ final class MalformedRequestsTest {
 
   private static final Pattern REFUSAL = Pattern.compile("4..|501|505");
 
-  @AutoClose private static final RunningGateway GATEWAY = RunningGateway.start();
+  @AutoClose
+  private static final RunningGateway GATEWAY = RunningGateway.with("ringo.http.body-timeout = 2s");
 
   @BeforeEach
   void createDomain() {

@@ -115,6 +115,7 @@ final class RunningGateway implements AutoCloseable {
         () -> {
           assertThat(budgets.uploads().used()).isZero();
           assertThat(budgets.replies().used()).isZero();
+          assertThat(budgets.blocks().used()).isZero();
           assertThat(budgets.watches().used()).isZero();
         });
   }

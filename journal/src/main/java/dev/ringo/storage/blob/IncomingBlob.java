@@ -12,11 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.Arrays;
 
 /**
- * A blob that is spooled to a file as the node receives it. Buffers one block. Not thread-safe; any
- * call may block.
+ * A blob that is spooled to a file as the node receives it. Buffers nothing, so that a stalled
+ * upload needs no memory. Not thread-safe; any call may block.
  */
 public final class IncomingBlob {
   /** An observer of an upload. Its methods are called one at a time, and must not block. */
@@ -37,47 +36,48 @@ public final class IncomingBlob {
   private final FileChannel channel;
   private final ValueDigest digest = new ValueDigest();
 
-  /** The incomplete block; null if there is none. */
-  private ByteBuffer buffer;
-
   IncomingBlob(BlobFiles files, FileAccess access, EntryId id, Listener listener)
       throws IOException {
     this.files = files;
     this.id = id;
     this.listener = listener;
     part = files.newIncomingPart();
-    channel = access.open(part, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+    channel =
+        access.open(
+            part, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE);
   }
 
   /** Adds the next bytes; does not change the buffer. */
   public void add(ByteBuffer bytes) throws IOException {
     int from = bytes.position();
     while (from < bytes.limit()) {
-      if (buffer == null) {
-        buffer = ByteBuffer.allocate(BlobRef.BLOCK_BYTES);
+      if (bytesInBlock() == 0) {
+        files.checkSpaceFor(BlobRef.BLOCK_BYTES);
       }
-      int length = Math.min(bytes.limit() - from, buffer.remaining());
-      buffer.put(bytes.slice(from, length));
+      int length = Math.min(bytes.limit() - from, BlobRef.BLOCK_BYTES - bytesInBlock());
+      Disk.writeAll(channel, digest.length(), bytes.slice(from, length));
+      digest.add(bytes.slice(from, length));
       from += length;
-      if (!buffer.hasRemaining()) {
-        write(buffer.array());
+      if (bytesInBlock() == 0) {
+        publishBlock(BlobRef.BLOCK_BYTES);
       }
     }
   }
 
-  private void write(byte[] block) throws IOException {
-    buffer = null;
-    files.checkSpaceFor(block.length);
-    Disk.writeAll(channel, digest.length(), ByteBuffer.wrap(block));
-    // The replicas write the block while this node digests it.
-    listener.onBlock((int) (digest.length() / BlobRef.BLOCK_BYTES), block);
-    digest.add(ByteBuffer.wrap(block));
+  private int bytesInBlock() {
+    return (int) (digest.length() % BlobRef.BLOCK_BYTES);
+  }
+
+  /** Reads the last block back, normally from the page cache, and passes it to the listener. */
+  private void publishBlock(int length) throws IOException {
+    long start = digest.length() - length;
+    listener.onBlock((int) (start / BlobRef.BLOCK_BYTES), Disk.read(channel, start, length));
   }
 
   /** Completes the file. If this fails, the caller has to {@link #drop} the blob. */
   public SpooledBlob finish() throws IOException {
-    if (buffer != null) {
-      write(Arrays.copyOf(buffer.array(), buffer.position()));
+    if (bytesInBlock() > 0) {
+      publishBlock(bytesInBlock());
     }
     channel.close();
     BlobRef value = digest.describe(id);

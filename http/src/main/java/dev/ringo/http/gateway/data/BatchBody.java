@@ -60,6 +60,7 @@ abstract class BatchBody {
   final List<BatchItem> abort(Refusal reason) {
     List<BatchItem> last = isFinished ? List.of() : List.of(new Malformed(reason));
     isFinished = true;
+    remaining = ByteString.emptyByteString();
     return last;
   }
 

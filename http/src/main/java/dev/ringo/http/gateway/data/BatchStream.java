@@ -8,6 +8,8 @@ import dev.ringo.client.PutResult.NotStored;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.PutResult.Unknown;
 import dev.ringo.http.exchange.ByteBudget;
+import dev.ringo.http.exchange.Charge;
+import dev.ringo.http.exchange.ChargedReply;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.Refusal;
@@ -20,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +31,12 @@ final class BatchStream {
 
   private static final long BYTES_IN_FLIGHT = 1024 * 1024;
   private static final int PUTS_IN_FLIGHT = 256;
+
+  /** Number of copies of an item in memory: as parsed, as an entry, and in a message. */
+  private static final long COPIES = 3;
+
+  /** Approximate size of an item's objects in bytes. */
+  private static final long ITEM_OVERHEAD = 128;
 
   private static final Logger LOG = LoggerFactory.getLogger(BatchStream.class);
 
@@ -54,6 +61,7 @@ final class BatchStream {
   private final Put put;
   private final BatchBody items;
   private final StreamedBody body;
+  private final Charge charge;
 
   /** Maximum size of an inline value in bytes. Larger values take the slower blob path. */
   private final int inline;
@@ -69,8 +77,15 @@ final class BatchStream {
   private boolean isAborted;
   private Optional<Refusal> worst = Optional.empty();
 
-  BatchStream(StreamedBody body, BatchBody items, int inline, boolean stopOnFailure, Put put) {
+  BatchStream(
+      StreamedBody body,
+      Charge charge,
+      BatchBody items,
+      int inline,
+      boolean stopOnFailure,
+      Put put) {
     this.body = body;
+    this.charge = charge;
     this.inline = inline;
     this.stopOnFailure = stopOnFailure;
     this.items = items;
@@ -80,16 +95,37 @@ final class BatchStream {
   Source<ByteString, ?> process(Source<ByteString, ?> parts) {
     return parts
         .takeWhile(part -> items.wantsMore())
-        .map(items::add)
-        .recover(TimeoutException.class, () -> items.abort(Refusal.TOO_SLOW))
-        .recover(Throwable.class, () -> items.abort(Refusal.TRUNCATED))
+        .map(this::parse)
+        .recover(Throwable.class, () -> items.abort(body.failure()))
         .concatLazy(Source.lazySource(() -> Source.single(atEnd())))
         .<BatchItem>mapConcat(some -> some)
         .zipWithIndex()
         .mapAsync(1, item -> inFlight.acquireAsync(bytesOf(item.first())).thenApply(done -> item))
         .mapAsync(PUTS_IN_FLIGHT, item -> itemResult(item.first(), item.second()))
         .map(this::line)
-        .concatLazy(Source.lazySource(() -> Source.single(Replies.line(end()))));
+        .concatLazy(Source.lazySource(() -> Source.single(Replies.line(end()))))
+        .via(new ChargedReply<>(charge));
+  }
+
+  /** Returns the items that a part completes, and charges for them and for an incomplete one. */
+  private List<BatchItem> parse(ByteString part) {
+    int before = items.remaining().size();
+    List<BatchItem> parsed = items.add(part);
+    long bytes = parsed.stream().mapToLong(BatchStream::chargeOf).sum();
+    if (!charge.overdraw(bytes + items.remaining().size() - before)) {
+      charge.add(-items.remaining().size());
+      return Stream.concat(parsed.stream(), items.abort(Refusal.TOO_MANY_PUTS).stream()).toList();
+    }
+    return parsed;
+  }
+
+  private static long chargeOf(BatchItem item) {
+    return item instanceof Valid valid ? COPIES * valid.bytes() + ITEM_OVERHEAD : 0;
+  }
+
+  private void release(BatchItem item) {
+    charge.add(-chargeOf(item));
+    inFlight.release(bytesOf(item));
   }
 
   /**
@@ -103,7 +139,7 @@ final class BatchStream {
   }
 
   private List<BatchItem> atEnd() {
-    return body.readError(null).map(items::abort).orElseGet(items::end);
+    return body.readError().map(items::abort).orElseGet(items::end);
   }
 
   /**
@@ -123,7 +159,7 @@ final class BatchStream {
       return CompletableFuture.completedFuture(ItemResult.refused(malformed.reason()));
     }
     if (stopOnFailure && failure.isPresent()) {
-      inFlight.release(bytesOf(item));
+      release(item);
       return CompletableFuture.completedFuture(ItemResult.refused(failure.get()));
     }
     return put.put((Valid) item, number)
@@ -133,7 +169,7 @@ final class BatchStream {
               if (itemResult.refusal().isPresent()) {
                 failure = itemResult.refusal();
               }
-              inFlight.release(bytesOf(item));
+              release(item);
               return itemResult;
             });
   }

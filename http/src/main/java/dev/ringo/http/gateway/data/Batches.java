@@ -18,17 +18,12 @@ import dev.ringo.http.exchange.StreamedBody;
 import dev.ringo.http.exchange.StreamedReply;
 import dev.ringo.http.exchange.Uploads;
 import dev.ringo.ring.DomainName;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeoutException;
 
 /** Handles batch puts: stores items as the body arrives, and replies in item order. */
 record Batches(GatewayContext context, Uploads uploads) {
-
-  /** Memory that a batch is charged for, in bytes: the puts in flight and the next item. */
-  static final long CHARGE = 6L * 1024 * 1024;
 
   private static final int MAX_VALUE = 1024 * 1024;
 
@@ -99,21 +94,22 @@ record Batches(GatewayContext context, Uploads uploads) {
       boolean summaryOnly,
       boolean stopOnFailure,
       BatchStream.Put put) {
-    Charge charge = Charge.to(context.budgets().uploads());
-    if (!charge.hold(CHARGE)) {
+    if (!context.budgets().uploads().makeRoom(MAX_VALUE)) {
       return refuse(request, Refusal.TOO_MANY_PUTS.reply());
     }
-    StreamedBody body = new StreamedBody(request);
+    Charge charge = Charge.to(context.budgets().uploads());
+    StreamedBody body = new StreamedBody(request, context.bodies().timeout(), charge);
     int inline = context.client().limits().inline();
-    BatchStream stream = new BatchStream(body, items, inline, stopOnFailure, put);
+    BatchStream stream = new BatchStream(body, charge, items, inline, stopOnFailure, put);
     return start(request, body.parts())
         .handle(
             (parts, failure) ->
                 failure != null
-                    ? CompletableFuture.completedFuture(failedToStart(failure, charge))
+                    ? CompletableFuture.completedFuture(body.failure().reply())
                     : summaryOnly
-                        ? summary(stream, parts, charge)
-                        : CompletableFuture.completedFuture(reply(stream, parts, charge)))
+                        ? summary(stream, parts)
+                        : CompletableFuture.completedFuture(
+                            StreamedReply.chunked(Replies.JSON_LINES, stream.process(parts))))
         .thenCompose(reply -> reply);
   }
 
@@ -124,48 +120,11 @@ record Batches(GatewayContext context, Uploads uploads) {
   }
 
   /** Puts all items, and returns one reply for the whole batch. */
-  private CompletionStage<HttpResponse> summary(
-      BatchStream stream, Source<ByteString, ?> parts, Charge charge) {
+  private CompletionStage<HttpResponse> summary(BatchStream stream, Source<ByteString, ?> parts) {
     return stream
-        .process(parts.idleTimeout(idleTimeout()))
+        .process(parts)
         .runWith(Sink.ignore(), context.materializer())
-        .thenApply(done -> stream.summary())
-        .whenComplete((reply, bug) -> charge.close());
-  }
-
-  /**
-   * Returns a reply that holds its own charge while it is sent. The first charge is then released.
-   */
-  private HttpResponse reply(BatchStream stream, Source<ByteString, ?> parts, Charge first) {
-    // If the connection is gone, the reply never starts, and nothing else releases the first
-    // charge.
-    context
-        .materializer()
-        .system()
-        .scheduler()
-        .scheduleOnce(
-            context.bodies().timeout(), first::close, context.materializer().executionContext());
-    return StreamedReply.chunked(
-        Replies.JSON_LINES,
-        context
-            .budgets()
-            .uploads()
-            .holdDuring(stream.process(parts.idleTimeout(idleTimeout())), CHARGE)
-            .mapMaterializedValue(
-                running -> {
-                  first.close();
-                  return running;
-                }));
-  }
-
-  /** Returns how long the next part may take: it may have to wait for earlier puts. */
-  private Duration idleTimeout() {
-    return context.bodies().timeout().plus(context.timeouts().max());
-  }
-
-  private static HttpResponse failedToStart(Throwable failure, Charge charge) {
-    charge.close();
-    return (failure instanceof TimeoutException ? Refusal.TOO_SLOW : Refusal.TRUNCATED).reply();
+        .thenApply(done -> stream.summary());
   }
 
   /** Returns the body's parts. If the client expects a "100 Continue", asks for the first part. */
@@ -174,8 +133,7 @@ record Batches(GatewayContext context, Uploads uploads) {
     return request.getHeader("Expect").isEmpty()
         ? CompletableFuture.completedFuture(
             parts.mapMaterializedValue(start -> NotUsed.getInstance()))
-        : StreamedReply.start(
-            parts.initialTimeout(context.bodies().timeout()), context.materializer());
+        : StreamedReply.start(parts, context.materializer());
   }
 
   private CompletionStage<HttpResponse> refuse(HttpRequest request, HttpResponse reply) {

@@ -35,6 +35,7 @@ final class ChargedChanges extends FlowStage<ByteString, ByteString> {
   private final class Logic extends FlowLogic {
 
     private final Charge charge = Charge.ofWatch(replies, max);
+    private final Charge.Stall stall = charge.reclaimable(inStage(this::abort));
     private boolean isMoving;
     private boolean keepsUp = true;
 
@@ -47,9 +48,10 @@ final class ChargedChanges extends FlowStage<ByteString, ByteString> {
       }
       long bytes = (long) COPIES_PER_CHANGE * change.size();
       if (keepsUp ? charge.hold(bytes) : charge.add(bytes)) {
+        stall.begin();
         push(out, change);
       } else {
-        failStage(new ReadException(Charge.BUDGET_EXHAUSTED));
+        abort();
       }
     }
 
@@ -60,13 +62,24 @@ final class ChargedChanges extends FlowStage<ByteString, ByteString> {
         charge.hold(0);
         cancelTimer(timerKey);
       } else if (!isMoving && !charge.hold(max)) {
-        failStage(new ReadException(Charge.BUDGET_EXHAUSTED));
+        abort();
       }
       isMoving = false;
     }
 
     @Override
+    public void onPull() {
+      stall.end();
+      pull(in);
+    }
+
+    private void abort() {
+      failStage(new ReadException(Charge.BUDGET_EXHAUSTED));
+    }
+
+    @Override
     public void postStop() {
+      stall.end();
       charge.close();
     }
   }

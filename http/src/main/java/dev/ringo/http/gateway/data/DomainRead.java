@@ -15,6 +15,7 @@ import dev.ringo.client.ScanResult.ScanFailed;
 import dev.ringo.client.ValueLimits;
 import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.Charge;
+import dev.ringo.http.exchange.ChargedReply;
 import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.Refusal;
@@ -101,17 +102,13 @@ final class DomainRead {
   private HttpResponse reply(ScanResult first) {
     ByteBudget budget = query.follow() ? context.budgets().watches() : context.budgets().replies();
     long bytes = query.follow() ? Charge.IDLE_WATCH_BYTES : chargeOf(client.limits());
-    if (!budget.hasCapacity(bytes)) {
+    if (!budget.makeRoom(bytes)) {
       return (query.follow() ? Refusal.TOO_MANY_WATCHES : Refusal.TOO_MANY_REPLIES).reply();
     }
     Position begin = new Position(0, query.scan().from(), System.nanoTime());
     Source<ByteString, NotUsed> pieces =
         Page.from(() -> CompletableFuture.completedFuture(page(charged(first), begin)))
-            .watchTermination(
-                (nothing, done) -> {
-                  done.whenComplete((end, failure) -> charge.close());
-                  return nothing;
-                });
+            .via(new ChargedReply<>(charge));
     return StreamedReply.chunked(
         query.format().hasFrames() ? Replies.BYTES : Replies.JSON_LINES,
         budget.holdDuring(pieces, bytes));

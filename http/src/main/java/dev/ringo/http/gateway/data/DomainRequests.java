@@ -54,6 +54,9 @@ import java.util.stream.Stream;
 
 public final class DomainRequests {
 
+  /** The timeout of a put, which begins after its body, allows for replication at this rate. */
+  private static final long REPLICATED_BYTES_PER_SECOND = 1024 * 1024;
+
   private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
   private static final String UNUSED_KEY = "Ringo-Unused-Key";
 
@@ -232,7 +235,7 @@ public final class DomainRequests {
   /** Adds time for a blob, unless the client sets a timeout. */
   private PutOptions optionsFor(Call call, PutOptions options, long length) {
     Duration maxTimeout = context.timeouts().max();
-    Duration requested = options.timeout().plus(context.bodies().extraTime(length));
+    Duration requested = options.timeout().plusSeconds(length / REPLICATED_BYTES_PER_SECOND);
     return call.parameters().flag("timeout")
         ? options
         : options.withTimeout(requested.compareTo(maxTimeout) < 0 ? requested : maxTimeout);

@@ -20,6 +20,7 @@ import dev.ringo.client.ValuesResult;
 import dev.ringo.client.ValuesResult.Failed;
 import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.format.Metadata;
+import dev.ringo.http.exchange.BlobDownload;
 import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.ByteRange;
 import dev.ringo.http.exchange.Call;
@@ -27,7 +28,6 @@ import dev.ringo.http.exchange.EntityTag;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.GatewayContext;
-import dev.ringo.http.exchange.IncomingBody;
 import dev.ringo.http.exchange.Refusal;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.SingleChunkReplies;
@@ -50,6 +50,9 @@ final class Gets {
   /** Maximum framing overhead per value, in bytes. */
   private static final int VALUE_OVERHEAD = 100;
 
+  /** Number of copies of a value in a JSON reply: as received, and in base64. */
+  private static final int JSON_COPIES = 2;
+
   private static final HttpResponse NO_VALUES =
       HttpResponse.create().withEntity(Replies.BYTES, new byte[0]);
   private static final HttpHeader ACCEPT_RANGES = RawHeader.create("Accept-Ranges", "bytes");
@@ -57,12 +60,14 @@ final class Gets {
 
   private static final Logger LOG = LoggerFactory.getLogger(Gets.class);
 
+  private final GatewayContext context;
   private final RingoClient client;
   private final ByteBudget replies;
   private final ValueWriter json;
   private final ValueWriter frames;
 
   Gets(GatewayContext context) {
+    this.context = context;
     this.client = context.client();
     this.replies = context.budgets().replies();
     this.json = ValueWriter.charged(context, true, StreamedReply.PIECE);
@@ -117,19 +122,13 @@ final class Gets {
         .orElse(reply);
   }
 
-  /** Returns the memory for sending values. At most one blob is in memory at a time. */
+  /** Returns the memory for sending values, without blobs, which have their own budget. */
   private static long bytesOf(List<Value> values) {
-    long inline = 0;
-    long window = 0;
+    long bytes = 0;
     for (Value value : values) {
-      inline += value.metadata().size();
-      if (value.isInline()) {
-        inline += value.length();
-      } else {
-        window = Math.max(window, value.length());
-      }
+      bytes += value.metadata().size() + (value.isInline() ? value.length() : 0);
     }
-    return inline + Math.min(window, IncomingBody.SPOOL_CHARGE);
+    return bytes;
   }
 
   private HttpResponse one(Call call, Value value, boolean isJson, boolean withHeaders) {
@@ -160,7 +159,7 @@ final class Gets {
           .reply("The value has " + length + " bytes.")
           .addHeader(RawHeader.create(CONTENT_RANGE, "bytes */" + length));
     }
-    HttpResponse reply = StreamedReply.ofValue(type, value, range, client, replies);
+    HttpResponse reply = StreamedReply.ofValue(type, value, range, context);
     if (reply.status().isFailure()) {
       return reply;
     }
@@ -174,13 +173,12 @@ final class Gets {
   }
 
   private HttpResponse object(Value value) {
-    long inline = value.isInline() ? 2 * value.length() : 0;
-    return replies.hasCapacity(bytesOf(List.of(value)))
+    long charge = JSON_COPIES * bytesOf(List.of(value));
+    return replies.makeRoom(bytesOf(List.of(value)))
         ? StreamedReply.chunked(
             ContentTypes.APPLICATION_JSON,
             replies.holdDuring(
-                json.write(List.of(itemOf(value, "\"}")), ByteString.emptyByteString()),
-                StreamedReply.PIECE + inline))
+                json.write(List.of(itemOf(value, "\"}")), ByteString.emptyByteString()), charge))
         : Refusal.TOO_MANY_REPLIES.reply();
   }
 
@@ -203,7 +201,7 @@ final class Gets {
       return SingleChunkReplies.reply(
           Replies.BYTES, frames.join(frames(first), ByteString.emptyByteString()));
     }
-    if (!replies.hasCapacity(bytesOf(first.values()))) {
+    if (!replies.makeRoom(bytesOf(first.values()))) {
       return Refusal.TOO_MANY_REPLIES.reply();
     }
     return StreamedReply.chunked(
@@ -253,11 +251,12 @@ final class Gets {
    * instead.
    */
   private Source<ByteString, NotUsed> framed(Value value) {
-    return client.stream(value, 0, value.length())
+    return BlobDownload.of(context, value)
         .prefixAndTail(1)
         .map(
             begun ->
-                Source.single(prefix(value).concat(begun.first().get(0))).concat(begun.second()))
+                Source.single(prefix(value).concat(begun.first().get(0)))
+                    .concatLazy(begun.second()))
         .recover(
             new PFBuilder<Throwable, Source<ByteString, NotUsed>>()
                 .matchAny(
@@ -279,8 +278,11 @@ final class Gets {
       return SingleChunkReplies.reply(
           Replies.JSON_LINES, json.join(lineItems(first), end(first, first.values().size())));
     }
-    long charge = DomainRead.chargeOf(client.limits());
-    return replies.hasCapacity(Math.max(charge, bytesOf(first.values())))
+    long charge =
+        first.more().isPresent()
+            ? DomainRead.chargeOf(client.limits())
+            : JSON_COPIES * bytesOf(first.values()) + (long) VALUE_OVERHEAD * first.values().size();
+    return replies.makeRoom(Math.max(charge, bytesOf(first.values())))
         ? StreamedReply.chunked(
             Replies.JSON_LINES, replies.holdDuring(lines(first, 0).withFollowingPages(), charge))
         : Refusal.TOO_MANY_REPLIES.reply();

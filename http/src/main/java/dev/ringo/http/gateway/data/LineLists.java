@@ -63,7 +63,7 @@ record LineLists(
   CompletionStage<HttpResponse> reply(Source<ByteString, NotUsed> lines, String name) {
     ByteBudget replies = context.budgets().replies();
     long charge = DomainRead.chargeOf(context.client().limits());
-    return replies.hasCapacity(charge)
+    return replies.makeRoom(charge)
         ? start(
             lines,
             all ->

@@ -79,7 +79,7 @@ final class TableStreams {
   }
 
   private boolean hasCapacity() {
-    return budgets.watches().hasCapacity(Charge.IDLE_WATCH_BYTES);
+    return budgets.watches().makeRoom(Charge.IDLE_WATCH_BYTES);
   }
 
   private HttpResponse reply(Source<ByteString, NotUsed> events) {

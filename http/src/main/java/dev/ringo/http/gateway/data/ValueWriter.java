@@ -5,11 +5,9 @@ import akka.japi.Pair;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import akka.util.ByteStringBuilder;
-import dev.ringo.client.RingoClient;
 import dev.ringo.client.Value;
-import dev.ringo.http.exchange.ByteBudget;
+import dev.ringo.http.exchange.BlobDownload;
 import dev.ringo.http.exchange.GatewayContext;
-import dev.ringo.http.exchange.IncomingBody;
 import dev.ringo.http.exchange.StreamedReply;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -32,13 +30,7 @@ record ValueWriter(
 
   /** Returns a writer that charges a blob to the budget while it reads the value. */
   static ValueWriter charged(GatewayContext context, boolean inBase64, int piece) {
-    RingoClient client = context.client();
-    ByteBudget replies = context.budgets().replies();
-    return new ValueWriter(
-        value ->
-            replies.holdDuring(client.stream(value, 0, value.length()), IncomingBody.SPOOL_CHARGE),
-        inBase64,
-        piece);
+    return new ValueWriter(value -> BlobDownload.of(context, value), inBase64, piece);
   }
 
   /** Joins items whose values are all in memory, and appends the end. */
@@ -95,7 +87,7 @@ record ValueWriter(
         (remainder, bytes) -> {
           ByteString all = remainder.concat(bytes);
           int length = all.size() - all.size() % BASE64_GROUP;
-          return Pair.create(all.drop(length), encode(all.take(length)));
+          return Pair.create(all.drop(length).compact(), encode(all.take(length)));
         },
         remainder -> Optional.of(encode(remainder)));
   }

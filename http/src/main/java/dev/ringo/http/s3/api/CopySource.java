@@ -9,6 +9,7 @@ import dev.ringo.bucket.ObjectStore;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.internal.StoredObject;
 import dev.ringo.format.Digests;
+import dev.ringo.http.exchange.BlobDownload;
 import dev.ringo.http.exchange.ByteRange;
 import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.Permission;
@@ -126,7 +127,7 @@ record CopySource(Bucket bucket, String key, boolean isCurrent, StoredObject obj
     MessageDigest md5 = Digests.md5();
     Optional<MessageDigest> checksum = algorithm.map(ChecksumAlgorithm::newDigest);
     Source<ByteString, ?> bytes =
-        Source.lazySource(() -> context.client().stream(object.value(), range.from(), range.to()))
+        BlobDownload.of(context, object.value(), range)
             .mapError(Throwable.class, failure -> S3Exception.of(ReadException.failureOf(failure)))
             .map(
                 data -> {

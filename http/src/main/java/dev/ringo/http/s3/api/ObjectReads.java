@@ -151,13 +151,7 @@ record ObjectReads(GatewayContext context, ObjectStore store) {
     } else if (range.isEmpty()) {
       return S3Replies.OK;
     }
-    HttpResponse reply =
-        StreamedReply.ofValue(
-            ContentTypes.NO_CONTENT_TYPE,
-            value,
-            range,
-            context.client(),
-            context.budgets().replies());
+    HttpResponse reply = StreamedReply.ofValue(ContentTypes.NO_CONTENT_TYPE, value, range, context);
     if (reply.status().isFailure()) {
       throw S3Exception.of(Refusal.TOO_MANY_REPLIES);
     }

@@ -83,7 +83,7 @@ public final class VerifiedBody implements S3Body {
                 () ->
                     S3Error.MISSING_CONTENT_LENGTH.exception(
                         "A large upload needs an x-amz-decoded-content-length."));
-    StreamedBody body = new StreamedBody(request);
+    StreamedBody body = uploads.stream(request);
     MessageDigest md5 = Digests.md5();
     MessageDigest sha256 = Digests.sha256();
     Source<ByteString, ?> bytes =
@@ -93,7 +93,7 @@ public final class VerifiedBody implements S3Body {
                   isRead = true;
                   return NotUsed.getInstance();
                 })
-            .mapError(Throwable.class, failure -> S3Exception.of(Refusal.TRUNCATED))
+            .mapError(Throwable.class, failure -> S3Exception.of(body.failure()))
             .map(
                 encoded -> {
                   ByteString data = verifier.decode(encoded);
@@ -105,7 +105,7 @@ public final class VerifiedBody implements S3Body {
         length,
         bytes,
         () -> {
-          if (body.readError(null).isPresent()) {
+          if (body.readError().isPresent()) {
             throw S3Exception.of(Refusal.TRUNCATED);
           }
           return verifier.verify(md5.digest(), sha256::digest);
