@@ -111,11 +111,11 @@
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
 
-    <!-- `mvn verify` runs all tests but those tagged "system", and `mvn verify -Psystem` only those. -->
+    <!-- `mvn verify` runs the tests without a tag. The profiles "system" and "nightly" run those with their tag instead. -->
     <test.groups/>
-    <test.excludedGroups>system</test.excludedGroups>
+    <test.excludedGroups>system,nightly</test.excludedGroups>
     <it.groups/>
-    <it.excludedGroups>system</it.excludedGroups>
+    <it.excludedGroups>system,nightly</it.excludedGroups>
 
     <!-- The system tests start nodes as users do. For the few nodes of the others, the launcher's CDS archive would cost
          more time than it saves. -->
@@ -529,16 +529,9 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- Not bound to a phase: scripts/check-format. -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <phase>verify</phase>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
@@ -591,12 +584,20 @@
       <id>system</id>
       <properties>
         <test.groups>system</test.groups>
-        <test.excludedGroups/>
+        <test.excludedGroups>nightly</test.excludedGroups>
         <test.launcher>${maven.multiModuleProjectDirectory}/ringo</test.launcher>
         <it.groups>system</it.groups>
+        <it.excludedGroups>nightly</it.excludedGroups>
+      </properties>
+    </profile>
+    <profile>
+      <id>nightly</id>
+      <properties>
+        <test.groups>nightly</test.groups>
+        <test.excludedGroups/>
+        <test.launcher>${maven.multiModuleProjectDirectory}/ringo</test.launcher>
+        <it.groups>nightly</it.groups>
         <it.excludedGroups/>
-        <!-- The run of the quick tests checks the format. -->
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
     <profile>

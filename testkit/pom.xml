@@ -13,12 +13,6 @@
   <name>Ringo testkit</name>
   <description>Clusters in a test, fault injection, simulation, history checking, system tests and benchmarks</description>
 
-  <properties>
-    <!-- Simulations and checkers are CPU-bound, so C2 stays enabled. On two cores this collector takes the
-         least CPU time. -->
-    <test.compiler>-XX:+UseSerialGC</test.compiler>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.ringo</groupId>
@@ -309,6 +303,13 @@
       <properties>
         <!-- The work is done in the processes of nodes. -->
         <test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=192m -XX:+UseSerialGC</test.compiler>
+      </properties>
+    </profile>
+    <profile>
+      <id>nightly</id>
+      <properties>
+        <!-- Long simulations are CPU-bound, so C2 stays enabled. -->
+        <test.compiler>-XX:+UseSerialGC</test.compiler>
       </properties>
     </profile>
   </profiles>

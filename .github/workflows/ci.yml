@@ -4,17 +4,41 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
 
 permissions:
   contents: read
 
 jobs:
   check:
+    if: github.event_name == 'push' || github.event_name == 'pull_request'
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - name: Run the checks as root, which the network partition tests require
+        run: sudo --preserve-env=CI,JAVA_HOME .ci/run
+
+  nightly:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v4
       - name: Allow unprivileged user namespaces, for the test of the container image
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-      - name: Run all checks as root, which the network partition tests require
-        run: sudo --preserve-env=CI,JAVA_HOME .ci/run
+      - run: sudo --preserve-env=CI,JAVA_HOME scripts/check-release
+
+  jdk25:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+      - run: JAVA25_HOME=$JAVA_HOME scripts/test-jdk25

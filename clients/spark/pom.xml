@@ -94,6 +94,14 @@
 
   <profiles>
     <profile>
+      <!-- No other tier includes this module, so all its tests run, whatever their tags. -->
+      <id>nightly</id>
+      <properties>
+        <test.groups/>
+        <it.groups/>
+      </properties>
+    </profile>
+    <profile>
       <id>too-new-for-spark</id>
       <activation>
         <!-- The libraries of Spark 3.5 call Subject.getSubject, which Java 24 refuses. -->

@@ -14,7 +14,7 @@ import picocli.CommandLine;
  * The command with a short scenario. {@code docs/testing.md} runs another one, and {@code
  * RollingRestartIT} restarts all nodes under load.
  */
-@Tag("system")
+@Tag("nightly")
 final class AcceptanceIT {
 
   private final StringWriter printed = new StringWriter();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Service resumes after a kill. The command {@code bench failover} measures how soon. */
-@Tag("system")
+@Tag("nightly")
 final class FailoverBenchIT {
 
   /** Allows for a machine under any load. The usual time is less than a second. */

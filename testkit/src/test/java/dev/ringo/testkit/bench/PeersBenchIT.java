@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Each kind of store starts, stores values and returns them. One kind of Ringo is enough here. The
  * command measures the speed.
  */
-@Tag("system")
+@Tag("nightly")
 final class PeersBenchIT {
 
   @ParameterizedTest

@@ -56,7 +56,7 @@ import org.junit.jupiter.api.Test;
  * The examples in docs/java-client.md and docs/tables.md. {@link JavaClientPageTest} compares the
  * pages with this class.
  */
-@Tag("system")
+@Tag("nightly")
 final class JavaClientExamplesIT {
 
   record Reading(double degrees, Instant at) {}

@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("system")
+@Tag("nightly")
 final class NotesTest {
 
   @Test

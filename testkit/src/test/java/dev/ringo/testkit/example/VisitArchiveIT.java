@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the example application, including through a node failure. */
-@Tag("system")
+@Tag("nightly")
 final class VisitArchiveIT {
 
   private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(5);

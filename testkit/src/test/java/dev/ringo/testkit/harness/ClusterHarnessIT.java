@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The guarantees of the harness to tests, for both kinds of nodes. */
-@Tag("system")
+@Tag("nightly")
 final class ClusterHarnessIT {
 
   private static final Duration LIMIT = Duration.ofMinutes(10);

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A real Prometheus with the configuration and the alerts in {@code docs/prometheus}. It notices a
  * node's failure and its recovery. Needs Debian's package {@code prometheus}.
  */
-@Tag("system")
+@Tag("nightly")
 final class PrometheusIT {
 
   private static final Path FILES = Path.of("..", "docs", "prometheus");

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The launcher with a damaged CDS archive, as after a power cut. */
-@Tag("system")
+@Tag("nightly")
 final class ClassArchiveIT {
 
   private static final int MIB = 1024 * 1024;

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -185,8 +187,16 @@ final class DocumentedCommandsIT {
     }
   }
 
+  /** The README is checked for every change, and all pages nightly. */
+  @Test
+  @DisabledIfSystemProperty(named = "ringo.test.pages", matches = ".*")
+  void theCommandsOfTheReadmePrintTheDocumentedOutput() throws Exception {
+    documentedCommandsPrintTheDocumentedOutput("README.md");
+  }
+
   @ParameterizedTest
   @MethodSource("pages")
+  @Tag("nightly")
   void documentedCommandsPrintTheDocumentedOutput(String page) throws Exception {
     List<PageExample> examples = examplesOf(ROOT.resolve(page));
     Optional<Cluster> cluster = Optional.empty();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Projects outside this build, as those of applications. Their local repository has only Ringo's
  * artifacts. Maven fetches the others from Maven Central, or from the mirror in its settings.
  */
-@Tag("system")
+@Tag("nightly")
 final class OutsideProjectIT {
 
   private static final Path ROOT = Launcher.SCRIPT.getParent();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command {@code start-nodes}: the table of nodes, their failures and their end. */
-@Tag("system")
+@Tag("nightly")
 final class StartNodesIT {
 
   private static final Duration LIMIT = Duration.ofMinutes(10);

@@ -26,7 +26,7 @@ import site.ycsb.StringByteIterator;
 import site.ycsb.workloads.CoreWorkload;
 
 /** YCSB's own client, in a process like that of its users, and a cluster in this JVM. */
-@Tag("system")
+@Tag("nightly")
 final class YcsbIT {
 
   @AutoClose private static RingoCluster cluster;
