@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-@Order(3)
+@Order(0)
 @Execution(ExecutionMode.CONCURRENT)
 class DataTransportTest {
 
@@ -60,8 +60,8 @@ class DataTransportTest {
 
   @Test
   void messagesToAnotherMemberArriveInOrder() {
-    try (LocalCluster cluster = LocalCluster.start(1, 1, Map.of())) {
-      ActorSystem<Void> here = cluster.system(1);
+    try (LocalCluster cluster = LocalCluster.shared()) {
+      ActorSystem<Void> here = cluster.system(3);
       TestProbe<TableValues> probe = TestProbe.create(cluster.system(0));
       ActorRef<TableValues> there = seenFrom(here, cluster.system(0), probe.ref());
       awaitConnection(here, there);
@@ -192,7 +192,7 @@ class DataTransportTest {
 
   @Test
   void aPeerWithoutTheTokenIsRejected() throws IOException {
-    try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of("ringo.transport.port", 0))) {
+    try (LocalCluster cluster = LocalCluster.shared()) {
       Connector.Port told = portOf(cluster.system(0));
 
       try (Socket socket = greeted(told, "x".repeat(told.token().length()))) {

@@ -12,18 +12,19 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Metadata and versions over HTTP, on a real node. */
+@ResourceLock(RealNode.SHARED)
 final class MetadataAndVersionsTest {
 
   private static final String JSON = "Accept: application/json";
   private static final String SHA256_OF_ABC =
       "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad";
 
-  @AutoClose private static final RealNode node = RealNode.start();
+  private static final RealNode node = RealNode.shared();
 
   @BeforeAll
   static void create() {

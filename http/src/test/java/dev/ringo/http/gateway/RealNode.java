@@ -49,6 +49,11 @@ final class RealNode implements AutoCloseable {
       ringo.client.attempt-timeout = 5 s
       """;
 
+  /** The resource lock that a class holds while it uses the {@link #shared} node. */
+  static final String SHARED = "ringo.shared-node";
+
+  private static RealNode shared;
+
   final ActorSystem<Void> system;
   final Budgets budgets;
   private final Gateway gateway;
@@ -88,6 +93,17 @@ final class RealNode implements AutoCloseable {
     GatewaySettings settings = GatewaySettings.of(system.settings().config());
     budgets = settings.budgets();
     gateway = Gateway.bind(system, client, settings, Optional.empty()).toCompletableFuture().join();
+  }
+
+  /**
+   * Returns the node for tests that leave it working. It runs until the JVM exits, and keeps the
+   * domains and tables of earlier classes.
+   */
+  static synchronized RealNode shared() {
+    if (shared == null) {
+      shared = start();
+    }
+    return shared;
   }
 
   static RealNode start() {

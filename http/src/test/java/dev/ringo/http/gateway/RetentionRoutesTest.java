@@ -15,20 +15,21 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The paths for the retention policy, the versions and the proofs of a domain. */
+@ResourceLock(RealNode.SHARED)
 final class RetentionRoutesTest {
 
   private static final String RETENTION = "/mon/retention/ruled";
 
-  @AutoClose private static RealNode node;
+  private static RealNode node;
 
   @BeforeAll
   static void start() {
-    node = RealNode.start();
+    node = RealNode.shared();
     assertThat(post("/mon/data/ruled?create").status()).isEqualTo(200);
   }
 

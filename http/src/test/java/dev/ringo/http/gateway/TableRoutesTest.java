@@ -10,21 +10,22 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The paths of tables, on a real node. */
+@ResourceLock(RealNode.SHARED)
 final class TableRoutesTest {
 
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int LONGEST = 1024 * 1024;
 
-  @AutoClose private static RealNode node;
+  private static RealNode node;
 
   @BeforeAll
   static void start() {
-    node = RealNode.start();
+    node = RealNode.shared();
     assertThat(post("/mon/table/T?create").status()).isEqualTo(201);
   }
 
@@ -236,11 +237,11 @@ final class TableRoutesTest {
 
   @Test
   void domainsAndTablesAreNotInterchangeable() {
-    assertThat(post("/mon/data/D?create").text()).startsWith("[\"ok\"");
-    isError(get("/mon/table/D/k"), 409, "is-a-domain", "/mon/data/");
-    isError(put("/mon/table/D/k", "v"), 409, "is-a-domain");
-    isError(get("/mon/table/D"), 409, "is-a-domain");
-    isError(post("/mon/table/D?create"), 409, "is-a-domain");
+    assertThat(post("/mon/data/plain?create").text()).startsWith("[\"ok\"");
+    isError(get("/mon/table/plain/k"), 409, "is-a-domain", "/mon/data/");
+    isError(put("/mon/table/plain/k", "v"), 409, "is-a-domain");
+    isError(get("/mon/table/plain"), 409, "is-a-domain");
+    isError(post("/mon/table/plain?create"), 409, "is-a-domain");
     List<Reply> asDomain =
         List.of(
             get("/mon/data/T/k"),

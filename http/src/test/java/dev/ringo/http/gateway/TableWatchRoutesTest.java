@@ -8,20 +8,21 @@ import dev.ringo.http.gateway.EventReader.Event;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The changes of tables as server-sent events. */
 @Order(5)
+@ResourceLock(RealNode.SHARED)
 final class TableWatchRoutesTest {
 
-  @AutoClose private static RealNode node;
+  private static RealNode node;
 
   @BeforeAll
   static void start() {
-    node = RealNode.start();
+    node = RealNode.shared();
   }
 
   private static String create(String table) {

@@ -11,9 +11,12 @@ import org.awaitility.core.ConditionTimeoutException;
 /**
  * Throttles cluster starts in this JVM. With too many clusters on a slow machine, members get too
  * little CPU time for their heartbeats and suspect each other. A cluster therefore starts only when
- * no other is running or the CPUs are not busy.
+ * few others are running or the CPUs are not busy.
  */
 final class ClusterStartThrottle {
+
+  /** Clusters that may always run, because the load may come from low-priority processes. */
+  private static final int FEW = 4;
 
   /** CPU utilization above which the machine counts as busy. */
   private static final double BUSY = 0.85;
@@ -39,10 +42,10 @@ final class ClusterStartThrottle {
       // Each call returns the load since the last one.
       MACHINE.getCpuLoad();
       Awaitility.await()
-          .pollDelay(RUNNING.get() == 0 ? Duration.ZERO : SAMPLE)
+          .pollDelay(RUNNING.get() < FEW ? Duration.ZERO : SAMPLE)
           .pollInterval(SAMPLE)
           .atMost(LIMIT)
-          .until(() -> RUNNING.get() == 0 || MACHINE.getCpuLoad() < BUSY);
+          .until(() -> RUNNING.get() < FEW || MACHINE.getCpuLoad() < BUSY);
     } catch (ConditionTimeoutException e) {
       // Other programs may keep the processors busy for long.
     } finally {

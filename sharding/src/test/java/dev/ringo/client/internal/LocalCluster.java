@@ -42,6 +42,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
@@ -53,11 +54,33 @@ public final class LocalCluster implements AutoCloseable {
   /** The time that a step may take, on a machine that may be busy. */
   public static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(3);
 
+  /** A conditional write has an unknown outcome once it is sent again, hence the long attempts. */
+  private static final Map<String, Object> SHARED_SETTINGS =
+      Map.of(
+          "ringo.domain.chunk-size", 20_000,
+          "ringo.table.compaction-threshold", "2 KiB",
+          "ringo.client.attempt-timeout", "5 s");
+
+  private static LocalCluster shared;
+
+  private final AtomicInteger users = new AtomicInteger(1);
   private final List<ActorSystem<Void>> systems = new ArrayList<>();
   private final Map<String, Object> settings;
 
   private LocalCluster(Map<String, Object> settings) {
     this.settings = settings;
+  }
+
+  /**
+   * Returns the cluster for tests that inject no faults: members 0 to 2 with replicas in memory,
+   * and member 3 without. Other tests use it at the same time, so names of domains and tables must
+   * be unique. It stops when its last user closes it; {@code @Order(0)} runs the users together.
+   */
+  public static synchronized LocalCluster shared() {
+    if (shared == null || shared.users.updateAndGet(count -> count == 0 ? 0 : count + 1) == 0) {
+      shared = start(3, 1, SHARED_SETTINGS);
+    }
+    return shared;
   }
 
   /** Starts members with replicas, and then members without. */
@@ -338,6 +361,9 @@ public final class LocalCluster implements AutoCloseable {
 
   @Override
   public void close() {
+    if (users.decrementAndGet() > 0) {
+      return;
+    }
     systems.forEach(ActorSystem::terminate);
     try {
       Awaitility.await()

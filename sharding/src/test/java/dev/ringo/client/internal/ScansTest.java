@@ -30,7 +30,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -38,11 +37,13 @@ import java.util.TreeSet;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads of whole domains with small chunks. The last member of the cluster holds no replicas. */
+@Order(0)
 final class ScansTest {
 
   private static final PutOptions PUT = PutOptions.within(AWAIT_TIMEOUT);
@@ -54,7 +55,7 @@ final class ScansTest {
 
   @BeforeAll
   static void start() {
-    cluster = LocalCluster.start(MEMBERS - 1, 1, Map.of("ringo.domain.chunk-size", 20_000));
+    cluster = LocalCluster.shared();
   }
 
   private static DomainName created(String name, boolean noindex) throws Exception {

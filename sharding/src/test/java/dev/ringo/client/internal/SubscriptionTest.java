@@ -37,7 +37,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -48,8 +47,10 @@ import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
+@Order(0)
 final class SubscriptionTest {
 
   private static final int ENTRIES = 8_000;
@@ -63,12 +64,7 @@ final class SubscriptionTest {
 
   @BeforeAll
   static void start() throws Exception {
-    // The refusal of a put that was sent again is reported as an unknown outcome.
-    cluster =
-        LocalCluster.start(
-            3,
-            1,
-            Map.of("ringo.domain.chunk-size", 100_000, "ringo.client.attempt-timeout", "5 s"));
+    cluster = LocalCluster.shared();
     numbers = domain("numbers");
     assertThat(await(numbers.create())).isInstanceOf(Created.class);
     List<PutResult> puts =

@@ -39,19 +39,18 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /** Watches of tables. Three members hold the replicas, and a fourth caches the changes. */
+@Order(0)
 final class TableWatchTest {
-
-  private static final Map<String, Object> SETTINGS =
-      Map.of("ringo.table.compaction-threshold", "2 KiB", "ringo.replication.replace-after", "1 s");
 
   @AutoClose private static LocalCluster cluster;
 
   @BeforeAll
   static void start() {
-    cluster = LocalCluster.start(3, 1, SETTINGS);
+    cluster = LocalCluster.shared();
   }
 
   private static Table<String, String> create(String name) throws Exception {
@@ -177,12 +176,12 @@ final class TableWatchTest {
 
   @Test
   void aCursorOfADeletedTableIsInvalidInItsSuccessor() throws Exception {
-    Table<String, String> table = create("again");
+    Table<String, String> table = create("recreated");
     overwrite(table, 1, keys(0, 20), new HashMap<>(), "");
     TableCursor kept = filled(table, new TableCache()).next();
     assertThat(await(cluster.client(3).deleteTable(table.name(), AWAIT_TIMEOUT)))
         .isInstanceOf(DeleteResult.Deleted.class);
-    Table<String, String> next = create("again");
+    Table<String, String> next = create("recreated");
     Map<String, String> expected = new HashMap<>();
     overwrite(next, 3, keys(20, 60), expected, "");
     assertFails(next.watch(TableCursor.parse(kept.toString()).orElseThrow()), Reason.INVALID);

@@ -61,9 +61,11 @@ import java.util.concurrent.atomic.LongAdder;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /** Operations on tables. Three members hold the replicas, and a fourth only uses them. */
+@Order(0)
 final class TablesTest {
 
   @AutoClose private static LocalCluster cluster;
@@ -71,10 +73,7 @@ final class TablesTest {
 
   @BeforeAll
   static void start() throws Exception {
-    // The outcome of a write with the condition "absent" is unknown once it is sent again.
-    Map<String, Object> settings =
-        Map.of("ringo.table.compaction-threshold", "2 KiB", "ringo.client.attempt-timeout", "5 s");
-    cluster = LocalCluster.start(3, 1, settings);
+    cluster = LocalCluster.shared();
     table = create("map");
   }
 
