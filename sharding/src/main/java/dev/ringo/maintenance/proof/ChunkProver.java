@@ -22,6 +22,7 @@ import dev.ringo.rpc.ControlMessage;
 import dev.ringo.storage.log.HashTree;
 import dev.ringo.storage.log.LeafHashes;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -250,12 +251,16 @@ final class ChunkProver {
       PublishedReplica replica,
       long entries,
       MerkleTree.Hashes hashes) {
+    // The paths of neighbouring entries share most of their subtrees.
+    Map<List<Long>, byte[]> roots = new HashMap<>();
+    MerkleTree.Hashes cached =
+        (from, to) -> roots.computeIfAbsent(List.of(from, to), any -> hashes.over(from, to));
     long bytes = 0;
     Map<Long, byte[]> first = replica.stored().entriesOf(key, entries, MAX_VALUES + 1);
     for (Map.Entry<Long, byte[]> found : first.entrySet()) {
       if (!erased.without(replica.info(), List.of(found.getValue()), false).isEmpty()
           && ProvenEntry.hasContent(found.getValue())) {
-        List<byte[]> path = MerkleTree.inclusion(hashes, found.getKey() - 1, entries);
+        List<byte[]> path = MerkleTree.inclusion(cached, found.getKey() - 1, entries);
         ProvenEntry value = ProvenEntry.of(found.getKey(), found.getValue(), path);
         bytes += bytesOf(value);
         if (bytes > maxBytes || values.size() == MAX_VALUES) {
