@@ -124,9 +124,8 @@
     <!-- JUnit listeners and extensions for all modules: timing (scripts/test-times), poll intervals and strict mode. -->
     <test.extensions>${maven.multiModuleProjectDirectory}/core/target/test-extensions</test.extensions>
 
-    <!-- JVMs that run a module's tests at the same time: those that take long wait most of the time. The system tests start
-         several more each. -->
-    <test.forks>3</test.forks>
+    <!-- JVMs that run a module's tests at the same time. Integration tests wait more, and get three. -->
+    <test.forks>2</test.forks>
 
     <!-- On two cores the common pool has no parallelism, and CompletableFuture then starts a thread for each callback. -->
     <!-- Compile early and with C1 only: most tests finish before C2 would pay off. -->
@@ -440,7 +439,7 @@
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
             <argLine>${test.argLine}</argLine>
-            <forkCount>${test.forks}</forkCount>
+            <forkCount>3</forkCount>
             <groups>${it.groups}</groups>
             <excludedGroups>${it.excludedGroups}</excludedGroups>
             <additionalClasspathElements>${test.extensions}</additionalClasspathElements>

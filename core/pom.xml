@@ -14,11 +14,6 @@
   <name>Ringo core</name>
   <description>Ringo's formats and protocol rules, without Akka</description>
 
-  <properties>
-    <!-- These tests are CPU-bound. -->
-    <test.forks>2</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

@@ -301,6 +301,8 @@
     <profile>
       <id>system</id>
       <properties>
+        <!-- These tests wait for their clusters much of the time. -->
+        <test.forks>3</test.forks>
         <!-- The work is done in the processes of nodes. -->
         <test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=192m -XX:+UseSerialGC</test.compiler>
       </properties>

@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
@@ -130,6 +131,7 @@ final class MaxCliqueTest {
 
   /** Each member watches nine others, as in Akka. Half of the links are broken: too many sets. */
   @Property(tries = 10)
+  @Tag("system")
   void manyMembersAreDecidedToo(@ForAll long seed) {
     Random random = new Random(seed);
     List<BrokenLink<Integer>> brokenLinks = new ArrayList<>();

@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Simulates placement with zones, unequal disks and full nodes. */
@@ -79,6 +80,7 @@ final class PlacementTest {
   }
 
   @Test
+  @Tag("nightly")
   void aHundredDisksOf1To16TerabytesFillWithinTenPercentOfTheMean() {
     IntStream.range(0, 100).forEach(i -> join(1 + random.nextInt(16)));
     int chunks = 250_000;
@@ -94,6 +96,7 @@ final class PlacementTest {
   }
 
   @Test
+  @Tag("nightly")
   void aJoinMovesAboutItsOwnShare() {
     for (int size : List.of(3, 10, 99)) {
       nodes.clear();

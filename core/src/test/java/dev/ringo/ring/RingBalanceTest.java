@@ -11,12 +11,14 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The balance of the ring, and the number of replicas that a change of the members moves, over
  * random rings of 3 to 100 nodes with 64 tokens each. docs/decisions/0003-ring.md has the results.
  */
+@Tag("nightly")
 class RingBalanceTest {
 
   private static final int RINGS = 200;

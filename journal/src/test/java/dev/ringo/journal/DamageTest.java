@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ final class DamageTest {
   }
 
   @Test
+  @Tag("system")
   void completeEventsSurviveTruncationAtAnyOffset() throws IOException {
     List<Committer.Event> events = written(new Random(1));
     Path data = WrittenEvents.dataIn(directory);
@@ -70,6 +72,7 @@ final class DamageTest {
   }
 
   @Test
+  @Tag("system")
   void undamagedEventsRemainReadable() throws IOException {
     for (int seed = 0; seed < 20; seed++) {
       Random random = new Random(seed);

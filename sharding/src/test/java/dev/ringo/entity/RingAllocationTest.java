@@ -23,6 +23,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import scala.collection.immutable.IndexedSeq;
@@ -32,6 +33,7 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /** The move of shards, which are all on one node when another one joins. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("system")
 final class RingAllocationTest {
 
   private static final int MAX_MOVES = 3;

@@ -50,9 +50,11 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An empty replica that receives a closed chunk as a file. The test acts as its owner. */
+@Tag("system")
 final class ChunkTransferTest extends ReplicaOnDisk {
   private static final int ENTRIES = 400;
   private static final long ALL = Long.MAX_VALUE;

@@ -35,11 +35,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas without an actor: reads, activation, and the node's start from the inventory file. */
+@Tag("system")
 final class PassivationTest extends ReplicaOnDisk {
 
   private static final Epoch LATER = new Epoch(4, 7);

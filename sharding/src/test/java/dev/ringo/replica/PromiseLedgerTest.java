@@ -26,9 +26,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node shuts down if its reservations and epoch grants are damaged. */
+@Tag("system")
 final class PromiseLedgerTest extends ReplicaOnDisk {
 
   @Override

@@ -34,12 +34,14 @@ import java.util.Map;
 import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The state of a node on disk after a restart. */
 @Order(3)
+@Tag("system")
 final class ReplicaOnDiskTest extends ReplicaOnDisk {
 
   @Override

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class StoreHealthTest extends ReplicaOnDisk {
@@ -42,6 +43,7 @@ final class StoreHealthTest extends ReplicaOnDisk {
 
   /** Otherwise a get would say "not found" of a value that only this replica has. */
   @Test
+  @Tag("system")
   void aReplicaThatCannotBeReadMayHaveValuesToMerge() {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       UnmergedNodes nodes = new UnmergedNodes(ClusterView.get(cluster.system(0)));

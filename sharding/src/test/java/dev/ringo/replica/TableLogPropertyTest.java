@@ -7,8 +7,10 @@ import java.util.List;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /** All replicas of a log have the same state, however they were compacted. */
+@Tag("system")
 final class TableLogPropertyTest {
 
   private static final int STEPS = 300;

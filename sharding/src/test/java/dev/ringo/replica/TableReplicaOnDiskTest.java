@@ -32,9 +32,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Recovery of a table replica after a crash at a critical point. */
+@Tag("system")
 final class TableReplicaOnDiskTest extends ReplicaOnDisk {
 
   private static final ChunkInfo PARTITION = ChunkInfo.ofTable(DomainName.of("t"), 1, 2, 4);

@@ -31,12 +31,14 @@ import java.util.stream.IntStream;
 import jdk.net.ExtendedSocketOptions;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Order(0)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("system")
 class DataTransportTest {
 
   private static final Duration LIMIT = Duration.ofMinutes(3);

@@ -52,12 +52,14 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compaction of buckets on three nodes on disk. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("system")
 final class CompactionTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final GetOptions RAW = GetOptions.within(TIMEOUT).raw();

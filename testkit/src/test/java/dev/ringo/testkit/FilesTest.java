@@ -35,10 +35,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Files, metadata and versions through the command line and the HTTP client, with one node. */
+@Tag("system")
 final class FilesTest {
 
   private static final String PICTURE = "png/Gr%C3%B6%C3%9Fe%201%20(final).png";

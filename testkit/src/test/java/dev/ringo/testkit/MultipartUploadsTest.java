@@ -70,11 +70,13 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uploads through a mix of three nodes. A large part fills a chunk. */
+@Tag("system")
 final class MultipartUploadsTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

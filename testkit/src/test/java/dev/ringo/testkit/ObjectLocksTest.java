@@ -47,9 +47,11 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Object lock and the deletion of buckets, against requests through other nodes and APIs. */
+@Tag("system")
 final class ObjectLocksTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Optional<VersionId> CURRENT = Optional.empty();

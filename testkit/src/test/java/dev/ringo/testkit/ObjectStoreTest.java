@@ -53,11 +53,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Buckets on three nodes with small chunks. Writes and reads go through different nodes. */
+@Tag("system")
 final class ObjectStoreTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

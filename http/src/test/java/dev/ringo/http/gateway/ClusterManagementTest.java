@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.slf4j.LoggerFactory;
@@ -27,6 +28,7 @@ import org.slf4j.LoggerFactory;
  * The management endpoints of one node. {@link PermissionsTest} checks them with every kind of
  * token.
  */
+@Tag("system")
 final class ClusterManagementTest {
 
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -21,10 +21,12 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** TLS connections, whose buffers take memory until the client confirms the end. */
+@Tag("system")
 final class EncryptedConnectionsTest {
 
   private static final String PASSWORD = "password";

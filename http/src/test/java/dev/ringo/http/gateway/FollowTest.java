@@ -19,10 +19,12 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reads that follow a domain: entries are sent as they come, until the reader ends. */
 @Order(2)
+@Tag("system")
 final class FollowTest {
 
   private static final String TARGET = "/mon/data/D?follow";

@@ -16,11 +16,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts the work of gets, in Java and over HTTP, in domains with few and with many chunks. */
+@Tag("system")
 final class GetCostTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -8,11 +8,13 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A malformed request is refused, and no byte after it counts as another request. */
+@Tag("system")
 final class MalformedRequestsTest {
 
   private static final String SECOND = "GET /mon/ring/nodes HTTP/1.1\r\nHost: x\r\n\r\n";

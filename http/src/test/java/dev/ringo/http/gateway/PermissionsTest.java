@@ -16,10 +16,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The permission that each route needs, as listed in docs/http-api.md. */
+@Tag("system")
 final class PermissionsTest {
 
   private static final String ADMINISTRATOR = "0123456789abcdef0123456789abcdef";

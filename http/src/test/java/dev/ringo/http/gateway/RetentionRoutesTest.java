@@ -16,11 +16,13 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The paths for the retention policy, the versions and the proofs of a domain. */
 @ResourceLock(RealNode.SHARED)
+@Tag("system")
 final class RetentionRoutesTest {
 
   private static final String RETENTION = "/mon/retention/ruled";

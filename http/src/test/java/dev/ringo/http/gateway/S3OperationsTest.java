@@ -28,6 +28,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -453,6 +454,7 @@ final class S3OperationsTest {
     "SIGNED_TRAILER, SignatureDoesNotMatch",
     "UNSIGNED_TRAILER, BadDigest"
   })
+  @Tag("system")
   void anObjectAboveTheValueLimitIsStoredOnlyAfterItsVerification(Mode mode, String code) {
     String target = "/plain/large-" + mode;
     String value = "1234567".repeat(800_000) + "!";

@@ -10,12 +10,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The changes of tables as server-sent events. */
 @Order(5)
 @ResourceLock(RealNode.SHARED)
+@Tag("system")
 final class TableWatchRoutesTest {
 
   private static RealNode node;

@@ -3,9 +3,11 @@ package dev.ringo.http.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.cluster.ClusterView;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The gateway of a restarted node that waits for a majority of its cluster. */
+@Tag("system")
 final class WaitingNodeTest {
 
   private static final String HEALTH = "/mon/ring/health";

@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -180,6 +181,7 @@ final class IndexFileTest {
 
   /** A changed position may point to another entry of the same length. */
   @Test
+  @Tag("system")
   void theWrongEntryIsNeverReturned() throws IOException {
     withEachByteChanged(
         () -> {

@@ -22,6 +22,7 @@ import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the index with a list of entries, with blocks and segments of a few records. */
@@ -227,6 +228,7 @@ class LsmIndexTest {
   }
 
   @Test
+  @Tag("system")
   void randomHistoriesMatchTheModel() {
     for (int history = 0; history < Integer.getInteger("histories", 12); history++) {
       start(TINY);

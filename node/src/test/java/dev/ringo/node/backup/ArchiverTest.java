@@ -26,12 +26,14 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Reads of a table {@code t} and a domain {@code d}. */
+@Tag("system")
 final class ArchiverTest {
 
   private static final Map<String, Object> TABLE = Json.object("path", "t", "table", true);

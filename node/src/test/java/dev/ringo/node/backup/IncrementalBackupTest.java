@@ -23,11 +23,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The work of an incremental backup, with a small and a large history. */
+@Tag("system")
 final class IncrementalBackupTest {
 
   /** Does not match the contents, so a backup that read the object would report it. */

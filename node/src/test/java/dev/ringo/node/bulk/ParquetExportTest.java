@@ -17,10 +17,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Exported Parquet files, read with DuckDB. */
+@Tag("system")
 final class ParquetExportTest {
 
   private static final int ENTRIES = 10_000;

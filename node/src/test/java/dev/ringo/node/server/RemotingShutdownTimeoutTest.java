@@ -17,10 +17,12 @@ import akka.stream.javadsl.Source;
 import com.typesafe.config.ConfigFactory;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scala.Option;
 import scala.jdk.javaapi.FutureConverters;
 
+@Tag("system")
 final class RemotingShutdownTimeoutTest {
 
   private static final int UNUSED_STREAM = 99;

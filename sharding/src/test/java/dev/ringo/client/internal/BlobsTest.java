@@ -49,10 +49,12 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member without a disk, and a node with one. */
+@Tag("system")
 final class BlobsTest {
 
   private static final int MAX_IN_MEMORY = 1_500_000;

@@ -62,9 +62,11 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The owners of many small chunks. The last member of the cluster holds no replicas. */
+@Tag("system")
 final class ChunksTest {
 
   private static final CreateOptions CREATE = CreateOptions.within(AWAIT_TIMEOUT);

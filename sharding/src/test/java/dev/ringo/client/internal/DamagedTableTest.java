@@ -21,10 +21,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The files of a table whose only replica is intact in memory. */
+@Tag("system")
 final class DamagedTableTest {
 
   private static final String VALUE = "a value of a table";

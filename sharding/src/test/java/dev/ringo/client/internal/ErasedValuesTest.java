@@ -69,6 +69,7 @@ import org.junit.platform.commons.support.ReflectionSupport;
 
 @Order(1)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("system")
 final class ErasedValuesTest {
 
   private static final DomainName NAME = DomainName.of("letters");
@@ -99,7 +100,6 @@ final class ErasedValuesTest {
   }
 
   @Test
-  @Tag("system")
   void anErasureWaitsForANodeThatIsOnlySlow() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(2, 0, Map.of())) {
       RingoClient client = cluster.client(0);
@@ -295,7 +295,6 @@ final class ErasedValuesTest {
   }
 
   @Test
-  @Tag("system")
   void aReturningNodeErasesTheVersionThatItMissed(@TempDir Path root) throws Exception {
     List<NodeDirectory> nodes = new ArrayList<>();
     try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
@@ -413,7 +412,6 @@ final class ErasedValuesTest {
 
   /** The node was on one side of a network partition, whose erasure table is no longer served. */
   @Test
-  @Tag("system")
   void erasuresFromBothSidesOfAPartitionApplyOnAllNodes(@TempDir Path root) throws Exception {
     NodeDirectory node = NodeDirectory.create(root, NodeId.random());
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {

@@ -36,9 +36,11 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Gets from a member without replicas, through the indexes of three nodes. */
+@Tag("system")
 final class LookupsTest {
 
   private static final int NODES = 3;

@@ -14,9 +14,11 @@ import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.RingoClient;
 import dev.ringo.ring.DomainName;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that gets more idempotency keys than it may keep. */
+@Tag("system")
 final class ManyIdempotencyKeysTest {
 
   private static final PutOptions PUT = PutOptions.within(AWAIT_TIMEOUT);

@@ -9,8 +9,10 @@ import dev.ringo.client.CreateOptions;
 import dev.ringo.ring.DomainName;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("system")
 final class NewDomainsTest {
 
   @Test

@@ -15,9 +15,11 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The owner of a domain that is used occasionally. */
+@Tag("system")
 final class OwnerPassivationTest {
 
   private static final Duration IDLE = Duration.ofMillis(100);

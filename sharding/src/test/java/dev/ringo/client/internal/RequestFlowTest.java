@@ -35,6 +35,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class RequestFlowTest {
@@ -210,6 +211,7 @@ final class RequestFlowTest {
   }
 
   @Test
+  @Tag("system")
   void everyElementGetsItsOutcomeInAnyReplyOrder() throws Exception {
     ExecutorService later = Executors.newFixedThreadPool(2);
     try {

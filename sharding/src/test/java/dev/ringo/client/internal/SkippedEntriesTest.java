@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Entries that nobody can read, in a domain that others follow. */
+@Tag("system")
 final class SkippedEntriesTest {
 
   private static final DomainName NAME = DomainName.of("numbers");
@@ -99,7 +100,6 @@ final class SkippedEntriesTest {
     }
   }
 
-  @Tag("system")
   @Test
   void anEntryThatAMissingNodeHasIsNotSkipped(@TempDir Path root) throws Exception {
     List<NodeDirectory> nodes = new ArrayList<>();

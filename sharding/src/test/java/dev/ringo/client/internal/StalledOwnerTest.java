@@ -24,11 +24,13 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * An entry whose value is lost, so that no replica can take it, does not block the others forever.
  */
+@Tag("system")
 final class StalledOwnerTest {
 
   @Test

@@ -48,9 +48,11 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Order(0)
+@Tag("system")
 final class SubscriptionTest {
 
   private static final int ENTRIES = 8_000;

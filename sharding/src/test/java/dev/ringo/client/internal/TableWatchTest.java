@@ -40,10 +40,12 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Watches of tables. Three members hold the replicas, and a fourth caches the changes. */
 @Order(0)
+@Tag("system")
 final class TableWatchTest {
 
   @AutoClose private static LocalCluster cluster;

@@ -25,10 +25,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Requests of an actor system that terminates, as it does when its member is removed. */
 @Order(2)
+@Tag("system")
 final class TerminatedSystemTest {
 
   private static final Duration LIMIT = Duration.ofMinutes(3);

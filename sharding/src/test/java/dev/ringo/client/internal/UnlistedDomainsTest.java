@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Domains that exist, and that the nodes have not listed since they were started. */
 @Order(4)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("system")
 final class UnlistedDomainsTest {
 
   private static final Duration BRIEF = Duration.ofSeconds(2);

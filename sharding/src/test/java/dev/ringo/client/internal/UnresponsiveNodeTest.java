@@ -24,9 +24,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Domains fill their chunks while a member does not reply, and is never removed. */
+@Tag("system")
 final class UnresponsiveNodeTest {
   private static final int NODES = 3;
   private static final int CHUNK_BYTES = 2_000;

@@ -49,12 +49,14 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas that are compacted to different degrees. The background compaction is not yet due. */
+@Tag("system")
 final class ReplicaRewriteTest {
   private static final int PUTS = 10;
   private static final int VALUE_BYTES = 2_000;

@@ -19,10 +19,12 @@ import java.util.Map;
 import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The roots of chunks that have expired. */
 @Order(4)
+@Tag("system")
 final class ExpiredRootsTest {
 
   private static final DomainName NAME = DomainName.of("ledger");

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +56,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Proofs and erasures in a small and a large domain, on three nodes on disk. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("system")
 final class ProofAndErasureCostTest {
 
   private static final int SMALL = 3;

@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.BiFunction;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class LeafHashesTest {
@@ -71,6 +72,7 @@ final class LeafHashesTest {
   }
 
   @Test
+  @Tag("system")
   void anEntryThatDiffersIsInItsLeaf() {
     for (int index : new int[] {1, HashTree.LEAF, HashTree.LEAF + 1, 30_000, ENTRIES}) {
       HashTree other = tree(log(2, index), 100_000, ENTRIES);

@@ -38,10 +38,12 @@ import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A replica of a sealed chunk on disk, and its state after a restart. */
 @Order(4)
+@Tag("system")
 final class SealedReplicaTest extends ReplicaOnDisk {
 
   private static final byte[] SEAL = mark(Frame.SEAL);

@@ -14,9 +14,11 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 import net.jqwik.api.statistics.Statistics;
 
 /** The checker of domains and the one for linearizability agree on small random histories. */
+@Tag("nightly")
 final class RandomHistoriesTest {
 
   /** A list with appends and reads, as a model of the values of a key. */

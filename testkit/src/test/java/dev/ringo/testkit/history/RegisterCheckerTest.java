@@ -25,10 +25,12 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 import net.jqwik.api.statistics.Statistics;
 import net.jqwik.api.statistics.StatisticsReport;
 
 /** The checker accepts all histories that a correct map can produce, and no others. */
+@Tag("nightly")
 final class RegisterCheckerTest {
 
   private static Verdict<Request, Answer> verdict(List<Operation<Request, Answer>> history) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node names the cause of an operator's mistake. */
-@Tag("system")
+@Tag("nightly")
 final class DiagnosticsIT {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(3);

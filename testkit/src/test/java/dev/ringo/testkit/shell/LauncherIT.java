@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The guarantees of {@code ./ringo} to operators, tested with real processes. */
-@Tag("system")
+@Tag("nightly")
 final class LauncherIT {
 
   private static final String[] ANY_PORTS = {"--port", "0", "--http-port", "0"};

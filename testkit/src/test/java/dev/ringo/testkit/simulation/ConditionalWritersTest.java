@@ -7,11 +7,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Competing conditional puts across seals, takeovers and network partitions. */
+@Tag("system")
 final class ConditionalWritersTest {
 
   private static Stream<SimulationReport> worlds(int count, Rules rules) {

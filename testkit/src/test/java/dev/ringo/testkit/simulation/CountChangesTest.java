@@ -8,9 +8,11 @@ import dev.ringo.ring.NodeId;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Changes of the replica count among all other simulated faults. */
+@Tag("system")
 final class CountChangesTest {
 
   private static Stream<SimulationReport> worlds(int count, Rules rules) {

@@ -10,9 +10,11 @@ import dev.ringo.replication.Rollover;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The order of a domain's entries while its newest chunk has no majority. */
+@Tag("system")
 final class LongPartitionsTest {
 
   private static Stream<SimulationReport> worlds(int count, Rules rules) {

@@ -19,8 +19,10 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("system")
 final class LookupWorldTest {
 
   private static final long SEEDS = 300;

@@ -7,10 +7,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("system")
 class SimulationTest {
 
   private static final long SEEDS = 2_000;
@@ -19,6 +21,7 @@ class SimulationTest {
   private static final long SEEDS_UNTIL_FOUND = 8_000;
 
   @Test
+  @Tag("nightly")
   void noInvariantIsViolatedInAnyOfManyWorlds() {
     List<SimulationReport> reports =
         LongStream.rangeClosed(1, SEEDS)
@@ -35,6 +38,7 @@ class SimulationTest {
 
   @ParameterizedTest
   @EnumSource(BrokenRules.class)
+  @Tag("nightly")
   void aBrokenRuleIsFound(BrokenRules rules) {
     assertThat(
             firstBroken(

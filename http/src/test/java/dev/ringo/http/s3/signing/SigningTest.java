@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -107,6 +108,7 @@ final class SigningTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "PRESIGNED")
+  @Tag("system")
   void aFuzzedBodyIsRefusedOrMeansTheSame(Mode mode) {
     Signed signed = SIGNER.sign(mode, "PUT", "/b/k", BODY);
     int refused = 0;
@@ -123,6 +125,7 @@ final class SigningTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("system")
   void aFuzzedHeadIsRefusedOrMeansTheSame(Mode mode) {
     Signed signed = SIGNER.sign(mode, "PUT", "/b/k%20?versionId=1", BODY, "x-amz-meta-a: b");
     S3Request original = authenticate(signed.head());

@@ -37,6 +37,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -123,6 +124,7 @@ final class CheckProofCommandTest {
   }
 
   @Test
+  @Tag("system")
   void aChangeAnywhereInTheProofIsFound() throws IOException {
     byte[] proof = proofOf(10);
     CommandRun right = check(proof, SHORT);
