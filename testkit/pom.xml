@@ -222,6 +222,17 @@
         </executions>
       </plugin>
       <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <!-- On a busy machine, the first nodes of a JVM are too slow for the defaults. -->
+            <ringo.http.timeout.create>50s</ringo.http.timeout.create>
+            <ringo.http.timeout.put>50s</ringo.http.timeout.put>
+            <akka.cluster.failure-detector.acceptable-heartbeat-pause>30s</akka.cluster.failure-detector.acceptable-heartbeat-pause>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+      <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <environmentVariables>

@@ -54,12 +54,17 @@ public final class LocalCluster implements AutoCloseable {
   /** The time that a step may take, on a machine that may be busy. */
   public static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(3);
 
-  /** A conditional write has an unknown outcome once it is sent again, hence the long attempts. */
+  /** The timeouts keep a busy machine from resending conditional writes or removing members. */
   private static final Map<String, Object> SHARED_SETTINGS =
       Map.of(
-          "ringo.domain.chunk-size", 20_000,
-          "ringo.table.compaction-threshold", "2 KiB",
-          "ringo.client.attempt-timeout", "5 s");
+          "ringo.domain.chunk-size",
+          20_000,
+          "ringo.table.compaction-threshold",
+          "2 KiB",
+          "ringo.client.attempt-timeout",
+          "5 s",
+          "akka.cluster.failure-detector.acceptable-heartbeat-pause",
+          "30 s");
 
   private static LocalCluster shared;
 

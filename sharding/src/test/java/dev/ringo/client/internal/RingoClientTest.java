@@ -50,8 +50,10 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("system")
 final class RingoClientTest {
 
   private static final CreateOptions CREATE = CreateOptions.within(AWAIT_TIMEOUT);
