@@ -159,13 +159,13 @@ final class CommandLineTest {
 
   @Test
   void everyCommandForTablesHasHelpWithExamples() {
+    String completion = CommandRun.of("completion").out();
     for (String command :
         Main.ringo("table").getSubcommands().get("table").getSubcommands().keySet()) {
       out.getBuffer().setLength(0);
       assertThat(run("table", command, "--help")).isEqualTo(ExitCode.OK);
       assertThat(out.toString().split("Examples:", 2)[1]).contains("ringo table " + command);
-      assertThat(CommandRun.of("completion").out())
-          .contains("function _picocli_ringo_table_" + command);
+      assertThat(completion).contains("function _picocli_ringo_table_" + command);
     }
   }
 

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The transfer of a value to its replicas. Probes play the owners and the replicas' nodes. */
@@ -166,8 +167,9 @@ final class BlobTransferTest {
   }
 
   @Test
+  @Tag("system")
   void aBlobThatReachesNoMajorityInTimeIsNotStored() {
-    start(Duration.ofMillis(300));
+    start(Duration.ofSeconds(10));
     locate(0, 1, 1, 2, 3);
     answer(1, Outcome.COMPLETE);
     assertThat(end.receiveMessage(LIMIT)).contains(PutStatus.UNAVAILABLE);

@@ -23,11 +23,13 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The work of an upload through node 1 to a replica on node 2. */
+@Tag("system")
 final class BlobPushTest extends NodesWithBlobs {
   private static final EntryId UPLOAD = new EntryId(7);
 

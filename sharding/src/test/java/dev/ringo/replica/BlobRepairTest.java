@@ -23,9 +23,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The repair of damaged values, whose intact parts can be read meanwhile. */
+@Tag("system")
 final class BlobRepairTest extends NodesWithBlobs {
 
   private CompletionStage<ByteString> stream(

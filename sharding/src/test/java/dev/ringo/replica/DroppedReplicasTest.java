@@ -18,9 +18,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Dropping many replicas on disk concurrently, as after the deletion of a large domain. */
+@Tag("system")
 final class DroppedReplicasTest extends ReplicaOnDisk {
 
   private static final Epoch LATER = new Epoch(5, 1);

@@ -21,9 +21,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The cleaner deletes orphaned blobs, and no others. */
+@Tag("system")
 final class OrphanBlobCleanerTest extends NodesWithBlobs {
 
   private static void makeOld(Path file, Instant now) throws IOException {

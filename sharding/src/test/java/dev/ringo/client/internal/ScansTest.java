@@ -38,12 +38,14 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads of whole domains with small chunks. The last member of the cluster holds no replicas. */
 @Order(0)
+@Tag("system")
 final class ScansTest {
 
   private static final PutOptions PUT = PutOptions.within(AWAIT_TIMEOUT);

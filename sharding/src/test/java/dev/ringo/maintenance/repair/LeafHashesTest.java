@@ -27,6 +27,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("system")
 final class LeafHashesTest {
 
   private static final int ENTRIES = 40_000;
@@ -72,7 +73,6 @@ final class LeafHashesTest {
   }
 
   @Test
-  @Tag("system")
   void anEntryThatDiffersIsInItsLeaf() {
     for (int index : new int[] {1, HashTree.LEAF, HashTree.LEAF + 1, 30_000, ENTRIES}) {
       HashTree other = tree(log(2, index), 100_000, ENTRIES);
