@@ -20,6 +20,7 @@ public final class EntryScan {
   private Frame blocks;
   private Frame arrival;
   private Frame metadata;
+  private Frame digest;
 
   public EntryScan(byte[] bytes, int offset) {
     this.bytes = bytes;
@@ -36,12 +37,15 @@ public final class EntryScan {
     blocks = null;
     arrival = null;
     metadata = null;
+    digest = null;
     do {
       frame = Frame.at(bytes, end);
       if (frame.has(Frame.ARRIVAL)) {
         arrival = frame;
       } else if (frame.has(Frame.VALUE_METADATA)) {
         metadata = frame;
+      } else if (frame.has(Frame.DIGEST)) {
+        digest = frame;
       } else if (frame.has(Frame.BLOCKS)) {
         blocks = frame;
       } else if (!frame.endsEntry()) {
@@ -105,6 +109,17 @@ public final class EntryScan {
     return Optional.ofNullable(metadata);
   }
 
+  Optional<Frame> digestFrame() {
+    return Optional.ofNullable(digest);
+  }
+
+  /** Returns a scan whose next entry is the {@link EntryHead} of the current one. */
+  public EntryScan head() {
+    return EntryHead.omitsValue(frame)
+        ? EntryHead.of(bytes, start, end - frame.length())
+        : new EntryScan(bytes, start);
+  }
+
   /** Whether the value is a blob, stored in a separate file. */
   public boolean isBlob() {
     return frame.has(Frame.EXTERNAL);
@@ -140,6 +155,8 @@ public final class EntryScan {
     byte[] frames = frame.toByteArray();
     if (blobRef().isPresent()) {
       frames = concat(blocks.toByteArray(), frames);
+    } else if (digest != null && frame.has(Frame.OMITTED)) {
+      frames = concat(digest.toByteArray(), frames);
     }
     if (metadata != null) {
       frames = concat(metadata.toByteArray(), frames);

@@ -74,6 +74,12 @@ public final class Frame {
   /** With {@link #METADATA} and {@link #BLOCKS}: the value's {@link Metadata} instead. */
   public static final int VALUE_METADATA = 131072;
 
+  /** With {@link #METADATA}: the MD5 of a native inline value above 4 KiB. */
+  public static final int DIGEST = 262144;
+
+  /** Only in an {@link EntryHead}: the frame has the length of the value instead of the value. */
+  public static final int OMITTED = 524288;
+
   /** The size of a frame in bytes, excluding its key and value. */
   public static final int OVERHEAD = 40;
 
@@ -234,7 +240,11 @@ public final class Frame {
   }
 
   public boolean has(int flag) {
-    return (word(HEADER_OFFSET + 8) & flag) != 0;
+    return (flags() & flag) != 0;
+  }
+
+  int flags() {
+    return word(HEADER_OFFSET + 8);
   }
 
   /** Whether this frame ends an entry; if not, the entry continues with the next frame. */

@@ -99,7 +99,8 @@ public record Attributes(Map<String, String> values) {
     return with(TARGET, version.entry().origin().toString());
   }
 
-  Optional<EntryId> origin() {
+  /** Returns the id that a restored entry had at first. */
+  public Optional<EntryId> origin() {
     return entryId(ORIGIN);
   }
 
@@ -158,7 +159,7 @@ public record Attributes(Map<String, String> values) {
   }
 
   /** Whether the entry replaces the tags of a version, and nothing else. */
-  boolean updatesOnlyTags() {
+  public boolean updatesOnlyTags() {
     return kind() == EntryKind.UPDATE
         && values.containsKey(REPLACES_TAGS)
         && Set.of(KIND, TARGET, ORIGIN, REPLACES_TAGS)

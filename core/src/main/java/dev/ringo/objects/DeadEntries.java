@@ -1,9 +1,12 @@
 package dev.ringo.objects;
 
 import dev.ringo.format.EntryId;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -12,9 +15,11 @@ import java.util.function.Predicate;
  * For that, the last entry that supersedes others always stays. Pure; not thread-safe.
  */
 public final class DeadEntries {
-  private static final int MAX_TAGGED_VERSIONS = 100_000;
+  /** The origins of the candidates, and the ids of the versions and uploads that they refer to. */
+  private final Set<EntryId> subjects = new HashSet<>();
 
-  private final ObjectHistory history = new ObjectHistory();
+  private final ObjectHistory history =
+      new ObjectHistory(entry -> subjects.contains(entry.origin()) || isOfTrackedUpload(entry));
   private final PartLiveness parts = new PartLiveness();
   private final PartLiveness aborts = new PartLiveness();
 
@@ -26,7 +31,19 @@ public final class DeadEntries {
   /** Computed when it is first needed after an entry. */
   private Optional<Predicate<ObjectEntry>> deadParts = Optional.empty();
 
-  /** Whether an entry only removes or updates others, so that it is no reason to list its key. */
+  /** Prepares to judge some entries of a key. Only these take memory, however many are added. */
+  public DeadEntries(Collection<ObjectEntry> candidates) {
+    for (ObjectEntry entry : candidates) {
+      subjects.add(entry.origin());
+      taggedBy(entry).or(() -> Upload.idOf(entry)).ifPresent(subjects::add);
+    }
+  }
+
+  private boolean isOfTrackedUpload(ObjectEntry entry) {
+    return Upload.idOf(entry).filter(subjects::contains).isPresent();
+  }
+
+  /** Whether an entry only removes or updates others. */
   public static boolean isTombstone(Attributes entry) {
     return switch (entry.kind()) {
       case REMOVAL, DELETION, UPDATE, ABORT -> true;
@@ -43,15 +60,17 @@ public final class DeadEntries {
   /** Applies the key's next entry. */
   public void add(ObjectEntry entry) {
     history.add(entry);
-    parts.add(entry);
+    if (isOfTrackedUpload(entry)) {
+      parts.add(entry);
+    }
     deadParts = Optional.empty();
     if (entry.kind() == EntryKind.DELETION) {
       lastDeletion = Optional.of(entry.id());
-    } else if (entry.kind() == EntryKind.ABORT) {
+    } else if (entry.kind() == EntryKind.ABORT && isOfTrackedUpload(entry)) {
       aborts.add(entry);
     }
     taggedBy(entry)
-        .filter(target -> lastTags.size() < MAX_TAGGED_VERSIONS || lastTags.containsKey(target))
+        .filter(subjects::contains)
         .ifPresent(target -> lastTags.put(target, entry.id()));
   }
 
@@ -60,20 +79,16 @@ public final class DeadEntries {
     return entry.attributes().target().filter(any -> entry.attributes().updatesOnlyTags());
   }
 
-  /** Whether an entry that was added is dead. False if the key has too many versions to tell. */
+  /** Whether a candidate that was added is dead. */
   public boolean contains(ObjectEntry entry) {
-    try {
-      return switch (entry.kind()) {
-        case VALUE, MARKER -> !history.isLive(entry);
-        case DELETION -> isOther(lastDeletion, entry);
-        case UPDATE -> isOther(taggedBy(entry).map(lastTags::get), entry);
-        case PART, UPLOAD -> isDeadPart(entry);
-        // A dead manifest is the evidence that its parts are dead.
-        case MANIFEST, REMOVAL, ABORT -> false;
-      };
-    } catch (ObjectException e) {
-      return false;
-    }
+    return switch (entry.kind()) {
+      case VALUE, MARKER -> !history.isLive(entry);
+      case DELETION -> isOther(lastDeletion, entry);
+      case UPDATE -> isOther(taggedBy(entry).map(lastTags::get), entry);
+      case PART, UPLOAD -> isDeadPart(entry);
+      // A dead manifest is the evidence that its parts are dead.
+      case MANIFEST, REMOVAL, ABORT -> false;
+    };
   }
 
   /** Whether an entry is a part of an upload that was aborted. */

@@ -2,6 +2,7 @@ package dev.ringo.objects;
 
 import dev.ringo.format.Metadata;
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * A version of an object, which may be a delete marker.
@@ -13,6 +14,23 @@ public record ObjectVersion(ObjectEntry entry, Attributes attributes) {
 
   public ObjectVersion(ObjectEntry entry) {
     this(entry, entry.attributes());
+  }
+
+  /**
+   * Returns the version that was found for an id, or as the current one, if it has content.
+   *
+   * @throws ObjectException if not
+   */
+  public static ObjectVersion require(Optional<ObjectVersion> found, Optional<VersionId> id) {
+    if (found.isPresent() && !found.get().isDeleteMarker()) {
+      return found.get();
+    } else if (id.isEmpty()) {
+      throw new ObjectException(ObjectException.Reason.NO_SUCH_KEY, "the key does not exist");
+    }
+    throw found.isEmpty()
+        ? new ObjectException(ObjectException.Reason.NO_SUCH_VERSION, "the key has no such version")
+        : new ObjectException(
+            ObjectException.Reason.DELETE_MARKER, "the version is a delete marker");
   }
 
   public VersionId id() {

@@ -3,7 +3,7 @@ package dev.ringo.objects;
 import dev.ringo.format.EntryId;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,11 +16,8 @@ import java.util.function.Predicate;
  */
 public final class PartLiveness {
 
-  /** Bounds the memory. The oldest ends are forgotten first, which only keeps their parts. */
-  private static final int MAX_ENDS = 100_000;
-
-  /** The ids of the uploads that were completed or aborted, oldest first. */
-  private final Set<EntryId> ended = new LinkedHashSet<>();
+  /** The ids of the uploads that were completed or aborted. */
+  private final Set<EntryId> ended = new HashSet<>();
 
   /** Whether an upload is known to be completed or aborted. */
   public boolean hasEnded(EntryId upload) {
@@ -31,9 +28,6 @@ public final class PartLiveness {
   public void add(ObjectEntry entry) {
     if (entry.kind() == EntryKind.MANIFEST || entry.kind() == EntryKind.ABORT) {
       Upload.idOf(entry).ifPresent(ended::add);
-      if (ended.size() > MAX_ENDS) {
-        ended.remove(ended.iterator().next());
-      }
     }
   }
 

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class DeadEntriesTest {
@@ -27,9 +28,28 @@ final class DeadEntriesTest {
   }
 
   private static List<ObjectEntry> deadIn(List<ObjectEntry> entries) {
-    DeadEntries dead = new DeadEntries();
+    List<ObjectEntry> together = deadAmong(entries, entries);
+    assertThat(
+            entries.stream().flatMap(entry -> deadAmong(List.of(entry), entries).stream()).toList())
+        .as("judged one by one")
+        .isEqualTo(together);
+    return together;
+  }
+
+  private static List<ObjectEntry> deadAmong(
+      List<ObjectEntry> candidates, List<ObjectEntry> entries) {
+    DeadEntries dead = new DeadEntries(candidates);
     entries.forEach(dead::add);
-    return entries.stream().filter(dead::contains).toList();
+    return candidates.stream().filter(dead::contains).toList();
+  }
+
+  @Test
+  void aRemovedVersionIsDeadHoweverManyOthersAreLive() {
+    ObjectEntry removed = append(PUT);
+    IntStream.range(0, 150_000).forEach(any -> append(PUT));
+    append(Attributes.removalOf(new ObjectVersion(removed)));
+
+    assertThat(deadAmong(log.subList(0, 2), log)).containsExactly(removed);
   }
 
   @Test

@@ -1,7 +1,6 @@
 package dev.ringo.objects;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
@@ -9,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class ObjectHistoryTest {
@@ -107,31 +105,5 @@ final class ObjectHistoryTest {
 
   private List<String> idsAndTags() {
     return versions().stream().map(it -> it.id() + " " + it.attributes().tags()).toList();
-  }
-
-  @Test
-  void aListingContinuesAfterARemovedOrReclaimedVersion() {
-    ObjectVersion oldest = append(VERSIONED);
-    ObjectVersion marker = append(VERSIONED);
-    append(VERSIONED);
-    append(Attributes.removalOf(marker));
-    assertThat(firstAfter(marker)).isEqualTo(oldest);
-    log.remove(marker.entry());
-    assertThat(firstAfter(marker)).isEqualTo(oldest);
-  }
-
-  private ObjectVersion firstAfter(ObjectVersion marker) {
-    VersionSeek seek = new VersionSeek(marker.id());
-    log.forEach(seek::add);
-    return seek.versions().get(seek.firstOlder());
-  }
-
-  @Test
-  void onlyLiveVersionsCountTowardsTheLimit() {
-    String large = "x".repeat(20_000);
-    IntStream.range(0, 2000).forEach(any -> append(NULL.with("large", large)));
-    assertThat(versions()).hasSize(1);
-    IntStream.range(0, 2000).forEach(any -> append(VERSIONED.with("large", large)));
-    assertThatThrownBy(this::versions).hasMessageContaining("too many versions");
   }
 }

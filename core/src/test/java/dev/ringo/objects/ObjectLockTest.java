@@ -153,7 +153,7 @@ class ObjectLockTest {
   }
 
   private ObjectHistory heldAfterRemovals(ObjectEntry value, int removals) {
-    ObjectHistory history = new ObjectHistory();
+    ObjectHistory history = new ObjectHistory(value::equals);
     for (int i = 0; i < removals; i++) {
       ObjectEntry next = i == 0 ? value : entry(VALUE);
       history.add(next);
@@ -168,9 +168,9 @@ class ObjectLockTest {
     ObjectEntry value = entry(VALUE);
     assertThat(heldAfterRemovals(value, 1_000).isLive(value)).isTrue();
 
-    ObjectHistory tooMany = heldAfterRemovals(value, 10_000);
-    assertThatThrownBy(() -> tooMany.isLive(value)).hasMessageContaining("locked during a split");
-    tooMany.add(entry(Attributes.removalOf(new ObjectVersion(value))));
-    assertThat(tooMany.versions()).isEmpty();
+    ObjectHistory many = heldAfterRemovals(value, 10_000);
+    assertThat(many.isLive(value)).isTrue();
+    many.add(entry(Attributes.removalOf(many.versions().get(0))));
+    assertThat(many.versions()).isEmpty();
   }
 }

@@ -197,8 +197,8 @@ public final class MultipartUploads {
 
   private CompletionStage<UploadState> stateOf(String key, EntryId id) {
     UploadState state = new UploadState(id);
-    return log.forEach(
-            bucket.name(), key.getBytes(UTF_8), value -> state.add(ObjectLog.entryOf(value)))
+    return log.forEachOfUpload(
+            bucket.name(), key.getBytes(UTF_8), id, head -> state.add(head.entry()))
         .thenApply(done -> state);
   }
 }

@@ -3,173 +3,234 @@ package dev.ringo.bucket;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import akka.NotUsed;
-import akka.actor.typed.ActorSystem;
-import akka.stream.javadsl.Sink;
-import akka.stream.javadsl.Source;
-import dev.ringo.client.Domain;
-import dev.ringo.client.Failure;
 import dev.ringo.client.KeyOrFolder;
 import dev.ringo.client.ReadException;
-import dev.ringo.client.RingoClient;
+import dev.ringo.client.internal.FolderListing;
 import dev.ringo.client.internal.ObjectLog;
-import dev.ringo.client.internal.StoredObject;
+import dev.ringo.format.TimeSpan;
 import dev.ringo.objects.Bucket;
-import dev.ringo.objects.ObjectHistory;
 import dev.ringo.objects.ObjectVersion;
-import dev.ringo.objects.VersionSeek;
+import dev.ringo.objects.search.DomainIndex;
+import dev.ringo.objects.search.KeySearch;
+import dev.ringo.objects.search.LiveEntry;
+import dev.ringo.objects.search.Positions;
+import dev.ringo.replica.KeyPage;
+import dev.ringo.ring.DomainName;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 
 /**
- * Lists a bucket: takes keys and folders from the key index, and reads each key's state. A folder
- * is read only up to its first live key.
- *
- * @param hasAllVersions whether noncurrent versions and delete markers count
+ * One page of a bucket's listing. It finds the live versions in the key indexes, skips the rest of
+ * a folder after its first live key, and then reads the heads of exactly the listed versions. Its
+ * steps run one after the other.
  */
-record ObjectListing(ActorSystem<?> system, ObjectLog log, Bucket bucket, boolean hasAllVersions) {
+final class ObjectListing {
 
-  /** Number of keys or folders that are read at once. Reads in flight share their messages. */
-  private static final int PARALLELISM = 32;
+  /** Pages of keys grow while they are used, and shrink within large folders. */
+  private static final int MIN_KEYS = 16;
+
+  private static final int PAGE_GROWTH = 4;
 
   /** No UTF-8 text begins with this byte or a higher one. */
   private static final int AFTER_UTF_8 = 0xf5;
 
-  /** A version, a common prefix, or else only the position at which time ran out. */
-  private record Row(ListQuery.Marker position, Optional<ObjectPage.Item> item, boolean isFolder) {
+  /** A version, or else a common prefix. */
+  private record Row(String name, Optional<LiveEntry> version, boolean isLatest) {}
 
-    static Row of(String name, boolean isFolder) {
-      return new Row(ListQuery.Marker.after(name), Optional.empty(), isFolder);
-    }
+  private final ObjectLog log;
+  private final DomainName bucket;
+  private final ListQuery query;
+  private final boolean hasAllVersions;
+  private final byte[] prefix;
+  private final byte[] delimiter;
+  private final long startNanos = System.nanoTime();
 
-    boolean isListed() {
-      return isFolder || item.isPresent();
-    }
+  /** Up to one more than the page has, which shows that it is truncated. */
+  private final List<Row> rows = new ArrayList<>();
+
+  /** All keys up to this one are accounted for. */
+  private byte[] position;
+
+  /** The last key or folder that is accounted for in full, whether or not it is listed. */
+  private Optional<String> passed = Optional.empty();
+
+  /** The live keys of the current page of keys whose folder was listed already. */
+  private int skippedInFolders;
+
+  /** Whether time ran out within a page of keys. */
+  private boolean isCutShort;
+
+  /** {@code hasAllVersions} tells whether noncurrent versions and delete markers count. */
+  ObjectListing(ObjectLog log, Bucket bucket, ListQuery query, boolean hasAllVersions) {
+    this.log = log;
+    this.bucket = bucket.name();
+    this.query = query;
+    this.hasAllVersions = hasAllVersions;
+    this.prefix = query.prefix().getBytes(UTF_8);
+    this.delimiter = query.delimiter().getBytes(UTF_8);
+    this.position = FolderListing.greatestKeyOf(itemOf(query.after().key().getBytes(UTF_8)));
   }
 
-  CompletionStage<ObjectPage> page(ListQuery query) {
+  CompletionStage<ObjectPage> page() {
     if (query.max() == 0) {
-      return completedFuture(pageOf(List.of(), 0));
+      return describe(true);
     }
-    long cutoff = System.nanoTime() + log.options().timeout().toNanos() / 2;
-    Source<List<Row>, NotUsed> laterKeys =
-        domain()
-            .list(
-                query.prefix().getBytes(UTF_8),
-                query.delimiter().getBytes(UTF_8),
-                Optional.of(query.after().key().getBytes(UTF_8)),
-                Long.MAX_VALUE)
-            .takeWhile(name -> Byte.toUnsignedInt(name.name()[0]) < AFTER_UTF_8)
-            .filter(
-                name -> Arrays.equals(name.name(), new String(name.name(), UTF_8).getBytes(UTF_8)))
-            .mapAsync(
-                Math.min(PARALLELISM - 1, query.max()) + 1,
-                name -> rowsOf(name, query.max()).thenApply(rows -> endIfLate(rows, name, cutoff)));
-    Source<Row, NotUsed> rows =
-        Source.completionStage(restOfKey(query))
-            .concat(laterKeys)
-            .mapConcat(some -> some)
-            .takeWhile(Row::isListed, true)
-            .take(query.max() + 1L);
-    return run(rows).thenApply(all -> pageOf(all, query.max()));
+    return addRestOfKey()
+        .thenCompose(done -> addKeys(delimiter.length == 0 ? room() : PAGE_GROWTH * MIN_KEYS))
+        .thenCompose(this::describe);
   }
 
-  private static List<Row> endIfLate(List<Row> rows, KeyOrFolder<byte[]> name, long cutoffNanos) {
-    return System.nanoTime() - cutoffNanos < 0
-        ? rows
-        : Stream.concat(rows.stream(), Stream.of(Row.of(new String(name.name(), UTF_8), false)))
-            .toList();
+  private int room() {
+    return query.max() + 1 - rows.size();
   }
 
-  private static ObjectPage pageOf(List<Row> found, int max) {
-    List<Row> rows = found.subList(0, Math.min(max, found.size()));
-    boolean isTruncated = found.size() > max || !rows.stream().allMatch(Row::isListed);
+  private KeyOrFolder<byte[]> itemOf(byte[] key) {
+    return FolderListing.itemOf(key, prefix, delimiter);
+  }
+
+  private static Optional<String> nameOf(KeyOrFolder<byte[]> item) {
+    return Optional.of(new String(item.name(), UTF_8))
+        .filter(name -> Arrays.equals(name.getBytes(UTF_8), item.name()));
+  }
+
+  /** Adds the versions that follow the marker in its own key. */
+  private CompletionStage<Void> addRestOfKey() {
+    String name = query.after().key();
+    byte[] key = name.getBytes(UTF_8);
+    if (query.after().version().isEmpty()
+        || !name.startsWith(query.prefix())
+        || itemOf(key).isFolder()) {
+      return completedFuture(null);
+    }
+    return log.liveAmong(bucket, List.of(key))
+        .thenCompose(
+            live ->
+                live.isEmpty()
+                    ? completedFuture(null)
+                    : live.get(0)
+                        .history()
+                        .olderThan(query.after().version().get())
+                        .thenCompose(range -> addVersions(name, live.get(0), range)));
+  }
+
+  private CompletionStage<Void> addVersions(String name, ObjectLog.LiveKey key, Positions range) {
+    long current = key.current().position();
+    return key.history()
+        .versions(TimeSpan.ALWAYS, range.upTo(current), KeySearch.Order.NEWEST_FIRST, room())
+        .thenAccept(
+            versions -> {
+              versions.forEach(
+                  it -> rows.add(new Row(name, Optional.of(it), it.position() == current)));
+              passed = Optional.of(name);
+            });
+  }
+
+  /**
+   * Adds pages of keys until the listing is full or late, and returns whether it reached the end.
+   */
+  private CompletionStage<Boolean> addKeys(int size) {
+    if (room() == 0 || isLate()) {
+      return completedFuture(false);
+    }
+    return log.keys(bucket, prefix, position, size)
+        .thenCompose(
+            keys ->
+                log.liveAmong(bucket, keys.keys())
+                    .thenCompose(this::addAll)
+                    .thenCompose(done -> continueAfter(keys)));
+  }
+
+  /** After half of the timeout, a page ends as soon as the next one can begin at a later key. */
+  private boolean isLate() {
+    return passed.isPresent()
+        && System.nanoTime() - startNanos > log.options().timeout().toNanos() / 2;
+  }
+
+  private CompletionStage<Boolean> continueAfter(KeyPage keys) {
+    if (room() == 0 || isCutShort) {
+      return completedFuture(false);
+    } else if (!keys.hasMore() || Byte.toUnsignedInt(keys.last()[0]) >= AFTER_UTF_8) {
+      return completedFuture(true);
+    }
+    KeyOrFolder<byte[]> last = itemOf(keys.last());
+    int before =
+        (int)
+            keys.keys().stream()
+                .takeWhile(key -> Arrays.compareUnsigned(key, last.name()) < 0)
+                .count();
+    boolean endsInListedFolder = Arrays.compareUnsigned(position, keys.last()) > 0;
+    if (!endsInListedFolder) {
+      position = keys.last();
+      // The rest of an unlisted folder may still have a live key.
+      int complete = last.isFolder() ? before : keys.keys().size();
+      if (complete > 0) {
+        passed = nameOf(itemOf(keys.keys().get(complete - 1))).or(() -> passed);
+      }
+    }
+    if (passed.isEmpty() && System.nanoTime() - startNanos > log.options().timeout().toNanos()) {
+      throw new ReadException(ObjectLog.TOO_MANY_DELETED_KEYS);
+    }
+    int used = keys.keys().size() - skippedInFolders;
+    return addKeys(Math.min(ObjectLog.MAX_KEYS, Math.max(MIN_KEYS, PAGE_GROWTH * used)));
+  }
+
+  private CompletionStage<Void> addAll(List<ObjectLog.LiveKey> keys) {
+    skippedInFolders = 0;
+    CompletionStage<Void> added = completedFuture(null);
+    for (ObjectLog.LiveKey key : keys) {
+      added = added.thenCompose(done -> add(key));
+    }
+    return added;
+  }
+
+  private CompletionStage<Void> add(ObjectLog.LiveKey key) {
+    isCutShort |= isLate();
+    if (Arrays.compareUnsigned(key.current().key(), position) <= 0) {
+      skippedInFolders++;
+    } else if (room() > 0 && !isCutShort && (hasAllVersions || key.current().hasContent())) {
+      KeyOrFolder<byte[]> item = itemOf(key.current().key());
+      Optional<String> name = nameOf(item);
+      position = FolderListing.greatestKeyOf(item);
+      if (name.isPresent() && hasAllVersions && !item.isFolder()) {
+        return addVersions(name.get(), key, Positions.ALL);
+      } else if (name.isPresent()) {
+        rows.add(
+            new Row(name.get(), Optional.of(key.current()).filter(any -> !item.isFolder()), true));
+        passed = name;
+      }
+    }
+    return completedFuture(null);
+  }
+
+  private CompletionStage<ObjectPage> describe(boolean isAtEnd) {
+    List<Row> listed = rows.subList(0, Math.min(query.max(), rows.size()));
+    return log.index(bucket)
+        .describe(listed.stream().flatMap(row -> row.version().stream()).toList())
+        .thenApply(versions -> pageOf(listed, versions.iterator(), isAtEnd));
+  }
+
+  private ObjectPage pageOf(
+      List<Row> listed, Iterator<DomainIndex.Described> versions, boolean isAtEnd) {
+    List<ObjectPage.Item> items = new ArrayList<>();
+    List<String> folders = new ArrayList<>();
+    Optional<ListQuery.Marker> last = Optional.empty();
+    for (Row row : listed) {
+      Optional<ObjectVersion> version = row.version().map(any -> versions.next().version());
+      version.ifPresentOrElse(
+          it -> items.add(new ObjectPage.Item(row.name(), it, row.isLatest())),
+          () -> folders.add(row.name()));
+      last =
+          Optional.of(
+              new ListQuery.Marker(
+                  row.name(), version.filter(any -> hasAllVersions).map(ObjectVersion::id)));
+    }
     return new ObjectPage(
-        rows.stream().flatMap(row -> row.item().stream()).toList(),
-        rows.stream().filter(Row::isFolder).map(row -> row.position().key()).toList(),
-        isTruncated ? Optional.of(rows.get(rows.size() - 1).position()) : Optional.empty());
-  }
-
-  private CompletionStage<List<Row>> rowsOf(KeyOrFolder<byte[]> item, int max) {
-    String name = new String(item.name(), UTF_8);
-    if (item.isFolder()) {
-      return hasAny(item.name())
-          .thenApply(exists -> exists ? List.of(Row.of(name, true)) : List.of());
-    }
-    CompletionStage<List<ObjectVersion>> versions =
-        hasAllVersions
-            ? log.history(bucket.name(), item.name()).thenApply(ObjectHistory::versions)
-            : current(item.name()).thenApply(current -> current.stream().toList());
-    return versions.thenApply(all -> rowsOf(name, all, 0, max));
-  }
-
-  private List<Row> rowsOf(String key, List<ObjectVersion> versions, int from, int max) {
-    List<Row> rows = new ArrayList<>();
-    for (int i = from; i < versions.size() && rows.size() <= max; i++) {
-      ObjectVersion version = versions.get(i);
-      ListQuery.Marker position =
-          new ListQuery.Marker(key, Optional.of(version.id()).filter(id -> hasAllVersions));
-      rows.add(new Row(position, Optional.of(new ObjectPage.Item(key, version, i == 0)), false));
-    }
-    return rows;
-  }
-
-  /** Returns the versions that follow the marker in its own key. */
-  private CompletionStage<List<Row>> restOfKey(ListQuery query) {
-    String key = query.after().key();
-    boolean isGrouped =
-        !query.delimiter().isEmpty()
-            && key.indexOf(query.delimiter(), query.prefix().length()) >= 0;
-    if (query.after().version().isEmpty() || !key.startsWith(query.prefix()) || isGrouped) {
-      return completedFuture(List.of());
-    }
-    VersionSeek seek = new VersionSeek(query.after().version().get());
-    return log.forEach(
-            bucket.name(), key.getBytes(UTF_8), value -> seek.add(ObjectLog.entryOf(value)))
-        .thenApply(done -> rowsOf(key, seek.versions(), seek.firstOlder(), query.max()));
-  }
-
-  /** Whether a key with a prefix counts. The first one usually does, so it is fetched alone. */
-  CompletionStage<Boolean> hasAny(byte[] prefix) {
-    return hasAny(prefix, 1)
-        .thenCompose(exists -> exists ? completedFuture(true) : hasAny(prefix, Long.MAX_VALUE));
-  }
-
-  private CompletionStage<Boolean> hasAny(byte[] prefix, long maxKeys) {
-    return run(domain()
-            .keys(prefix, Optional.empty(), maxKeys)
-            .mapAsync(PARALLELISM, this::current)
-            .filter(Optional::isPresent)
-            .take(1))
-        .thenApply(found -> !found.isEmpty());
-  }
-
-  private CompletionStage<Optional<ObjectVersion>> current(byte[] key) {
-    return log.current(bucket, key)
-        .thenApply(
-            found ->
-                found
-                    .map(StoredObject::version)
-                    .filter(version -> hasAllVersions || !version.isDeleteMarker()));
-  }
-
-  private Domain<byte[], byte[]> domain() {
-    return RingoClient.get(system).domain(bucket.name()).withGets(log.options());
-  }
-
-  private <T> CompletionStage<List<T>> run(Source<T, NotUsed> source) {
-    return source
-        .completionTimeout(log.options().timeout())
-        .mapError(
-            TimeoutException.class,
-            late ->
-                new ReadException(
-                    new Failure(Failure.Reason.TIMEOUT, "timed out listing the bucket")))
-        .runWith(Sink.seq(), system);
+        items,
+        folders,
+        room() == 0 ? last : passed.filter(any -> !isAtEnd).map(ListQuery.Marker::after));
   }
 }

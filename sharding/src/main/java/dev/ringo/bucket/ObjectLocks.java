@@ -9,6 +9,7 @@ import dev.ringo.objects.Bucket;
 import dev.ringo.objects.DefaultRetention;
 import dev.ringo.objects.ObjectException;
 import dev.ringo.objects.ObjectLock;
+import dev.ringo.objects.ObjectVersion;
 import dev.ringo.objects.Retention;
 import dev.ringo.objects.VersionId;
 import dev.ringo.objects.Versioning;
@@ -46,8 +47,8 @@ public final class ObjectLocks {
   public CompletionStage<ObjectLock> get(Bucket bucket, String key, Optional<VersionId> version) {
     return store
         .log()
-        .history(bucket.name(), key.getBytes(UTF_8))
-        .thenApply(history -> ObjectLock.of(history.require(version)));
+        .describe(bucket.name(), key.getBytes(UTF_8), version)
+        .thenApply(found -> ObjectLock.of(ObjectVersion.require(found, version)));
   }
 
   /** Sets or removes the retention of a version, by default the current one. */

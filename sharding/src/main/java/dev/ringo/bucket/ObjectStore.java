@@ -10,23 +10,25 @@ import dev.ringo.client.internal.Fences;
 import dev.ringo.client.internal.LockTime;
 import dev.ringo.client.internal.ObjectLog;
 import dev.ringo.client.internal.StoredObject;
+import dev.ringo.client.internal.VersionRemovals;
 import dev.ringo.format.Metadata;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.EntryKind;
 import dev.ringo.objects.ObjectException;
-import dev.ringo.objects.ObjectHistory;
 import dev.ringo.objects.ObjectVersion;
 import dev.ringo.objects.VersionId;
 import dev.ringo.objects.Versioning;
 import dev.ringo.objects.WriteOptions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * The objects of buckets. Reads and listings include every write that was acknowledged before they
@@ -44,6 +46,9 @@ public final class ObjectStore {
    * @param version the removed version or the new delete marker; empty without versioning
    */
   public record Deleted(Optional<VersionId> version, boolean isDeleteMarker) {}
+
+  /** A request to remove a version for good. */
+  public record Removal(VersionId version, WriteOptions options) {}
 
   private final ActorSystem<?> system;
   private final ObjectLog log;
@@ -149,23 +154,13 @@ public final class ObjectStore {
    */
   public CompletionStage<Deleted> delete(
       Bucket bucket, String key, Optional<VersionId> version, WriteOptions options) {
-    CompletionStage<Bucket> prepared =
-        version.isPresent() && options.mayDestroy()
-            ? buckets.forRemoval(bucket)
-            : completedFuture(bucket);
-    return prepared
-        .thenCompose(ready -> writer(ready, key, options))
+    if (version.isPresent()) {
+      return remove(bucket, key, List.of(new Removal(version.get(), options))).get(0);
+    }
+    return writer(bucket, key, options)
         .thenCompose(
             writer -> {
-              if (version.isPresent()) {
-                return withLockTime(writer)
-                    .thenCompose(timed -> timed.remove(version.get()))
-                    .thenApply(
-                        removed ->
-                            new Deleted(
-                                version,
-                                removed.filter(ObjectVersion::isDeleteMarker).isPresent()));
-              } else if (writer.bucket().versioning() == Versioning.OFF) {
+              if (writer.bucket().versioning() == Versioning.OFF) {
                 return writer
                     .deleteUnversioned()
                     .thenApply(any -> new Deleted(Optional.empty(), false));
@@ -178,6 +173,46 @@ public final class ObjectStore {
                       Optional.empty())
                   .thenApply(marker -> new Deleted(Optional.of(marker), true));
             });
+  }
+
+  /**
+   * Removes up to {@link VersionRemovals#MAX_VERSIONS} versions of a key at once. Each has its own
+   * outcome.
+   */
+  public List<CompletionStage<Deleted>> remove(Bucket bucket, String key, List<Removal> removals) {
+    if (removals.isEmpty()) {
+      return List.of();
+    }
+    CompletionStage<List<CompletionStage<Optional<ObjectVersion>>>> started =
+        remover(bucket, key, removals.stream().anyMatch(it -> it.options().mayDestroy()))
+            .thenApply(
+                writer ->
+                    log.removals(writer.bucket().name(), writer.key())
+                        .remove(
+                            removals.stream()
+                                .map(
+                                    it ->
+                                        new VersionRemovals.Removal(
+                                            it.version(), writer.with(it.options())::checkRemoval))
+                                .toList()));
+    return IntStream.range(0, removals.size())
+        .mapToObj(
+            i ->
+                started
+                    .thenCompose(all -> all.get(i))
+                    .thenApply(
+                        removed ->
+                            new Deleted(
+                                Optional.of(removals.get(i).version()),
+                                removed.filter(ObjectVersion::isDeleteMarker).isPresent())))
+        .toList();
+  }
+
+  /** Returns a writer that can check removals. */
+  CompletionStage<ObjectWriter> remover(Bucket bucket, String key, boolean mayDestroy) {
+    return (mayDestroy ? buckets.forRemoval(bucket) : completedFuture(bucket))
+        .thenCompose(ready -> writer(ready, key, WriteOptions.DEFAULT.withMayDestroy(mayDestroy)))
+        .thenCompose(this::withLockTime);
   }
 
   private CompletionStage<ObjectWriter> writer(Bucket bucket, String key, WriteOptions options) {
@@ -228,29 +263,30 @@ public final class ObjectStore {
       String key,
       Optional<VersionId> version,
       Function<ObjectVersion, Attributes> change) {
-    Function<ObjectHistory, Optional<Attributes>> decision =
-        history -> {
-          ObjectVersion target = history.require(version);
+    Function<Optional<ObjectVersion>, Optional<Attributes>> decision =
+        found -> {
+          ObjectVersion target = ObjectVersion.require(found, version);
           return Optional.of(change.apply(target).asUpdateOf(target));
         };
     return buckets
         .forWrite(bucket)
-        .thenCompose(current -> log.decide(current.name(), key.getBytes(UTF_8), decision))
-        .thenApply(history -> history.require(version).id());
+        .thenCompose(current -> log.decide(current.name(), key.getBytes(UTF_8), version, decision))
+        .thenApply(updated -> updated.orElseThrow().id());
   }
 
   /** Lists the current versions that are not delete markers. Omits keys that are not UTF-8. */
   public CompletionStage<ObjectPage> list(Bucket bucket, ListQuery query) {
-    return new ObjectListing(system, log, bucket, false).page(query);
+    return log.consistently(() -> new ObjectListing(log, bucket, query, false).page());
   }
 
   /** Like {@link #list}, for all versions and delete markers, the newest of each key first. */
   public CompletionStage<ObjectPage> listVersions(Bucket bucket, ListQuery query) {
-    return new ObjectListing(system, log, bucket, true).page(query);
+    return log.consistently(() -> new ObjectListing(log, bucket, query, true).page());
   }
 
   /** Whether any key has a version or a delete marker, including keys that listings omit. */
   public CompletionStage<Boolean> hasVersions(Bucket bucket) {
-    return new ObjectListing(system, log, bucket, true).hasAny(new byte[0]);
+    return log.liveKeys(bucket.name(), new byte[0], 1, any -> true)
+        .thenApply(page -> !page.keys().isEmpty());
   }
 }

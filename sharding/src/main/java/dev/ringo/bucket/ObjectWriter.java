@@ -74,19 +74,17 @@ record ObjectWriter(
             });
   }
 
-  /** Removes a version, and returns it if it existed. */
-  CompletionStage<Optional<ObjectVersion>> remove(VersionId id) {
-    return log.decide(bucket.name(), key, history -> removalOf(history.find(id)))
-        .thenApply(history -> history.find(id));
+  ObjectWriter with(WriteOptions other) {
+    return new ObjectWriter(log, bucket, key, other, now);
   }
 
-  private Optional<Attributes> removalOf(Optional<ObjectVersion> version) {
+  /** Throws unless a version, or the lack of one, allows a removal. */
+  void checkRemoval(Optional<ObjectVersion> version) {
     options.condition().ifPresent(condition -> condition.accept(version));
     version.ifPresent(any -> checkMayDestroy());
     version
         .map(ObjectLock::of)
         .ifPresent(lock -> lock.checkRemoval(new LockTime(now), options.bypassesGovernance()));
-    return version.map(Attributes::removalOf);
   }
 
   private CompletionStage<EntryId> append(
@@ -110,11 +108,10 @@ record ObjectWriter(
   }
 
   private CompletionStage<?> checkReplacement() {
-    return log.history(bucket.name(), key)
+    return log.describe(bucket.name(), key, Optional.of(VersionId.NULL))
         .thenAccept(
-            history ->
-                history
-                    .find(VersionId.NULL)
+            replaced ->
+                replaced
                     .filter(version -> !version.isDeleteMarker())
                     .ifPresent(any -> checkMayDestroy()));
   }

@@ -1,21 +1,27 @@
 package dev.ringo.bucket;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
+import dev.ringo.client.internal.VersionRemovals;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
+import dev.ringo.format.TimeSpan;
 import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.maintenance.retention.ExpiryHook;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.EntryKind;
 import dev.ringo.objects.ObjectEntry;
-import dev.ringo.objects.ObjectException;
 import dev.ringo.objects.ObjectVersion;
 import dev.ringo.objects.Upload;
-import dev.ringo.objects.WriteOptions;
+import dev.ringo.objects.search.EntryFilter;
+import dev.ringo.objects.search.KeyHistory;
+import dev.ringo.objects.search.KeySearch;
+import dev.ringo.objects.search.LiveEntry;
+import dev.ringo.objects.search.Positions;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.ring.DomainName;
@@ -103,42 +109,46 @@ public final class PartExpiry implements ExpiryHook.Dependents {
 
   private boolean remove(Reference upload, LongPredicate isDue, long endNanos) {
     await(store.uploads(bucket).abort(upload.key(), upload.upload()));
-    // Older versions are removed first, or one of them would become current again.
-    List<ObjectVersion> versions =
-        await(store.log().history(bucket.name(), upload.key().getBytes(UTF_8))).versions().stream()
-            .dropWhile(
-                version -> !Upload.idOf(version.entry()).equals(Optional.of(upload.upload())))
-            .toList();
-    if (!versions.stream().allMatch(version -> isDue.test(version.entry().id().seconds()))) {
-      return false;
-    }
-    for (int i = versions.size() - 1; i >= 0; i--) {
-      removeVersion(upload.key(), versions.get(i));
-      if (i > 0 && System.nanoTime() - endNanos >= 0) {
+    byte[] key = upload.key().getBytes(UTF_8);
+    do {
+      List<ObjectVersion> versions =
+          await(
+              store
+                  .log()
+                  .versions(bucket.name(), key, history -> upToManifest(history, upload.upload())));
+      if (versions.isEmpty()) {
+        return true;
+      } else if (!versions.stream()
+          .allMatch(version -> isDue.test(version.entry().id().seconds()))) {
         return false;
       }
-    }
-    return true;
+      // Fails if a lock or a hold has intervened, and the expiry then tries again.
+      ObjectWriter remover = await(store.remover(bucket, upload.key(), true));
+      await(
+          store
+              .log()
+              .removals(bucket.name(), key)
+              .removeInOrder(versions, it -> remover.checkRemoval(Optional.of(it))));
+    } while (System.nanoTime() - endNanos < 0);
+    return false;
   }
 
-  /** Fails if a put, a lock or a hold has intervened, and the expiry then tries again. */
-  private void removeVersion(String key, ObjectVersion version) {
-
-    await(
-        store.delete(
-            bucket,
-            key,
-            Optional.of(version.id()),
-            WriteOptions.DEFAULT.withCondition(
-                found -> {
-                  if (found
-                      .filter(now -> !now.entry().origin().equals(version.entry().origin()))
-                      .isPresent()) {
-                    throw new ObjectException(
-                        ObjectException.Reason.PRECONDITION_FAILED,
-                        "an expiring object was overwritten");
-                  }
-                })));
+  /**
+   * Older versions are removed before an upload's object, or one of them would become current
+   * again.
+   */
+  private static CompletionStage<List<LiveEntry>> upToManifest(KeyHistory history, EntryId upload) {
+    return history
+        .matching(new EntryFilter.OfUploads(new long[] {upload.value()}, false))
+        .thenCompose(
+            manifests ->
+                manifests.isEmpty()
+                    ? completedFuture(List.of())
+                    : history.versions(
+                        TimeSpan.ALWAYS,
+                        Positions.ALL.upTo(manifests.get(0).position()),
+                        KeySearch.Order.OLDEST_FIRST,
+                        VersionRemovals.MAX_VERSIONS));
   }
 
   private static <T> T await(CompletionStage<T> request) {

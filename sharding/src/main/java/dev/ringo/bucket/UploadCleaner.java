@@ -7,7 +7,6 @@ import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
-import dev.ringo.client.Value;
 import dev.ringo.client.internal.ObjectLog;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.cluster.ClusterView;
@@ -16,6 +15,7 @@ import dev.ringo.format.Arrival;
 import dev.ringo.journal.ConfigSection;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.Upload;
+import dev.ringo.objects.search.Match;
 import dev.ringo.replica.BackgroundTask;
 import java.time.Duration;
 import java.time.Instant;
@@ -138,15 +138,15 @@ public final class UploadCleaner {
   private static CompletionStage<Instant> lastActivity(
       ObjectLog log, Bucket bucket, Upload upload) {
     AtomicLong last = new AtomicLong();
-    Consumer<Value> fold =
-        value -> {
-          if (Upload.idOf(ObjectLog.entryOf(value)).equals(Optional.of(upload.id()))) {
+    Consumer<Match> fold =
+        head ->
             last.accumulateAndGet(
-                value.arrival().map(Arrival::second).orElse(value.entry().seconds()), Math::max);
-          }
-        };
-    return log.forEach(bucket.name(), Upload.indexKey(upload.key()), fold)
-        .thenCompose(done -> log.forEach(bucket.name(), upload.key().getBytes(UTF_8), fold))
+                head.scan().arrival().map(Arrival::second).orElse(head.entry().id().seconds()),
+                Math::max);
+    return log.forEachOfUpload(bucket.name(), Upload.indexKey(upload.key()), upload.id(), fold)
+        .thenCompose(
+            done ->
+                log.forEachOfUpload(bucket.name(), upload.key().getBytes(UTF_8), upload.id(), fold))
         .thenApply(done -> Instant.ofEpochSecond(last.get() + 1));
   }
 }

@@ -12,7 +12,6 @@ import dev.ringo.client.Failure;
 import dev.ringo.client.KeyOrFolder;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.RingoClient;
-import dev.ringo.client.Value;
 import dev.ringo.client.internal.Content;
 import dev.ringo.client.internal.ObjectLog;
 import dev.ringo.format.EntryId;
@@ -24,8 +23,8 @@ import dev.ringo.objects.ObjectEntry;
 import dev.ringo.objects.ObjectException;
 import dev.ringo.objects.Upload;
 import dev.ringo.objects.VersionId;
-import java.time.Duration;
-import java.time.Instant;
+import dev.ringo.objects.search.EntryFilter;
+import dev.ringo.objects.search.KeyHistory;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +33,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /** The open uploads of a bucket, as their {@link Upload#indexKey index keys} record them. */
@@ -48,12 +47,9 @@ public record UploadIndex(ActorSystem<?> system, ObjectLog log, Bucket bucket) {
 
   private static final int PARALLELISM = 8;
 
-  /** If an end is missed despite this margin, the object's key still refuses the completion. */
-  private static final Duration CLOCK_MARGIN = Duration.ofMinutes(5);
-
   CompletionStage<EntryId> add(String key, Metadata metadata) {
     Metadata start = Attributes.of(metadata).withKind(EntryKind.UPLOAD).applyTo(metadata);
-    return openUploads(log, key)
+    return log.query(bucket.name(), Upload.indexKey(key), KeyHistory::uploads)
         .thenCompose(
             open -> {
               if (open.size() >= MAX_UPLOADS_PER_KEY) {
@@ -82,14 +78,19 @@ public record UploadIndex(ActorSystem<?> system, ObjectLog log, Bucket bucket) {
   }
 
   private CompletionStage<Optional<Upload>> find(String key, EntryId id) {
-    Instant since = Instant.ofEpochSecond(Math.max(0, id.seconds() - CLOCK_MARGIN.toSeconds()));
-    return openUploads(log.with(log.options().since(since)), key)
-        .thenApply(open -> Optional.ofNullable(open.get(id)));
+    AtomicReference<ObjectEntry> last = new AtomicReference<>();
+    return log.forEachOfUpload(
+            bucket.name(), Upload.indexKey(key), id, head -> last.set(head.entry()))
+        .thenApply(
+            done ->
+                Optional.ofNullable(last.get())
+                    .filter(entry -> entry.kind() == EntryKind.UPLOAD)
+                    .map(start -> new Upload(key, start)));
   }
 
   /** Streams the uploads of the keys with a prefix, by key and then by id. */
   Source<Upload, NotUsed> all(String prefix) {
-    return uploads(prefix, key -> openUploads(log, key));
+    return uploads(prefix, this::openUploads);
   }
 
   private Source<Upload, NotUsed> uploads(
@@ -150,37 +151,32 @@ public record UploadIndex(ActorSystem<?> system, ObjectLog log, Bucket bucket) {
         .runWith(Sink.seq(), system);
   }
 
-  private CompletionStage<NavigableMap<EntryId, Upload>> openUploads(
-      ObjectLog entries, String key) {
+  private CompletionStage<NavigableMap<EntryId, Upload>> openUploads(String key) {
     NavigableMap<EntryId, Upload> open =
         new TreeMap<>(Comparator.comparing(EntryId::value, Long::compareUnsigned));
-    Consumer<Value> fold =
-        value -> {
-          ObjectEntry entry = ObjectLog.entryOf(value);
-          if (entry.kind() == EntryKind.UPLOAD) {
-            open.put(entry.origin(), new Upload(key, entry));
-          } else {
-            Upload.idOf(entry).ifPresent(open::remove);
-          }
-        };
-    return entries.forEach(bucket.name(), Upload.indexKey(key), fold).thenApply(done -> open);
+    return log.versions(bucket.name(), Upload.indexKey(key), KeyHistory::uploads)
+        .thenApply(
+            starts -> {
+              starts.forEach(
+                  start -> open.put(start.entry().origin(), new Upload(key, start.entry())));
+              return open;
+            });
   }
 
   /** Omits the uploads whose gateway failed between their end and its record in the index. */
   private CompletionStage<NavigableMap<EntryId, Upload>> listedUploads(String key) {
-    return openUploads(log, key)
+    return openUploads(key)
         .thenCompose(
             open -> {
-              Consumer<Value> fold =
-                  value -> {
-                    ObjectEntry entry = ObjectLog.entryOf(value);
-                    if (entry.kind() == EntryKind.MANIFEST || entry.kind() == EntryKind.ABORT) {
-                      Upload.idOf(entry).ifPresent(open::remove);
-                    }
-                  };
+              long[] ids = open.keySet().stream().mapToLong(EntryId::value).sorted().toArray();
               return open.isEmpty()
                   ? completedFuture(open)
-                  : log.forEach(bucket.name(), key.getBytes(UTF_8), fold).thenApply(done -> open);
+                  : log.forEachSummary(
+                          bucket.name(),
+                          key.getBytes(UTF_8),
+                          new EntryFilter.OfUploads(ids, false),
+                          end -> open.remove(new EntryId(end.upload())))
+                      .thenApply(done -> open);
             });
   }
 

@@ -310,7 +310,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
         chunk
             .local()
             .inMemory(info.id())
-            .filter(replica -> !get.isKeyListing() && reachable.contains(replica.replica()));
+            .filter(replica -> !get.needsSortedKeys() && reachable.contains(replica.replica()));
     if (local.isPresent()) {
       Read read = get.forReplica(local.get().replica(), upTo, chunks);
       chunk.transport().tell(get.replyTo(), ReplicaReader.execute(local.get(), read, erasedKeys));

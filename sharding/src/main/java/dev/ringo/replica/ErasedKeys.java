@@ -4,12 +4,15 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import dev.ringo.extension.OnePerSystem;
+import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.ErasedEntry;
+import dev.ringo.format.Frame;
 import dev.ringo.format.file.CheckedFile;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.format.file.ErasureList;
 import dev.ringo.journal.FileJournal;
+import dev.ringo.objects.search.IndexedEntry;
 import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
@@ -215,6 +218,12 @@ public final class ErasedKeys extends ErasureList implements Extension {
     Stream<byte[]> filtered =
         entries.stream().map(entry -> isErased(chunk, entry) ? new byte[0] : entry);
     return (keepPositions ? filtered : filtered.filter(entry -> entry.length > 0)).toList();
+  }
+
+  boolean isErased(ChunkInfo chunk, IndexedEntry entry) {
+    return has(chunk.domain())
+        && isErased(
+            chunk, Frame.encode(new EntryId(entry.summary().id()), 0, entry.key(), new byte[0]));
   }
 
   private boolean isErased(ChunkInfo chunk, byte[] entry) {

@@ -55,6 +55,10 @@ final class IndexCoverage {
       }
     }
 
+    ChunkInfo info(long chunk) {
+      return rows[(int) (chunk - first)].info();
+    }
+
     IndexedReplica replica(long chunk) {
       return rows[(int) (chunk - first)].entries();
     }

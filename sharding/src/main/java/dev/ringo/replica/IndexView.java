@@ -1,11 +1,17 @@
 package dev.ringo.replica;
 
+import dev.ringo.objects.search.IndexSearch;
+import dev.ringo.objects.search.IndexedEntry;
+import dev.ringo.objects.search.KeySearch;
+import dev.ringo.objects.search.Positions;
+import dev.ringo.replication.ChunkInfo;
 import dev.ringo.storage.lsm.IndexReader;
 import dev.ringo.storage.lsm.Posting;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 
@@ -51,9 +57,31 @@ record IndexView(IndexCoverage.Snapshot coverage, Optional<IndexReader> reader)
   }
 
   @Override
-  public Iterator<byte[]> listedKeys(byte[] prefix, byte[] from, LongPredicate isChunkAccepted) {
-    LongPredicate isCovered = chunk -> coverage.chunks.get((int) chunk);
-    return search(index -> index.listedKeys(prefix, from, isCovered.and(isChunkAccepted)));
+  public IndexSearch.Index search(
+      LongPredicate isChunkAccepted, BiPredicate<ChunkInfo, IndexedEntry> isErased) {
+    LongPredicate isSearched = isChunkAccepted.and(chunk -> coverage.chunks.get((int) chunk));
+    return new IndexSearch.Index() {
+      @Override
+      public Iterator<IndexedEntry> from(byte[] key, long position) {
+        return search(index -> index.records(key, position, isSearched));
+      }
+
+      @Override
+      public Iterator<IndexedEntry> ofKey(byte[] key, long position, KeySearch.Order order) {
+        return map(
+            search(index -> index.find(key, position, order)), posting -> posting.toEntry(key));
+      }
+
+      @Override
+      public boolean isErased(IndexedEntry entry) {
+        return isErased.test(coverage.info(Positions.chunkOf(entry.position())), entry);
+      }
+
+      @Override
+      public Optional<byte[]> read(IndexedEntry entry, boolean onlyHead) {
+        return coverage.replica(Positions.chunkOf(entry.position())).read(entry, onlyHead);
+      }
+    };
   }
 
   private <T> Iterator<T> search(Function<IndexReader, Iterator<T>> search) {
@@ -61,6 +89,11 @@ record IndexView(IndexCoverage.Snapshot coverage, Optional<IndexReader> reader)
   }
 
   private static Iterator<SealedKeyIndex.Hit> hits(Iterator<Posting> postings) {
+    return map(
+        postings, it -> new SealedKeyIndex.Hit(it.chunk(), it.index(), it.offset(), it.length()));
+  }
+
+  private static <T> Iterator<T> map(Iterator<Posting> postings, Function<Posting, T> convert) {
     return new Iterator<>() {
       @Override
       public boolean hasNext() {
@@ -68,9 +101,8 @@ record IndexView(IndexCoverage.Snapshot coverage, Optional<IndexReader> reader)
       }
 
       @Override
-      public SealedKeyIndex.Hit next() {
-        Posting next = postings.next();
-        return new SealedKeyIndex.Hit(next.chunk(), next.index(), next.offset(), next.length());
+      public T next() {
+        return convert.apply(postings.next());
       }
     };
   }

@@ -86,10 +86,7 @@ public record IndexedDomain(
 
   LookupReply.Keys keys(Selection selection, ChunkSet live, int maxKeys, int maxBytes) {
     StoredLog.Found page =
-        selection.page(
-            view.listedKeys(selection.key(), selection.lowerBound(), live::contains),
-            maxKeys,
-            maxBytes);
+        selection.answer(view.search(live::contains, erased::isErased), maxKeys, maxBytes);
     return new LookupReply.Keys(page.frames(), page.next() > 0);
   }
 

@@ -4,13 +4,21 @@ import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
 import dev.ringo.journal.EntryFile;
+import dev.ringo.objects.search.IndexedEntry;
+import dev.ringo.objects.search.Positions;
+import dev.ringo.storage.log.EntryStore;
+import dev.ringo.storage.log.FileEntries;
 import dev.ringo.storage.log.StoredLog;
 import dev.ringo.storage.lsm.Source;
 import java.io.UncheckedIOException;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Reads the entries of a source of the key index, without loading its replica. Thread-safe. */
 final class IndexedReplica implements AutoCloseable {
+  /** The read-ahead for an entry of unknown length. */
+  private static final int HEAD_BYTES = 4096;
+
   private final IndexedNode node;
   private final Source source;
   private final Optional<EntryFile> file;
@@ -43,8 +51,35 @@ final class IndexedReplica implements AutoCloseable {
 
   /** See {@link SealedKeyIndex.View#read}. Damage is recorded, so that it is repaired. */
   Optional<byte[]> read(byte[] key, long index, long offset, int length) {
+    return read(
+        key, index, offset, () -> file.isPresent() ? readFile(offset, length) : readMemory(index));
+  }
+
+  /** See {@link dev.ringo.objects.search.IndexSearch.Index#read}. */
+  Optional<byte[]> read(IndexedEntry indexed, boolean onlyHead) {
+    long index = Positions.indexOf(indexed.position());
+    return read(
+        indexed.key(),
+        index,
+        indexed.offset(),
+        () -> {
+          EntryScan entry =
+              file.isPresent() ? readFile(indexed.offset(), onlyHead) : readMemory(index);
+          if (onlyHead) {
+            entry = entry.head();
+            entry.next();
+          }
+          if (!entry.frame().has(Frame.ERASED)
+              && entry.frame().id().value() != indexed.summary().id()) {
+            throw new DamagedEntryException(indexed.offset(), "entry " + index + " has another id");
+          }
+          return entry;
+        });
+  }
+
+  private Optional<byte[]> read(byte[] key, long index, long offset, Supplier<EntryScan> reader) {
     try {
-      EntryScan entry = file.isPresent() ? readFile(offset, length) : readMemory(index);
+      EntryScan entry = reader.get();
       if (entry.frame().has(Frame.ERASED)) {
         return Optional.empty();
       } else if (entry.frame().has(Frame.SKIP) || !entry.frame().hasKey(key)) {
@@ -78,6 +113,13 @@ final class IndexedReplica implements AutoCloseable {
     } catch (UncheckedIOException e) {
       throw new DamagedEntryException(offset, e.getMessage());
     }
+  }
+
+  private EntryScan readFile(long offset, boolean onlyHead) {
+    EntryStore.Reader reader = new FileEntries(file.orElseThrow()).reader(HEAD_BYTES);
+    EntryScan entry = onlyHead ? reader.headAt(offset) : reader.at(offset);
+    entry.next();
+    return entry;
   }
 
   private EntryScan readMemory(long index) {

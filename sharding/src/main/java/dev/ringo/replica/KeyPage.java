@@ -6,6 +6,7 @@ import dev.ringo.storage.index.MergedKeys;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
@@ -38,7 +39,9 @@ public record KeyPage(List<byte[]> keys, boolean hasMore) {
    */
   public static KeyPage merged(List<KeyPage> pages, int max) {
     byte[] end = firstToEnd(pages).map(KeyPage::last).orElse(null);
-    MergedKeys all = new MergedKeys(pages.stream().map(page -> page.keys().iterator()).toList());
+    Iterator<byte[]> all =
+        new MergedKeys<>(
+            pages.stream().map(page -> page.keys().iterator()).toList(), Arrays::compareUnsigned);
     List<byte[]> keys = new ArrayList<>();
     while (all.hasNext()) {
       byte[] key = all.next();
@@ -57,7 +60,8 @@ public record KeyPage(List<byte[]> keys, boolean hasMore) {
         .min(Comparator.comparing(KeyPage::last, Arrays::compareUnsigned));
   }
 
-  private byte[] last() {
+  /** Returns the last key of a page that is not empty. */
+  public byte[] last() {
     return keys.get(keys.size() - 1);
   }
 }

@@ -56,7 +56,10 @@ public record LookupReply(long request, Coverage.Update coverage, List<Result> r
   /** The encoding of {@link ChunkHits}. */
   public record Part(long chunk, List<byte[]> entries, long next, int nextBytes) {}
 
-  /** A page of keys, each in a frame without a value. */
+  /**
+   * A page of keys or the matches of searches, as {@link dev.ringo.storage.log.Selection.Kind}
+   * says.
+   */
   @CodecTag(2)
   public record Keys(List<byte[]> frames, boolean hasMore) implements Result {}
 }

@@ -2,6 +2,7 @@ package dev.ringo.replica;
 
 import akka.actor.typed.ActorRef;
 import dev.ringo.format.CodecTag;
+import dev.ringo.format.Metadata;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.lookup.ChunkRange;
 import dev.ringo.lookup.ChunkSet;
@@ -35,6 +36,11 @@ public record LookupRequest(
     /** Returns the approximate size limit of the result, in bytes. */
     int maxBytes();
 
+    /** Returns a size that neither the query nor its result exceeds, in bytes. */
+    default int messageBytes() {
+      return maxBytes();
+    }
+
     /** Runs the search, which may block. */
     LookupReply.Result execute(IndexedDomain domain);
   }
@@ -54,12 +60,18 @@ public record LookupRequest(
   }
 
   /**
-   * Asks for a page of keys.
+   * Asks for a page of keys, or for the matches of searches.
    *
    * @param live the {@link ChunkSet#bounds} of the chunks that have not expired for the caller
    */
   @CodecTag(1)
   public record Keys(Selection selection, long[] live, int maxKeys, int maxBytes) implements Query {
+    /** The last head may exceed the limit. */
+    @Override
+    public int messageBytes() {
+      return maxBytes + 2 * Metadata.MAX_FRAME_BYTES;
+    }
+
     @Override
     public LookupReply.Result execute(IndexedDomain domain) {
       return domain.keys(selection, ChunkSet.ofBounds(live), maxKeys, maxBytes);

@@ -13,6 +13,7 @@ import dev.ringo.cluster.ClusterClock;
 import dev.ringo.format.CodecTag;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.replication.Batch;
+import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Protocol;
 import dev.ringo.replication.Protocol.Confirmed;
 import dev.ringo.replication.ReplicaId;
@@ -109,9 +110,13 @@ public final class ReplicaReader {
           replyTo);
     }
 
-    /** Whether this lists keys in sorted order, which can be slow even in memory. */
     public boolean isKeyListing() {
       return selection.kind() == Selection.Kind.KEYS;
+    }
+
+    /** Whether this uses the sorted keys, which can be slow even in memory. */
+    public boolean needsSortedKeys() {
+      return isKeyListing() || selection.kind() == Selection.Kind.SEARCHES;
     }
 
     @Override
@@ -246,7 +251,7 @@ public final class ReplicaReader {
                   .onMessage(TableScanRequest.class, reader::onScanTable)
                   .onMessage(TableWatchRequest.class, reader::onWatchTable);
           if (workers == 0) {
-            own = own.onMessage(Read.class, read -> !read.isKeyListing(), reader::onRead);
+            own = own.onMessage(Read.class, read -> !read.needsSortedKeys(), reader::onRead);
           }
           return supervised(
               own.onAnyMessage(
@@ -320,42 +325,19 @@ public final class ReplicaReader {
     if (upTo > replica.log().last() || (isTable && !replica.table().isComplete())) {
       return ReadReply.failed(read.request(), ReadStatus.UNAVAILABLE);
     }
-    int max = read.maxEntries();
-    int bytes = read.maxBytes();
+
     try {
       if (read.from() <= upTo && erased.awaitsRestoration(replica, read.selection().onlyKey())) {
         return ReadReply.failed(read.request(), ReadStatus.UNAVAILABLE);
       }
-      if (!isTable && read.isKeyListing() && !replica.stored().hasSortedKeys(upTo)) {
+      if (!isTable && read.needsSortedKeys() && !replica.stored().hasSortedKeys(upTo)) {
         return ReadReply.failed(read.request(), ReadStatus.UNSORTED);
       }
-      Selection selection = read.selection();
-      boolean keepPositions = selection.kind() == Selection.Kind.ALL;
-      long from = read.from();
-      StoredLog.Found found;
-      List<byte[]> visible;
-      do {
-        found =
-            isTable
-                ? replica.table().keys(selection, upTo, max, bytes)
-                : replica.stored().find(selection, from, upTo, max, bytes);
-        // Keys are not omitted, as an erased key may have later values.
-        visible =
-            read.isKeyListing()
-                ? found.frames()
-                : erased.without(replica.info(), found.frames(), keepPositions);
-        if (selection.kind() == Selection.Kind.NEWEST) {
-          // If the newest entry is erased, an earlier one with a later timestamp may not be.
-          selection = Selection.ofKey(selection.key(), selection.times());
-        } else {
-          from = found.next();
-        }
-        // An empty reply would mean that the next entry is too large for it.
-      } while (visible.isEmpty() && !found.frames().isEmpty() && from > 0);
+      StoredLog.Found found = find(replica, read, upTo, erased);
       return new ReadReply(
           read.request(),
           ReadStatus.OK,
-          visible,
+          found.frames(),
           found.next(),
           upTo,
           isTable ? 0 : read.replica().isPresent() ? read.chunks() : replica.chunks(),
@@ -363,6 +345,38 @@ public final class ReplicaReader {
     } catch (DamagedEntryException e) {
       return ReadReply.failed(read.request(), ReadStatus.DAMAGED);
     }
+  }
+
+  private static StoredLog.Found find(
+      PublishedReplica replica, Read read, long upTo, ErasedKeys erased) {
+    Selection selection = read.selection();
+    ChunkInfo chunk = replica.info();
+    int max = read.maxEntries();
+    int bytes = read.maxBytes();
+    if (chunk.isTable()) {
+      return replica.table().keys(selection, upTo, max, bytes);
+    } else if (read.needsSortedKeys()) {
+      return selection.answer(
+          replica.stored().keyIndex(chunk.number(), upTo, entry -> erased.isErased(chunk, entry)),
+          max,
+          bytes);
+    }
+    boolean keepPositions = selection.kind() == Selection.Kind.ALL;
+    long from = read.from();
+    StoredLog.Found found;
+    List<byte[]> visible;
+    do {
+      found = replica.stored().find(selection, from, upTo, max, bytes);
+      visible = erased.without(chunk, found.frames(), keepPositions);
+      if (selection.kind() == Selection.Kind.NEWEST) {
+        // If the newest entry is erased, an earlier one with a later timestamp may not be.
+        selection = Selection.ofKey(selection.key(), selection.times());
+      } else {
+        from = found.next();
+      }
+      // An empty reply would mean that the next entry is too large for it.
+    } while (visible.isEmpty() && !found.frames().isEmpty() && from > 0);
+    return new StoredLog.Found(visible, found.next());
   }
 
   /** Whether the owner of a suspended chunk sent the read. The replica may have closed since. */

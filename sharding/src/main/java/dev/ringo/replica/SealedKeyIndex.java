@@ -1,5 +1,8 @@
 package dev.ringo.replica;
 
+import dev.ringo.objects.search.IndexSearch;
+import dev.ringo.objects.search.IndexedEntry;
+import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.util.BitSet;
@@ -7,6 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiPredicate;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
@@ -59,10 +63,9 @@ public interface SealedKeyIndex {
     /** Returns the distinct keys from a key on, in unsigned byte order, of the accepted chunks. */
     Iterator<byte[]> keys(byte[] from, LongPredicate isChunkAccepted);
 
-    /** Like {@link #keys}, but may omit the keys with a prefix that have only tombstones. */
-    default Iterator<byte[]> listedKeys(byte[] prefix, byte[] from, LongPredicate isChunkAccepted) {
-      return keys(from, isChunkAccepted);
-    }
+    /** Returns the covered chunks as one index. Listings skip those that are not accepted. */
+    IndexSearch.Index search(
+        LongPredicate isChunkAccepted, BiPredicate<ChunkInfo, IndexedEntry> isErased);
 
     /**
      * Reads and verifies an entry with one disk read, without loading a passivated replica.

@@ -10,7 +10,9 @@ import dev.ringo.catalog.Catalog;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.KeysResult;
 import dev.ringo.client.RingoClient;
+import dev.ringo.client.Value;
 import dev.ringo.client.ValueResult;
+import dev.ringo.client.ValuesResult;
 import dev.ringo.client.internal.Content;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.format.Metadata;
@@ -40,7 +42,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -283,15 +284,13 @@ final class CompactionTest {
     ForgetMark mark = new ForgetMark(ClusterView.get(cluster.system(0)).known().forgetVersion());
     join(store.buckets().change(bucket, mark.set(1, Instant.now().minus(Duration.ofDays(11)))));
     eventually(() -> assertBlobs(bucket, 0));
-    List<EntryKind> kinds = new ArrayList<>();
-    join(
-        store
-            .log()
-            .forEach(
-                bucket.name(),
-                "key".getBytes(UTF_8),
-                value -> kinds.add(Attributes.of(value.metadata()).kind())));
-    assertThat(kinds).containsExactly(EntryKind.PART, EntryKind.ABORT);
+    ValuesResult.Found<Value> stored =
+        (ValuesResult.Found<Value>)
+            join(cluster.client(0).get(bucket.name(), "key".getBytes(UTF_8), RAW));
+    assertThat(stored.values())
+        .extracting(value -> Attributes.of(value.metadata()).kind())
+        .containsExactly(EntryKind.PART, EntryKind.ABORT);
+    assertThat(stored.more()).isEmpty();
 
     put(idle, "key", 1);
     delete(idle, "key");

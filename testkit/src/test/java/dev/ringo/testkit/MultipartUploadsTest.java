@@ -19,6 +19,7 @@ import dev.ringo.client.FailedResult;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Value;
+import dev.ringo.client.ValuesResult;
 import dev.ringo.client.internal.Content;
 import dev.ringo.client.internal.ObjectLog;
 import dev.ringo.client.internal.StoredObject;
@@ -168,7 +169,13 @@ final class MultipartUploadsTest {
 
   private List<Value> stored(byte[] key) {
     List<Value> values = new ArrayList<>();
-    await(store(0).log().forEach(bucket.name(), key, values::add));
+    Optional<ValuesResult.Cursor> next =
+        Optional.of(() -> cluster.client(0).get(bucket.name(), key, store(0).log().options()));
+    while (next.isPresent()) {
+      ValuesResult.Found<Value> page = (ValuesResult.Found<Value>) await(next.get().next());
+      values.addAll(page.values());
+      next = page.more();
+    }
     return values;
   }
 

@@ -1,28 +1,29 @@
 package dev.ringo.storage.index;
 
-import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
-import java.util.NoSuchElementException;
 import java.util.PriorityQueue;
 
-/** The keys of several sorted sources in the order of their unsigned bytes, each once. */
-public final class MergedKeys implements Iterator<byte[]> {
+/** The items of several sorted sources in their common order, each once. */
+public final class MergedKeys<T> implements Iterator<T> {
 
-  private static final class Source {
-    private final Iterator<byte[]> remaining;
-    private byte[] key;
+  private static final class Source<T> {
+    private final Iterator<T> remaining;
+    private T key;
 
-    Source(Iterator<byte[]> remaining) {
+    Source(Iterator<T> remaining) {
       this.remaining = remaining;
       this.key = remaining.next();
     }
   }
 
-  private final PriorityQueue<Source> sources =
-      new PriorityQueue<>((one, other) -> Arrays.compareUnsigned(one.key, other.key));
+  private final Comparator<T> order;
+  private final PriorityQueue<Source<T>> sources;
 
-  public MergedKeys(List<Iterator<byte[]>> sorted) {
+  public MergedKeys(List<Iterator<T>> sorted, Comparator<T> order) {
+    this.order = order;
+    this.sources = new PriorityQueue<>((one, other) -> order.compare(one.key, other.key));
     sorted.stream().filter(Iterator::hasNext).map(Source::new).forEach(sources::add);
   }
 
@@ -32,18 +33,15 @@ public final class MergedKeys implements Iterator<byte[]> {
   }
 
   @Override
-  public byte[] next() {
-    if (sources.isEmpty()) {
-      throw new NoSuchElementException();
-    }
-    byte[] key = sources.element().key;
+  public T next() {
+    T key = sources.element().key;
     do {
-      Source source = sources.remove();
+      Source<T> source = sources.remove();
       if (source.remaining.hasNext()) {
         source.key = source.remaining.next();
         sources.add(source);
       }
-    } while (!sources.isEmpty() && Arrays.equals(sources.element().key, key));
+    } while (!sources.isEmpty() && order.compare(sources.element().key, key) == 0);
     return key;
   }
 }

@@ -4,18 +4,24 @@ import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.BinarySearch;
 import dev.ringo.format.file.IndexHeader;
+import dev.ringo.objects.search.EntrySummary;
+import dev.ringo.objects.search.IndexedEntry;
+import dev.ringo.objects.search.Positions;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Distinct keys in the order of their unsigned bytes, in memory or in a file. Within a block, each
- * key omits the prefix that it shares with the key before. Immutable and thread-safe. The format,
- * as in {@code docs/disk-format.md}:
+ * The key, index and summary of each entry of a log, sorted by key and index, in memory or in a
+ * file. Within a block, each key omits the prefix that it shares with the key before. Immutable and
+ * thread-safe. The format, as in {@code docs/disk-format.md}:
  *
  * <pre>
  *   header | blocks | offset of each block
@@ -32,7 +38,7 @@ public final class SortedKeys {
   public record Header(long dataId, long upTo, int blocks, int offsetsAt) {
 
     public static final int BYTES = 32;
-    private static final int MAGIC = 0x7379656b;
+    private static final int MAGIC = 0x3279656b;
 
     public int length() {
       return offsetsAt + Integer.BYTES * blocks;
@@ -58,9 +64,10 @@ public final class SortedKeys {
   }
 
   /** Size in bytes at which a block ends, after the key that reaches it. */
-  private static final int BLOCK_BYTES = 4096;
+  private static final int BLOCK_BYTES = 2048;
 
-  private static final int MAX_BLOCK_BYTES = BLOCK_BYTES + Frame.MAX_KEY_BYTES + 16;
+  private static final int MAX_BLOCK_BYTES =
+      BLOCK_BYTES + Frame.MAX_KEY_BYTES + EntrySummary.MAX_BYTES + 16;
 
   private final Supplier<ByteBuffer> bytes;
   private final Header header;
@@ -90,8 +97,8 @@ public final class SortedKeys {
     return header.length();
   }
 
-  /** Encodes keys, each of which must be greater than the key before. */
-  public static byte[] encode(long dataId, long upTo, Iterator<byte[]> keys) {
+  /** Encodes ascending records, whose positions are indexes. */
+  public static byte[] encode(long dataId, long upTo, Iterator<IndexedEntry> keys) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     out.writeBytes(new byte[Header.BYTES]);
     ByteArrayOutputStream offsets = new ByteArrayOutputStream();
@@ -111,13 +118,16 @@ public final class SortedKeys {
     return all;
   }
 
-  private static void fill(ByteBuffer block, Iterator<byte[]> keys) {
+  private static void fill(ByteBuffer block, Iterator<IndexedEntry> keys) {
     byte[] before = {};
     while (keys.hasNext() && block.position() < BLOCK_BYTES) {
-      byte[] key = keys.next();
-      int shared = Math.max(0, Arrays.mismatch(before, key));
+      IndexedEntry record = keys.next();
+      byte[] key = record.key();
+      int mismatch = Arrays.mismatch(before, key);
+      int shared = mismatch < 0 ? key.length : mismatch;
       block.putShort((short) shared).putShort((short) (key.length - shared));
       block.put(key, shared, key.length - shared);
+      record.summary().writeTo(block.putInt((int) record.position()));
       before = key;
     }
   }
@@ -130,21 +140,42 @@ public final class SortedKeys {
     return header.upTo();
   }
 
-  /** Returns the keys that are not below {@code min}. */
-  public Iterator<byte[]> from(byte[] min) {
-    // The first block whose first key is greater. The block before it may contain {@code min}.
-    int block =
-        BinarySearch.lowerBound(
-            1, 0, header.blocks(), i -> Arrays.compareUnsigned(keyIn(block(i), new byte[0]), min));
-    return new Walk(Math.max(0, block - 1), min);
+  /** Returns all records, with their indexes as positions. */
+  public Iterator<IndexedEntry> all() {
+    return from(0, new byte[0], 0, true);
   }
 
-  /** Reads the next key of a block. */
-  private static byte[] keyIn(ByteBuffer block, byte[] before) {
+  /**
+   * Returns the records from a position of a key on, in either direction.
+   *
+   * @param chunk the number of the log's chunk, for the positions
+   */
+  public Iterator<IndexedEntry> from(long chunk, byte[] key, long position, boolean isAscending) {
+    // The first block that begins after the position. The block before it may contain it.
+    int block =
+        BinarySearch.lowerBound(
+            1,
+            0,
+            header.blocks(),
+            i -> recordIn(block(i), new byte[0], chunk).compare(key, position));
+    int step = isAscending ? 1 : -1;
+    Walk walk = new Walk(chunk, Math.max(0, block - 1), step);
+    while (walk.hasNext() && step * walk.rest.element().compare(key, position) < 0) {
+      walk.next();
+    }
+    return walk;
+  }
+
+  /** Reads the next record of a block. The records of one key share its array. */
+  private static IndexedEntry recordIn(ByteBuffer block, byte[] before, long chunk) {
     int shared = block.getShort();
-    byte[] key = Arrays.copyOf(before, shared + block.getShort());
-    block.get(key, shared, key.length - shared);
-    return key;
+    int added = block.getShort();
+    byte[] key = before;
+    if (added > 0) {
+      key = Arrays.copyOf(before, shared + added);
+      block.get(key, shared, added);
+    }
+    return new IndexedEntry(key, Positions.of(chunk, block.getInt()), EntrySummary.read(block), 0);
   }
 
   private ByteBuffer block(int number) {
@@ -165,43 +196,40 @@ public final class SortedKeys {
         : all.getInt(header.offsetsAt() + Integer.BYTES * number);
   }
 
-  /** Reads the keys one after the other, a block at a time. */
-  private final class Walk implements Iterator<byte[]> {
+  /** Reads the records one after the other, a block at a time. */
+  private final class Walk implements Iterator<IndexedEntry> {
+    private final long chunk;
+    private final int step;
+    private final Deque<IndexedEntry> rest = new ArrayDeque<>();
     private int nextBlock;
-    private ByteBuffer block = ByteBuffer.allocate(0);
-    private byte[] next = {};
 
-    Walk(int firstBlock, byte[] min) {
-      nextBlock = firstBlock;
-      do {
-        advance();
-      } while (next != null && Arrays.compareUnsigned(next, min) < 0);
-    }
-
-    private void advance() {
-      if (block.hasRemaining()) {
-        next = keyIn(block, next);
-      } else if (nextBlock < header.blocks()) {
-        block = block(nextBlock++);
-        next = keyIn(block, next);
-      } else {
-        next = null;
-      }
+    Walk(long chunk, int firstBlock, int step) {
+      this.chunk = chunk;
+      this.nextBlock = firstBlock;
+      this.step = step;
     }
 
     @Override
     public boolean hasNext() {
-      return next != null;
+      if (rest.isEmpty() && nextBlock >= 0 && nextBlock < header.blocks()) {
+        Consumer<IndexedEntry> add = step > 0 ? rest::addLast : rest::addFirst;
+        byte[] key = {};
+        for (ByteBuffer block = block(nextBlock); block.hasRemaining(); ) {
+          IndexedEntry record = recordIn(block, key, chunk);
+          add.accept(record);
+          key = record.key();
+        }
+        nextBlock += step;
+      }
+      return !rest.isEmpty();
     }
 
     @Override
-    public byte[] next() {
-      if (next == null) {
+    public IndexedEntry next() {
+      if (!hasNext()) {
         throw new NoSuchElementException();
       }
-      byte[] key = next;
-      advance();
-      return key;
+      return rest.remove();
     }
   }
 }

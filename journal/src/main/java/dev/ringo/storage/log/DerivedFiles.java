@@ -38,7 +38,7 @@ public final class DerivedFiles {
                 file ->
                     KeyOrder.open(file, dataId, () -> {})
                         .orElseThrow(DerivedFiles::invalidHeader)
-                        .from(new byte[0])
+                        .all()
                         .forEachRemaining(key -> {})))
         .flatMap(Optional::stream)
         .toList();

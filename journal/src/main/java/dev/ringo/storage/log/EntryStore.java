@@ -23,6 +23,13 @@ public interface EntryStore {
 
     /** Returns a scan whose next entry is the one at an offset. Fails if that entry is damaged. */
     EntryScan at(long offset);
+
+    /** Like {@link #at}, for the {@link dev.ringo.format.EntryHead} of the entry. */
+    default EntryScan headAt(long offset) {
+      EntryScan entry = at(offset);
+      entry.next();
+      return entry.head();
+    }
   }
 
   /**

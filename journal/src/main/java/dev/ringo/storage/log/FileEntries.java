@@ -1,6 +1,7 @@
 package dev.ringo.storage.log;
 
 import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.EntryHead;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
 import dev.ringo.journal.EntryFile;
@@ -60,6 +61,15 @@ public record FileEntries(EntryFile file) implements EntryStore {
 
     @Override
     public EntryScan at(long offset) {
+      return read(offset, false);
+    }
+
+    @Override
+    public EntryScan headAt(long offset) {
+      return read(offset, true);
+    }
+
+    private EntryScan read(long offset, boolean onlyHead) {
       long end = offset;
       boolean isLastFrame = false;
       while (!isLastFrame) {
@@ -67,6 +77,11 @@ public record FileEntries(EntryFile file) implements EntryStore {
         long length = Frame.lengthAt(bytes, (int) (end - from));
         if (length < 0 || length > Integer.MAX_VALUE / 2) {
           throw new DamagedEntryException(end, "no intact header");
+        }
+        Frame header = new Frame(bytes, (int) (end - from));
+        if (onlyHead && EntryHead.omitsValue(header)) {
+          load(offset, end, Frame.BODY_OFFSET + header.keyLength());
+          return EntryHead.of(bytes, (int) (offset - from), (int) (end - from));
         }
         load(offset, end, (int) length);
         isLastFrame = Frame.at(bytes, (int) (end - from)).endsEntry();

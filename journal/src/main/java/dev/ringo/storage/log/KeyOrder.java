@@ -3,17 +3,17 @@ package dev.ringo.storage.log;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.file.Disk;
 import dev.ringo.journal.EntryFile;
+import dev.ringo.objects.search.IndexedEntry;
 import dev.ringo.storage.index.MappedFile;
 import dev.ringo.storage.index.MergedKeys;
 import dev.ringo.storage.index.SortedKeys;
-import dev.ringo.storage.log.StoredLog.Found;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -24,14 +24,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The sorted keys of a replica's log. A background thread sorts the keys of the first entries in
- * runs, and merges runs of about the same size; each search sorts the few other keys. On disk, the
- * keys of a sealed chunk go to a file. The replica rebuilds this file from the entries if it is
- * missing or damaged. Thread-safe.
+ * runs, and merges runs of about the same size; searches sort the few other keys. On disk, the keys
+ * of a sealed chunk go to a file. The replica rebuilds this file from the entries if it is missing
+ * or damaged. Thread-safe.
  *
  * <pre>
  *   1 ....................... sorted up to ....... last
@@ -95,13 +96,21 @@ final class KeyOrder {
     }
 
     byte[] encode(long dataId, List<SortedKeys> inputs) {
-      return SortedKeys.encode(dataId, upTo, new MergedKeys(from(inputs, new byte[0])));
-    }
-
-    static List<Iterator<byte[]>> from(List<SortedKeys> inputs, byte[] min) {
-      return new ArrayList<>(inputs.stream().map(run -> run.from(min)).toList());
+      return SortedKeys.encode(dataId, upTo, merged(inputs.stream().map(SortedKeys::all).toList()));
     }
   }
+
+  /**
+   * The entries after the runs, which end at {@code after}, as far as searches have sorted them.
+   */
+  private record Tail(long after, SortedKeys keys) {
+    static Tail empty(long after) {
+      return new Tail(
+          after, SortedKeys.of(SortedKeys.encode(0, after, Collections.emptyIterator())));
+    }
+  }
+
+  private static final Tail NO_TAIL = Tail.empty(0);
 
   private final int run;
 
@@ -110,6 +119,7 @@ final class KeyOrder {
 
   private final AtomicBoolean isSorting = new AtomicBoolean();
   private volatile Sorted sorted;
+  private volatile Tail tail = NO_TAIL;
   private volatile boolean isInFile;
   private boolean isClosed;
 
@@ -202,7 +212,7 @@ final class KeyOrder {
     Sorted now = sorted;
     while (upTo - now.upTo() >= min) {
       long last = Math.min(upTo, now.upTo() + run);
-      Iterator<byte[]> keys = sortedKeys(scan, now.upTo() + 1, last, new byte[0]);
+      Iterator<IndexedEntry> keys = scan.records(now.upTo() + 1, last).iterator();
       Sorted more = now.plus(SortedKeys.of(SortedKeys.encode(0, last, keys)));
       if (!replace(now, more)) {
         return;
@@ -220,15 +230,13 @@ final class KeyOrder {
       return false;
     }
     sorted = after;
+    tail = NO_TAIL;
     updateMemoryUsage();
     return true;
   }
 
-  private static Iterator<byte[]> sortedKeys(LogScan scan, long from, long upTo, byte[] min) {
-    List<byte[]> keys = scan.keys(from, upTo);
-    keys.removeIf(key -> Arrays.compareUnsigned(key, min) < 0);
-    keys.sort(Arrays::compareUnsigned);
-    return new MergedKeys(List.of(keys.iterator()));
+  private static Iterator<IndexedEntry> merged(List<Iterator<IndexedEntry>> sources) {
+    return new MergedKeys<>(sources, IndexedEntry.ORDER);
   }
 
   private void write(EntryFile entries, Sorted all) {
@@ -298,14 +306,20 @@ final class KeyOrder {
     return upTo - sorted.upTo() <= (long) MAX_UNSORTED * run;
   }
 
-  /** Returns the selected keys of the entries up to an index: as many as fit, at least one. */
-  Found find(LogScan scan, Selection selection, long upTo, int maxEntries, int maxBytes) {
+  /** Returns runs with at least the entries up to an index, which will not be truncated. */
+  List<SortedKeys> runs(LogScan scan, long upTo) {
     Sorted now = sorted;
-    List<Iterator<byte[]>> sources = Sorted.from(now.runs(), selection.lowerBound());
-    if (now.upTo() < upTo) {
-      sources.add(sortedKeys(scan, now.upTo() + 1, upTo, selection.lowerBound()));
+    if (now.upTo() >= upTo) {
+      return now.runs();
     }
-    return selection.page(new MergedKeys(sources), maxEntries, maxBytes);
+    Tail known = tail;
+    SortedKeys rest = (known.after() == now.upTo() ? known : Tail.empty(now.upTo())).keys();
+    if (rest.upTo() < upTo) {
+      Iterator<IndexedEntry> added = scan.records(rest.upTo() + 1, upTo).iterator();
+      rest = SortedKeys.of(SortedKeys.encode(0, upTo, merged(List.of(rest.all(), added))));
+      tail = new Tail(now.upTo(), rest);
+    }
+    return Stream.concat(now.runs().stream(), Stream.of(rest)).toList();
   }
 
   private synchronized void updateMemoryUsage() {

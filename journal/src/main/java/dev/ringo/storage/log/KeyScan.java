@@ -3,9 +3,7 @@ package dev.ringo.storage.log;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
-import dev.ringo.format.file.MetadataCodec;
-import dev.ringo.objects.Attributes;
-import dev.ringo.objects.DeadEntries;
+import dev.ringo.objects.search.EntrySummary;
 
 /**
  * Reads the keys and locations of a log's user entries, in parts. No bytes are kept between parts,
@@ -14,7 +12,7 @@ import dev.ringo.objects.DeadEntries;
 public final class KeyScan {
   /** Receives an entry's key, its index in the log, and its offset and size in bytes. */
   public interface Visitor {
-    void visit(byte[] key, long index, long offset, int length, boolean isTombstone);
+    void visit(byte[] key, long index, long offset, int length, EntrySummary summary);
   }
 
   private static final int READ_AHEAD_BYTES = 128 * 1024;
@@ -49,22 +47,16 @@ public final class KeyScan {
       int length = entry.end() - entry.start();
       if (!entry.frame().has(Frame.SKIP)) {
         visitor.visit(
-            scan.readChecked(slot, entry.frame()::key), next, offset, length, isTombstone(entry));
+            scan.readChecked(slot, entry.frame()::key),
+            next,
+            offset,
+            length,
+            EntrySummary.of(entry));
       }
       end = offset + length;
       bytes += length;
     }
     return next > last;
-  }
-
-  private static boolean isTombstone(EntryScan entry) {
-    try {
-      return entry.frame().valueLength() == 0
-          && DeadEntries.isTombstone(Attributes.of(MetadataCodec.fromEntry(entry)));
-    } catch (DamagedEntryException | IllegalArgumentException e) {
-      // Listing the key is always safe.
-      return false;
-    }
   }
 
   /** Whether the store may hold user entries that are not in the log, such as truncated ones. */

@@ -4,6 +4,9 @@ import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
 import dev.ringo.format.TimeSpan;
+import dev.ringo.objects.search.EntrySummary;
+import dev.ringo.objects.search.IndexedEntry;
+import dev.ringo.objects.search.Positions;
 import dev.ringo.replication.Batch;
 import dev.ringo.storage.index.LogIndex;
 import dev.ringo.storage.log.StoredLog.Found;
@@ -45,15 +48,31 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
   }
 
   EntryScan entryAt(int slot) {
-    return readChecked(slot, () -> locate(slot));
+    return readChecked(slot, () -> locate(slot, false));
   }
 
-  private EntryScan locate(int slot) {
+  private EntryScan headAt(int slot) {
+    return readChecked(slot, () -> locate(slot, true));
+  }
+
+  /** See {@link dev.ringo.objects.search.IndexSearch.Index#read}. */
+  Optional<byte[]> read(IndexedEntry indexed, boolean onlyHead) {
+    int slot = (int) Positions.indexOf(indexed.position()) - 1;
+    EntryScan entry = onlyHead ? headAt(slot) : entryAt(slot);
+    if (entry.frame().has(Frame.ERASED)) {
+      return Optional.empty();
+    } else if (entry.frame().id().value() != indexed.summary().id()) {
+      throw new DamagedEntryException(0, "entry " + (slot + 1) + " is indexed with another id");
+    }
+    return Optional.of(readChecked(slot, entry::forReader));
+  }
+
+  private EntryScan locate(int slot, boolean onlyHead) {
     long offset = index.offset(slot);
     if (offset == LOST) {
       throw new DamagedEntryException(0, "entry " + (slot + 1) + " is lost");
     }
-    EntryScan scan = reader.at(offset);
+    EntryScan scan = onlyHead ? reader.headAt(offset) : reader.at(offset);
     scan.next();
     index.verify(slot, scan);
     return scan;
@@ -93,7 +112,7 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
   /** Returns the size of an entry on disk; 0 if it is damaged, or not user data. */
   long userBytesAt(int slot) {
     try {
-      EntryScan entry = locate(slot);
+      EntryScan entry = locate(slot, false);
       return entry.frame().has(Frame.SKIP) ? 0 : entry.storedBytes();
     } catch (DamagedEntryException e) {
       return 0;
@@ -216,16 +235,19 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
     return new Found(items, 0);
   }
 
-  /** Returns the keys of the entries between two indexes, in the order of the log. */
-  List<byte[]> keys(long from, long upTo) {
-    List<byte[]> keys = new ArrayList<>();
+  /** Returns the sorted index records of the entries between two indexes. Reads only heads. */
+  List<IndexedEntry> records(long from, long upTo) {
+    List<IndexedEntry> records = new ArrayList<>();
     for (int slot = (int) from - 1; slot < upTo; slot++) {
-      Frame frame = entryAt(slot).frame();
-      if (!frame.has(Frame.SKIP)) {
-        keys.add(readChecked(slot, frame::key));
+      EntryScan head = headAt(slot);
+      if (!head.frame().has(Frame.SKIP)) {
+        records.add(
+            new IndexedEntry(
+                readChecked(slot, head.frame()::key), slot + 1L, EntrySummary.of(head), 0));
       }
     }
-    return keys;
+    records.sort(IndexedEntry.ORDER);
+    return records;
   }
 
   List<Batch> batches(LogRuns runs, long from, long upTo, int maxBytes) {

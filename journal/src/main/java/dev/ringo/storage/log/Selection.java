@@ -4,6 +4,9 @@ import dev.ringo.format.CodecTag;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.TimeSpan;
+import dev.ringo.objects.search.IndexSearch;
+import dev.ringo.objects.search.KeySearch;
+import dev.ringo.objects.search.Matches;
 import dev.ringo.storage.log.StoredLog.Found;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,8 +20,10 @@ import java.util.Optional;
  * @param key the key of the entries, or the prefix of the keys to list
  * @param after the exclusive lower bound of the keys to list; empty to start at the first key
  * @param times the time range in which the entries were put; ignored when listing keys
+ * @param searches of distinct, ascending keys; only for {@link Kind#SEARCHES}
  */
-public record Selection(Kind kind, byte[] key, byte[] after, TimeSpan times) {
+public record Selection(
+    Kind kind, byte[] key, byte[] after, TimeSpan times, List<KeySearch> searches) {
 
   /** What the reply contains. */
   public enum Kind {
@@ -41,13 +46,25 @@ public record Selection(Kind kind, byte[] key, byte[] after, TimeSpan times) {
      * support the key index.
      */
     @CodecTag(3)
-    NEWEST
+    NEWEST,
+
+    /** One frame with the {@link Matches} of the first searches. */
+    @CodecTag(4)
+    SEARCHES
   }
 
   private static final byte[] NOTHING = {};
   private static final EntryId NO_ENTRY = new EntryId(0);
 
   public static final Selection ALL = all(TimeSpan.ALWAYS);
+
+  private Selection(Kind kind, byte[] key, byte[] after, TimeSpan times) {
+    this(kind, key, after, times, List.of());
+  }
+
+  public static Selection of(List<KeySearch> searches) {
+    return new Selection(Kind.SEARCHES, NOTHING, NOTHING, TimeSpan.ALWAYS, searches);
+  }
 
   public static Selection all(TimeSpan times) {
     return new Selection(Kind.ALL, NOTHING, NOTHING, times);
@@ -68,7 +85,22 @@ public record Selection(Kind kind, byte[] key, byte[] after, TimeSpan times) {
 
   /** Returns the selected key; empty if the selection is not limited to one. */
   public Optional<byte[]> onlyKey() {
-    return kind == Kind.ALL || kind == Kind.KEYS ? Optional.empty() : Optional.of(key);
+    return switch (kind) {
+      case KEY, NEWEST -> Optional.of(key);
+      case ALL, KEYS -> Optional.empty();
+      case SEARCHES -> Optional.of(searches.get(0).key()).filter(any -> searches.size() == 1);
+    };
+  }
+
+  /** Answers a selection of keys or of searches. */
+  public Found answer(IndexSearch.Index index, int maxKeys, int maxBytes) {
+    IndexSearch search = new IndexSearch(index, maxBytes);
+    if (kind == Kind.SEARCHES) {
+      return new Found(List.of(Matches.toFrame(search.run(searches))), 0);
+    }
+    IndexSearch.Keys keys = search.keys(key, after, maxKeys);
+    Found page = page(keys.list().iterator(), maxKeys, maxBytes);
+    return keys.hasMore() ? new Found(page.frames(), 1) : page;
   }
 
   /** Returns a lower bound of the selected keys. */

@@ -10,6 +10,8 @@ import dev.ringo.format.file.IntactSuffix;
 import dev.ringo.journal.EntryFile;
 import dev.ringo.journal.FileCheck;
 import dev.ringo.journal.OpenFiles;
+import dev.ringo.objects.search.IndexSearch;
+import dev.ringo.objects.search.IndexedEntry;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ReplicaLog;
 import dev.ringo.storage.index.IndexFile;
@@ -23,6 +25,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -362,7 +365,7 @@ public final class StoredLog implements LocalLog {
   /** Returns the selected entries between two indexes. May fail if one of them is damaged. */
   public Found find(Selection selection, long from, long upTo, int maxEntries, int maxBytes) {
     if (selection.kind() == Selection.Kind.KEYS) {
-      return keys().find(scan(MAX_READ_BYTES), selection, upTo, maxEntries, maxBytes);
+      return selection.answer(keyIndex(0, upTo, any -> false), maxEntries, maxBytes);
     }
     TimeSpan times = selection.times();
     // The timestamp of a lost entry is unknown, so the scan must not skip it.
@@ -376,6 +379,16 @@ public final class StoredLog implements LocalLog {
     return from < first && first <= last
         ? new Found(List.of(), first)
         : scan(MAX_READ_BYTES).all(times, first, last, maxEntries, maxBytes);
+  }
+
+  /**
+   * Returns the index of the entries up to a committed one, once the log {@link #hasSortedKeys}.
+   *
+   * @param chunk the number of the log's chunk
+   */
+  public IndexSearch.Index keyIndex(long chunk, long upTo, Predicate<IndexedEntry> isErased) {
+    LogScan scan = scan(LogScan.ONE_ENTRY);
+    return new LogKeyIndex(keys().runs(scan, upTo), scan, chunk, upTo, isErased);
   }
 
   /** Returns the first {@code max} whole entries of a key up to an index, by their indexes. */
@@ -392,7 +405,7 @@ public final class StoredLog implements LocalLog {
 
   /** Whether the keys are sorted. If not, sorting is in progress. */
   public boolean hasSortedKeys(long upTo) {
-    return keys().isReady(() -> scan(MAX_READ_BYTES), upTo);
+    return keys().isReady(() -> scan(LogScan.ONE_ENTRY), upTo);
   }
 
   /**
@@ -402,7 +415,7 @@ public final class StoredLog implements LocalLog {
    */
   public void sortKeys(long upTo) {
     if (isIndexed && !isDamaged() && !isPassivated()) {
-      keys.sort(() -> scan(MAX_READ_BYTES), upTo);
+      keys.sort(() -> scan(LogScan.ONE_ENTRY), upTo);
     }
   }
 

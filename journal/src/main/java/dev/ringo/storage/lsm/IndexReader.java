@@ -1,10 +1,12 @@
 package dev.ringo.storage.lsm;
 
 import dev.ringo.format.DamagedEntryException;
+import dev.ringo.objects.search.IndexedEntry;
+import dev.ringo.objects.search.KeySearch;
+import dev.ringo.objects.search.Positions;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Optional;
-import java.util.function.BiPredicate;
 import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 
@@ -70,46 +72,85 @@ public final class IndexReader {
 
   /** Returns the distinct keys of the accepted chunks in unsigned byte order, from a key on. */
   public Iterator<byte[]> keys(byte[] from, LongPredicate isChunkAccepted) {
-    return keys(from, isChunkAccepted, (record, posting) -> false);
+    return new Scan<>(IndexRecord.prefix(domain, from), isChunkAccepted) {
+      @Override
+      byte[] take(IndexRecord record, Posting posting) {
+        byte[] key = record.key();
+        bound = IndexRecord.after(domain, key);
+        return key;
+      }
+    };
   }
 
   /**
-   * Like {@link #keys(byte[], LongPredicate)}, but omits the keys with a prefix that have only
-   * tombstones. Those with other prefixes are returned, so that the caller can stop there.
+   * Returns the records of the accepted chunks from a position of a key on, including later keys.
    */
-  public Iterator<byte[]> listedKeys(byte[] prefix, byte[] from, LongPredicate isChunkAccepted) {
-    IndexRecord start = IndexRecord.keysStartingWith(domain, prefix);
-    return keys(
-        from,
-        isChunkAccepted,
-        (record, posting) -> posting.isTombstone() && record.startsWith(start));
-  }
-
-  private Iterator<byte[]> keys(
-      byte[] from, LongPredicate isChunkAccepted, BiPredicate<IndexRecord, Posting> isOmitted) {
-    return new Search<>(IndexRecord.prefix(domain, from), true) {
+  public Iterator<IndexedEntry> records(byte[] key, long position, LongPredicate isChunkAccepted) {
+    return new Scan<>(boundAt(key, position, 0), isChunkAccepted) {
       @Override
-      Optional<byte[]> advance(MergingCursor cursor, boolean isAtLastResult) {
-        cursor.skipTo(bound);
-        for (long skips = 1; cursor.isValid() && cursor.record().domain() == domain; skips++) {
-          if (skips % SKIPS_PER_REPORT == 0) {
-            index.onSkipped(cursor.segment());
-          }
-          Posting posting = cursor.record().posting();
-          if (!isChunkAccepted.test(posting.chunk())) {
-            bound = IndexRecord.prefix(domain, cursor.record().key()).append(posting.chunk() + 1);
-            cursor.skipTo(bound);
-          } else if (scope.includes(posting) && !isOmitted.test(cursor.record(), posting)) {
-            byte[] key = cursor.record().key();
-            bound = IndexRecord.after(domain, key);
-            return Optional.of(key);
-          } else {
-            cursor.next();
-          }
-        }
-        return Optional.empty();
+      void resume(MergingCursor cursor) {
+        cursor.next();
+      }
+
+      @Override
+      IndexedEntry take(IndexRecord record, Posting posting) {
+        bound.setAfter(record);
+        return posting.toEntry(record.key());
       }
     };
+  }
+
+  /** Returns a key's postings from a position on, in either direction. */
+  public Iterator<Posting> find(byte[] key, long position, KeySearch.Order order) {
+    boolean isAscending = order == KeySearch.Order.OLDEST_FIRST;
+    return new Postings(
+        IndexRecord.prefix(domain, key), boundAt(key, position, isAscending ? 0 : 1), isAscending);
+  }
+
+  private IndexRecord boundAt(byte[] key, long position, int indexesLater) {
+    return IndexRecord.prefix(domain, key)
+        .append(Positions.chunkOf(position))
+        .append(Positions.indexOf(position) + indexesLater);
+  }
+
+  /** An ascending search across keys. */
+  private abstract class Scan<T> extends Search<T> {
+    private final LongPredicate isChunkAccepted;
+
+    Scan(IndexRecord bound, LongPredicate isChunkAccepted) {
+      super(bound, true);
+      this.isChunkAccepted = isChunkAccepted;
+    }
+
+    /** Moves a cursor from the last result to the bound. */
+    void resume(MergingCursor cursor) {
+      cursor.skipTo(bound);
+    }
+
+    /** Returns the result for a record, and moves the bound past it. */
+    abstract T take(IndexRecord record, Posting posting);
+
+    @Override
+    Optional<T> advance(MergingCursor cursor, boolean isAtLastResult) {
+      if (isAtLastResult) {
+        resume(cursor);
+      }
+      for (long skips = 1; cursor.isValid() && cursor.record().domain() == domain; skips++) {
+        if (skips % SKIPS_PER_REPORT == 0) {
+          index.onSkipped(cursor.segment());
+        }
+        Posting posting = cursor.record().posting();
+        if (!isChunkAccepted.test(posting.chunk())) {
+          bound = IndexRecord.prefix(domain, cursor.record().key()).append(posting.chunk() + 1);
+          cursor.skipTo(bound);
+        } else if (scope.includes(posting)) {
+          return Optional.of(take(cursor.record(), posting));
+        } else {
+          cursor.next();
+        }
+      }
+      return Optional.empty();
+    }
   }
 
   private final class Postings extends Search<Posting> {

@@ -1,5 +1,7 @@
 package dev.ringo.storage.lsm;
 
+import dev.ringo.objects.search.EntrySummary;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
@@ -8,15 +10,13 @@ import java.util.Arrays;
  * them. Keys are escaped as in FoundationDB's tuple layer. Not thread-safe.
  *
  * <pre>
- *   domain (8 bytes) | key, 00 as 00 FF | 00 01 | chunk | index | offset | length | source (4 bytes)
+ *   domain (8 bytes) | key, 00 as 00 FF | 00 01 | chunk | index | offset | length
+ *     | summary | source (4 bytes)
  * </pre>
- *
- * <p>A tombstone has the byte {@code FF} before its source.
  */
 final class IndexRecord {
   private static final int KEY_END = 1;
   private static final int ESCAPED_ZERO = 0xff;
-  private static final int TOMBSTONE = 0xff;
 
   /** A number's first three bits count the bytes that follow; the other bits are big-endian. */
   private static final int FIRST_BYTE_BITS = 5;
@@ -39,13 +39,6 @@ final class IndexRecord {
     return prefix;
   }
 
-  /** Returns the prefix that the records of all keys with a prefix share. */
-  static IndexRecord keysStartingWith(long domain, byte[] keyPrefix) {
-    IndexRecord prefix = prefix(domain, keyPrefix);
-    prefix.length -= 2;
-    return prefix;
-  }
-
   /** Returns a bound between the records of a key and those of the next key. */
   static IndexRecord after(long domain, byte[] key) {
     IndexRecord bound = prefix(domain, key);
@@ -57,9 +50,10 @@ final class IndexRecord {
     setKey(domain, key);
     append(posting.chunk()).append(posting.index());
     append(posting.offset()).append(posting.length());
-    if (posting.isTombstone()) {
-      appendBigEndian(TOMBSTONE, 1);
-    }
+    reserve(length + EntrySummary.MAX_BYTES);
+    ByteBuffer rest = ByteBuffer.wrap(bytes).position(length);
+    posting.summary().writeTo(rest);
+    length = rest.position();
     appendBigEndian(posting.source(), Integer.BYTES);
   }
 
@@ -102,6 +96,12 @@ final class IndexRecord {
     if (bytes.length < capacity) {
       bytes = Arrays.copyOf(bytes, 2 * capacity);
     }
+  }
+
+  /** Makes this the least bound after a record. */
+  void setAfter(IndexRecord record) {
+    replaceSuffix(0, record.bytes, 0, record.length);
+    append(0);
   }
 
   IndexRecord copy() {
@@ -150,14 +150,14 @@ final class IndexRecord {
     int index = chunk + widthAt(chunk);
     int offset = index + widthAt(index);
     int size = offset + widthAt(offset);
-    boolean isTombstone = size + widthAt(size) + Integer.BYTES < length;
+
     return new Posting(
         numberAt(chunk),
         numberAt(index),
         source(),
         numberAt(offset),
         (int) numberAt(size),
-        isTombstone);
+        EntrySummary.read(ByteBuffer.wrap(bytes).position(size + widthAt(size))));
   }
 
   private int keyEnd() {

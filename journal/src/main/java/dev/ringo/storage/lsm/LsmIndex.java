@@ -1,6 +1,7 @@
 package dev.ringo.storage.lsm;
 
 import dev.ringo.format.Digests;
+import dev.ringo.objects.search.EntrySummary;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.nio.ByteBuffer;
@@ -192,17 +193,12 @@ public final class LsmIndex {
       this.chunkNumber = chunkNumber;
     }
 
-    /** Adds an entry that is not a tombstone. */
-    public void add(byte[] key, long index, long offset, int length) {
-      add(key, index, offset, length, false);
-    }
-
     /** Adds an entry; see {@link Posting}. */
-    public void add(byte[] key, long index, long offset, int length, boolean isTombstone) {
+    public void add(byte[] key, long index, long offset, int length, EntrySummary summary) {
       record.set(
           source.domain(),
           key,
-          new Posting(chunkNumber, index, source.id(), offset, length, isTombstone));
+          new Posting(chunkNumber, index, source.id(), offset, length, summary));
       buffer.add(record);
       buffered++;
     }

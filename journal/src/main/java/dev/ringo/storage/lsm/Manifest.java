@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
  */
 final class Manifest {
   static final String NAME = "manifest";
-  private static final int FORMAT = 1;
+  private static final int FORMAT = 2;
 
   private final IndexStorage storage;
   private final int maxChanges;

@@ -1,5 +1,9 @@
 package dev.ringo.storage.lsm;
 
+import dev.ringo.objects.search.EntrySummary;
+import dev.ringo.objects.search.IndexedEntry;
+import dev.ringo.objects.search.Positions;
+
 /**
  * One occurrence of a key.
  *
@@ -8,8 +12,11 @@ package dev.ringo.storage.lsm;
  * @param source the id of the {@link Source} that has the entry
  * @param offset where the entry begins in the replica
  * @param length the entry's size in bytes
- * @param isTombstone whether the entry only removes or updates others, and is no reason to list its
- *     key
  */
 public record Posting(
-    long chunk, long index, int source, long offset, int length, boolean isTombstone) {}
+    long chunk, long index, int source, long offset, int length, EntrySummary summary) {
+
+  public IndexedEntry toEntry(byte[] key) {
+    return new IndexedEntry(key, Positions.of(chunk, index), summary, offset);
+  }
+}

@@ -96,7 +96,10 @@ final class KeyOrderTest {
           .pollInterval(Duration.ofMillis(1))
           .until(() -> order.isReady(this::scan, index.size()));
       Selection wanted = Selection.keys(prefix, after);
-      return order.find(scan(), wanted, index.size(), max, Integer.MAX_VALUE);
+      return wanted.answer(
+          new LogKeyIndex(order.runs(scan(), index.size()), scan(), 0, index.size(), any -> false),
+          max,
+          Integer.MAX_VALUE);
     }
 
     /** Returns all keys with a prefix, read page by page. */

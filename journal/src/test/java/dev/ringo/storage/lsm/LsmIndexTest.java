@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ringo.format.DamagedEntryException;
+import dev.ringo.objects.search.EntrySummary;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.io.UncheckedIOException;
@@ -122,7 +123,12 @@ class LsmIndexTest {
       long offset = random.nextLong() >>> random.nextInt(3, 64);
       Entry entry = new Entry(keys.get(), chunk, i, offset, random.nextInt(300_000));
       entries.add(entry);
-      writer.add(bytes(entry.key()), i, offset, entry.length());
+      writer.add(
+          bytes(entry.key()),
+          i,
+          offset,
+          entry.length(),
+          new EntrySummary(EntrySummary.Role.NATIVE_VALUE, i, i, 0));
       if (i == count / 2) {
         halfway.run();
       }

@@ -44,7 +44,7 @@ public abstract class AbstractRingoClient implements RingoClient {
   }
 
   @Override
-  public final CompletionStage<ValuesResult<Value>> getVersion(
+  public CompletionStage<ValuesResult<Value>> getVersion(
       DomainName domain, byte[] key, EntryId id, GetOptions options) {
     return new KeyVersions(this, domain, key, options).find(id);
   }

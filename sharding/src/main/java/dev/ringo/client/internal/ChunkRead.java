@@ -8,11 +8,15 @@ import dev.ringo.client.Value;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryScan;
 import dev.ringo.lookup.ChunkHits;
+import dev.ringo.objects.search.KeySearch;
+import dev.ringo.objects.search.Matches;
 import dev.ringo.replica.KeyPage;
 import dev.ringo.replica.ReplicaReader.ReadReply;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 sealed interface ChunkRead {
 
@@ -83,6 +87,30 @@ sealed interface ChunkRead {
     }
   }
 
+  /** The matches of the first searches of a request. */
+  record Searched(List<Matches> results, long chunks, boolean mayBeIncomplete) implements Result {
+
+    static Searched nothing(List<KeySearch> searches, long chunks, boolean mayBeIncomplete) {
+      return new Searched(
+          Collections.nCopies(searches.size(), Matches.NONE), chunks, mayBeIncomplete);
+    }
+
+    @Override
+    public ChunkRead incompleteIfLast(long chunk) {
+      return new Searched(results, chunks, mayBeIncomplete || chunks == chunk + 1);
+    }
+
+    /** Merges the results of the searches that both have answered. */
+    Searched merge(Searched other, List<KeySearch> searches) {
+      return new Searched(
+          IntStream.range(0, Math.min(results.size(), other.results.size()))
+              .mapToObj(i -> results.get(i).merge(other.results.get(i), searches.get(i)))
+              .toList(),
+          Math.max(chunks, other.chunks),
+          mayBeIncomplete || other.mayBeIncomplete);
+    }
+  }
+
   /**
    * A page of log entries.
    *
@@ -125,6 +153,7 @@ sealed interface ChunkRead {
     return switch (read.selection().kind()) {
       case KEY, NEWEST -> new Values(List.of(), 0, upTo, chunks, false);
       case ALL -> new Expired();
+      case SEARCHES -> Searched.nothing(read.selection().searches(), chunks, false);
       case KEYS -> new Keys(new KeyPage(List.of(), false), chunks, false);
     };
   }
@@ -136,6 +165,11 @@ sealed interface ChunkRead {
           switch (read.selection().kind()) {
             case KEY, NEWEST -> decodeValues(read, reply);
             case ALL -> decodeEntries(read, reply);
+            case SEARCHES ->
+                new Searched(
+                    Matches.fromFrame(reply.frames().get(0)),
+                    reply.chunks(),
+                    reply.mayBeIncomplete());
             case KEYS -> new Keys(KeyPage.of(reply), reply.chunks(), reply.mayBeIncomplete());
           });
     } catch (DamagedEntryException e) {

@@ -47,6 +47,8 @@ import dev.ringo.lookup.ChunkRange;
 import dev.ringo.lookup.ValueSearch.Mode;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.DefaultRetention;
+import dev.ringo.objects.search.KeySearch;
+import dev.ringo.objects.search.Matches;
 import dev.ringo.replica.BlobNodes;
 import dev.ringo.replica.BlobReader;
 import dev.ringo.replica.LocalReplicaInventory;
@@ -82,9 +84,6 @@ final class ClusterClient extends StatusClient implements Extension {
   private static final ExtensionId<ClusterClient> ID = new OnePerSystem<>(ClusterClient::new);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-
-  /** Minimum page size while a listing skips the keys of deleted objects. */
-  private static final int MIN_SKIPPED_KEYS = 256;
 
   private static final Failure HAS_ATTRIBUTES =
       new Failure(
@@ -384,6 +383,21 @@ final class ClusterClient extends StatusClient implements Extension {
   }
 
   @Override
+  public CompletionStage<ValuesResult<Value>> getVersion(
+      DomainName domain, byte[] key, EntryId id, GetOptions options) {
+    DomainName internalName = catalog.current(domain);
+    return options.isRaw()
+            || !catalog.policy(internalName).marksBucket()
+            || requests.check(key).isPresent()
+        ? super.getVersion(domain, key, id, options)
+        : gate.lookUp(
+            internalName,
+            options,
+            ValuesResult.Failed::new,
+            () -> new NativeView(this, internalName, options).version(key, id));
+  }
+
+  @Override
   protected CompletionStage<ValuesResult<Value>> getFrom(
       DomainName domain, byte[] key, long chunk, GetOptions options) {
     return getByName(domain, key, Mode.ALL, chunk, options);
@@ -426,6 +440,23 @@ final class ClusterClient extends StatusClient implements Extension {
         ValuesResult.Failed::new,
         budget -> gets.get(domain, key, mode, firstChunk, options, budget),
         requests.getRecorder(true, ClusterClient::bytesOf));
+  }
+
+  /** See {@link Gets#search}. */
+  CompletionStage<ValuesResult<Matches>> search(
+      DomainName domain, List<KeySearch> searches, int maxBytes, GetOptions options) {
+    return byName.send(
+        domain,
+        options.timeout(),
+        ValuesResult.Failed::new,
+        internalName ->
+            read(
+                requests.checkNodes().or(() -> chunks.checkIsDomain(internalName)),
+                maxBytes,
+                options,
+                ValuesResult.Failed::new,
+                budget -> gets.search(internalName, searches, maxBytes, options, budget),
+                (outcome, nanos) -> {}));
   }
 
   /** See {@link Gets#probe}. */
@@ -502,12 +533,10 @@ final class ClusterClient extends StatusClient implements Extension {
 
   private CompletionStage<KeysResult> liveKeys(
       DomainName domain, byte[] prefix, byte[] after, int max, GetOptions options) {
-    Function<byte[], CompletionStage<KeysResult>> next =
-        last ->
-            keys(domain, Selection.keys(prefix, last), Math.max(max, MIN_SKIPPED_KEYS), options);
+
     return refreshPolicyIfStale(domain, options)
         .thenCombine(keys(domain, Selection.keys(prefix, after), max, options), (any, raw) -> raw)
-        .thenCompose(raw -> new NativeView(this, domain, options).keys(raw, max, next));
+        .thenCompose(raw -> new NativeView(this, domain, options).keys(prefix, raw, max));
   }
 
   private CompletionStage<?> refreshPolicyIfStale(DomainName domain, GetOptions options) {

@@ -18,7 +18,7 @@ import java.util.function.BiFunction;
  *
  * @param fetch fetches keys with the prefix, given an exclusive lower bound and the page size
  */
-record FolderListing(
+public record FolderListing(
     byte[] prefix, byte[] delimiter, BiFunction<byte[], Integer, CompletionStage<KeyPage>> fetch) {
 
   /** Pages grow while most of their keys are listed, and shrink within large folders. */
@@ -53,6 +53,11 @@ record FolderListing(
   }
 
   private KeyOrFolder<byte[]> itemOf(byte[] key) {
+    return itemOf(key, prefix, delimiter);
+  }
+
+  /** Returns the folder that contains a key, or else the key. */
+  public static KeyOrFolder<byte[]> itemOf(byte[] key, byte[] prefix, byte[] delimiter) {
     String text = new String(key, ISO_8859_1);
     int at = text.indexOf(new String(delimiter, ISO_8859_1), prefix.length);
     return at < 0 || delimiter.length == 0 || !text.startsWith(new String(prefix, ISO_8859_1))
@@ -60,7 +65,8 @@ record FolderListing(
         : new KeyOrFolder<>(Arrays.copyOf(key, at + delimiter.length), true);
   }
 
-  private static byte[] greatestKeyOf(KeyOrFolder<byte[]> item) {
+  /** Returns the key after which the next item begins. */
+  public static byte[] greatestKeyOf(KeyOrFolder<byte[]> item) {
     byte[] name = item.name();
     if (!item.isFolder() || name.length >= Frame.MAX_KEY_BYTES) {
       return name;

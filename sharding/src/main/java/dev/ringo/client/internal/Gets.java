@@ -13,6 +13,9 @@ import dev.ringo.lookup.ChunkRange;
 import dev.ringo.lookup.UnresolvedTails;
 import dev.ringo.lookup.ValuePage;
 import dev.ringo.lookup.ValueSearch.Mode;
+import dev.ringo.objects.search.KeySearch;
+import dev.ringo.objects.search.Matches;
+import dev.ringo.objects.search.Positions;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.log.LocalLog;
 import dev.ringo.storage.log.Selection;
@@ -301,6 +304,45 @@ record Gets(
                     .<KeysResult>map(KeysResult.SearchFailed::new)
                     .orElseGet(() -> new KeysResult.Keys(found.result().page())))
         .exceptionally(thrown -> new KeysResult.SearchFailed(failureOf(thrown)));
+  }
+
+  /**
+   * Implements {@link dev.ringo.objects.search.DomainIndex.Transport}. Asks only for the chunks in
+   * the searches' ranges.
+   */
+  CompletionStage<ValuesResult<Matches>> search(
+      DomainName domain,
+      List<KeySearch> searches,
+      int maxBytes,
+      GetOptions options,
+      ReplyBudget budget) {
+    long end = chunks.of(domain);
+    long first =
+        Positions.chunkOf(
+            searches.stream().mapToLong(it -> it.range().first()).min().orElseThrow());
+    long last =
+        Positions.chunkOf(searches.stream().mapToLong(it -> it.range().last()).max().orElseThrow());
+    ReadRequest template =
+        new ReadRequest(domain, 0, Selection.of(searches), 1, 0, 0, maxBytes, false, options);
+    Parts<ChunkRead.Searched> parts =
+        new Parts<>(
+            range -> sealed.search(template, range, budget),
+            (request, read) -> (ChunkRead.Searched) read,
+            (earlier, later) -> earlier.merge(later, searches));
+    Supplier<CompletionStage<ChunkRead.Searched>> search =
+        () ->
+            last < end - 1
+                ? sealed.search(template, ChunkRange.sealed(first, last), budget)
+                : readFrom(Math.min(first, end - 1), end, template, parts, budget);
+    return checked(template, budget, search, ChunkRead.Searched::mayBeIncomplete)
+        .thenApply(
+            found ->
+                found
+                    .ifIncomplete(VALUES_MAY_BE_INCOMPLETE)
+                    .<ValuesResult<Matches>>map(ValuesResult.Failed::new)
+                    .orElseGet(
+                        () -> new ValuesResult.Found<>(found.result().results(), Optional.empty())))
+        .exceptionally(thrown -> new ValuesResult.Failed<>(failureOf(thrown)));
   }
 
   private static ChunkRead.Keys keysOfDomain(ChunkRead.Result read) {

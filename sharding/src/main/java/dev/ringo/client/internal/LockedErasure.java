@@ -1,5 +1,7 @@
 package dev.ringo.client.internal;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import akka.Done;
 import akka.stream.javadsl.Source;
 import dev.ringo.client.FailedResult;
@@ -7,30 +9,31 @@ import dev.ringo.client.Failure;
 import dev.ringo.client.ReadException;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.format.EntryId;
-import dev.ringo.format.Metadata;
-import dev.ringo.objects.Attributes;
-import dev.ringo.objects.ObjectEntry;
+import dev.ringo.format.TimeSpan;
 import dev.ringo.objects.ObjectException;
-import dev.ringo.objects.ObjectHistory;
 import dev.ringo.objects.ObjectLock;
 import dev.ringo.objects.ObjectVersion;
-import dev.ringo.objects.PartLiveness;
 import dev.ringo.objects.Upload;
+import dev.ringo.objects.search.DomainIndex;
+import dev.ringo.objects.search.EntryFilter;
+import dev.ringo.objects.search.EntrySummary;
+import dev.ringo.objects.search.KeyHistory;
+import dev.ringo.objects.search.KeySearch;
+import dev.ringo.objects.search.Positions;
 import dev.ringo.retention.WriteFence;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Prepares an erasure in a bucket, which may get locks at any time. An erasure has no place in the
- * log, so the versions are first removed by conditional appends, which a concurrent lock either
+ * log, so the versions are first removed by {@link VersionRemovals}, which a concurrent lock either
  * prevents or fails on. Stages fail with a {@link ReadException}.
  */
 final class LockedErasure {
@@ -41,6 +44,11 @@ final class LockedErasure {
       new Failure(
           Failure.Reason.BUSY,
           "the key was written during its erasure, or has timestamps in the future: try again later");
+
+  private static final Failure TOO_MANY_VERSIONS =
+      new Failure(
+          Failure.Reason.TIMEOUT,
+          "timed out removing the versions of the key: repeat the erasure, or raise its timeout");
 
   private final StatusClient client;
   private final DomainName domain;
@@ -56,24 +64,16 @@ final class LockedErasure {
 
   /** What the entries of the key amount to. */
   private static final class KeyState {
-    final ObjectHistory history = new ObjectHistory();
     final Set<EntryId> openUploads = new HashSet<>();
-    final PartLiveness uploads = new PartLiveness();
     long newestSecond;
 
-    void add(ObjectEntry entry) {
-      history.add(entry);
-      uploads.add(entry);
-      newestSecond = Math.max(newestSecond, entry.id().seconds());
-      Upload.idOf(entry)
-          .ifPresent(
-              upload -> {
-                if (uploads.hasEnded(upload)) {
-                  openUploads.remove(upload);
-                } else {
-                  openUploads.add(upload);
-                }
-              });
+    void add(EntrySummary entry) {
+      newestSecond = Math.max(newestSecond, new EntryId(entry.id()).seconds());
+      if (entry.role() == EntrySummary.Role.PART || entry.role() == EntrySummary.Role.UPLOAD) {
+        openUploads.add(new EntryId(entry.upload()));
+      } else {
+        openUploads.remove(new EntryId(entry.upload()));
+      }
     }
   }
 
@@ -90,22 +90,19 @@ final class LockedErasure {
    */
   CompletionStage<Long> removeKey() {
     return time()
-        .thenCompose(
-            now ->
-                read()
-                    .thenCompose(
-                        state ->
-                            removeAll(state.history.versions(), now)
-                                .thenCompose(removed -> abortAll(state.openUploads))))
+        .thenCompose(this::removeAll)
         .thenCompose(removed -> read())
+        .thenCompose(state -> abortAll(state.openUploads))
+        .thenCompose(aborted -> read())
         .thenCompose(state -> fence(state.newestSecond))
         .thenCompose(
             second ->
                 read()
-                    .thenApply(
-                        state -> {
+                    .thenCombine(
+                        log().query(domain, key, KeyHistory::current),
+                        (state, current) -> {
                           if (state.newestSecond > second
-                              || state.history.current().isPresent()
+                              || current.isPresent()
                               || !state.openUploads.isEmpty()) {
                             throw new ReadException(IN_USE);
                           }
@@ -114,23 +111,50 @@ final class LockedErasure {
         .exceptionallyCompose(LockedErasure::translate);
   }
 
-  /** Goes from the oldest to the newest, so that no old version becomes the current one. */
-  private CompletionStage<Done> removeAll(List<ObjectVersion> newestFirst, LockTime now) {
-    newestFirst.forEach(version -> ObjectLock.of(version).checkRemoval(now, false));
-    List<ObjectVersion> versions = new ArrayList<>(newestFirst);
-    Collections.reverse(versions);
-    boolean expectsLocks = client.catalog.policy(domain).hasObjectLock();
-    return Source.from(versions)
-        .mapAsync(
-            1, version -> expectsLocks ? remove(version.entry().id(), now) : appendRemoval(version))
-        .run(client.system);
+  /** With object lock, no version is removed before all have been checked. */
+  private CompletionStage<Void> removeAll(LockTime now) {
+    Consumer<ObjectVersion> check = lockCheck(now);
+    CompletionStage<Void> checked =
+        client.catalog.policy(domain).hasObjectLock()
+            ? forEachPage(
+                Positions.ALL,
+                page -> completedFuture(page).thenAccept(versions -> versions.forEach(check)))
+            : completedFuture(null);
+    return checked.thenCompose(
+        done ->
+            forEachPage(
+                Positions.ALL, page -> log().removals(domain, key).removeInOrder(page, check)));
   }
 
-  /** Reads nothing. A removal that misses a lock has no effect, which the last read then finds. */
-  private CompletionStage<Void> appendRemoval(ObjectVersion version) {
+  private static Consumer<ObjectVersion> lockCheck(LockTime now) {
+    return version -> ObjectLock.of(version).checkRemoval(now, false);
+  }
+
+  /** Goes from the oldest version to the newest, so that no old one becomes the current one. */
+  private CompletionStage<Void> forEachPage(
+      Positions range, Function<List<ObjectVersion>, CompletionStage<Void>> action) {
+    int size = VersionRemovals.MAX_VERSIONS;
+    if (deadline - System.nanoTime() <= 0) {
+      throw new ReadException(TOO_MANY_VERSIONS);
+    }
     return log()
-        .append(domain, key, Content.EMPTY, Attributes.removalOf(version).applyTo(Metadata.NONE))
-        .thenAccept(id -> {});
+        .query(
+            domain,
+            key,
+            history ->
+                history
+                    .versions(TimeSpan.ALWAYS, range, KeySearch.Order.OLDEST_FIRST, size)
+                    .thenCompose(log().index(domain)::describe))
+        .thenCompose(
+            page ->
+                action
+                    .apply(page.stream().map(DomainIndex.Described::version).toList())
+                    .thenCompose(
+                        done ->
+                            page.size() < size
+                                ? completedFuture(null)
+                                : forEachPage(
+                                    range.from(page.get(size - 1).head().position() + 1), action)));
   }
 
   /** An upload could otherwise become a locked version whose parts are erased. */
@@ -142,16 +166,9 @@ final class LockedErasure {
 
   private CompletionStage<Void> remove(EntryId entry, LockTime now) {
     return log()
-        .decide(
-            domain,
-            key,
-            history -> {
-              Optional<ObjectVersion> version =
-                  history.versions().stream().filter(it -> it.entry().id().equals(entry)).findAny();
-              version.map(ObjectLock::of).ifPresent(lock -> lock.checkRemoval(now, false));
-              return version.map(Attributes::removalOf);
-            })
-        .thenAccept(history -> {});
+        .versions(domain, key, history -> history.withEntry(entry))
+        .thenCompose(
+            versions -> log().removals(domain, key).removeInOrder(versions, lockCheck(now)));
   }
 
   private CompletionStage<Long> fence(long newestSecond) {
@@ -170,9 +187,7 @@ final class LockedErasure {
 
   private CompletionStage<KeyState> read() {
     KeyState state = new KeyState();
-    return log()
-        .forEach(domain, key, value -> state.add(ObjectLog.entryOf(value)))
-        .thenApply(done -> state);
+    return log().forEachSummary(domain, key, EntryFilter.ANY, state::add).thenApply(done -> state);
   }
 
   private ObjectLog log() {

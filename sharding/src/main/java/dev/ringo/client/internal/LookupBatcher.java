@@ -34,7 +34,7 @@ final class LookupBatcher extends Batcher<LookupBatcher.Answer, LookupBatcher.Lo
     private final CoverageCache coverages;
 
     Lookup(LookupRequest.Query query, CoverageCache coverages, long deadlineNanos) {
-      super(deadlineNanos, query.maxBytes());
+      super(deadlineNanos, query.messageBytes());
       this.query = query;
       this.coverages = coverages;
     }

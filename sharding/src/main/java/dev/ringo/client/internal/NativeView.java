@@ -2,8 +2,6 @@ package dev.ringo.client.internal;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import akka.stream.javadsl.Sink;
-import akka.stream.javadsl.Source;
 import dev.ringo.client.Failure;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.KeysResult;
@@ -14,23 +12,30 @@ import dev.ringo.client.ScanResult;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.format.EntryHead;
+import dev.ringo.format.EntryId;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.lookup.ValueSearch.Mode;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.EntryKind;
-import dev.ringo.objects.ObjectException;
 import dev.ringo.objects.ObjectHistory;
-import dev.ringo.replica.KeyPage;
+import dev.ringo.objects.search.DomainIndex;
+import dev.ringo.objects.search.KeyHistory;
+import dev.ringo.objects.search.KeySearch;
+import dev.ringo.objects.search.LiveEntry;
+import dev.ringo.objects.search.Match;
+import dev.ringo.objects.search.Positions;
 import dev.ringo.ring.DomainName;
-import java.nio.ByteBuffer;
-import java.util.Collection;
+import dev.ringo.storage.log.LocalLog;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -42,8 +47,8 @@ import java.util.stream.Collectors;
  */
 record NativeView(ClusterClient client, DomainName domain, GetOptions options) {
 
-  /** Number of keys whose state is read at once. */
-  private static final int PARALLELISM = 32;
+  /** The number of versions whose heads a get holds at a time. */
+  private static final int PAGE_SIZE = 256;
 
   private static final Failure FIXED_END =
       new Failure(
@@ -108,125 +113,160 @@ record NativeView(ClusterClient client, DomainName domain, GetOptions options) {
   private CompletionStage<ValuesResult<Value>> convert(
       byte[] key, Mode mode, long firstChunk, Found<Value> page) {
     if (page.values().stream().noneMatch(this::mayBeHidden)) {
-      return filter(key, page, Optional.empty());
+      return continuePlain(key, page);
     }
     client.catalog.refreshPolicyIfStale(domain);
-    if (mode == Mode.NEWEST) {
-      return newest(key, page.values().get(0));
+    if (mode == Mode.NEWEST && hasAllTimes()) {
+      return log()
+          .current(bucket(), key, Optional.of(page.values().get(0)))
+          .thenApply(
+              found ->
+                  found(
+                      found
+                          .filter(it -> !it.version().isDeleteMarker())
+                          .map(StoredObject::value)
+                          .stream()
+                          .toList(),
+                      Optional.empty()));
     } else if (mode == Mode.ALL && firstChunk == 0 && hasAllTimes() && page.more().isEmpty()) {
-      return filter(
-          key,
-          page,
-          Optional.of(ObjectHistory.of(page.values().stream().map(ObjectLog::entryOf).toList())));
+      return completedFuture(liveAmong(page));
     }
-    // The values are read after the history, or an overwrite in between would hide both versions.
     return log()
-        .history(domain, key)
-        .thenCompose(
-            history ->
-                client
-                    .getFrom(domain, key, firstChunk, options.raw())
-                    .thenCompose(again -> filter(key, again, Optional.of(history))))
-        .thenApply(
-            all ->
-                mode == Mode.FIRST && all instanceof Found<Value> found
-                    ? single(found.values().stream().findFirst())
-                    : all);
+        .query(
+            domain,
+            key,
+            history -> search(history, mode, Positions.ALL.from(Positions.of(firstChunk, 1))));
   }
 
-  private CompletionStage<ValuesResult<Value>> newest(byte[] key, Value last) {
-    CompletionStage<Optional<StoredObject>> newest =
-        hasAllTimes()
-            ? log().current(bucket(), key, Optional.of(last))
-            : log().newestIn(domain, key, options.times());
-    return newest.thenApply(
-        found ->
-            single(
-                found.filter(it -> !it.version().isDeleteMarker()).map(it -> present(it.value()))));
+  /** Returns the value with an entry id, if it is live. */
+  CompletionStage<ValuesResult<Value>> version(byte[] key, EntryId id) {
+    return orFailed(
+        log()
+            .query(
+                domain,
+                key,
+                history ->
+                    history
+                        .withEntry(id)
+                        .thenCompose(
+                            live ->
+                                log()
+                                    .index(domain)
+                                    .describe(live.stream().filter(LiveEntry::hasContent).toList()))
+                        .thenCompose(heads -> read(history, heads, Optional.empty()))));
   }
 
-  private static ValuesResult<Value> single(Optional<Value> value) {
-    return new Found<>(value.stream().toList(), Optional.empty());
-  }
-
-  /** Filters a page and the following ones. The history is read when a page first needs it. */
-  private CompletionStage<ValuesResult<Value>> filter(
-      byte[] key, ValuesResult<Value> raw, Optional<ObjectHistory> history) {
-    if (!(raw instanceof Found<Value> page)) {
-      return completedFuture(raw);
-    } else if (history.isEmpty() && page.values().stream().anyMatch(this::mayBeHidden)) {
-      return log().history(domain, key).thenCompose(read -> filter(key, page, Optional.of(read)));
-    }
+  /** Filters a page that has all entries of its key. */
+  private static ValuesResult<Value> liveAmong(Found<Value> page) {
+    ObjectHistory history =
+        ObjectHistory.of(page.values().stream().map(ObjectLog::entryOf).toList());
     List<Value> values =
         page.values().stream()
-            .filter(value -> history.isEmpty() || isShown(value, history.get()))
+            .filter(value -> kindOf(value).hasContent() && history.isLive(ObjectLog.entryOf(value)))
             .map(NativeView::present)
             .toList();
+    return values.isEmpty() && page.incomplete().isPresent()
+        ? new ValuesResult.Failed<>(page.incomplete().get())
+        : new Found<>(values, Optional.empty(), page.incomplete());
+  }
+
+  /** Passes on raw pages, and searches the history from the first one with entries of a bucket. */
+  private CompletionStage<ValuesResult<Value>> continuePlain(byte[] key, ValuesResult<Value> raw) {
+    if (!(raw instanceof Found<Value> page)) {
+      return completedFuture(raw);
+    } else if (page.values().stream().anyMatch(this::mayBeHidden)) {
+      return log()
+          .index(domain)
+          .history(key)
+          .thenCompose(
+              history ->
+                  history
+                      .positionOf(page.values().get(0).entry())
+                      .thenCompose(first -> search(history, Mode.ALL, Positions.ALL.from(first))));
+    }
     Optional<ValuesResult.Cursor> more =
         page.more()
             .map(
                 cursor ->
-                    () -> orFailed(cursor.next().thenCompose(next -> filter(key, next, history))));
-    if (values.isEmpty() && !page.values().isEmpty() && page.incomplete().isPresent()) {
-      return completedFuture(new ValuesResult.Failed<>(page.incomplete().get()));
-    }
-    return values.isEmpty() && more.isPresent()
-        ? more.get().next()
-        : completedFuture(new Found<>(values, more, page.incomplete()));
+                    () -> orFailed(cursor.next().thenCompose(next -> continuePlain(key, next))));
+    return completedFuture(
+        new Found<>(
+            page.values().stream().map(NativeView::present).toList(), more, page.incomplete()));
   }
 
-  /** The history decides, as this member may not know yet that native values can be removed. */
-  private static boolean isShown(Value value, ObjectHistory history) {
-    return kindOf(value).hasContent() && history.isLive(ObjectLog.entryOf(value));
-  }
-
-  /**
-   * Keeps the keys whose current version has content.
-   *
-   * @param next reads the raw page after a key, if a whole page is dropped
-   */
-  CompletionStage<KeysResult> keys(
-      KeysResult raw, int max, Function<byte[], CompletionStage<KeysResult>> next) {
-    return bucket().policy().marksBucket()
-        ? keys(raw, max, next, System.nanoTime() + options.timeout().toNanos())
-            .exceptionally(thrown -> new KeysResult.SearchFailed(failureOf(thrown)))
-        : completedFuture(raw);
-  }
-
-  private CompletionStage<KeysResult> keys(
-      KeysResult raw, int max, Function<byte[], CompletionStage<KeysResult>> next, long deadline) {
-    if (!(raw instanceof KeysResult.Keys found)) {
-      return completedFuture(raw);
-    } else if (deadline - System.nanoTime() <= 0) {
-      return completedFuture(
-          new KeysResult.SearchFailed(
-              new Failure(
-                  Failure.Reason.TIMEOUT, "timed out skipping the keys of deleted objects")));
-    }
-    List<byte[]> all = found.page().keys();
-    boolean hasMore = found.page().hasMore();
-    return flatMap(all, this::ifCurrent)
+  /** Returns the first page of the live values in a range. A newest delete marker hides the key. */
+  private CompletionStage<ValuesResult<Value>> search(
+      KeyHistory history, Mode mode, Positions range) {
+    int size = mode == Mode.NEWEST ? 1 : PAGE_SIZE;
+    KeySearch.Order order =
+        mode == Mode.NEWEST ? KeySearch.Order.NEWEST_FIRST : KeySearch.Order.OLDEST_FIRST;
+    return history
+        .versions(options.times(), range, order, size)
         .thenCompose(
-            live ->
-                live.isEmpty() && hasMore
-                    ? next.apply(all.get(all.size() - 1))
-                        .thenCompose(page -> keys(page, max, next, deadline))
-                    : completedFuture(
-                        new KeysResult.Keys(
-                            new KeyPage(
-                                live.subList(0, Math.min(max, live.size())),
-                                hasMore || live.size() > max))));
+            live -> {
+              List<LiveEntry> shown =
+                  live.stream()
+                      .filter(LiveEntry::hasContent)
+                      .limit(mode == Mode.ALL ? size : 1)
+                      .toList();
+              Optional<Positions> rest =
+                  live.size() == PAGE_SIZE && (mode == Mode.ALL || shown.isEmpty())
+                      ? Optional.of(range.from(live.get(size - 1).position() + 1))
+                      : Optional.empty();
+              return shown.isEmpty() && rest.isPresent()
+                  ? search(history, mode, rest.get())
+                  : log()
+                      .index(domain)
+                      .describe(shown)
+                      .thenCompose(
+                          heads -> read(history, heads, rest.map(next -> cursorAt(history, next))));
+            });
   }
 
-  private CompletionStage<List<byte[]>> ifCurrent(byte[] key) {
+  private ValuesResult.Cursor cursorAt(KeyHistory history, Positions range) {
+    return () -> orFailed(log().consistently(() -> search(history, Mode.ALL, range)));
+  }
+
+  /** Reads as many values as fit into a page, at least one. */
+  private CompletionStage<ValuesResult<Value>> read(
+      KeyHistory history, List<DomainIndex.Described> heads, Optional<ValuesResult.Cursor> later) {
+    int count = 0;
+    for (int bytes = 0; count < heads.size(); count++) {
+      Match head = heads.get(count).head();
+      bytes += head.frames().length + EntryHead.omittedBytes(head.scan());
+      if (count > 0 && bytes > LocalLog.MAX_READ_BYTES) {
+        break;
+      }
+    }
+    List<DomainIndex.Described> rest = heads.subList(count, heads.size());
+    // The heads may be outdated by the time the caller continues.
+    Optional<ValuesResult.Cursor> more =
+        rest.isEmpty()
+            ? later
+            : Optional.of(
+                () ->
+                    read(history, rest, later)
+                        .exceptionallyCompose(
+                            any ->
+                                cursorAt(history, Positions.ALL.from(rest.get(0).head().position()))
+                                    .next()));
     return log()
-        .current(bucket(), key)
-        .thenApply(
-            current ->
-                current.stream()
-                    .filter(it -> !it.version().isDeleteMarker())
-                    .map(any -> key)
-                    .toList());
+        .values(domain, history.key(), heads.subList(0, count))
+        .thenApply(values -> found(values, more));
+  }
+
+  private static ValuesResult<Value> found(List<Value> live, Optional<ValuesResult.Cursor> more) {
+    return new Found<>(live.stream().map(NativeView::present).toList(), more);
+  }
+
+  /** Keeps the keys whose current version has content. */
+  CompletionStage<KeysResult> keys(byte[] prefix, KeysResult raw, int max) {
+    return bucket().policy().marksBucket() && raw instanceof KeysResult.Keys found
+        ? log()
+            .liveKeys(domain, prefix, found.page(), max, LiveEntry::hasContent, log().deadline())
+            .<KeysResult>thenApply(KeysResult.Keys::new)
+            .exceptionally(thrown -> new KeysResult.SearchFailed(ReadException.failureOf(thrown)))
+        : completedFuture(raw);
   }
 
   /** Keeps the versions that were live at the end of a scan, whatever has replaced them since. */
@@ -245,11 +285,22 @@ record NativeView(ClusterClient client, DomainName domain, GetOptions options) {
         CursorGenerations.toPositions(page.more().orElse(scan))
             .end()
             .orElseGet(() -> CursorGenerations.toPositions(page.later()).from());
-    Map<ByteBuffer, List<ScanResult.Entry>> byKey =
+    Map<byte[], List<ScanResult.Entry>> byKey =
         page.entries().stream()
             .filter(entry -> kindOf(entry.value()).hasContent())
-            .collect(Collectors.groupingBy(entry -> ByteBuffer.wrap(entry.key())));
-    return flatMap(byKey.values(), ofKey -> liveAt(end, ofKey))
+            .collect(
+                Collectors.groupingBy(
+                    ScanResult.Entry::key,
+                    () -> new TreeMap<>(Arrays::compareUnsigned),
+                    Collectors.toList()));
+    // A scan that ends at the start of a chunk sees the state as of now.
+    long upTo = end.index() == 1 ? Long.MAX_VALUE : Positions.of(end.chunk(), end.index() - 1);
+    return log()
+        .queryEach(
+            domain,
+            List.copyOf(byKey.keySet()),
+            upTo,
+            history -> liveIn(history, byKey.get(history.key())))
         .thenApply(
             live ->
                 live.stream()
@@ -257,46 +308,27 @@ record NativeView(ClusterClient client, DomainName domain, GetOptions options) {
                     .map(it -> new ScanResult.Entry(it.key(), present(it.value()), it.next()))
                     .toList())
         .<ScanResult>thenApply(entries -> new ScanResult.Page(entries, page.later(), page.more()))
-        .exceptionally(thrown -> new ScanResult.ScanFailed(failureOf(thrown)));
+        .exceptionally(thrown -> new ScanResult.ScanFailed(ReadException.failureOf(thrown)));
   }
 
-  private CompletionStage<List<ScanResult.Entry>> liveAt(
-      ScanCursor end, List<ScanResult.Entry> ofKey) {
-    if (ofKey.stream().noneMatch(entry -> mayBeHidden(entry.value()))) {
-      return completedFuture(ofKey);
-    }
-    ScanResult.Entry first = ofKey.get(0);
-    return log()
-        .newest(domain, first.key())
-        .thenCompose(
-            newest ->
-                newest.map(Value::entry).equals(Optional.of(first.value().entry()))
-                    ? completedFuture(ofKey)
-                    : log()
-                        .historyBefore(domain, first.key(), end)
-                        .thenApply(
-                            history ->
-                                ofKey.stream()
-                                    .filter(entry -> isShown(entry.value(), history))
-                                    .toList()));
+  private static CompletionStage<List<ScanResult.Entry>> liveIn(
+      KeyHistory history, List<ScanResult.Entry> ofKey) {
+    return history
+        .withOrigins(ofKey.stream().map(NativeView::originOf).toList())
+        .thenApply(
+            live -> {
+              Set<EntryId> origins =
+                  live.stream().map(LiveEntry::origin).collect(Collectors.toSet());
+              return ofKey.stream().filter(entry -> origins.contains(originOf(entry))).toList();
+            });
   }
 
-  private <A, B> CompletionStage<List<B>> flatMap(
-      Collection<A> items, Function<A, CompletionStage<List<B>>> read) {
-    return Source.from(items)
-        .mapAsync(PARALLELISM, read::apply)
-        .mapConcat(some -> some)
-        .runWith(Sink.seq(), client.system);
+  private static EntryId originOf(ScanResult.Entry entry) {
+    return Attributes.of(entry.value().metadata()).origin().orElse(entry.value().entry());
   }
 
   private static CompletionStage<ValuesResult<Value>> orFailed(
       CompletionStage<ValuesResult<Value>> read) {
-    return read.exceptionally(thrown -> new ValuesResult.Failed<>(failureOf(thrown)));
-  }
-
-  private static Failure failureOf(Throwable thrown) {
-    return thrown.getCause() instanceof ObjectException refused
-        ? new Failure(Failure.Reason.INVALID, refused.getMessage())
-        : ReadException.failureOf(thrown);
+    return read.exceptionally(thrown -> new ValuesResult.Failed<>(ReadException.failureOf(thrown)));
   }
 }

@@ -4,33 +4,42 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import akka.actor.typed.ActorSystem;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
 import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure;
 import dev.ringo.client.GetOptions;
+import dev.ringo.client.KeysResult;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult;
 import dev.ringo.client.ReadException;
-import dev.ringo.client.ScanCursor;
 import dev.ringo.client.Value;
+import dev.ringo.client.ValueResult;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.format.Digests;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
-import dev.ringo.format.TimeSpan;
 import dev.ringo.format.file.MetadataCodec;
-import dev.ringo.lookup.ChunkRange;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.EntryKind;
 import dev.ringo.objects.ObjectEntry;
 import dev.ringo.objects.ObjectException;
-import dev.ringo.objects.ObjectHistory;
 import dev.ringo.objects.ObjectVersion;
 import dev.ringo.objects.VersionId;
 import dev.ringo.objects.Versioning;
+import dev.ringo.objects.search.DomainIndex;
+import dev.ringo.objects.search.EntryFilter;
+import dev.ringo.objects.search.EntrySummary;
+import dev.ringo.objects.search.KeyHistory;
+import dev.ringo.objects.search.KeySearch;
+import dev.ringo.objects.search.LiveEntry;
+import dev.ringo.objects.search.Match;
+import dev.ringo.objects.search.Matches;
+import dev.ringo.objects.search.Positions;
+import dev.ringo.replica.KeyPage;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
-import dev.ringo.storage.log.Selection;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -58,6 +67,19 @@ public final class ObjectLog {
   /** The timeout of an append grows by the time to replicate its content at this rate. */
   private static final int MIN_BYTES_PER_SECOND = 1 << 20;
 
+  /** The size of a page of keys among deleted ones. */
+  public static final int MAX_KEYS = 4096;
+
+  public static final Failure TOO_MANY_DELETED_KEYS =
+      new Failure(
+          Failure.Reason.TIMEOUT,
+          "timed out skipping the keys of deleted objects: list a longer prefix, or try again once they are compacted");
+
+  /** Number of keys whose histories are searched at once. */
+  private static final int PARALLELISM = 32;
+
+  private static final int PARTS_PER_PAGE = 64;
+
   private final ClusterClient client;
   private final GetOptions options;
 
@@ -74,11 +96,6 @@ public final class ObjectLog {
   /** Returns the options of raw reads. */
   public GetOptions options() {
     return options;
-  }
-
-  /** Returns a log that reads with other options, such as a time span. */
-  public ObjectLog with(GetOptions newOptions) {
-    return new ObjectLog(client, newOptions);
   }
 
   /** Returns the parameters of a domain or table, from its owner if the catalog lacks them. */
@@ -113,63 +130,170 @@ public final class ObjectLog {
         .thenApply(page -> page.values().stream().findFirst());
   }
 
-  /** Passes all entries of a key to a consumer, in log order. Holds one page at a time. */
-  public CompletionStage<Void> forEach(DomainName domain, byte[] key, Consumer<Value> consumer) {
-    return forEach(() -> client.get(domain, key, options), consumer);
-  }
-
-  private CompletionStage<Void> forEach(ValuesResult.Cursor cursor, Consumer<Value> consumer) {
-    return page(cursor)
-        .thenCompose(
-            page -> {
-              if (page.incomplete().isPresent()) {
-                throw new ReadException(page.incomplete().get());
-              }
-              page.values().forEach(consumer);
-              return page.more().isPresent()
-                  ? forEach(page.more().get(), consumer)
-                  : completedFuture(null);
-            });
-  }
-
   private CompletionStage<ValuesResult.Found<Value>> page(ValuesResult.Cursor cursor) {
     return DomainReader.retry(remaining -> cursor.next(), deadline())
         .thenApply(result -> (ValuesResult.Found<Value>) FailedResult.orThrow(result));
   }
 
-  /** Reads and folds all entries of a key. */
-  public CompletionStage<ObjectHistory> history(DomainName domain, byte[] key) {
-    ObjectHistory history = new ObjectHistory();
-    return forEach(domain, key, value -> history.add(entryOf(value))).thenApply(done -> history);
+  /** Returns the key indexes of a domain. Searches ignore the time span of the options. */
+  public DomainIndex index(DomainName domain) {
+    return new DomainIndex(
+        (searches, maxBytes) ->
+            DomainReader.retry(
+                    remaining -> client.search(domain, searches, maxBytes, options), deadline())
+                // Even a local answer continues on a new stack, as a long history takes many
+                // searches.
+                .thenApplyAsync(
+                    result -> ((ValuesResult.Found<Matches>) FailedResult.orThrow(result)).values(),
+                    client.system.executionContext()),
+        client.catalog.policy(domain).hasObjectLock());
   }
 
-  /** Folds the entries before the end of a scan; all of them if that is the start of a chunk. */
-  CompletionStage<ObjectHistory> historyBefore(DomainName domain, byte[] key, ScanCursor end) {
-    if (end.index() == 1) {
-      return history(domain, key);
-    }
-    ChunkRange last = new ChunkRange(end.chunk(), end.chunk(), 1, end.index() - 1, 0);
-    List<ChunkRange> ranges =
-        end.chunk() == 0 ? List.of(last) : List.of(ChunkRange.sealed(0, end.chunk() - 1), last);
-    Selection selection = Selection.ofKey(key, options.times());
-    ReadRequest template =
-        new ReadRequest(
-            domain, 0, selection, 1, 0, Integer.MAX_VALUE, Gets.FIRST_BYTES, false, options);
-    ObjectHistory history = new ObjectHistory();
-    return forEach(
-            () -> client.next(template, ranges, Optional.empty()),
-            value -> history.add(entryOf(value)))
-        .thenApply(done -> history);
+  /** Runs searches, and again if an entry is erased or compacted between them. */
+  public <T> CompletionStage<T> consistently(Supplier<CompletionStage<T>> searches) {
+    return DomainReader.<ValueResult<T>>retry(
+            remaining ->
+                completedFuture(searches)
+                    .thenCompose(Supplier::get)
+                    .<ValueResult<T>>thenApply(ValueResult.Found::new)
+                    .exceptionallyCompose(
+                        thrown ->
+                            thrown.getCause() instanceof DomainIndex.EntryGoneException gone
+                                ? completedFuture(
+                                    new ValueResult.Failed<>(
+                                        new Failure(Failure.Reason.BUSY, gone.getMessage())))
+                                : failedFuture(thrown)),
+            deadline())
+        .thenApply(result -> ((ValueResult.Found<T>) FailedResult.orThrow(result)).value());
   }
 
-  /** Returns the newest live version that was put in a time span. */
-  CompletionStage<Optional<StoredObject>> newestIn(DomainName domain, byte[] key, TimeSpan span) {
-    Predicate<ObjectVersion> isInSpan = version -> span.contains(version.entry().id());
-    return select(
+  /** Runs a query on a key's history as of now. */
+  public <T> CompletionStage<T> query(
+      DomainName domain, byte[] key, Function<KeyHistory, CompletionStage<T>> query) {
+    return consistently(() -> index(domain).history(key).thenCompose(query));
+  }
+
+  /** Reads the attributes of the live entries that a query selects. */
+  public CompletionStage<List<ObjectVersion>> versions(
+      DomainName domain, byte[] key, Function<KeyHistory, CompletionStage<List<LiveEntry>>> query) {
+    return query(domain, key, history -> query.apply(history).thenCompose(index(domain)::describe))
+        .thenApply(all -> all.stream().map(DomainIndex.Described::version).toList());
+  }
+
+  /**
+   * Reads the attributes of a live version, by default the current one. It may be a delete marker.
+   */
+  public CompletionStage<Optional<ObjectVersion>> describe(
+      DomainName domain, byte[] key, Optional<VersionId> id) {
+    return query(domain, key, history -> history.read(id))
+        .thenApply(found -> found.map(DomainIndex.Described::version));
+  }
+
+  /** Passes the heads of a key's entries that belong to an upload to a consumer, in log order. */
+  public CompletionStage<Void> forEachOfUpload(
+      DomainName domain, byte[] key, EntryId upload, Consumer<Match> consumer) {
+    EntryFilter filter = new EntryFilter.OfUploads(new long[] {upload.value()}, true);
+    return index(domain)
+        .forEach(
+            new KeySearch(
+                key,
+                filter,
+                Positions.ALL,
+                KeySearch.Order.OLDEST_FIRST,
+                PARTS_PER_PAGE,
+                KeySearch.Detail.HEAD),
+            consumer);
+  }
+
+  /** Passes the summaries of a key's entries that a filter selects to a consumer, in log order. */
+  public CompletionStage<Void> forEachSummary(
+      DomainName domain, byte[] key, EntryFilter filter, Consumer<EntrySummary> consumer) {
+    return index(domain)
+        .forEach(
+            KeySearch.all(key, filter, Positions.ALL, KeySearch.Detail.SUMMARY),
+            match -> consumer.accept(match.summary()));
+  }
+
+  /**
+   * Returns a page of keys, which includes all that have a live version, and may include others.
+   */
+  public CompletionStage<KeyPage> keys(DomainName domain, byte[] prefix, byte[] after, int max) {
+    return DomainReader.retry(
+            remaining -> client.keys(domain, prefix, after, max, options), deadline())
+        .thenApply(result -> ((KeysResult.Keys) FailedResult.orThrow(result)).page());
+  }
+
+  /**
+   * Returns the first keys with a prefix whose current version passes a test, at most {@code max}.
+   */
+  public CompletionStage<KeyPage> liveKeys(
+      DomainName domain, byte[] prefix, int max, Predicate<LiveEntry> test) {
+    return keys(domain, prefix, new byte[0], max)
+        .thenCompose(raw -> liveKeys(domain, prefix, raw, max, test, deadline()));
+  }
+
+  /** Filters a page of {@link #keys}, and further ones while no key is left. */
+  CompletionStage<KeyPage> liveKeys(
+      DomainName domain,
+      byte[] prefix,
+      KeyPage raw,
+      int max,
+      Predicate<LiveEntry> test,
+      long deadline) {
+    return liveAmong(domain, raw.keys())
+        .thenCompose(
+            all -> {
+              List<byte[]> live =
+                  all.stream().map(LiveKey::current).filter(test).map(LiveEntry::key).toList();
+              if (!live.isEmpty() || !raw.hasMore()) {
+                return completedFuture(
+                    new KeyPage(
+                        live.subList(0, Math.min(max, live.size())),
+                        raw.hasMore() || live.size() > max));
+              } else if (deadline - System.nanoTime() <= 0) {
+                throw new ReadException(TOO_MANY_DELETED_KEYS);
+              }
+              return keys(domain, prefix, raw.last(), MAX_KEYS)
+                  .thenCompose(next -> liveKeys(domain, prefix, next, max, test, deadline));
+            });
+  }
+
+  /** A key that has a live version, and the newest one. */
+  public record LiveKey(KeyHistory history, LiveEntry current) {}
+
+  /** Returns those of some distinct, ascending keys that have a live version. */
+  public CompletionStage<List<LiveKey>> liveAmong(DomainName domain, List<byte[]> keys) {
+    return queryEach(
         domain,
-        key,
-        history -> history.versions().stream().filter(isInSpan).findFirst(),
-        deadline());
+        keys,
+        Long.MAX_VALUE,
+        history ->
+            history
+                .current()
+                .thenApply(
+                    current ->
+                        current.map(it -> List.of(new LiveKey(history, it))).orElse(List.of())));
+  }
+
+  /**
+   * Runs a query on the histories of distinct, ascending keys up to a position, and joins the
+   * results.
+   */
+  <T> CompletionStage<List<T>> queryEach(
+      DomainName domain,
+      List<byte[]> keys,
+      long upTo,
+      Function<KeyHistory, CompletionStage<List<T>>> query) {
+    return consistently(
+        () ->
+            index(domain)
+                .histories(keys, upTo)
+                .thenCompose(
+                    histories ->
+                        Source.from(histories)
+                            .mapAsync(PARALLELISM, query::apply)
+                            .mapConcat(some -> some)
+                            .runWith(Sink.seq(), client.system)));
   }
 
   /** Returns a key's current version, which may be a delete marker. */
@@ -189,40 +313,40 @@ public final class ObjectLog {
     }
     return entry.kind() == EntryKind.DELETION && bucket.versioning() == Versioning.OFF
         ? completedFuture(Optional.empty())
-        : select(bucket.name(), key, ObjectHistory::current, deadline());
+        : read(bucket.name(), key, Optional.empty());
   }
 
   /** Returns a live version of a key, which may be a delete marker. */
   public CompletionStage<Optional<StoredObject>> version(
       DomainName domain, byte[] key, VersionId id) {
-    return select(domain, key, history -> history.find(id), deadline());
+    return read(domain, key, Optional.of(id));
   }
 
-  /**
-   * A history has no values, so the version is read again. If it is gone by then, so is the
-   * history.
-   */
-  private CompletionStage<Optional<StoredObject>> select(
-      DomainName domain,
-      byte[] key,
-      Function<ObjectHistory, Optional<ObjectVersion>> choice,
-      long deadline) {
-    checkDeadline(deadline);
-    return history(domain, key)
-        .thenApply(choice)
-        .thenCompose(
-            version -> {
-              if (version.isEmpty()) {
-                return completedFuture(Optional.empty());
-              }
-              return find(domain, key, version.get().entry().id())
-                  .thenApply(value -> value.map(it -> new StoredObject(version.get(), it)))
-                  .thenCompose(
-                      found ->
-                          found.isPresent()
-                              ? completedFuture(found)
-                              : select(domain, key, choice, deadline));
-            });
+  private CompletionStage<Optional<StoredObject>> read(
+      DomainName domain, byte[] key, Optional<VersionId> id) {
+    return query(
+        domain,
+        key,
+        history ->
+            history
+                .read(id)
+                .thenCompose(
+                    found ->
+                        values(domain, key, found.stream().toList())
+                            .thenApply(
+                                values ->
+                                    found.map(
+                                        it -> new StoredObject(it.version(), values.get(0))))));
+  }
+
+  /** Reads the values of a key's versions; see {@link DomainIndex#withValues}. */
+  CompletionStage<List<Value>> values(
+      DomainName domain, byte[] key, List<DomainIndex.Described> versions) {
+    return index(domain)
+        .withValues(key, versions.stream().map(DomainIndex.Described::head).toList())
+        .thenApply(
+            entries ->
+                entries.stream().map(it -> Value.of(it.scan(), domain, it.chunk())).toList());
   }
 
   /** Appends an entry, and deletes the content's file. The domain must be marked as a bucket. */
@@ -247,45 +371,51 @@ public final class ObjectLog {
   }
 
   /**
-   * Appends the entry without content that a function derives from a key's history, atomically.
+   * Appends the entry without content that a function derives from a version, by default the
+   * current one, atomically.
    *
    * @param decision returns the entry's attributes, or nothing to append none, or throws. It runs
-   *     at least twice before an append, and must return equal results for equal histories
-   * @return the history on which the decision was made
+   *     at least twice before an append, and must return equal results for equal versions
+   * @return the version on which the decision was made
    */
-  public CompletionStage<ObjectHistory> decide(
-      DomainName domain, byte[] key, Function<ObjectHistory, Optional<Attributes>> decision) {
-    long deadline = deadline();
-    return history(domain, key)
-        .thenCompose(history -> decide(domain, key, decision, history, deadline));
-  }
-
-  private CompletionStage<ObjectHistory> decide(
+  public CompletionStage<Optional<ObjectVersion>> decide(
       DomainName domain,
       byte[] key,
-      Function<ObjectHistory, Optional<Attributes>> decision,
-      ObjectHistory history,
+      Optional<VersionId> id,
+      Function<Optional<ObjectVersion>, Optional<Attributes>> decision) {
+    return decide(domain, key, id, decision, deadline());
+  }
+
+  private CompletionStage<Optional<ObjectVersion>> decide(
+      DomainName domain,
+      byte[] key,
+      Optional<VersionId> id,
+      Function<Optional<ObjectVersion>, Optional<Attributes>> decision,
       long deadline) {
-    Optional<Attributes> entry = decision.apply(history);
-    if (entry.isEmpty()) {
-      return completedFuture(history);
-    }
-    checkDeadline(deadline);
-    AtomicReference<ObjectHistory> last = new AtomicReference<>();
-    Precondition isUnchanged =
-        () ->
-            history(domain, key)
-                .thenApply(
-                    now -> {
-                      last.set(now);
-                      return decision.apply(now).equals(entry);
-                    });
-    return tryAppend(domain, key, Content.EMPTY, entry.get().applyTo(Metadata.NONE), isUnchanged)
+    return describe(domain, key, id)
         .thenCompose(
-            id ->
-                id.isPresent()
-                    ? completedFuture(last.get())
-                    : decide(domain, key, decision, last.get(), deadline));
+            version -> {
+              Optional<Attributes> entry = decision.apply(version);
+              if (entry.isEmpty()) {
+                return completedFuture(version);
+              }
+              checkDeadline(deadline);
+              Precondition isUnchanged =
+                  () ->
+                      describe(domain, key, id).thenApply(now -> decision.apply(now).equals(entry));
+              return tryAppend(
+                      domain, key, Content.EMPTY, entry.get().applyTo(Metadata.NONE), isUnchanged)
+                  .thenCompose(
+                      stored ->
+                          stored.isPresent()
+                              ? completedFuture(version)
+                              : decide(domain, key, id, decision, deadline));
+            });
+  }
+
+  /** Returns the remover of a key's versions. */
+  public VersionRemovals removals(DomainName domain, byte[] key) {
+    return new VersionRemovals(this, client.view, domain, key);
   }
 
   /** Returns nothing if the precondition is not met, and passes on its failure. */
@@ -350,7 +480,7 @@ public final class ObjectLog {
     return ((PutResult.Stored) FailedResult.orThrow(result)).entry();
   }
 
-  private long deadline() {
+  long deadline() {
     return System.nanoTime() + options.timeout().toNanos();
   }
 

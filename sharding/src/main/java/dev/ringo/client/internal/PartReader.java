@@ -14,6 +14,7 @@ import dev.ringo.client.Value;
 import dev.ringo.client.ValueResult;
 import dev.ringo.format.EntryId;
 import dev.ringo.objects.PartList;
+import dev.ringo.objects.Upload;
 import dev.ringo.objects.UploadedPart;
 import java.time.Duration;
 import java.util.HashMap;
@@ -97,7 +98,7 @@ public final class PartReader {
         .thenApply(found -> found.filter(value -> item.isStoredAs(ObjectLog.entryOf(value))));
   }
 
-  /** Reads the whole key, because a restore may have given the parts other ids. */
+  /** Reads the heads of the whole upload, because a restore may have given the parts other ids. */
   private synchronized CompletionStage<Map<EntryId, EntryId>> currentIds() {
     if (currentIds == null) {
       currentIds =
@@ -106,10 +107,11 @@ public final class PartReader {
                   parts -> {
                     Map<EntryId, EntryId> ids = new HashMap<>();
                     parts.items().forEach(item -> ids.put(item.origin(), item.origin()));
-                    return log.forEach(
+                    return log.forEachOfUpload(
                             object.domain(),
                             object.key(),
-                            value -> ids.replace(ObjectLog.entryOf(value).origin(), value.entry()))
+                            Upload.idOf(ObjectLog.entryOf(object.manifest())).orElseThrow(),
+                            head -> ids.replace(head.entry().origin(), head.entry().id()))
                         .thenApply(done -> ids);
                   });
     }

@@ -17,10 +17,12 @@ import dev.ringo.entity.Owners;
 import dev.ringo.entity.TableWrite;
 import dev.ringo.format.Arrival;
 import dev.ringo.format.BlobRef;
+import dev.ringo.format.EntryHead;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.IdempotencyKey;
 import dev.ringo.format.file.MetadataCodec;
+import dev.ringo.objects.Attributes;
 import dev.ringo.replica.BlobNodes;
 import dev.ringo.replica.BlobPusher;
 import dev.ringo.replica.ErasedKeys;
@@ -145,7 +147,7 @@ final class Puts {
                 domain,
                 options,
                 precondition,
-                write(idOf(options), 0, metadata(options), key, value, 0, options)),
+                write(idOf(options), 0, metadata(options, value), key, value, 0, options)),
         requests.putRecorder(Stored.class, bytes));
   }
 
@@ -313,6 +315,16 @@ final class Puts {
         blobBytes,
         TableWrite.ALWAYS,
         deadline);
+  }
+
+  /** A native value gets its digest, so that an S3 listing need not read it. */
+  private byte[] metadata(PutOptions options, byte[] inlineValue) {
+    byte[] frames = metadata(options);
+    byte[] digest =
+        Attributes.of(options.metadata()).isNative() ? EntryHead.digestFrame(inlineValue) : EMPTY;
+    return digest.length == 0
+        ? frames
+        : ByteBuffer.allocate(frames.length + digest.length).put(frames).put(digest).array();
   }
 
   private byte[] metadata(PutOptions options) {

@@ -9,22 +9,29 @@ import dev.ringo.format.Frame;
 import dev.ringo.lookup.ChunkAssignment;
 import dev.ringo.lookup.ChunkHits;
 import dev.ringo.lookup.ChunkRange;
+import dev.ringo.lookup.LookupRound;
 import dev.ringo.lookup.ValueMerge;
 import dev.ringo.lookup.ValuePage;
 import dev.ringo.lookup.ValueSearch;
 import dev.ringo.lookup.ValueSearch.Mode;
+import dev.ringo.objects.search.KeySearch;
+import dev.ringo.objects.search.Matches;
 import dev.ringo.replica.KeyPage;
 import dev.ringo.replica.LookupReply;
 import dev.ringo.replica.LookupRequest;
 import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
 import dev.ringo.storage.log.Selection;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.LongPredicate;
 
 /**
  * Searches a range of sealed chunks: through the nodes' indexes, and directly in the chunks that no
@@ -130,6 +137,7 @@ record SealedReads(NodeLookups nodes, ChunkReads reads, Executor executor) {
               KeyPage page = KeyPage.merged(List.copyOf(replies.results().values()), max);
               return addUncovered(
                   new ChunkRead.Keys(page, range.last() + 2, assignment.mayBeIncomplete(range)),
+                  (all, read) -> all.merge((ChunkRead.Keys) read, max),
                   assignment.uncovered().within(range).iterator(),
                   template,
                   budget);
@@ -140,8 +148,49 @@ record SealedReads(NodeLookups nodes, ChunkReads reads, Executor executor) {
     return KeyPage.ofFrames(keys.frames(), keys.hasMore());
   }
 
-  private CompletionStage<ChunkRead.Keys> addUncovered(
-      ChunkRead.Keys found, Iterator<Long> uncovered, ReadRequest template, ReplyBudget budget) {
+  /** Returns the matches of the first searches of a selection. */
+  CompletionStage<ChunkRead.Searched> search(
+      ReadRequest template, ChunkRange range, ReplyBudget budget) {
+    List<KeySearch> searches = template.selection().searches();
+    return nodes
+        .ask(
+            template.domain(),
+            range,
+            live ->
+                new LookupRequest.Keys(template.selection(), live.bounds(), 0, template.maxBytes()),
+            result -> Matches.fromFrame(((LookupReply.Keys) result).frames().get(0)),
+            budget.deadlineNanos())
+        .thenCompose(
+            replies ->
+                addUncovered(
+                    merge(searches, replies, range),
+                    (all, read) -> all.merge((ChunkRead.Searched) read, searches),
+                    replies.assignment().uncovered().within(range).iterator(),
+                    template,
+                    budget));
+  }
+
+  /** Takes each chunk's matches from the one reply to which it is assigned. */
+  private static ChunkRead.Searched merge(
+      List<KeySearch> searches, LookupRound.Replies<List<Matches>> replies, ChunkRange range) {
+    ChunkAssignment assignment = replies.assignment();
+    ChunkRead.Searched all =
+        ChunkRead.Searched.nothing(searches, range.last() + 2, assignment.mayBeIncomplete(range));
+    for (Map.Entry<NodeId, List<Matches>> reply : replies.results().entrySet()) {
+      LongPredicate isTaken =
+          chunk -> range.contains(chunk) && assignment.isAssigned(chunk, reply.getKey());
+      List<Matches> taken = reply.getValue().stream().map(it -> it.inChunks(isTaken)).toList();
+      all = all.merge(new ChunkRead.Searched(taken, 0, false), searches);
+    }
+    return all;
+  }
+
+  private <T> CompletionStage<T> addUncovered(
+      T found,
+      BiFunction<T, ChunkRead.Result, T> merge,
+      Iterator<Long> uncovered,
+      ReadRequest template,
+      ReplyBudget budget) {
     List<Long> chunks = new ArrayList<>();
     while (uncovered.hasNext() && chunks.size() < ValueMerge.PARALLELISM) {
       chunks.add(uncovered.next());
@@ -152,11 +201,11 @@ record SealedReads(NodeLookups nodes, ChunkReads reads, Executor executor) {
     return readDirectly(shared(template, chunks), chunks, false, budget)
         .thenComposeAsync(
             outcomes -> {
-              ChunkRead.Keys all = found;
+              T all = found;
               for (ChunkRead outcome : outcomes) {
-                all = all.merge((ChunkRead.Keys) outcome.orThrow(), template.maxEntries());
+                all = merge.apply(all, outcome.orThrow());
               }
-              return addUncovered(all, uncovered, template, budget);
+              return addUncovered(all, merge, uncovered, template, budget);
             },
             executor);
   }

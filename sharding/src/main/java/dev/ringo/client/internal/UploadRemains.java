@@ -10,6 +10,7 @@ import dev.ringo.objects.EntryKind;
 import dev.ringo.objects.ObjectEntry;
 import dev.ringo.objects.Upload;
 import dev.ringo.objects.VersionId;
+import dev.ringo.objects.search.EntryFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,10 +36,11 @@ record UploadRemains(ObjectLog log, Bucket bucket) {
     }
     AtomicLong newest = new AtomicLong();
     // In doubt it is erased. Expired entries may still be in backups.
-    return log.forEach(
+    return log.forEachSummary(
             bucket.name(),
             indexKey,
-            value -> newest.accumulateAndGet(value.entry().seconds(), Math::max))
+            EntryFilter.ANY,
+            entry -> newest.accumulateAndGet(new EntryId(entry.id()).seconds(), Math::max))
         .handle(
             (done, failure) ->
                 failure == null && newest.get() == 0 && bucket.policy().first() == 0
@@ -64,7 +66,8 @@ record UploadRemains(ObjectLog log, Bucket bucket) {
     return log.decide(
             bucket.name(),
             key,
-            history -> history.find(new VersionId(manifest.origin())).map(Attributes::removalOf))
+            Optional.of(new VersionId(manifest.origin())),
+            version -> version.map(Attributes::removalOf))
         .thenCompose(removed -> collect(Upload.indexKey(key), EntryKind.UPLOAD, manifest, found))
         .thenCompose(done -> collect(key, EntryKind.PART, manifest, found))
         .thenApply(done -> found);
@@ -72,12 +75,13 @@ record UploadRemains(ObjectLog log, Bucket bucket) {
 
   private CompletionStage<Void> collect(
       byte[] key, EntryKind kind, ObjectEntry manifest, List<Found> found) {
-    return log.forEach(
+    return log.forEachOfUpload(
         bucket.name(),
         key,
-        value -> {
-          ObjectEntry entry = ObjectLog.entryOf(value);
-          if (entry.kind() == kind && Upload.idOf(entry).equals(Upload.idOf(manifest))) {
+        Upload.idOf(manifest).orElseThrow(),
+        head -> {
+          ObjectEntry entry = head.entry();
+          if (entry.kind() == kind) {
             found.add(new Found(key, Optional.of(entry.id()), entry.id().seconds()));
           }
         });

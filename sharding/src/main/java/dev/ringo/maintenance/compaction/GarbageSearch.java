@@ -10,8 +10,10 @@ import dev.ringo.replica.PublishedReplica;
 import dev.ringo.retention.RetentionPolicy;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -25,6 +27,11 @@ final class GarbageSearch {
    * @param heldBytes further garbage, under a legal hold or kept for forgotten nodes
    */
   record Garbage(BitSet indexes, long bytes, long heldBytes) {}
+
+  /** Limits the estimated memory of the entries of one key that are judged together. */
+  private static final long MAX_SLICE_BYTES = 32 << 20;
+
+  private static final int BYTES_PER_ENTRY = 768;
 
   private final KeyHistories histories;
   private final PublishedReplica replica;
@@ -71,13 +78,30 @@ final class GarbageSearch {
     return new Garbage(found, bytes, heldBytes);
   }
 
+  /** Judges a key's entries in slices of bounded size, each of which reads the history. */
+  private void judge(byte[] key, Stream<ObjectEntry> history) {
+    int[] indexes = replica.stored().indexesOf(key, replica.seal()).toArray();
+    for (int next = 0; next < indexes.length; ) {
+      Stream<ObjectEntry> entries = next == 0 ? history : histories.of(key);
+      Map<Integer, ObjectEntry> slice = new HashMap<>();
+      for (long size = 0; next < indexes.length && size < MAX_SLICE_BYTES; next++) {
+        ObjectEntry entry = entryAt(indexes[next]);
+        slice.put(indexes[next], entry);
+        size += BYTES_PER_ENTRY + 2L * entry.metadata().size();
+      }
+      judge(key, slice, entries, IntStream.of(indexes).mapToObj(this::entryAt).iterator());
+    }
+  }
+
   /**
    * The history may come from a replica that is compacted already, so this one supplies its chunk.
    */
-  private void judge(byte[] key, Stream<ObjectEntry> history) {
-    int[] indexes = replica.stored().indexesOf(key, replica.seal()).toArray();
-    Iterator<ObjectEntry> own = IntStream.of(indexes).mapToObj(this::entryAt).iterator();
-    DeadEntries dead = new DeadEntries();
+  private void judge(
+      byte[] key,
+      Map<Integer, ObjectEntry> slice,
+      Stream<ObjectEntry> history,
+      Iterator<ObjectEntry> own) {
+    DeadEntries dead = new DeadEntries(slice.values());
     history
         .filter(entry -> entry.chunk() != replica.info().number())
         .forEach(
@@ -88,8 +112,8 @@ final class GarbageSearch {
               dead.add(entry);
             });
     own.forEachRemaining(dead::add);
-    for (int index : indexes) {
-      ObjectEntry entry = entryAt(index);
+    for (int index : slice.keySet()) {
+      ObjectEntry entry = slice.get(index);
       if (!dead.contains(entry)) {
         continue;
       }

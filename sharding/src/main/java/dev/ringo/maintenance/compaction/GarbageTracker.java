@@ -14,6 +14,7 @@ import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.SealedKeyIndex;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
@@ -130,21 +131,26 @@ record GarbageTracker(KeyHistories histories, LocalReplicaInventory local, Garba
 
   /** Adds the garbage of a key, by chunk, that was not dead before one of its entries. */
   private static void account(Stream<ObjectEntry> history, EntryId first, Map<Long, Long> garbage) {
-    DeadEntries dead = new DeadEntries();
+
     Deque<ObjectEntry> candidates = new ArrayDeque<>();
     Consumer<ObjectEntry> count =
         entry -> garbage.merge(entry.chunk(), CompactionRule.garbageOf(entry), Long::sum);
     history.forEach(
         entry -> {
-          if (entry.id().equals(first)) {
-            candidates.removeIf(dead::contains);
-          }
-          dead.add(entry);
           candidates.add(entry);
           if (candidates.size() > MAX_CANDIDATES) {
             count.accept(candidates.remove());
           }
         });
-    candidates.stream().filter(dead::contains).forEach(count);
+    DeadEntries dead = new DeadEntries(candidates);
+    List<ObjectEntry> uncounted = new ArrayList<>();
+    for (ObjectEntry entry : candidates) {
+      if (entry.id().equals(first)) {
+        uncounted.removeIf(dead::contains);
+      }
+      dead.add(entry);
+      uncounted.add(entry);
+    }
+    uncounted.stream().filter(dead::contains).forEach(count);
   }
 }

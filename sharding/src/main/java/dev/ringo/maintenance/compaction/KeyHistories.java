@@ -37,6 +37,11 @@ record KeyHistories(RingoClient client, DomainName bucket) {
     }
   }
 
+  /** Streams the entries of one key. */
+  Stream<ObjectEntry> of(byte[] key) {
+    return entriesOf(client.get(bucket, key, OPTIONS));
+  }
+
   private Stream<ObjectEntry> entriesOf(CompletionStage<ValuesResult<Value>> get) {
     return Stream.iterate(
             Optional.of(await(get)),

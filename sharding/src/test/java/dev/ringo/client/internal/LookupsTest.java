@@ -106,11 +106,11 @@ final class LookupsTest {
   }
 
   private static void awaitConstantCost(Supplier<CompletionStage<?>> get) {
-    awaitCost(1, get);
+    awaitCost(1, 1, get);
   }
 
   /** Retries while chunks are being indexed. Any two of the nodes have all chunks. */
-  private static void awaitCost(long lookups, Supplier<CompletionStage<?>> get) {
+  private static void awaitCost(long openReads, long lookups, Supplier<CompletionStage<?>> get) {
     Awaitility.await()
         .atMost(AWAIT_TIMEOUT)
         .untilAsserted(
@@ -118,7 +118,7 @@ final class LookupsTest {
               KeyLookups.Stats before = stats();
               long probes = probes();
               assertThat((Object) await(get.get())).isNotInstanceOf(FailedResult.class);
-              assertThat(stats().chunkReads() - before.chunkReads()).isEqualTo(lookups);
+              assertThat(stats().chunkReads() - before.chunkReads()).isEqualTo(openReads);
               assertThat(stats().remoteLookups() - before.remoteLookups())
                   .isBetween(lookups, 2 * lookups)
                   .isEqualTo(probes() - probes);
@@ -165,14 +165,16 @@ final class LookupsTest {
         await(store.put(bucket, "folder/" + chunk, full, Metadata.NONE, WriteOptions.DEFAULT));
       }
       for (String key : List.of("first", "overwritten", "absent")) {
-        awaitCost(1, () -> store.get(bucket, key, Optional.empty()));
+        awaitCost(1, 1, () -> store.get(bucket, key, Optional.empty()));
       }
       // The history, and then the version.
-      awaitCost(2, () -> store.get(bucket, "first", Optional.of(VersionId.NULL)));
-      // One lookup for the names, one for each object, and two for each folder.
-      awaitCost(5, () -> store.list(bucket, new ListQuery("", "/", ListQuery.Marker.START, 10)));
+      awaitCost(1, 2, () -> store.get(bucket, "first", Optional.of(VersionId.NULL)));
+      // The names, their histories, and the heads, which are all in sealed chunks.
+      awaitCost(2, 3, () -> store.list(bucket, new ListQuery("", "/", ListQuery.Marker.START, 10)));
       awaitCost(
-          4, () -> store.listVersions(bucket, new ListQuery("f", "/", ListQuery.Marker.START, 10)));
+          2,
+          3,
+          () -> store.listVersions(bucket, new ListQuery("f", "/", ListQuery.Marker.START, 10)));
     }
   }
 

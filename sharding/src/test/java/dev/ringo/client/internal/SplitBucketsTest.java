@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ringo.bucket.Buckets;
+import dev.ringo.bucket.ListQuery;
 import dev.ringo.bucket.ObjectStore;
 import dev.ringo.cluster.BucketPresence;
 import dev.ringo.cluster.ClusterView;
@@ -155,7 +156,10 @@ final class SplitBucketsTest {
     cluster.join(nodes.get(1));
     eventually().until(() -> await(store().get(unseen, KEY, Optional.empty())).isPresent());
     put(unseen);
-    assertThat(await(store().log().history(unseen.name(), bytes(KEY))).versions()).hasSize(2);
+    assertThat(
+            await(store().listVersions(unseen, new ListQuery(KEY, "", ListQuery.Marker.START, 9)))
+                .items())
+        .hasSize(2);
     eventually().until(() -> await(store().log().newest(locked.name(), bytes(KEY))).isPresent());
     String prefix = FileJournal.QUARANTINE_PREFIX + ChunkId.of(0, locked.name());
     for (NodeDirectory node : nodes.subList(0, 2)) {

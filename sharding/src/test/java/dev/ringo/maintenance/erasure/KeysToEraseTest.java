@@ -4,14 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.file.Erasure;
+import dev.ringo.objects.search.IndexSearch;
+import dev.ringo.objects.search.IndexedEntry;
 import dev.ringo.replica.SealedKeyIndex;
 import dev.ringo.replica.SealedKeyIndex.Hit;
+import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -49,6 +53,12 @@ final class KeysToEraseTest {
     @Override
     public Iterator<Hit> findNewestFirst(byte[] key, long lastChunk) {
       return find(key, 0, 0);
+    }
+
+    @Override
+    public IndexSearch.Index search(
+        LongPredicate isChunkAccepted, BiPredicate<ChunkInfo, IndexedEntry> isErased) {
+      throw new AssertionError("choosing chunks needs no summaries");
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.ringo.format.IdempotencyKey;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.lookup.ChunkRange;
 import dev.ringo.lookup.Coverage;
+import dev.ringo.objects.search.Positions;
 import dev.ringo.replica.BlobHost;
 import dev.ringo.replica.IdentitiesRequest;
 import dev.ringo.replica.LookupReply;
@@ -188,7 +189,13 @@ final class ComponentOrder {
         ReplicaSnapshot::bytes,
         ReplicaSnapshot::offsetsAfterSeal);
     pin(RingPosition.class, RingPosition::high, RingPosition::low);
-    pin(Selection.class, Selection::kind, Selection::key, Selection::after, Selection::times);
+    pin(
+        Selection.class,
+        Selection::kind,
+        Selection::key,
+        Selection::after,
+        Selection::times,
+        Selection::searches);
     pin(
         TablePage.class,
         TablePage::request,
@@ -246,6 +253,7 @@ final class ComponentOrder {
         TableWritten::versions,
         TableWritten::duplicates,
         TableWritten::horizonSeconds);
+    pin(Positions.class, Positions::first, Positions::last);
     pin(TimeSpan.class, TimeSpan::since, TimeSpan::until);
     pin(
         BlobHost.Pull.class,

@@ -16,6 +16,9 @@ import dev.ringo.format.ValueDigest;
 import dev.ringo.lookup.ChunkRange;
 import dev.ringo.lookup.Coverage;
 import dev.ringo.lookup.ValueSearch;
+import dev.ringo.objects.search.EntryFilter;
+import dev.ringo.objects.search.KeySearch;
+import dev.ringo.objects.search.Positions;
 import dev.ringo.replica.BlobHost;
 import dev.ringo.replica.IdentitiesRequest;
 import dev.ringo.replica.LookupReply;
@@ -241,12 +244,22 @@ final class GoldenSamples {
     addEach(
         samples,
         "read",
-        List.of(Selection.Kind.KEY, Selection.Kind.ALL, Selection.Kind.KEYS, Selection.Kind.NEWEST),
+        List.of(
+            Selection.Kind.KEY,
+            Selection.Kind.ALL,
+            Selection.Kind.KEYS,
+            Selection.Kind.NEWEST,
+            Selection.Kind.SEARCHES),
         kind ->
             new ReplicaReader.Read(
                 Optional.of(REPLICA),
                 CHUNK,
-                new Selection(kind, KEY, new byte[] {9}, new TimeSpan(7, 8)),
+                new Selection(
+                    kind,
+                    KEY,
+                    new byte[] {9},
+                    new TimeSpan(7, 8),
+                    kind == Selection.Kind.SEARCHES ? searches() : List.of()),
                 1,
                 2,
                 3,
@@ -275,6 +288,21 @@ final class GoldenSamples {
         new OwnedReadRequest.OwnedEntries(
             2, Optional.empty(), List.of(readReply(ReplicaReader.ReadStatus.OK))));
     addLookups(samples, ref);
+  }
+
+  private static List<KeySearch> searches() {
+    long[] ids = {3, 4};
+    Positions range = new Positions(1, 2);
+    return List.of(
+        new KeySearch(
+            KEY, EntryFilter.ANY, range, KeySearch.Order.NEWEST_FIRST, 5, KeySearch.Detail.SUMMARY),
+        KeySearch.all(
+            KEY, new EntryFilter.Versions(new TimeSpan(7, 8), 9), range, KeySearch.Detail.HEAD),
+        KeySearch.all(KEY, new EntryFilter.CreatedBy(6), range, KeySearch.Detail.ENTRY),
+        KeySearch.all(KEY, new EntryFilter.Roles(6), range, KeySearch.Detail.HEAD),
+        KeySearch.all(KEY, new EntryFilter.Ids(ids), range, KeySearch.Detail.HEAD),
+        KeySearch.all(KEY, new EntryFilter.OfUploads(ids, true), range, KeySearch.Detail.HEAD),
+        KeySearch.all(KEY, new EntryFilter.Related(ids), range, KeySearch.Detail.HEAD));
   }
 
   private static void addLookups(Map<String, Object> samples, ActorRef<Object> ref) {

@@ -122,8 +122,8 @@ record ObjectDeletes(ObjectStore store, Materializer materializer) {
   }
 
   /**
-   * Deletes the versions of one key in turn, as they would conflict. Once the cluster fails, the
-   * remaining targets get the same error, rather than a timeout each.
+   * Deletes the targets key by key. Once the cluster fails, the remaining targets get the same
+   * error, rather than a timeout each.
    */
   private CompletionStage<List<Outcome>> deleteAll(
       S3Request request, Bucket bucket, List<Target> targets) {
@@ -132,14 +132,52 @@ record ObjectDeletes(ObjectStore store, Materializer materializer) {
         targets.stream()
             .collect(Collectors.groupingBy(Target::key, LinkedHashMap::new, Collectors.toList()));
     return Source.from(List.copyOf(byKey.values()))
-        .mapAsync(
-            PARALLELISM,
-            ofKey ->
-                Source.from(ofKey)
-                    .mapAsync(1, target -> attempt(request, bucket, target, outage))
-                    .runWith(Sink.seq(), materializer))
+        .mapAsync(PARALLELISM, ofKey -> deleteOfKey(request, bucket, ofKey, outage))
         .mapConcat(outcomes -> outcomes)
         .runWith(Sink.seq(), materializer);
+  }
+
+  /** Removes the named versions of one key at once, and then applies the other targets in turn. */
+  private CompletionStage<List<Outcome>> deleteOfKey(
+      S3Request request, Bucket bucket, List<Target> targets, AtomicReference<S3Exception> outage) {
+    List<Target> versions = new ArrayList<>();
+    List<Target> others = new ArrayList<>();
+    List<ObjectStore.Removal> removals = new ArrayList<>();
+    for (Target target : targets) {
+      Optional<ObjectStore.Removal> removal =
+          removalOf(request, bucket, target).filter(any -> outage.get() == null);
+      removal.ifPresent(removals::add);
+      (removal.isPresent() ? versions : others).add(target);
+    }
+    List<CompletionStage<ObjectStore.Deleted>> removed =
+        store.remove(bucket, targets.get(0).key(), removals);
+    return Source.range(0, targets.size() - 1)
+        .mapAsync(
+            1,
+            i ->
+                i < versions.size()
+                    ? outcomeOf(versions.get(i), removed.get(i), outage)
+                    : attempt(request, bucket, others.get(i - versions.size()), outage))
+        .runWith(Sink.seq(), materializer);
+  }
+
+  /**
+   * Returns nothing for a target without a version, or an invalid one, which then fails on its own.
+   */
+  private static Optional<ObjectStore.Removal> removalOf(
+      S3Request request, Bucket bucket, Target target) {
+    try {
+      Arguments.checkKey(target.key());
+      return target
+          .version()
+          .map(
+              id ->
+                  new ObjectStore.Removal(
+                      Arguments.parseVersion(id),
+                      Conditions.ofWrite(request, bucket, target.etag())));
+    } catch (S3Exception e) {
+      return Optional.empty();
+    }
   }
 
   private CompletionStage<Outcome> attempt(
@@ -147,20 +185,26 @@ record ObjectDeletes(ObjectStore store, Materializer materializer) {
     if (outage.get() != null) {
       return completedFuture(new Failed(target, outage.get()));
     }
-    return completedFuture(target)
-        .thenCompose(next -> delete(request, bucket, next))
-        .handle(
-            (deleted, failure) -> {
-              if (failure == null) {
-                return new Deleted(target, deleted);
-              }
-              S3Exception error =
-                  S3Failures.translate(failure).orElseThrow(() -> new CompletionException(failure));
-              if (error.error() == S3Error.SERVICE_UNAVAILABLE) {
-                outage.set(error);
-              }
-              return new Failed(target, error);
-            });
+    return outcomeOf(
+        target, completedFuture(target).thenCompose(next -> delete(request, bucket, next)), outage);
+  }
+
+  private static CompletionStage<Outcome> outcomeOf(
+      Target target,
+      CompletionStage<ObjectStore.Deleted> deletion,
+      AtomicReference<S3Exception> outage) {
+    return deletion.handle(
+        (deleted, failure) -> {
+          if (failure == null) {
+            return new Deleted(target, deleted);
+          }
+          S3Exception error =
+              S3Failures.translate(failure).orElseThrow(() -> new CompletionException(failure));
+          if (error.error() == S3Error.SERVICE_UNAVAILABLE) {
+            outage.set(error);
+          }
+          return new Failed(target, error);
+        });
   }
 
   private static HttpResponse reply(List<Outcome> outcomes, boolean isQuiet) {

@@ -1,0 +1,207 @@
+package dev.ringo.objects.search;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Answers one request from a key index: that of a replica, or that of a node. The work is bounded,
+ * and the answer says where to continue. Exceptions of the index are passed on. Not thread-safe.
+ */
+public final class IndexSearch {
+
+  /** A consistent view of a key index, and of the entries that it covers. */
+  public interface Index {
+
+    /** Returns the records from a position of a key on, and those of all later keys. */
+    Iterator<IndexedEntry> from(byte[] key, long position);
+
+    /** Returns a key's records from a position on. Those of other keys may follow. */
+    Iterator<IndexedEntry> ofKey(byte[] key, long position, KeySearch.Order order);
+
+    /** Whether an entry is erased, even if it is still stored. Does no I/O. */
+    boolean isErased(IndexedEntry entry);
+
+    /** Returns the verified frames of an entry or of its head; empty if a placeholder is there. */
+    Optional<byte[]> read(IndexedEntry entry, boolean onlyHead);
+  }
+
+  /** A page of keys, which is not empty if more follow. */
+  public record Keys(List<byte[]> list, boolean hasMore) {}
+
+  /** The number of records that one request may pass, which takes some milliseconds. */
+  private static final int MAX_WORK = 1 << 16;
+
+  /** A seek costs about as much as passing this many records. */
+  private static final int SEEK_WORK = 64;
+
+  private static final byte[] NOTHING = {};
+
+  private final Index index;
+  private long workLeft = MAX_WORK;
+  private long bytesLeft;
+
+  private Iterator<IndexedEntry> cursor;
+
+  /** The record at the cursor; null at the end. */
+  private IndexedEntry current;
+
+  /** Prepares an answer that ends with the key or match at which it reaches {@code maxBytes}. */
+  public IndexSearch(Index index, int maxBytes) {
+    this.index = index;
+    this.bytesLeft = maxBytes;
+  }
+
+  private boolean isExhausted() {
+    return workLeft <= 0 || bytesLeft <= 0;
+  }
+
+  /**
+   * Lists the keys with a prefix after a key. Omits most of those whose versions and uploads in
+   * this index have all ended, so another index lists them if they have others.
+   */
+  public Keys keys(byte[] prefix, byte[] after, int max) {
+    boolean startsAtPrefix = Arrays.compareUnsigned(prefix, after) > 0;
+    seek(startsAtPrefix ? prefix : after, startsAtPrefix ? 0 : Long.MAX_VALUE);
+    List<byte[]> keys = new ArrayList<>();
+    while (current != null && startsWith(current.key(), prefix)) {
+      if (!keys.isEmpty() && (keys.size() == max || isExhausted())) {
+        return new Keys(keys, true);
+      }
+      byte[] key = current.key();
+      if (mayBeLive(key) || isExhausted()) {
+        keys.add(key);
+        bytesLeft -= key.length;
+        skipTo(key, Long.MAX_VALUE);
+      }
+    }
+    return new Keys(keys, false);
+  }
+
+  private static boolean startsWith(byte[] key, byte[] prefix) {
+    return key.length >= prefix.length
+        && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+  }
+
+  /** Passes the records of the key at the cursor. Gives up on a long history. */
+  private boolean mayBeLive(byte[] key) {
+    List<EntrySummary> live = new ArrayList<>();
+    for (int passed = 0; isAt(key) && !isExhausted(); step()) {
+      EntrySummary entry = current.summary();
+      if (passed == SEEK_WORK
+          || entry.role() == EntrySummary.Role.LOCK
+          || entry.role() == EntrySummary.Role.UNKNOWN) {
+        return true;
+      }
+      live.removeIf(entry::ends);
+      if (entry.isCreation()) {
+        live.add(entry);
+      }
+      passed += live.isEmpty() ? 0 : 1;
+    }
+    return !live.isEmpty();
+  }
+
+  /** Answers the first searches, at least one. Their keys must be distinct and ascending. */
+  public List<Matches> run(List<KeySearch> searches) {
+    if (searches.size() == 1) {
+      return List.of(collect(searches.get(0), recordsOf(searches.get(0))));
+    }
+    seek(searches.get(0).key(), 0);
+    List<Matches> results = new ArrayList<>();
+    do {
+      KeySearch search = searches.get(results.size());
+      results.add(collect(search, recordsAtCursor(search)));
+      bytesLeft -= Matches.OVERHEAD;
+    } while (results.size() < searches.size() && !isExhausted());
+    return results;
+  }
+
+  private Iterator<IndexedEntry> recordsOf(KeySearch search) {
+    workLeft -= SEEK_WORK;
+    return index.ofKey(search.key(), search.start(), search.order());
+  }
+
+  /** The keys of a listing are close to each other and have few entries, so most need no seek. */
+  private Iterator<IndexedEntry> recordsAtCursor(KeySearch search) {
+    Deque<IndexedEntry> records = new ArrayDeque<>();
+    skipTo(search.key(), search.range().first());
+    for (; isAt(search.key()) && search.range().contains(current.position()); step()) {
+      if (records.size() == SEEK_WORK) {
+        return recordsOf(search);
+      }
+      records.add(current);
+    }
+    return search.order() == KeySearch.Order.OLDEST_FIRST
+        ? records.iterator()
+        : records.descendingIterator();
+  }
+
+  private Matches collect(KeySearch search, Iterator<IndexedEntry> records) {
+    EntryFilter.Matcher matcher = search.filter().newMatcher();
+    List<Match> found = new ArrayList<>();
+    for (boolean isFirst = true; records.hasNext(); isFirst = false) {
+      IndexedEntry record = records.next();
+      if (!Arrays.equals(record.key(), search.key())
+          || !search.range().contains(record.position())) {
+        break;
+      } else if (!isFirst && (found.size() == search.max() || isExhausted())) {
+        return new Matches(found, record.position());
+      }
+      workLeft--;
+      EntrySummary summary = summaryOf(record);
+      if (matcher.matches(record.position(), summary) && !index.isErased(record)) {
+        Optional<byte[]> frames =
+            search.detail() == KeySearch.Detail.SUMMARY
+                ? Optional.of(NOTHING)
+                : index.read(record, search.detail() == KeySearch.Detail.HEAD);
+        if (frames.isPresent()) {
+          found.add(new Match(record.position(), summary, frames.get()));
+          bytesLeft -= Match.OVERHEAD + frames.get().length;
+        }
+      }
+    }
+    return new Matches(found, 0);
+  }
+
+  /** An entry that was damaged when it was indexed fails the search until it is repaired. */
+  private EntrySummary summaryOf(IndexedEntry record) {
+    EntrySummary summary = record.summary();
+    if (summary.role() != EntrySummary.Role.UNKNOWN || index.isErased(record)) {
+      return summary;
+    }
+    return index
+        .read(record, true)
+        .map(head -> EntrySummary.of(new Match(record.position(), summary, head).scan()))
+        .orElse(summary);
+  }
+
+  private boolean isAt(byte[] key) {
+    return current != null && Arrays.equals(current.key(), key);
+  }
+
+  private void step() {
+    workLeft--;
+    current = cursor.hasNext() ? cursor.next() : null;
+  }
+
+  private void seek(byte[] key, long position) {
+    workLeft -= SEEK_WORK;
+    cursor = index.from(key, position);
+    step();
+  }
+
+  private void skipTo(byte[] key, long position) {
+    for (int steps = 0; current != null && current.compare(key, position) < 0; steps++) {
+      if (steps == SEEK_WORK) {
+        seek(key, position);
+      } else {
+        step();
+      }
+    }
+  }
+}

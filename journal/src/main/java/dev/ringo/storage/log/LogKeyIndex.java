@@ -1,0 +1,59 @@
+package dev.ringo.storage.log;
+
+import dev.ringo.objects.search.IndexSearch;
+import dev.ringo.objects.search.IndexedEntry;
+import dev.ringo.objects.search.KeySearch;
+import dev.ringo.objects.search.Positions;
+import dev.ringo.storage.index.MergedKeys;
+import dev.ringo.storage.index.SortedKeys;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Spliterators;
+import java.util.function.Predicate;
+import java.util.stream.StreamSupport;
+
+/**
+ * The sorted keys of one log up to an index, for one request. Not thread-safe.
+ *
+ * @param runs may also have later entries
+ * @param chunk the number of the log's chunk
+ */
+record LogKeyIndex(
+    List<SortedKeys> runs, LogScan scan, long chunk, long upTo, Predicate<IndexedEntry> erased)
+    implements IndexSearch.Index {
+
+  @Override
+  public Iterator<IndexedEntry> from(byte[] key, long position) {
+    return ofKey(key, position, KeySearch.Order.OLDEST_FIRST);
+  }
+
+  @Override
+  public Iterator<IndexedEntry> ofKey(byte[] key, long position, KeySearch.Order order) {
+    boolean isAscending = order == KeySearch.Order.OLDEST_FIRST;
+    List<Iterator<IndexedEntry>> sources = new ArrayList<>();
+    for (SortedKeys run : runs) {
+      Iterator<IndexedEntry> records = run.from(chunk, key, position, isAscending);
+      sources.add(run.upTo() <= upTo ? records : withoutLater(records));
+    }
+    return new MergedKeys<>(
+        sources, isAscending ? IndexedEntry.ORDER : IndexedEntry.ORDER.reversed());
+  }
+
+  private Iterator<IndexedEntry> withoutLater(Iterator<IndexedEntry> records) {
+    return StreamSupport.stream(Spliterators.spliteratorUnknownSize(records, 0), false)
+        .filter(record -> Positions.indexOf(record.position()) <= upTo)
+        .iterator();
+  }
+
+  @Override
+  public boolean isErased(IndexedEntry entry) {
+    return erased.test(entry);
+  }
+
+  @Override
+  public Optional<byte[]> read(IndexedEntry entry, boolean onlyHead) {
+    return scan.read(entry, onlyHead);
+  }
+}
