@@ -18,7 +18,7 @@ record CommandLock(JournalLock lock) implements AutoCloseable {
    * @param command the command, for the message if another one has the lock
    */
   static CommandLock acquire(Path file, String command) throws IOException {
-    Path lockFile = file.resolveSibling(file.getFileName() + ".lock");
+    Path lockFile = SymbolicLinks.refuse(file.resolveSibling(file.getFileName() + ".lock"));
     while (true) {
       JournalLock lock =
           JournalLock.tryAcquireFile(lockFile)

@@ -116,7 +116,12 @@ final class DirectoryTarget implements ExportTarget {
       throw explained(e);
     }
     Path part = part(staged.size());
-    try (OutputStream out = Files.newOutputStream(part)) {
+    try (OutputStream out =
+        Files.newOutputStream(
+            SymbolicLinks.refuse(part),
+            StandardOpenOption.CREATE,
+            StandardOpenOption.TRUNCATE_EXISTING,
+            LinkOption.NOFOLLOW_LINKS)) {
       entry.value().transferTo(out);
     }
     if (!isTable) {
@@ -151,8 +156,8 @@ final class DirectoryTarget implements ExportTarget {
     return directory.resolve(PlainNames.PART + number);
   }
 
-  private Path pathOf(String name) {
-    return PlainNames.resolve(directory, name);
+  private Path pathOf(String name) throws IOException {
+    return SymbolicLinks.confine(PlainNames.resolve(directory, name), directory);
   }
 
   /** The file system may ignore case. */
@@ -270,7 +275,7 @@ final class DirectoryTarget implements ExportTarget {
   }
 
   /** Returns the first unused number, by bisection, as the used numbers have no gaps. */
-  private long firstFree(String name, long first) {
+  private long firstFree(String name, long first) throws IOException {
     long step = 1;
     while (isTaken(FileNames.numbered(name, first - 1 + step))) {
       step *= 2;
@@ -288,7 +293,7 @@ final class DirectoryTarget implements ExportTarget {
     return free;
   }
 
-  private boolean isTaken(String name) {
+  private boolean isTaken(String name) throws IOException {
     return name.equals(staged.get(folded(name)))
         || Files.exists(pathOf(name), LinkOption.NOFOLLOW_LINKS);
   }

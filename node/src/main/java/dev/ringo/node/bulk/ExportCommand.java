@@ -190,7 +190,7 @@ public final class ExportCommand implements Callable<Integer> {
   /** Writes to a temporary file first, as a Parquet file is unreadable without its footer. */
   private void exportToParquet(DomainPosition begin, Path path, List<Column> chosen)
       throws IOException {
-    if (Files.exists(path)) {
+    if (Files.exists(SymbolicLinks.refuse(path))) {
       throw CommandFailure.failed(alreadyExistsMessage());
     }
     Path unfinished = path.resolveSibling(path.getFileName() + ".new");
@@ -305,6 +305,9 @@ public final class ExportCommand implements Callable<Integer> {
 
   private ExportTarget to(Path path, StateFile state) {
     String name = String.valueOf(path.getFileName()).toLowerCase(Locale.ROOT);
+    if (name.matches(OTHER_FILE) && !target.endsWith("/")) {
+      SymbolicLinks.refuse(path);
+    }
     if (Files.isDirectory(path) || target.endsWith("/")) {
       return new DirectoryTarget(path, tableSize.isPresent(), allVersions, state);
     }

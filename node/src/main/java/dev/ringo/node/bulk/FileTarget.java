@@ -17,6 +17,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -50,7 +51,12 @@ final class FileTarget implements ExportTarget {
   @Override
   public void resume(Map<?, ?> state, List<? extends Map<?, ?>> records) throws IOException {
     long bytes = state.isEmpty() ? 0 : Reply.number(state, "bytes");
-    channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    channel =
+        FileChannel.open(
+            SymbolicLinks.refuse(file),
+            StandardOpenOption.CREATE,
+            StandardOpenOption.WRITE,
+            LinkOption.NOFOLLOW_LINKS);
     if (channel.size() < bytes) {
       throw CommandFailure.failed(
           file + " has been truncated since the last export; remove it to export everything again");

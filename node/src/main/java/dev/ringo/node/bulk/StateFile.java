@@ -8,6 +8,7 @@ import java.io.Writer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -22,7 +23,8 @@ final class StateFile implements AutoCloseable {
   private Optional<Writer> records = Optional.empty();
 
   StateFile(Optional<Path> file) {
-    this.file = file;
+    this.file = file.map(SymbolicLinks::refuse);
+    file.ifPresent(it -> SymbolicLinks.refuse(Path.of(it + Disk.TEMP_SUFFIX)));
   }
 
   /** Returns the path of the file if it exists. */
@@ -36,7 +38,8 @@ final class StateFile implements AutoCloseable {
     if (existingPath().isEmpty()) {
       return lines;
     }
-    try (FileChannel channel = FileChannel.open(file.get(), StandardOpenOption.WRITE)) {
+    try (FileChannel channel =
+        FileChannel.open(file.get(), StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
       byte[] bytes = Files.readAllBytes(file.get());
       int end = new String(bytes, StandardCharsets.ISO_8859_1).lastIndexOf('\n') + 1;
       for (String line : new String(bytes, 0, end, StandardCharsets.UTF_8).lines().toList()) {
@@ -79,7 +82,10 @@ final class StateFile implements AutoCloseable {
       return;
     }
     if (records.isEmpty()) {
-      records = Optional.of(Files.newBufferedWriter(file.get(), StandardOpenOption.APPEND));
+      records =
+          Optional.of(
+              Files.newBufferedWriter(
+                  file.get(), StandardOpenOption.APPEND, LinkOption.NOFOLLOW_LINKS));
     }
     records.get().write(Json.text(record) + '\n');
     records.get().flush();
@@ -88,7 +94,9 @@ final class StateFile implements AutoCloseable {
   /** Makes the records durable. */
   void sync() throws IOException {
     if (records.isPresent()) {
-      try (FileChannel channel = FileChannel.open(file.orElseThrow(), StandardOpenOption.WRITE)) {
+      try (FileChannel channel =
+          FileChannel.open(
+              file.orElseThrow(), StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
         channel.force(false);
       }
     }

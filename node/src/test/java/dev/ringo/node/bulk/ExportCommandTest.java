@@ -161,6 +161,57 @@ final class ExportCommandTest {
                 "%escaped/%25part0", "6"));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "out, out/b, ., --json",
+    "out, out/b, ., --all-versions",
+    "out, out/%escaped, ., --json",
+    "out, out/%part0, x, --json",
+    "out, out.ringo-export, x, --json",
+    "out, out.ringo-export.new, x, --json",
+    "out, out.ringo-export.lock, x, --json",
+    "d.jsonl, d.jsonl, x, --json",
+    "d.csv, d.csv, absent, --json",
+    "d.parquet, d.parquet.lock, absent, --json"
+  })
+  void noLinkIsFollowedOutOfTheTarget(String target, String link, String to, String option)
+      throws IOException {
+    // It looks like a state with a torn last line, which a resumed export would cut off.
+    String victim = "{\"domain\":\"d\"}\n" + "x".repeat(1000);
+    Path outside = Files.createDirectory(directory.resolve("outside"));
+    Files.writeString(outside.resolve("x"), victim);
+    stream("0:1", new Entries().entry("a", "1").end("0:2"));
+    stream("0:2", new Entries().entry("b/y", "2").entry("..", "3").end("0:4"));
+    assertThat(export(directory.resolve(target), option).code()).isZero();
+    Files.deleteIfExists(directory.resolve(link));
+    Files.createSymbolicLink(directory.resolve(link), outside.resolve(to));
+
+    CommandRun again = export(directory.resolve(target), option);
+
+    assertThat(files(outside)).isEqualTo(Map.of("x", victim));
+    assertThat(again.code()).isOne();
+    assertThat(again.err()).contains(link + " is a symbolic link");
+  }
+
+  @Test
+  void theExportOfATableDeletesNothingBehindALink() throws IOException {
+    gateway.on("GET /mon/table/d?size", 200, "{\"size\":1}");
+    gateway.on(
+        "GET /mon/table/d",
+        200,
+        "{\"path\":\"a%2Fx\",\"version\":7,\"size\":1,\"value\":\"MQ==\"}\n{\"end\":true,\"entries\":1}\n");
+    Path out = directory.resolve("out");
+    assertThat(export(out).code()).isZero();
+    Path outside = Files.move(out.resolve("a"), directory.resolve("outside"));
+    Files.writeString(outside.resolve("x"), "mine");
+    Files.createSymbolicLink(out.resolve("a"), outside);
+
+    CommandRun again = export(out);
+
+    assertThat(files(outside)).isEqualTo(Map.of("x", "mine"));
+    assertThat(again.err()).contains("is a symbolic link");
+  }
+
   /** A link stands in for a file system that ignores case. */
   @Test
   void theFileOfAnotherKeyIsNotReplaced() throws IOException {
