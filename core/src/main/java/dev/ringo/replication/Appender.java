@@ -201,6 +201,7 @@ public final class Appender {
   }
 
   private Item item(EntryScan scan, boolean isMerged) {
+    scan.verify();
     Frame entry = scan.frame();
     long erasedUpTo = entry.has(Frame.SKIP) ? Long.MAX_VALUE : chunk.erasedUpTo(entry);
     Item item = new Item(scan, erasedUpTo, isMerged);

@@ -1,6 +1,7 @@
 package dev.ringo.replication;
 
 import dev.ringo.format.CodecTag;
+import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
 import dev.ringo.ring.NodeId;
@@ -97,6 +98,18 @@ public record Batch(Epoch epoch, long first, int count, Kind kind, byte[] bytes)
       members.add(new ReplicaId(node, buffer.getLong(), buffer.getLong()));
     }
     return new ReplicaSetAt(new LogPosition(epoch, first), new ReplicaSet(members), forced);
+  }
+
+  /** Whether all frames match their checksums, as those of erased and compacted entries do too. */
+  boolean isIntact() {
+    try {
+      for (EntryScan scan = new EntryScan(bytes, 0); scan.next(); ) {
+        scan.verify();
+      }
+      return true;
+    } catch (DamagedEntryException e) {
+      return false;
+    }
   }
 
   public long last() {

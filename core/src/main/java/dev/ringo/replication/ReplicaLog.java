@@ -1,5 +1,6 @@
 package dev.ringo.replication;
 
+import dev.ringo.format.DamagedEntryException;
 import dev.ringo.replication.Protocol.Accepted;
 import dev.ringo.replication.Protocol.Append;
 import dev.ringo.replication.Protocol.AppendRefused;
@@ -273,10 +274,16 @@ public class ReplicaLog {
   /**
    * Returns the event that stores an append's new entries; empty if the append is refused, does not
    * match the log, or has no new entries.
+   *
+   * @throws DamagedEntryException if an entry is damaged. The append then counts as lost: it gets
+   *     no reply, and the owner resends it
    */
   public Optional<Event> appended(Append append) {
     if (!follows(append) || !log.holds(append.previous())) {
       return Optional.empty();
+    }
+    if (!append.batches().stream().allMatch(Batch::isIntact)) {
+      throw new DamagedEntryException(0, "checksum mismatch in " + append.batches());
     }
     long keep = append.previous().index();
     List<Batch> fresh = new ArrayList<>();

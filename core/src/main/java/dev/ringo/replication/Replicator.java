@@ -323,12 +323,16 @@ public final class Replicator {
     }
   }
 
-  /** Handles the reply to {@link Effects#fetch}; empty if no replica had the entries. */
+  /**
+   * Handles the reply to {@link Effects#fetch}; empty if no replica had the entries. Damaged
+   * entries are fetched again, as the replica would never accept them.
+   */
   public void onFetched(List<Batch> batches) {
     boolean isExpected = fetching && inFlight == null && granted != null && !batches.isEmpty();
     if (!isExpected
         || batches.get(0).first() > next
-        || batches.get(batches.size() - 1).last() < next) {
+        || batches.get(batches.size() - 1).last() < next
+        || !batches.stream().allMatch(Batch::isIntact)) {
       return;
     }
     if (batches.stream().anyMatch(this::omitsNeededTombstones)) {

@@ -1,8 +1,10 @@
 package dev.ringo.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ringo.format.Arrival;
+import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
@@ -14,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Puts whose idempotency key belongs to more than one entry. */
+/** Damaged puts, and puts whose idempotency key belongs to more than one entry. */
 final class AppenderTest extends OwnershipScript implements Appender.Chunk {
 
   private static final IdempotencyKey KEY = new IdempotencyKey(1, 2);
@@ -28,6 +30,21 @@ final class AppenderTest extends OwnershipScript implements Appender.Chunk {
   @BeforeEach
   void start() {
     serve();
+  }
+
+  @Test
+  void anEntryWithAnyFlippedBitIsNeitherPutNorMerged() {
+    long last = ownership.log().last();
+    for (int bit = 0; bit < 8 * entry(1, 'a').length; bit++) {
+      byte[] damaged = entry(1, 'a');
+      damaged[bit / 8] ^= (byte) (1 << bit % 8);
+      assertThatThrownBy(() -> appender.put(damaged, Origin.NEW))
+          .isInstanceOf(DamagedEntryException.class);
+      assertThatThrownBy(() -> appender.merge(damaged)).isInstanceOf(DamagedEntryException.class);
+    }
+    assertThat(ownership.log().last()).isEqualTo(last);
+    assertThat(appender.put(entry(1, 'a'), Origin.NEW).statuses())
+        .containsExactly(PutStatus.STORED);
   }
 
   /** A new owner loads the keys, oldest first, going back one minute beyond their lifetime. */

@@ -16,6 +16,11 @@ import static dev.ringo.replication.Scripts.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.EntryStub;
+import dev.ringo.format.ErasedEntry;
+import dev.ringo.format.Frame;
 import dev.ringo.replication.Protocol.Accepted;
 import dev.ringo.replication.Protocol.Append;
 import dev.ringo.replication.Protocol.AppendRefused;
@@ -52,6 +57,34 @@ class ReplicaLogTest {
   private void claimAndFill(int epoch, int count) {
     take(claim(epoch, first(A, B, C)));
     take(append(epoch, LogPosition.ORIGIN, 0, data(epoch, 1, count)));
+  }
+
+  @Test
+  void anAppendWithAnyFlippedBitIsNotStored() {
+    take(claim(1, first(A, B, C)));
+    for (int bit = 0; bit < 8 * data(1, 1, 2).bytes().length; bit++) {
+      Batch batch = data(1, 1, 2);
+      batch.bytes()[bit / 8] ^= (byte) (1 << bit % 8);
+      assertThatThrownBy(() -> take(append(1, LogPosition.ORIGIN, 0, batch)))
+          .isInstanceOf(DamagedEntryException.class);
+    }
+    assertThat(replica.log().last()).isZero();
+  }
+
+  @Test
+  void placeholdersAndStubsAreIntactEntries() {
+    take(claim(1, first(A, B, C)));
+    byte[] entry = Frame.encode(new EntryId(1), 0, new byte[1], new byte[200]);
+    Batch erased =
+        new Batch(
+            epoch(1),
+            1,
+            1,
+            Batch.Kind.DATA,
+            ErasedEntry.of(ErasedEntry.hash(entry, 0, entry.length), entry.length));
+    Batch stub = new Batch(epoch(1), 2, 1, Batch.Kind.DATA, EntryStub.of(entry));
+    take(append(1, LogPosition.ORIGIN, 0, erased, stub));
+    assertThat(replica.log().last()).isEqualTo(2);
   }
 
   @Test

@@ -12,6 +12,8 @@ import static dev.ringo.replication.Scripts.granted;
 import static dev.ringo.replication.Scripts.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
 import dev.ringo.replication.Protocol.Accepted;
 import dev.ringo.replication.Protocol.AppendRefused;
 import dev.ringo.replication.Protocol.Claim;
@@ -105,9 +107,23 @@ class ReplicatorTest {
   }
 
   @Test
+  void damagedEntriesAreFetchedAgainInsteadOfBeingSent() {
+    begin(log(), log(1));
+    happened();
+    Batch damaged = data(1, 1, 1);
+    damaged.bytes()[Frame.BODY_OFFSET] ^= 1;
+    feed.onFetched(List.of(damaged));
+    feed.tick();
+    feed.tick();
+    assertThat(happened()).containsExactly("fetch 1");
+  }
+
+  @Test
   void onlyLargeAppendsAndTheFetchesAfterThemBackOff() {
     begin(log(), log(1, 1));
-    feed.onFetched(List.of(new Batch(epoch(1), 1, 1, Batch.Kind.DATA, new byte[1 << 20])));
+    byte[] large =
+        Frame.encode(new EntryId(1), 0, new byte[0], new byte[(1 << 20) - Frame.OVERHEAD]);
+    feed.onFetched(List.of(new Batch(epoch(1), 1, 1, Batch.Kind.DATA, large)));
     assertThat(ticksThatResend(24)).containsExactly(2, 4, 8, 16, 24);
     accept(1);
     assertThat(ticksThatResend(8)).containsExactly(2, 4, 8);

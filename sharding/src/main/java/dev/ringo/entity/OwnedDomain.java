@@ -227,6 +227,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
     try {
       outcome = appender.put(put.entries(), put.origin(), conditions);
     } catch (DamagedEntryException e) {
+      chunk.actor().getLog().warn("A put to {} is refused: {}", info.id(), e.getMessage());
       put.replyTo().tell(PutReply.of(put, chunk.self(), PutStatus.DAMAGED));
       return;
     }

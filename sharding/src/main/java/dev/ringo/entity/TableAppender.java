@@ -133,7 +133,8 @@ final class TableAppender {
   private static boolean read(TableWrite write, List<Item> items) {
     try {
       for (EntryScan scan = new EntryScan(write.entries(), 0); scan.next(); ) {
-        if (!scan.frame().isIntact() || items.size() == write.conditions().length) {
+        scan.verify();
+        if (items.size() == write.conditions().length) {
           return false;
         }
         items.add(new Item(scan, write.conditions()[items.size()]));

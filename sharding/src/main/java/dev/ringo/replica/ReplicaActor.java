@@ -14,6 +14,7 @@ import akka.persistence.typed.javadsl.Effect;
 import akka.persistence.typed.javadsl.EventHandler;
 import akka.persistence.typed.javadsl.EventSourcedBehavior;
 import akka.persistence.typed.javadsl.SignalHandlerBuilder;
+import dev.ringo.format.DamagedEntryException;
 import dev.ringo.journal.LostEventsException;
 import dev.ringo.replica.Replica.Append;
 import dev.ringo.replica.Replica.AppendReply;
@@ -161,8 +162,13 @@ abstract class ReplicaActor<S extends StoredReplicaState>
   }
 
   final Effect<PersistedEvent, S> onAppend(S state, Append command) {
-    Optional<Event> event =
-        state.log().appended(command.append()).map(fresh -> withoutErased(state, fresh));
+    Optional<Event> event;
+    try {
+      event = state.log().appended(command.append()).map(fresh -> withoutErased(state, fresh));
+    } catch (DamagedEntryException e) {
+      context.getLog().warn("An append to {} arrived damaged: {}", chunk, e.getMessage());
+      return Effect().none();
+    }
     if (event.isPresent() && !hasCapacityFor(state, command.append(), event.get())) {
       rejectForCapacity(state, command);
       return Effect().none();

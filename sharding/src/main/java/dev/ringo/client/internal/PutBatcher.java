@@ -200,7 +200,7 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
       }
       case NO_SUCH_DOMAIN ->
           mayExist() ? onNoReplica(put, key.domain()) : refuse(put, Failure.NO_SUCH_DOMAIN);
-      case DAMAGED -> onDamaged(put);
+      case DAMAGED -> retryLater();
       case IDEMPOTENCY_KEY_REUSED -> {
         // If an earlier attempt had stored it, the owner would have recognised its contents.
         put.markNotStored();

@@ -67,12 +67,11 @@ final class TableWriteBatcher extends WriteBatcher<WriteResult> {
                   : new Conflict(versions.of(version)));
       case ID_TAKEN -> onIdTaken(write);
       case FORGOTTEN -> onIdTooOld(write);
-      case DAMAGED -> onDamaged(write);
       case BUSY -> onNoCapacity(write, Failure.busy("partition"));
       case FULL -> onFull(write);
       // The partitions were created before the table existed.
       case NO_SUCH_TABLE, NO_REPLICA -> onNoReplica(write, table);
-      case UNAVAILABLE -> retryLater();
+      case UNAVAILABLE, DAMAGED -> retryLater();
     };
   }
 

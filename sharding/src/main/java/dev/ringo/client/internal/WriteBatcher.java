@@ -160,10 +160,6 @@ abstract class WriteBatcher<T> extends Batcher<T, PendingWrite<T>> {
     return refuse(write, Failure.NO_SUCH_DOMAIN);
   }
 
-  protected final boolean onDamaged(PendingWrite<T> write) {
-    return refuse(write, new Failure(Reason.INVALID, "the entry arrived damaged"));
-  }
-
   protected final boolean onFull(PendingWrite<T> write) {
     return onNoCapacity(
         write, new Failure(Reason.FULL, "the disks or the memory of too many nodes are full"));
