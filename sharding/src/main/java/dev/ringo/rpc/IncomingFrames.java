@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class IncomingFrames extends ByteToMessageDecoder {
   private static final Logger LOG = LoggerFactory.getLogger(IncomingFrames.class);
+  private static final int MAX_HANDSHAKE_BYTES = 1024;
 
   private final Frames frames;
   private final int maxFrameBytes;
@@ -35,7 +36,7 @@ final class IncomingFrames extends ByteToMessageDecoder {
   protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> none) {
     while (in.isReadable(Integer.BYTES)) {
       int length = in.getInt(in.readerIndex());
-      if (length < 0 || length > maxFrameBytes) {
+      if (length < 0 || length > (handshake.isEmpty() ? maxFrameBytes : MAX_HANDSHAKE_BYTES)) {
         refuse(context, in);
       } else if (in.isReadable(Integer.BYTES + length)) {
         ByteBuf frame = in.skipBytes(Integer.BYTES).readSlice(length);

@@ -48,6 +48,7 @@ final class Listener {
 
   private final TransportSettings settings;
   private final Frames frames;
+  private final PendingConnections pending;
 
   /** Only accepts connections. Separate, because one of the other threads may wait for the port. */
   private final EventLoopGroup acceptor = EventLoops.start(1, "ringo-accept");
@@ -70,6 +71,7 @@ final class Listener {
     this.settings = settings;
     this.frames = frames;
     this.threads = threads;
+    this.pending = new PendingConnections(settings.certificates());
     ChannelFuture bound =
         new ServerBootstrap()
             .group(acceptor, threads)
@@ -95,7 +97,7 @@ final class Listener {
     return token;
   }
 
-  private static ChannelInitializer<Channel> initializer(Consumer<Channel> step) {
+  static ChannelInitializer<Channel> initializer(Consumer<Channel> step) {
     return new ChannelInitializer<>() {
       @Override
       protected void initChannel(Channel channel) {
@@ -120,10 +122,7 @@ final class Listener {
   }
 
   private void initInbound(Channel channel) {
-
-    settings
-        .certificates()
-        .ifPresent(own -> channel.pipeline().addLast(new SslHandler(own.fromNode())));
+    pending.add(channel);
     readFrames(channel, Optional.of(handshake -> admit(channel, handshake)));
   }
 
@@ -137,6 +136,7 @@ final class Listener {
       LOG.warn("{} does not know this member's token", channel.remoteAddress());
       return false;
     }
+    pending.remove(channel);
     String sender = new String(handshake, StandardCharsets.UTF_8).substring(token.length());
     if (!sender.isEmpty()) {
       accepted.accept(AddressFromURIString.parse(sender), channel);

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import dev.ringo.journal.ConfigSection;
 import dev.ringo.rpc.tls.Certificates;
+import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
@@ -44,7 +45,10 @@ record TransportSettings(
           "akka.remote.artery.transport",
           "'" + remoting + "': with ringo.tls.directory it has to be tls-tcp");
     }
-    String bindHost = config.getString("akka.remote.artery.bind.hostname");
+    String bindHost =
+        proxy(config)
+            .map(InetSocketAddress::getHostString)
+            .orElse(config.getString("akka.remote.artery.bind.hostname"));
     return new TransportSettings(
         transport.getBoolean("enabled") && (certificates.isPresent() || remoting.equals("tcp")),
         // Tests simulate a broken network in Akka's remoting only.
@@ -54,6 +58,19 @@ record TransportSettings(
         threads(config, 1),
         Math.toIntExact(config.getBytes("akka.remote.artery.advanced.maximum-frame-size")),
         certificates);
+  }
+
+  /** Returns the unresolved address of the {@link RemotingProxy}; empty if there is none. */
+  static Optional<InetSocketAddress> proxy(Config config) {
+    String address = config.getString("ringo.tls.proxy");
+    new ConfigSection(config.getConfig("ringo.tls"), "ringo.tls")
+        .require(address.matches("(.+:\\d{1,5})?"), "proxy", "HOST:PORT, or empty");
+    int colon = address.lastIndexOf(':');
+    return address.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            InetSocketAddress.createUnresolved(
+                address.substring(0, colon), Integer.parseInt(address.substring(colon + 1))));
   }
 
   /** Returns how many threads read and write, or the default if no number is set. */

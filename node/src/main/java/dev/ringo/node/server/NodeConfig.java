@@ -31,6 +31,7 @@ public final class NodeConfig {
       List.of("ringo.node.archive", "ringo.node.jvm", "ringo.log.tag", "ringo.test");
 
   private static final String ROLES = "akka.cluster.roles";
+  private static final String BIND = "akka.remote.artery.bind.";
   private static final String TLS_DIRECTORY = "ringo.tls.directory";
 
   private NodeConfig() {}
@@ -120,7 +121,24 @@ public final class NodeConfig {
                 config
                     .withValue(TLS_DIRECTORY, fromAnyRef(directory))
                     .withValue("akka.remote.artery.transport", fromAnyRef("tls-tcp")))
+        .map(encrypted -> withProxy(encrypted, options.address()))
         .orElse(config);
+  }
+
+  /** Moves Akka's remoting to a loopback port, and puts the proxy where it would have listened. */
+  private static Config withProxy(Config config, NodeAddress address) {
+    String host = config.getString(BIND + "hostname");
+    String port = config.getString(BIND + "port");
+    String proxy =
+        (host.isEmpty() || host.startsWith("<") ? address.host() : host)
+            + ":"
+            + (port.isEmpty() ? Integer.toString(address.port()) : port);
+    return address.port() == 0
+        ? config
+        : config
+            .withValue("ringo.tls.proxy", fromAnyRef(proxy))
+            .withValue(BIND + "hostname", fromAnyRef("127.0.0.1"))
+            .withValue(BIND + "port", fromAnyRef(0));
   }
 
   /** Returns the settings of {@code --set}, of system properties and of the file. */

@@ -139,6 +139,8 @@ final class EncryptionIT {
         LISTENING
             .matcher(sockets)
             .results()
+            // Akka's remoting listens on 127.0.0.1, behind the proxy.
+            .filter(line -> !line.group().contains("0100007F:"))
             .map(line -> Integer.parseInt(line.group(1), 16))
             .toList();
     assertThat(ports).hasSize(3);

@@ -1,7 +1,8 @@
-package dev.ringo.rpc.tls;
+package dev.ringo.rpc;
 
 import akka.actor.ActorSystem;
 import akka.remote.artery.tcp.SSLEngineProvider;
+import dev.ringo.rpc.tls.Certificates;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import scala.Option;
@@ -22,10 +23,13 @@ public final class RemotingEngines implements SSLEngineProvider {
                     new IllegalArgumentException(
                         "akka.remote.artery.transport = tls-tcp requires certificates: set"
                             + " ringo.tls.directory"));
+    TransportSettings.proxy(system.settings().config())
+        .ifPresent(address -> new RemotingProxy(system, certificates).listen(address));
   }
 
   @Override
   public SSLEngine createServerSSLEngine(String hostname, int port) {
+
     return certificates.fromNode();
   }
 
