@@ -306,7 +306,7 @@ export class Ringo {
   }
 
   /** Sends a write and returns the elements after "ok" in its response. */
-  async #acknowledged(method, path, query, options{} => => {}) {
+  async #acknowledged(method, path, query, options) {
     return this.call(method, path, query, options, async (reply) => {
       const result = await reply.json();
       if (result[0] !== 'ok') {
