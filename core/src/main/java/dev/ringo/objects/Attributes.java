@@ -72,6 +72,16 @@ public record Attributes(Map<String, String> values) {
     return with(KIND, kind.name());
   }
 
+  /** Whether the entry deletes something, or changes a lock that may prevent that. */
+  public boolean isStepOfDeletion() {
+    return origin().isEmpty()
+        && switch (kind()) {
+          case MARKER, REMOVAL, DELETION, ABORT -> true;
+          case UPDATE -> !updatesOnlyTags();
+          case VALUE, MANIFEST, PART, UPLOAD -> false;
+        };
+  }
+
   /** Whether the native API wrote the entry. */
   public boolean isNative() {
     return !values.containsKey(KIND);

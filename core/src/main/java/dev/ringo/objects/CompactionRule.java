@@ -8,18 +8,28 @@ import java.time.Duration;
  * @param delay the minimum time for which an entry is dead before it is removed
  * @param sealBytes the garbage from which a chunk is sealed before it is full
  * @param forgetGrace the time for which the chunks that forgotten nodes may know stay as they are
+ * @param isUrgent whether the node is short of space, so that less garbage is worth the work
  */
-public record CompactionRule(Duration delay, long sealBytes, Duration forgetGrace) {
+public record CompactionRule(
+    Duration delay, long sealBytes, Duration forgetGrace, boolean isUrgent) {
   /** Each dead entry slows down reads, however small it is. */
   private static final long MIN_ENTRY_BYTES = 512;
 
   /** The number of bytes that a compaction may read for each byte of garbage. */
   private static final int MAX_AMPLIFICATION = 5;
 
+  private static final int MAX_URGENT_AMPLIFICATION = 50;
+
   private static final int POLLS_PER_DELAY = 10;
 
   /** The number of delays that a chunk gets to fill up while it is being written. */
   private static final int DELAYS_TO_FILL = 6;
+
+  /** Returns the rule for a node that is short of space, whose delay is at most the given one. */
+  public CompactionRule urgent(Duration maxDelay) {
+    return new CompactionRule(
+        delay.compareTo(maxDelay) < 0 ? delay : maxDelay, sealBytes, forgetGrace, true);
+  }
 
   /** Returns the garbage that a dead entry counts as, including its blob. */
   public static long garbageOf(ObjectEntry entry) {
@@ -27,8 +37,9 @@ public record CompactionRule(Duration delay, long sealBytes, Duration forgetGrac
   }
 
   /** Whether to rewrite a log, whose size does not include its blobs. */
-  public static boolean isWorthwhile(long garbage, long logBytes) {
-    return garbage > 0 && garbage >= logBytes / MAX_AMPLIFICATION;
+  public boolean isWorthwhile(long garbage, long logBytes) {
+    return garbage > 0
+        && garbage >= logBytes / (isUrgent ? MAX_URGENT_AMPLIFICATION : MAX_AMPLIFICATION);
   }
 
   /** Returns the interval at which buckets are checked for new entries. */
@@ -45,6 +56,6 @@ public record CompactionRule(Duration delay, long sealBytes, Duration forgetGrac
   public boolean shouldSeal(long garbage, long logBytes, Duration age, boolean isIdle) {
     return garbage >= sealBytes
         && isWorthwhile(garbage, logBytes)
-        && age.compareTo(isIdle ? delay : delay.multipliedBy(DELAYS_TO_FILL)) >= 0;
+        && age.compareTo(isIdle || isUrgent ? delay : delay.multipliedBy(DELAYS_TO_FILL)) >= 0;
   }
 }

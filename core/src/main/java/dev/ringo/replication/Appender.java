@@ -28,6 +28,11 @@ public final class Appender {
     /** Returns {@link PutStatus#STORED} if this many bytes fit, else the reason to refuse them. */
     PutStatus admission(int bytes);
 
+    /** Like {@link #admission}, for one entry of a batch that was refused as {@code FULL}. */
+    default PutStatus admissionToReserve(EntryScan entry) {
+      return PutStatus.FULL;
+    }
+
     /** Counts appended bytes, including those of large values. */
     void onAppended(long bytes);
 
@@ -153,6 +158,9 @@ public final class Appender {
     PutStatus status = PutStatus.STORED;
     EntryId storedAs;
 
+    /** The status that the entry gets if it is new. */
+    PutStatus admission;
+
     /** Whether the entry is omitted: an earlier chunk has it, or it was erased. */
     boolean isOmitted;
 
@@ -240,13 +248,18 @@ public final class Appender {
     if (conditionCheck == null && !conditions.isEmpty()) {
       conditionCheck = new ConditionCheck(ownership.chunkNumber(), ownership.log().last());
     }
+    PutStatus admission = admission(entries.length);
+    // Merged entries must keep their order, so none may overtake a refused one.
+    boolean triesReserve = admission == PutStatus.FULL && origin != Origin.REPLICA;
     List<Item> items = new ArrayList<>();
     for (EntryScan scan = new EntryScan(entries, 0); scan.next(); ) {
-      items.add(item(scan, origin == Origin.REPLICA));
+      Item item = item(scan, origin == Origin.REPLICA);
+      item.admission = triesReserve ? chunk.admissionToReserve(scan) : admission;
+      items.add(item);
     }
     long now = chunk.now();
     long next = ownership.log().last() + 1;
-    PutStatus admission = admission(entries.length);
+
     boolean skipsEarlierKeys = origin.hasUnusedKeys() && chunk.areEarlierKeysOverdue();
     Map<Integer, Long> earlierChunks = new HashMap<>();
     long maxIndex = 0;
@@ -257,7 +270,7 @@ public final class Appender {
     for (int i = 0; i < ids.length; i++) {
       Item item = items.get(i);
       item.skipsEarlierKeys |= skipsEarlierKeys;
-      classify(item, admission, now);
+      classify(item, item.admission, now);
       if (item.needsAppend() && item.id.seconds() <= refusedUpTo) {
         item.status = PutStatus.FORGOTTEN;
         horizon = Math.max(horizon, refusedUpTo);

@@ -108,11 +108,11 @@ public final class ChildProtocol {
     }
   }
 
-  public record Matched(long index, boolean full) implements Report {
+  public record Matched(long index, Capacity capacity) implements Report {
     @Override
     public void applyTo(Ownership ownership, Replicators.Link sender) {
-      sender.onMatched(index, full);
-      ownership.onMatched(sender.replica(), index, full);
+      sender.onMatched(index, capacity.isFull());
+      ownership.onMatched(sender.replica(), index, capacity);
     }
   }
 
@@ -194,8 +194,8 @@ public final class ChildProtocol {
     }
 
     @Override
-    default void matched(long index, boolean full) {
-      report(new Matched(index, full));
+    default void matched(long index, Capacity capacity) {
+      report(new Matched(index, capacity));
     }
 
     @Override

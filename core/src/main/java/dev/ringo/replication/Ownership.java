@@ -432,9 +432,9 @@ public class Ownership extends OwnershipState {
     return phase == Phase.RECOVERING || phase == Phase.SERVING;
   }
 
-  public void onMatched(ReplicaId replica, long index, boolean isFull) {
+  public void onMatched(ReplicaId replica, long index, Capacity capacity) {
     if (hasLog() && quorum.tracked.contains(replica)) {
-      if (quorum.matched(replica, index, isFull)) {
+      if (quorum.matched(replica, index, capacity)) {
         publish();
       }
       commit();

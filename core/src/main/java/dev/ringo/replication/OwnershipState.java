@@ -234,7 +234,12 @@ abstract class OwnershipState {
   }
 
   public boolean hasCapacity() {
-    return quorum.hasCapacity();
+    return quorum.hasCapacity(Capacity.ALL);
+  }
+
+  /** Whether entries that free space can be committed, even if puts cannot. */
+  public boolean hasCapacityForDeletions() {
+    return quorum.hasCapacity(Capacity.DELETIONS);
   }
 
   /**

@@ -95,10 +95,10 @@ public final class Protocol {
    * The replica has persisted the owner's log up to {@code index}.
    *
    * @param committed the index up to which the replica knows its log to be committed
-   * @param full whether the replica's store is at its limit: the owner should accept no more puts
+   * @param capacity which further entries the owner should accept
    */
   @CodecTag(0)
-  public record Accepted(Epoch epoch, long index, long committed, boolean full)
+  public record Accepted(Epoch epoch, long index, long committed, Capacity capacity)
       implements AppendReply {}
 
   /** The replica's log does not contain {@code previous}. Carries that log's epoch history. */

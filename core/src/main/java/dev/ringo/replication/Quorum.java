@@ -1,7 +1,6 @@
 package dev.ringo.replication;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,7 +43,8 @@ public class Quorum {
   /** The index up to which each replica has persisted the owner's log. */
   private final Map<ReplicaId, Long> matched = new TreeMap<>();
 
-  private final Set<ReplicaId> full = new TreeSet<>();
+  /** What the full replicas still have room for. */
+  private final Map<ReplicaId, Capacity> full = new TreeMap<>();
 
   /**
    * The number of sources that each replica was given, so that it gets a different one each time.
@@ -136,9 +136,9 @@ public class Quorum {
    * Records what a replica has persisted. Returns whether the replica became full, or stopped being
    * full.
    */
-  final boolean matched(ReplicaId replica, long index, boolean isFull) {
+  final boolean matched(ReplicaId replica, long index, Capacity capacity) {
     matched.put(replica, index);
-    return isFull ? full.add(replica) : full.remove(replica);
+    return capacity.isFull() ? full.put(replica, capacity) == null : full.remove(replica) != null;
   }
 
   /** Returns the index up to which a replica is known to have persisted the owner's log. */
@@ -180,16 +180,25 @@ public class Quorum {
         : new ReplicaSet(required);
   }
 
-  /** Whether no replica is full, or the others that can be reached are a majority. */
-  final boolean hasCapacity() {
-    ReplicaSet replicaSet = current.replicas();
-    return Collections.disjoint(full, replicaSet.members())
-        || replicaSet.members().stream().filter(this::acceptsEntries).count()
-            >= replicaSet.majority();
+  /** Whether all replicas have a capacity, or those that can be reached are a majority. */
+  final boolean hasCapacity(Capacity needed) {
+    List<ReplicaId> members = current.replicas().members();
+    return full.isEmpty()
+        || members.stream().allMatch(replica -> has(replica, needed))
+        || members.stream().filter(replica -> has(replica, needed) && isPresent(replica)).count()
+            >= current.replicas().majority();
+  }
+
+  private boolean has(ReplicaId replica, Capacity needed) {
+    return full.getOrDefault(replica, Capacity.ALL).compareTo(needed) <= 0;
+  }
+
+  private boolean isPresent(ReplicaId replica) {
+    return !unreachable.contains(replica) && !gone.contains(replica);
   }
 
   private boolean acceptsEntries(ReplicaId replica) {
-    return !full.contains(replica) && !unreachable.contains(replica) && !gone.contains(replica);
+    return has(replica, Capacity.ALL) && isPresent(replica);
   }
 
   /** See {@link Ownership#isNeeded}. */
@@ -209,7 +218,7 @@ public class Quorum {
     long holders = inSync.stream().filter(replica -> matchOf(replica) >= index).count();
     long withFull =
         inSync.stream()
-            .filter(replica -> matchOf(replica) >= index || full.contains(replica))
+            .filter(replica -> matchOf(replica) >= index || full.containsKey(replica))
             .count();
     return holders > 0 && holders < replicaSet.majority() && withFull >= replicaSet.majority();
   }
@@ -239,7 +248,7 @@ public class Quorum {
 
   /** Whether entries are committed without a replica: it is excused, lost or full. */
   public final boolean isExcused(ReplicaId replica) {
-    return excused.contains(replica) || gone.contains(replica) || full.contains(replica);
+    return excused.contains(replica) || gone.contains(replica) || full.containsKey(replica);
   }
 
   /** Whether a replica counts for a majority: it is reachable, not excused and not lost. */

@@ -105,6 +105,10 @@ public class ReplicaLog {
 
   private long ownerCommitIndex;
   private long heldByAll;
+
+  /** The end of the last append that was rejected for lack of capacity. Not persisted. */
+  private LogPosition refusedEnd = LogPosition.ORIGIN;
+
   private ChunkEnd end = ChunkEnd.NONE;
   private boolean closed;
 
@@ -320,7 +324,7 @@ public class ReplicaLog {
   }
 
   /** Returns the reply to an append whose event is persisted, and updates the commit index. */
-  public AppendReply reply(Append append, boolean full) {
+  public AppendReply reply(Append append, Capacity capacity) {
     if (!follows(append)) {
       return new AppendRefused(append.epoch(), promised);
     }
@@ -331,22 +335,27 @@ public class ReplicaLog {
     }
     long index = append.end().index();
     committed = Math.max(committed, Math.min(index, append.committed()));
-    return new Accepted(append.epoch(), index, committed, full);
+    return new Accepted(append.epoch(), index, committed, capacity);
   }
 
   /** Records the owner's commit index from an append that was rejected for lack of capacity. */
   public void onRefused(Append append) {
+    refusedEnd = append.end();
     if (follows(append)) {
       ownerCommitIndex = append.committed();
     }
   }
 
   /**
-   * Whether an owner may be unable to serve until this replica accepts an append: the owner has not
-   * committed its barrier yet, and the replica has a vote.
+   * Whether the owner may be unable to commit until this replica accepts an append: the replica has
+   * a vote, and the owner has not committed its barrier yet, or resends rejected entries that are
+   * still uncommitted.
    */
-  public boolean mayBlockTakeover(Append append) {
-    return append.committed() == 0 && replicaSet().replicas().contains(self);
+  public boolean mayBlockCommit(Append append) {
+    boolean isStillUncommitted =
+        append.end().equals(refusedEnd) && append.committed() < refusedEnd.index();
+    return (append.committed() == 0 || isStillUncommitted)
+        && replicaSet().replicas().contains(self);
   }
 
   /**

@@ -53,10 +53,10 @@ public final class Replicator {
     void refused(Epoch promised);
 
     /**
-     * Reports how far the replica is known to have persisted the log, and whether its store is
-     * full. It is not known after a restart until the replica grants again.
+     * Reports how far the replica is known to have persisted the log, and its capacity. It is not
+     * known after a restart until the replica grants again.
      */
-    void matched(long index, boolean full);
+    void matched(long index, Capacity capacity);
 
     /** Reports that the replica still followed this epoch after a round began. */
     void confirmed(long round);
@@ -77,6 +77,7 @@ public final class Replicator {
   private static final int MAX_BACKOFF_TICKS = 8;
 
   private static final int MAX_STALE_MISMATCHES = 3;
+  private static final int RESENDS_BEFORE_REFETCH = 16;
 
   private Claim claim;
   private final Limits limits;
@@ -108,12 +109,13 @@ public final class Replicator {
   private long ticksLeft;
 
   private long backoff;
+  private int resends;
 
   /** The size of the last append, also used as the estimated size of a fetch reply. */
   private long sentBytes;
 
-  /** Whether the replica last reported a full store. It is polled until it has capacity. */
-  private boolean full;
+  /** What the replica last reported. It is polled while it is full. */
+  private Capacity capacity = Capacity.ALL;
 
   private long committed;
 
@@ -224,7 +226,7 @@ public final class Replicator {
     long common = log.commonWith(granted.log());
     match = Math.max(match, common);
     next = match + 1;
-    effects.matched(match, false);
+    effects.matched(match, Capacity.ALL);
     pump();
   }
 
@@ -238,8 +240,8 @@ public final class Replicator {
     } else if (reply instanceof StoreFull storeFull
         && granted != null
         && storeFull.epoch().equals(claim.epoch())) {
-      full = true;
-      effects.matched(match, true);
+      capacity = Capacity.NONE;
+      effects.matched(match, capacity);
     }
   }
 
@@ -257,9 +259,9 @@ public final class Replicator {
       inFlight = null;
       resetRetryTimer();
     }
-    full = accepted.full();
+    capacity = accepted.capacity();
     reportedCommitted = accepted.committed();
-    effects.matched(match, full);
+    effects.matched(match, capacity);
     pump();
   }
 
@@ -296,7 +298,7 @@ public final class Replicator {
       granted = null;
       fetching = false;
       // The replica may take long to read its file, or fail to. Reads must not wait for it.
-      effects.matched(0, full);
+      effects.matched(0, capacity);
       requeueInFlight();
       claim = claim.nextRound();
       effects.claim(claim);
@@ -404,6 +406,7 @@ public final class Replicator {
   private void resetRetryTimer() {
     ticksLeft = 2;
     backoff = 1;
+    resends = 0;
   }
 
   /** Whether {@link #tick} must be called. */
@@ -411,7 +414,7 @@ public final class Replicator {
     return granted == null
         || inFlight != null
         || fetching
-        || full
+        || capacity.isFull()
         || confirmedRound < round
         || reportedCommitted < Math.min(committed, match);
   }
@@ -429,7 +432,7 @@ public final class Replicator {
       effects.confirm(new Confirm(claim.epoch(), round));
     }
     if (inFlight == null && !fetching) {
-      if (log != null && (full || reportedCommitted < Math.min(committed, match))) {
+      if (log != null && (capacity.isFull() || reportedCommitted < Math.min(committed, match))) {
         next = match + 1;
         send(List.of());
       }
@@ -438,10 +441,27 @@ public final class Replicator {
       backoff = Math.min(2 * backoff, Math.min(1 + sentBytes / BYTES_PER_TICK, MAX_BACKOFF_TICKS));
       ticksLeft = backoff;
       if (inFlight != null) {
-        effects.append(inFlight);
+        resend();
       } else {
         effects.fetch(next);
       }
+    }
+  }
+
+  private void resend() {
+    if (++resends > RESENDS_BEFORE_REFETCH
+        && !inFlight.batches().isEmpty()
+        && inFlight.end().index() <= committed) {
+      // The other replicas may have compacted these entries, and deleted their blobs.
+      inFlight = null;
+      queue.trim(0, committed);
+      next = match + 1;
+      pump();
+    } else {
+      // The commit index tells a full replica whether the others have done without it.
+      inFlight =
+          new Append(claim.epoch(), inFlight.previous(), inFlight.batches(), committed, heldByAll);
+      effects.append(inFlight);
     }
   }
 }

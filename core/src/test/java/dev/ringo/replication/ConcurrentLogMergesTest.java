@@ -180,7 +180,7 @@ final class ConcurrentLogMergesTest {
     }
 
     void commit() {
-      ownership.onMatched(A, ownership.log().last(), false);
+      ownership.onMatched(A, ownership.log().last(), Capacity.ALL);
     }
 
     long committed(String value) {

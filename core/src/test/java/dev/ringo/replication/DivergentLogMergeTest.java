@@ -43,8 +43,8 @@ final class DivergentLogMergeTest extends OwnershipScript
   }
 
   private void commit(long index) {
-    ownership.onMatched(A, index, false);
-    ownership.onMatched(B, index, false);
+    ownership.onMatched(A, index, Capacity.ALL);
+    ownership.onMatched(B, index, Capacity.ALL);
   }
 
   @Test

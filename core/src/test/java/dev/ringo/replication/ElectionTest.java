@@ -34,7 +34,7 @@ final class ElectionTest extends OwnershipScript {
     assertThat(ownership.phase()).isEqualTo(Phase.RECOVERING);
     assertThat(ownership.replicas().members()).containsExactly(B);
     assertThat(ownership.replicaSetAt().forced()).isEqualTo(Scripts.at(5, 3));
-    ownership.onMatched(B, 3, false);
+    ownership.onMatched(B, 3, Capacity.ALL);
     assertThat(ownership.phase()).isEqualTo(Phase.SERVING);
   }
 
@@ -85,12 +85,12 @@ final class ElectionTest extends OwnershipScript {
     ownership.onGranted(C, continuedAlone(log(1, 2, 2), 2, C));
     assertThat(happened()).doesNotContain("begin C at 2").contains("begin A at 2", "begin B at 2");
     assertThat(ownership.isGone(C)).isTrue();
-    ownership.onMatched(A, 3, false);
-    ownership.onMatched(B, 3, false);
+    ownership.onMatched(A, 3, Capacity.ALL);
+    ownership.onMatched(B, 3, Capacity.ALL);
     assertThat(ownership.phase()).isEqualTo(Phase.SERVING);
     assertThat(ownership.changeReplicaSet(ownership.replicas().without(C))).isTrue();
-    ownership.onMatched(A, 4, false);
-    ownership.onMatched(B, 4, false);
+    ownership.onMatched(A, 4, Capacity.ALL);
+    ownership.onMatched(B, 4, Capacity.ALL);
     assertThat(happened()).contains("close C").doesNotContain("drop C");
     assertThat(ownership.isContained(log(1, 2, 2), Scripts.at(2, 2))).isFalse();
   }
@@ -247,10 +247,10 @@ final class ElectionTest extends OwnershipScript {
     next.onGranted(A, granted(5, log(1, 1, 2), listed(2, 3, B)));
     assertThat(happened()).contains("begin A at 3", "begin B at 3").doesNotContain("close A");
 
-    next.onMatched(A, 3, false);
-    next.onMatched(B, 2, false);
+    next.onMatched(A, 3, Capacity.ALL);
+    next.onMatched(B, 2, Capacity.ALL);
     assertThat(next.source(B, 3)).contains(new Source(A, 3));
-    next.onMatched(B, 4, false);
+    next.onMatched(B, 4, Capacity.ALL);
     assertThat(happened()).contains("serving", "close A");
   }
 }

@@ -104,8 +104,8 @@ abstract class OwnershipScript {
     ownership.start(Set.of(), true);
     ownership.onGranted(A, granted(5, log(), first(A, B, C)));
     ownership.onGranted(B, granted(5, log(), first(A, B, C)));
-    ownership.onMatched(A, 1, false);
-    ownership.onMatched(B, 1, false);
+    ownership.onMatched(A, 1, Capacity.ALL);
+    ownership.onMatched(B, 1, Capacity.ALL);
     excuse(C);
     assertThat(ownership.phase()).isEqualTo(Phase.SERVING);
     effects.clear();

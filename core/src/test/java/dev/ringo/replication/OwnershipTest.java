@@ -27,8 +27,8 @@ final class OwnershipTest extends OwnershipScript {
     ownership.onGranted(C, granted(5, log(), first(A, B, C)));
     assertThat(happened()).containsExactly("begin A at 0", "begin C at 0", "offer BARRIER 1 to 1");
 
-    ownership.onMatched(A, 1, false);
-    ownership.onMatched(C, 1, false);
+    ownership.onMatched(A, 1, Capacity.ALL);
+    ownership.onMatched(C, 1, Capacity.ALL);
     assertThat(happened()).isEmpty();
     excuse(B);
     assertThat(happened()).containsExactly("serving", "committed 1, by all 0");
@@ -51,10 +51,10 @@ final class OwnershipTest extends OwnershipScript {
     ownership.onGranted(A, granted(5, log(), first(A, B, C)));
     ownership.onGranted(C, granted(5, log(), first(A, B, C)));
     excuse(B, C);
-    ownership.onMatched(A, 1, false);
+    ownership.onMatched(A, 1, Capacity.ALL);
     assertThat(ownership.phase()).isEqualTo(Phase.RECOVERING);
     excuse(B);
-    ownership.onMatched(C, 1, false);
+    ownership.onMatched(C, 1, Capacity.ALL);
     assertThat(ownership.phase()).isEqualTo(Phase.SERVING);
   }
 
@@ -66,11 +66,11 @@ final class OwnershipTest extends OwnershipScript {
     excuse(B);
     assertThat(List.of(B, C)).filteredOn(ownership::isNeeded).containsExactly(C);
     excuse();
-    ownership.onMatched(B, 1, true);
+    ownership.onMatched(B, 1, Capacity.NONE);
     assertThat(List.of(B, C)).filteredOn(ownership::isNeeded).containsExactly(C);
     ownership.append(frames(2, 1), 1);
-    ownership.onMatched(A, 2, false);
-    ownership.onMatched(B, 1, false);
+    ownership.onMatched(A, 2, Capacity.ALL);
+    ownership.onMatched(B, 1, Capacity.ALL);
     assertThat(List.of(B, C)).filteredOn(ownership::isNeeded).containsExactly(B);
   }
 
@@ -82,8 +82,8 @@ final class OwnershipTest extends OwnershipScript {
     serve();
     excuse();
     ownership.append(frames(2, 1), 1);
-    ownership.onMatched(A, 2, false);
-    ownership.onMatched(B, 2, false);
+    ownership.onMatched(A, 2, Capacity.ALL);
+    ownership.onMatched(B, 2, Capacity.ALL);
     excuse(B, C);
     assertThat(ownership.committed()).isEqualTo(1);
     excuse(C);
@@ -99,10 +99,10 @@ final class OwnershipTest extends OwnershipScript {
     serve();
     excuse();
     ownership.append(frames(2, 1), 1);
-    ownership.onMatched(A, 2, false);
-    ownership.onMatched(B, 2, false);
+    ownership.onMatched(A, 2, Capacity.ALL);
+    ownership.onMatched(B, 2, Capacity.ALL);
     ownership.excuse(Set.of(A, B), Set.of(), replica -> false);
-    ownership.onMatched(C, 1, true);
+    ownership.onMatched(C, 1, Capacity.NONE);
     assertThat(ownership.committed()).isEqualTo(1);
   }
 
@@ -111,10 +111,10 @@ final class OwnershipTest extends OwnershipScript {
     serve();
     ownership.append(frames(2, 1), 1);
     excuse();
-    ownership.onMatched(A, 2, false);
-    ownership.onMatched(B, 2, false);
+    ownership.onMatched(A, 2, Capacity.ALL);
+    ownership.onMatched(B, 2, Capacity.ALL);
     assertThat(ownership.committed()).isEqualTo(1);
-    ownership.onMatched(C, 2, false);
+    ownership.onMatched(C, 2, Capacity.ALL);
     assertThat(ownership.committed()).isEqualTo(2);
   }
 
@@ -124,9 +124,9 @@ final class OwnershipTest extends OwnershipScript {
     assertThat(ownership.excuse(Set.of(), Set.of(C), replica -> true)).containsExactly(C);
     assertThat(ownership.excuse(Set.of(B), Set.of(C), replica -> true)).containsExactly(B);
     ownership.append(frames(2, 1), 1);
-    ownership.onMatched(A, 2, false);
+    ownership.onMatched(A, 2, Capacity.ALL);
     assertThat(ownership.committed()).isEqualTo(1);
-    ownership.onMatched(C, 2, false);
+    ownership.onMatched(C, 2, Capacity.ALL);
     assertThat(ownership.committed()).isEqualTo(2);
   }
 
@@ -137,7 +137,7 @@ final class OwnershipTest extends OwnershipScript {
   @Test
   void anOwnerIsNotSettledWhileAReplicaIsExcused() {
     serve();
-    ownership.onMatched(C, 1, false);
+    ownership.onMatched(C, 1, Capacity.ALL);
     assertThat(ownership.isSettled()).isFalse();
     excuse();
     assertThat(ownership.isSettled()).isTrue();
@@ -150,8 +150,8 @@ final class OwnershipTest extends OwnershipScript {
     serve();
     assertThat(ownership.excuse(Set.of(B), Set.of(C), replica -> false)).isEmpty();
     ownership.append(frames(2, 1), 1);
-    ownership.onMatched(A, 2, false);
-    ownership.onMatched(B, 2, false);
+    ownership.onMatched(A, 2, Capacity.ALL);
+    ownership.onMatched(B, 2, Capacity.ALL);
     assertThat(ownership.committed()).isEqualTo(1);
   }
 
@@ -182,14 +182,14 @@ final class OwnershipTest extends OwnershipScript {
     ownership.onGranted(A, granted(5, log(1, 2), first(A, B, C)));
     ownership.onGranted(B, granted(5, log(1, 2), first(A, B, C)));
     effects.clear();
-    ownership.onMatched(A, 2, false);
-    ownership.onMatched(B, 2, false);
-    ownership.onMatched(C, 2, false);
+    ownership.onMatched(A, 2, Capacity.ALL);
+    ownership.onMatched(B, 2, Capacity.ALL);
+    ownership.onMatched(C, 2, Capacity.ALL);
     assertThat(ownership.committed()).isZero();
 
-    ownership.onMatched(A, 3, false);
-    ownership.onMatched(B, 3, false);
-    ownership.onMatched(C, 3, false);
+    ownership.onMatched(A, 3, Capacity.ALL);
+    ownership.onMatched(B, 3, Capacity.ALL);
+    ownership.onMatched(C, 3, Capacity.ALL);
     assertThat(ownership.committed()).isEqualTo(3);
   }
 
@@ -224,9 +224,9 @@ final class OwnershipTest extends OwnershipScript {
     assertThat(ownership.append(bytes, 2)).isEqualTo(2);
     assertThat(ownership.uncommittedBytes()).isEqualTo(bytes.length);
     excuse();
-    ownership.onMatched(A, 3, true);
+    ownership.onMatched(A, 3, Capacity.NONE);
     assertThat(ownership.hasCapacity()).isTrue();
-    ownership.onMatched(B, 3, true);
+    ownership.onMatched(B, 3, Capacity.NONE);
     assertThat(ownership.hasCapacity()).isFalse();
     excuse(C);
     assertThat(ownership.uncommittedBytes()).isZero();
@@ -240,7 +240,7 @@ final class OwnershipTest extends OwnershipScript {
     excuse(B, C);
     assertThat(ownership.hasCapacity()).as("no replica is full").isTrue();
     excuse(C);
-    ownership.onMatched(B, 1, true);
+    ownership.onMatched(B, 1, Capacity.NONE);
     assertThat(ownership.hasCapacity()).isFalse();
     excuse();
     assertThat(ownership.hasCapacity()).isTrue();
@@ -250,14 +250,14 @@ final class OwnershipTest extends OwnershipScript {
   void itWaitsForCapacityOnlyIfAReplicaHasTheEntryAndNoMajorityCanTakeIt() {
     serve();
     ownership.append(frames(2, 1), 1);
-    ownership.onMatched(B, 1, true);
+    ownership.onMatched(B, 1, Capacity.NONE);
     assertThat(ownership.waitsForCapacity()).as("no replica has the entry").isFalse();
-    ownership.onMatched(A, 2, false);
+    ownership.onMatched(A, 2, Capacity.ALL);
     assertThat(ownership.waitsForCapacity()).as("C is away").isTrue();
     excuse(A);
     assertThat(ownership.waitsForCapacity()).as("the replica with the entry is away").isFalse();
     excuse(C);
-    ownership.onMatched(B, 1, false);
+    ownership.onMatched(B, 1, Capacity.ALL);
     assertThat(ownership.waitsForCapacity()).as("B is only slow").isFalse();
   }
 
@@ -272,16 +272,16 @@ final class OwnershipTest extends OwnershipScript {
     assertThatThrownBy(() -> ownership.append(frames(1, 1), 1))
         .isInstanceOf(IllegalStateException.class);
     assertThatThrownBy(ownership::next).isInstanceOf(IllegalStateException.class);
-    ownership.onMatched(A, 2, false);
-    ownership.onMatched(B, 2, false);
+    ownership.onMatched(A, 2, Capacity.ALL);
+    ownership.onMatched(B, 2, Capacity.ALL);
     assertThat(ownership.isSealCommitted()).isTrue();
     happened();
     ownership.next();
     ownership.next();
     assertThat(happened()).containsExactly("offer NEXT 3 to 3");
     assertThat(ownership.isClosed()).isFalse();
-    ownership.onMatched(A, 3, false);
-    ownership.onMatched(B, 3, false);
+    ownership.onMatched(A, 3, Capacity.ALL);
+    ownership.onMatched(B, 3, Capacity.ALL);
     assertThat(ownership.isClosed()).isTrue();
   }
 
@@ -291,8 +291,8 @@ final class OwnershipTest extends OwnershipScript {
     ChunkEnd end = new ChunkEnd(1, 2);
     ownership.onGranted(A, new Protocol.Granted(epoch(5), 0, log(1, 1), first(A, B, C), 0, end));
     ownership.onGranted(B, granted(5, log(1), first(A, B, C)));
-    ownership.onMatched(A, 3, false);
-    ownership.onMatched(B, 3, false);
+    ownership.onMatched(A, 3, Capacity.ALL);
+    ownership.onMatched(B, 3, Capacity.ALL);
     excuse(C);
     assertThat(ownership.phase()).isEqualTo(Phase.SERVING);
     assertThat(ownership.hasNext()).isTrue();

@@ -51,7 +51,7 @@ class ReplicaLogTest {
 
   private AppendReply take(Append append) {
     replica.appended(append).ifPresent(this::persist);
-    return replica.reply(append, false);
+    return replica.reply(append, Capacity.ALL);
   }
 
   private void claimAndFill(int epoch, int count) {
@@ -95,6 +95,17 @@ class ReplicaLogTest {
   }
 
   @Test
+  void onlyATakeoverOrEntriesThatStayUncommittedWaitForAFullReplica() {
+    claimAndFill(1, 2);
+    assertThat(replica.mayBlockCommit(append(1, at(1, 2), 0, data(1, 3, 1)))).isTrue();
+    Append append = append(1, at(1, 2), 2, data(1, 3, 1));
+    assertThat(replica.mayBlockCommit(append)).isFalse();
+    replica.onRefused(append);
+    assertThat(replica.mayBlockCommit(append)).isTrue();
+    assertThat(replica.mayBlockCommit(append(1, at(1, 2), 3, data(1, 3, 1)))).isFalse();
+  }
+
+  @Test
   void aClaimWithALowerEpochIsRefused() {
     take(claim(3, first(A, B, C)));
     assertThat(take(claim(2, first(A, B, C)))).isEqualTo(new ClaimRefused(epoch(2), epoch(3)));
@@ -133,7 +144,7 @@ class ReplicaLogTest {
     claimAndFill(1, 3);
     take(claim(2, first(A, B, C)));
     assertThat(take(append(2, at(1, 1), 0, data(2, 2, 1))))
-        .isEqualTo(new Accepted(epoch(2), 2, 0, false));
+        .isEqualTo(new Accepted(epoch(2), 2, 0, Capacity.ALL));
     assertThat(replica.log()).isEqualTo(log(1, 2));
   }
 
@@ -143,9 +154,9 @@ class ReplicaLogTest {
     take(append(1, at(1, 2), 0, data(1, 3, 2)));
     int persisted = journal.size();
     assertThat(take(append(1, LogPosition.ORIGIN, 0, data(1, 1, 2))))
-        .isEqualTo(new Accepted(epoch(1), 2, 0, false));
+        .isEqualTo(new Accepted(epoch(1), 2, 0, Capacity.ALL));
     assertThat(take(append(1, at(1, 2), 0, data(1, 3, 2))))
-        .isEqualTo(new Accepted(epoch(1), 4, 0, false));
+        .isEqualTo(new Accepted(epoch(1), 4, 0, Capacity.ALL));
     assertThat(journal).hasSize(persisted);
     assertThat(replica.log()).isEqualTo(log(1, 1, 1, 1));
   }

@@ -37,7 +37,7 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
 
     away.remove(C);
     ownership.onGranted(C, granted(5, log(), first(A, B, C)));
-    ownership.onMatched(C, 1, false);
+    ownership.onMatched(C, 1, Capacity.ALL);
     keeper.tick();
     assertThat(happened()).containsExactly("begin C at 1", "committed 1, by all 1");
     assertThat(keeper.isSettled()).isTrue();
@@ -54,11 +54,11 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
   @Test
   void aReadDoesNotWaitForAReplicaThatCannotBeReadAfterItsRestart() {
     serve();
-    ownership.onMatched(C, 1, false);
+    ownership.onMatched(C, 1, Capacity.ALL);
     keeper.tick();
     happened();
     // The effect of Replicator.restarted.
-    ownership.onMatched(C, 0, false);
+    ownership.onMatched(C, 0, Capacity.ALL);
     ownership.read();
     ownership.onConfirmed(A, 1);
     ownership.onConfirmed(B, 1);
@@ -78,18 +78,18 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
     ReplicaId learner = ownership.learners().keySet().iterator().next();
     write();
     now += 2;
-    ownership.onMatched(learner, 4, false);
+    ownership.onMatched(learner, 4, Capacity.ALL);
     write();
     assertThat(write()).as("a slow learner is not waited for").isEqualTo(6);
 
-    ownership.onMatched(learner, 5, false);
+    ownership.onMatched(learner, 5, Capacity.ALL);
     keeper.tick();
     assertThat(write()).as("one that keeps pace is").isEqualTo(6);
     now += 2;
     assertThat(write()).as("but not for long").isEqualTo(8);
 
     for (int i = 0; i < 5 && !ownership.replicas().contains(learner); i++) {
-      ownership.onMatched(learner, ownership.log().last(), false);
+      ownership.onMatched(learner, ownership.log().last(), Capacity.ALL);
       write();
     }
     assertThat(ownership.replicas().members()).contains(learner);
@@ -107,7 +107,7 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
     long committed = write();
     ReplicaId learner = ownership.learners().keySet().iterator().next();
     ownership.changeReplicaSet(new ReplicaSet(List.of(A)));
-    ownership.onMatched(learner, committed, false);
+    ownership.onMatched(learner, committed, Capacity.ALL);
     keeper.tick();
     keeper.tick();
     assertThat(write()).isEqualTo(committed);
@@ -126,7 +126,7 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
     long committed = write();
     ReplicaId learner = ownership.learners().keySet().iterator().next();
     write();
-    ownership.onMatched(learner, committed, true);
+    ownership.onMatched(learner, committed, Capacity.NONE);
     keeper.tick();
 
     assertThat(write()).isEqualTo(ownership.log().last());
@@ -177,8 +177,8 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
   /** Lets A and B store one more entry before the next tick. Returns the commit index. */
   private long write() {
     long index = ownership.append(frames(1, 1), 1);
-    ownership.onMatched(A, index, false);
-    ownership.onMatched(B, index, false);
+    ownership.onMatched(A, index, Capacity.ALL);
+    ownership.onMatched(B, index, Capacity.ALL);
     keeper.tick();
     return ownership.committed();
   }

@@ -25,7 +25,7 @@ final class ReplicaSetChangeTest extends OwnershipScript {
     serve();
     ownership.addLearner(D);
     ownership.onGranted(D, granted(5, log(), first(A, B, C)));
-    ownership.onMatched(D, 1, false);
+    ownership.onMatched(D, 1, Capacity.ALL);
     assertThat(ownership.learners()).containsExactly(Map.entry(D, 1L));
     ownership.dropLearner(D);
     assertThat(happened())
@@ -38,10 +38,10 @@ final class ReplicaSetChangeTest extends OwnershipScript {
     serve();
     ownership.addLearner(D);
     ownership.append(frames(2, 1), 1);
-    ownership.onMatched(A, 2, false);
-    ownership.onMatched(D, 2, false);
+    ownership.onMatched(A, 2, Capacity.ALL);
+    ownership.onMatched(D, 2, Capacity.ALL);
     assertThat(ownership.committed()).isEqualTo(1);
-    ownership.onMatched(B, 2, false);
+    ownership.onMatched(B, 2, Capacity.ALL);
     assertThat(ownership.committed()).isEqualTo(2);
   }
 
@@ -54,10 +54,10 @@ final class ReplicaSetChangeTest extends OwnershipScript {
     assertThat(happened()).containsExactly("open D", "offer REPLICA_SET 2 to 2");
     assertThat(ownership.changeReplicaSet(new ReplicaSet(List.of(A, B, D)))).isFalse();
 
-    ownership.onMatched(A, 2, false);
-    ownership.onMatched(B, 2, false);
+    ownership.onMatched(A, 2, Capacity.ALL);
+    ownership.onMatched(B, 2, Capacity.ALL);
     assertThat(ownership.committed()).isEqualTo(1);
-    ownership.onMatched(C, 2, false);
+    ownership.onMatched(C, 2, Capacity.ALL);
     assertThat(ownership.changeReplicaSet(new ReplicaSet(List.of(A, B, D)))).isTrue();
   }
 
@@ -67,10 +67,10 @@ final class ReplicaSetChangeTest extends OwnershipScript {
     serve();
     excuse();
     ownership.changeReplicaSet(new ReplicaSet(List.of(A, B)));
-    ownership.onMatched(A, 2, false);
-    ownership.onMatched(B, 2, false);
+    ownership.onMatched(A, 2, Capacity.ALL);
+    ownership.onMatched(B, 2, Capacity.ALL);
     assertThat(ownership.committed()).isEqualTo(1);
-    ownership.onMatched(C, 2, false);
+    ownership.onMatched(C, 2, Capacity.ALL);
     assertThat(ownership.committed()).isEqualTo(2);
   }
 
@@ -78,9 +78,9 @@ final class ReplicaSetChangeTest extends OwnershipScript {
   void aRemovedReplicaReceivesAppendsUntilItsRemovalIsCommitted() {
     serve();
     ownership.changeReplicaSet(new ReplicaSet(List.of(A, B)));
-    ownership.onMatched(A, 2, false);
+    ownership.onMatched(A, 2, Capacity.ALL);
     assertThat(happened()).doesNotContain("close C");
-    ownership.onMatched(B, 2, false);
+    ownership.onMatched(B, 2, Capacity.ALL);
     assertThat(happened()).contains("close C");
   }
 
@@ -102,9 +102,9 @@ final class ReplicaSetChangeTest extends OwnershipScript {
     serve();
     excuse(D);
     ownership.changeReplicaSet(new ReplicaSet(List.of(A, B, C, D)));
-    ownership.onMatched(A, 2, false);
-    ownership.onMatched(B, 2, false);
-    ownership.onMatched(C, 2, false);
+    ownership.onMatched(A, 2, Capacity.ALL);
+    ownership.onMatched(B, 2, Capacity.ALL);
+    ownership.onMatched(C, 2, Capacity.ALL);
     excuse(C, D);
     ownership.read();
     ownership.onConfirmed(A, 1);

@@ -67,8 +67,8 @@ final class ReplicatorRecorder implements Replicator.Effects {
   }
 
   @Override
-  public void matched(long index, boolean full) {
-    effects.add("matched " + index + (full ? ", full" : ""));
+  public void matched(long index, Capacity capacity) {
+    effects.add("matched " + index + (capacity.isFull() ? ", full" : ""));
   }
 
   @Override

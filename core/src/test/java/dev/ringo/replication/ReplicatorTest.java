@@ -25,6 +25,7 @@ import dev.ringo.replication.Replicator.Limits;
 import dev.ringo.ring.DomainName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ReplicatorTest {
@@ -51,7 +52,7 @@ class ReplicatorTest {
   }
 
   private void accept(long index, long committed) {
-    feed.onReply(new Accepted(epoch(5), index, committed, false));
+    feed.onReply(new Accepted(epoch(5), index, committed, Capacity.ALL));
   }
 
   @Test
@@ -194,7 +195,7 @@ class ReplicatorTest {
     accept(1);
     feed.onReply(new Mismatch(epoch(5), log()));
     feed.onReply(new AppendRefused(epoch(4), epoch(9)));
-    feed.onReply(new Accepted(epoch(4), 7, 0, false));
+    feed.onReply(new Accepted(epoch(4), 7, 0, Capacity.ALL));
     assertThat(happened()).containsExactly("matched 2");
   }
 
@@ -323,7 +324,7 @@ class ReplicatorTest {
     fed.onReply(granted(5, log(), first(A, B, C)));
     fed.begin(log());
     fed.offer(data(5, 1, 1));
-    fed.onReply(new Accepted(epoch(5), 1, 0, false));
+    fed.onReply(new Accepted(epoch(5), 1, 0, Capacity.ALL));
     fed.onRestarted();
     happened();
     fed.onReply(granted(5, 1, log(), first(A, B, C)));
@@ -339,13 +340,24 @@ class ReplicatorTest {
     begin(log(), log());
     feed.offer(data(5, 1, 1));
     feed.onReply(new StoreFull(epoch(5)));
-    feed.onReply(new Accepted(epoch(5), 1, 0, true));
+    feed.onReply(new Accepted(epoch(5), 1, 0, Capacity.DELETIONS));
     assertThat(happened()).contains("matched 0, full", "matched 1, full");
     feed.tick();
     assertThat(happened()).containsExactly("append after 1 to 1, committed 0");
     accept(1);
     feed.tick();
     assertThat(happened()).containsExactly("matched 1");
+  }
+
+  @Test
+  void entriesThatAReplicaDoesNotTakeAreFetchedAgainOnceTheyAreCommitted() {
+    begin(log(), log());
+    feed.offer(data(5, 1, 1));
+    IntStream.range(0, 50).forEach(any -> feed.tick());
+    assertThat(happened()).doesNotContain("fetch 1");
+    feed.committed(1);
+    feed.tick();
+    assertThat(happened()).containsExactly("fetch 1");
   }
 
   @Test

@@ -55,9 +55,9 @@ final class TransferRulesTest extends OwnershipScript {
 
   private void close() {
     ownership.seal();
-    List.of(A, B).forEach(replica -> ownership.onMatched(replica, 2, false));
+    List.of(A, B).forEach(replica -> ownership.onMatched(replica, 2, Capacity.ALL));
     ownership.next();
-    List.of(A, B).forEach(replica -> ownership.onMatched(replica, 3, false));
+    List.of(A, B).forEach(replica -> ownership.onMatched(replica, 3, Capacity.ALL));
   }
 
   @Test
@@ -95,10 +95,10 @@ final class TransferRulesTest extends OwnershipScript {
   void transfersAreSpreadOverTheReachableReplicasThatHaveEverything() {
     serve();
     close();
-    ownership.onMatched(C, 2, false);
+    ownership.onMatched(C, 2, Capacity.ALL);
     ownership.addLearner(D);
     assertThat(ownership.transferTo(D).orElseThrow().sources()).containsExactlyInAnyOrder(A, B);
-    ownership.onMatched(C, 3, false);
+    ownership.onMatched(C, 3, Capacity.ALL);
 
     Map<ReplicaId, Integer> preferred = new HashMap<>();
     for (long number : new Random(1).longs(100).toArray()) {

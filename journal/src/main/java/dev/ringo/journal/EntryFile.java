@@ -108,6 +108,10 @@ public final class EntryFile implements AutoCloseable, OpenFiles.Reopenable {
     }
   }
 
+  boolean isAt(Path path) {
+    return data.equals(path);
+  }
+
   /** Returns a file in the same directory, for derived data. */
   public Path sibling(String name) {
     return data.resolveSibling(name);

@@ -210,7 +210,11 @@ public final class FileJournal extends AsyncWriteJournal {
   public static CompletionStage<Void> deleteUpTo(
       ClassicActorSystemProvider system, String persistenceId, long sequenceNumber) {
     JournalFiles files = JournalFiles.get(system);
-    return files.committer().delete(files.of(persistenceId), sequenceNumber);
+    DataFile file = files.of(persistenceId);
+    CompletionStage<Void> deleted = files.committer().delete(file, sequenceNumber);
+    return sequenceNumber == Long.MAX_VALUE
+        ? deleted.thenRun(() -> files.openToRead().releaseReadersOf(file.path()))
+        : deleted;
   }
 
   /**

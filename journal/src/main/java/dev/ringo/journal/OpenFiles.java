@@ -3,7 +3,9 @@ package dev.ringo.journal;
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 
@@ -50,6 +52,19 @@ public final class OpenFiles {
       open.add(new WeakReference<>(file));
     }
     other.ifPresent(Reopenable::release);
+  }
+
+  /** Releases the readers of a deleted or replaced file, which keeps its space while it is open. */
+  void releaseReadersOf(Path path) {
+    List<Reopenable> readers;
+    synchronized (this) {
+      readers =
+          open.stream()
+              .map(WeakReference::get)
+              .filter(file -> file instanceof EntryFile entries && entries.isAt(path))
+              .toList();
+    }
+    readers.forEach(Reopenable::release);
   }
 
   /** Returns the file to release; empty if one was garbage-collected. */

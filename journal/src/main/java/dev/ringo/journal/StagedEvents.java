@@ -143,7 +143,11 @@ public final class StagedEvents {
   public CompletionStage<Void> install() {
     RecoveryPoint stagedEnd = new RecoveryPoint(id, end, highest, deletedTo);
     // Looked up again, because the actor may have been passivated and activated since.
-    return committer.run(() -> files.of(persistenceId).install(base, path, stagedEnd));
+    return committer.run(
+        () -> {
+          files.of(persistenceId).install(base, path, stagedEnd);
+          files.openToRead().releaseReadersOf(data.path());
+        });
   }
 
   /** Deletes the file unless it was installed, and makes further appends fail. May be repeated. */

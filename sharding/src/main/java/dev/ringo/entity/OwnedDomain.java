@@ -5,6 +5,7 @@ import dev.ringo.catalog.Catalog;
 import dev.ringo.entity.Acknowledgements.Condition;
 import dev.ringo.entity.GetReplicaNodes.ReplicaNodes;
 import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
 import dev.ringo.replica.ErasedKeys;
 import dev.ringo.replica.OwnerMessage;
@@ -13,6 +14,7 @@ import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.ReplicaReader;
 import dev.ringo.replica.ReplicaReader.Read;
 import dev.ringo.replica.ReplicaReader.ReadStatus;
+import dev.ringo.replica.ReserveRule;
 import dev.ringo.replication.Appender;
 import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.ChunkInfo;
@@ -346,9 +348,17 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
 
   @Override
   public PutStatus admission(int bytes) {
-    if (!ownership.hasCapacity()) {
-      return PutStatus.FULL;
-    }
+    return ownership.hasCapacity() ? admissionByLoad(bytes) : PutStatus.FULL;
+  }
+
+  @Override
+  public PutStatus admissionToReserve(EntryScan entry) {
+    return ownership.hasCapacityForDeletions() && ReserveRule.admits(info, entry)
+        ? admissionByLoad(entry.end() - entry.start())
+        : PutStatus.FULL;
+  }
+
+  private PutStatus admissionByLoad(int bytes) {
     return chunk.isBusy(bytes, puts.size()) ? PutStatus.BUSY : PutStatus.STORED;
   }
 

@@ -8,6 +8,7 @@ import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.ReplicaReader.ReadStatus;
+import dev.ringo.replica.ReserveRule;
 import dev.ringo.replica.TableReadRequest;
 import dev.ringo.replica.TableValues;
 import dev.ringo.replication.DeduplicationWindow;
@@ -44,17 +45,19 @@ final class TableAppender {
   private static final class Item extends WrittenEntry {
     final TableKey key;
     final boolean isDelete;
+    final boolean mayUseReserve;
     final long condition;
     TableStatus status = TableStatus.STORED;
 
     /** The version in the reply. */
     long version;
 
-    Item(EntryScan scan, long condition) {
+    Item(EntryScan scan, long condition, boolean mayUseReserve) {
       super(scan, scan.frame().contentHash());
       key = new TableKey(scan.frame().key());
       isDelete = scan.frame().has(Frame.TOMBSTONE);
       this.condition = condition;
+      this.mayUseReserve = mayUseReserve;
     }
 
     /** Whether the log had an equal entry with the same id. */
@@ -130,14 +133,16 @@ final class TableAppender {
   }
 
   /** Reads the entries of a write; returns false if they are damaged. */
-  private static boolean read(TableWrite write, List<Item> items) {
+  private boolean read(TableWrite write, List<Item> items) {
     try {
       for (EntryScan scan = new EntryScan(write.entries(), 0); scan.next(); ) {
         scan.verify();
         if (items.size() == write.conditions().length) {
           return false;
         }
-        items.add(new Item(scan, write.conditions()[items.size()]));
+        items.add(
+            new Item(
+                scan, write.conditions()[items.size()], ReserveRule.admits(chunk.info(), scan)));
       }
     } catch (DamagedEntryException e) {
       return false;
@@ -165,12 +170,12 @@ final class TableAppender {
   }
 
   private void evaluate(TableWrite write, List<Item> items, Function<TableKey, Newest> committed) {
-    TableStatus admission = admission(write.entries().length);
+    boolean isBusy = chunk.isBusy(write.entries().length, pending.size());
     long next = ownership.log().last() + 1;
     long reached = 0;
     boolean hasConflict = false;
     for (Item item : items) {
-      evaluate(item, admission, committed);
+      evaluate(item, admission(item, isBusy), committed);
       if (item.isNew) {
         item.index = next++;
         item.version = item.index;
@@ -193,8 +198,7 @@ final class TableAppender {
       item.status = TableStatus.ID_TAKEN;
     } else if (index == DeduplicationWindow.FORGOTTEN) {
       item.status = TableStatus.FORGOTTEN;
-    } else if (admission != TableStatus.STORED
-        && !(admission == TableStatus.FULL && item.isDelete)) {
+    } else if (admission != TableStatus.STORED) {
       item.status = admission;
     } else {
       Optional<Newest> conflict = conditions.conflict(item.key, item.condition, committed);
@@ -207,11 +211,11 @@ final class TableAppender {
     }
   }
 
-  private TableStatus admission(int bytes) {
-    if (!ownership.hasCapacity()) {
+  private TableStatus admission(Item item, boolean isBusy) {
+    if (!(item.mayUseReserve ? ownership.hasCapacityForDeletions() : ownership.hasCapacity())) {
       return TableStatus.FULL;
     }
-    return chunk.isBusy(bytes, pending.size()) ? TableStatus.BUSY : TableStatus.STORED;
+    return isBusy ? TableStatus.BUSY : TableStatus.STORED;
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.ringo.replica;
 
 import akka.actor.typed.ActorSystem;
 import dev.ringo.format.BlobRef;
+import dev.ringo.format.file.SpaceUse;
 import dev.ringo.replica.BlobHost.Outcome;
 import dev.ringo.replica.BlobHost.Pull;
 import dev.ringo.ring.ChunkId;
@@ -49,11 +50,13 @@ final class BlobPull {
   private final BlobRef value;
   private final BlobBlocks blocks;
   private final Path file;
+  private final SpaceUse use;
 
   BlobPull(ActorSystem<?> system, BlobFiles files, BlobNodes nodes, Pull pull) {
     this.files = files;
     this.pull = pull;
     value = pull.value();
+    use = pull.forPut() ? SpaceUse.PUT : SpaceUse.REPLICATION;
     file = files.fileOf(pull.chunk(), value.name());
     blocks =
         new BlobBlocks(
@@ -128,7 +131,7 @@ final class BlobPull {
   private void download() throws IOException {
     try (PartFile part = files.openPart(pull.chunk(), value)) {
       try {
-        files.checkSpaceFor(part.missingBytes());
+        files.checkSpaceFor(use, part.missingBytes());
         write(part);
         files.name(file, part::finish);
       } catch (IOException e) {
@@ -151,7 +154,7 @@ final class BlobPull {
       byte[] bytes =
           next.bytes().orTimeout(next.timeout().toMillis(), TimeUnit.MILLISECONDS).join();
       // Other blobs may have used up the space meanwhile.
-      files.checkSpaceFor(bytes.length);
+      files.checkSpaceFor(use, bytes.length);
       part.write(next.number(), bytes);
     }
   }

@@ -1,6 +1,5 @@
 package dev.ringo.replica;
 
-import dev.ringo.storage.blob.BlobFiles;
 import java.time.Duration;
 
 /**
@@ -25,8 +24,7 @@ final class Fullness {
    * sizes are in bytes.
    */
   static long threshold(long diskSize, long reserve, long maxValue) {
-    return Math.max(2 * reserve, BlobFiles.RESERVED_BYTES + maxValue)
-        + Math.min(diskSize / 100, MAX_HEADROOM_BYTES);
+    return reserve + maxValue + Math.min(diskSize / 100, MAX_HEADROOM_BYTES);
   }
 
   /** Returns whether the node counts as full now. */

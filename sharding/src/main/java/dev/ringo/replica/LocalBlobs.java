@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.format.file.FileAccess;
 import dev.ringo.ring.NodeId;
 import dev.ringo.storage.blob.BlobFiles;
 import dev.ringo.storage.blob.OrphanBlobCleaner;
@@ -23,7 +24,11 @@ public record LocalBlobs(BlobFiles files, ActorRef<BlobHost.Command> host) {
   public static LocalBlobs start(
       ActorSystem<?> system, NodeId self, OrphanBlobCleaner.Names names) {
     Config ringo = system.settings().config().getConfig("ringo");
-    BlobFiles files = new BlobFiles(Path.of(ringo.getString("journal.directory")));
+    BlobFiles files =
+        new BlobFiles(
+            Path.of(ringo.getString("journal.directory")),
+            new FileAccess(),
+            ringo.getBytes("store.min-free-space"));
     try {
       files.syncRoot();
       files.clearIncoming();

@@ -34,7 +34,7 @@ final class MissingBlobs {
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
 
   private static final Duration MIN_BACKOFF = RETRY_INTERVAL;
-  private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
 
   private final ChunkId chunk;
   private final Optional<LocalBlobs> blobs;

@@ -15,6 +15,7 @@ import akka.persistence.typed.javadsl.EventHandler;
 import akka.persistence.typed.javadsl.EventSourcedBehavior;
 import akka.persistence.typed.javadsl.SignalHandlerBuilder;
 import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.file.SpaceUse;
 import dev.ringo.journal.LostEventsException;
 import dev.ringo.replica.Replica.Append;
 import dev.ringo.replica.Replica.AppendReply;
@@ -181,7 +182,7 @@ abstract class ReplicaActor<S extends StoredReplicaState>
     return persist(
         persistsCommit ? state.log().commitEvent(command.append()) : event,
         after -> {
-          Protocol.AppendReply reply = after.log().reply(command.append(), node.limit().isFull());
+          Protocol.AppendReply reply = after.log().reply(command.append(), node.limit().capacity());
           publish(after);
           transport.tell(command.replyTo(), new AppendReply(reply));
           onAppended(after);
@@ -218,9 +219,12 @@ abstract class ReplicaActor<S extends StoredReplicaState>
     if (!event.needsCapacity()) {
       return true;
     }
-    long bytes = sizeOf(((Appended) event).batches());
-    return node.limit().hasCapacityFor(bytes)
-        || (state.log().mayBlockTakeover(append) && node.limit().hasTakeoverCapacityFor(bytes));
+    List<Batch> batches = ((Appended) event).batches();
+    long bytes = sizeOf(batches);
+    return node.limit().hasRoom(SpaceUse.REPLICATION, bytes)
+        || (node.limit().hasRoom(SpaceUse.COMMIT, bytes)
+            && (state.log().mayBlockCommit(append)
+                || ReserveRule.admitsAll(state.log().info(), batches)));
   }
 
   /** Returns the bytes that batches count against the node's limit. */

@@ -1,6 +1,8 @@
 package dev.ringo.replica;
 
+import dev.ringo.format.file.SpaceUse;
 import dev.ringo.replication.Batch;
+import dev.ringo.replication.Capacity;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -9,9 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The memory and disk limits for a node's replicas. At {@code maxBytes} the store is full and
- * owners reject puts. Entries already accepted may exceed the limit by an eighth, or by a quarter
- * during a takeover, which also blocks gets. Likewise, they may use half and three quarters of the
- * disk reserve. Thread-safe.
+ * owners reject puts. Other writes may go further: see {@link SpaceUse}. Thread-safe.
  */
 public final class StorageLimit {
 
@@ -21,7 +21,7 @@ public final class StorageLimit {
   /** Approximate memory of an entry in the index, and in the state of the owner. */
   private static final int ENTRY_OVERHEAD = 64;
 
-  private static final Duration REFRESH_INTERVAL = Duration.ofMillis(200);
+  private static final Duration REFRESH_INTERVAL = Duration.ofMillis(10);
 
   private final long maxBytes;
   private final boolean entriesOnDisk;
@@ -46,7 +46,7 @@ public final class StorageLimit {
 
   /**
    * @param disk a directory on the disk
-   * @param reservedBytes bytes of the disk that the node needs to restart and to serve its data
+   * @param reservedBytes bytes of the disk that puts leave free
    */
   public StorageLimit(
       long maxBytes, boolean entriesOnDisk, Optional<Path> disk, long reservedBytes) {
@@ -107,7 +107,7 @@ public final class StorageLimit {
 
   /** Whether there is memory for the index of this many entries, and free disk space. */
   boolean hasCapacityForEntries(long entries) {
-    return hasCapacityFor(entries * ENTRY_OVERHEAD);
+    return hasRoom(SpaceUse.REPLICATION, entries * ENTRY_OVERHEAD);
   }
 
   boolean isFull() {
@@ -147,12 +147,17 @@ public final class StorageLimit {
     return free() >= reservedBytes;
   }
 
-  boolean hasCapacityFor(long bytes) {
-    return stored.get() + bytes <= maxBytes + maxBytes / 8 && free() >= reservedBytes / 2;
+  Capacity capacity() {
+    if (!isFull()) {
+      return Capacity.ALL;
+    }
+    return hasRoom(SpaceUse.DELETION, 0) ? Capacity.DELETIONS : Capacity.NONE;
   }
 
-  boolean hasTakeoverCapacityFor(long bytes) {
-    return stored.get() + bytes <= maxBytes + maxBytes / 4 && free() >= reservedBytes / 4;
+  /** Whether a use may write to the disk, and take this many bytes of memory. */
+  boolean hasRoom(SpaceUse use, long bytes) {
+    return stored.get() + bytes - maxBytes <= use.extraMemoryBytes(maxBytes)
+        && free() >= use.minFreeBytes(reservedBytes);
   }
 
   void add(long bytes) {

@@ -28,6 +28,7 @@ import dev.ringo.replica.ReplicaReader;
 import dev.ringo.replica.ReplicaReader.Fetch;
 import dev.ringo.replica.TableReadRequest;
 import dev.ringo.replication.Batch;
+import dev.ringo.replication.Capacity;
 import dev.ringo.replication.ChunkEnd;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
@@ -180,7 +181,11 @@ abstract class OwnerWithFakeReplicas {
                         append(log, message.append());
                         message
                             .replyTo()
-                            .tell(new Replica.AppendReply(log.reply(message.append(), isFull)));
+                            .tell(
+                                new Replica.AppendReply(
+                                    log.reply(
+                                        message.append(),
+                                        isFull ? Capacity.DELETIONS : Capacity.ALL)));
                         return Behaviors.same();
                       }),
                   "replica");

@@ -197,7 +197,7 @@ final class BlobHostTest extends NodesWithBlobs {
     Files.copy(earlier.incoming(name), earlier.fileOf(CHUNK, name));
 
     FaultyDisk disk = new FaultyDisk();
-    BlobFiles files = new BlobFiles(root, disk);
+    BlobFiles files = new BlobFiles(root, disk, 0);
     files.syncRoot();
     assertThat(disk.forced()).containsExactly(root);
     assertThat(files.holds(CHUNK, spooled.value())).isTrue();

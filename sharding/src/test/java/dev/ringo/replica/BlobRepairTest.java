@@ -133,20 +133,20 @@ final class BlobRepairTest extends NodesWithBlobs {
     FaultyDisk disk = new FaultyDisk();
     BlobFiles second = start(2, disk);
     BlobRef value = receive(start(1), random(3 * BLOCK)).value();
-    disk.leave(BlobFiles.RESERVED_BYTES + 3 * BLOCK - 1);
+    disk.leave(RESERVE * 3 / 4 + 3 * BLOCK - 1);
     assertThat(pull(2, value)).isEqualTo(Outcome.NO_SPACE);
     assertThat(BlobFiles.blobsIn(second.directoryOf(CHUNK))).isEmpty();
-    disk.leave(BlobFiles.RESERVED_BYTES + 3 * BLOCK);
+    disk.leave(RESERVE * 3 / 4 + 3 * BLOCK);
     assertThat(pull(2, value)).isEqualTo(Outcome.COMPLETE);
 
     // The intact blocks are reused, and only the others need space.
     damage(second, value, 1);
-    disk.leave(BlobFiles.RESERVED_BYTES);
+    disk.leave(RESERVE * 3 / 4);
     assertThat(check(2, value)).isEqualTo(BlobHost.State.DAMAGED);
     BlobFiles.Block block = second.readBlock(CHUNK, List.of(), value.name(), 0, BLOCK);
     assertThat(block.bytes()).hasSize(BLOCK);
     assertThat(block.partial()).isTrue();
-    disk.leave(BlobFiles.RESERVED_BYTES + BLOCK);
+    disk.leave(RESERVE * 3 / 4 + BLOCK);
     assertThat(check(2, value)).isEqualTo(BlobHost.State.REPAIRED);
   }
 
@@ -156,15 +156,15 @@ final class BlobRepairTest extends NodesWithBlobs {
     FaultyDisk disk = new FaultyDisk();
     BlobFiles second = start(2, disk);
     BlobRef value = receive(start(1), random(3 * BLOCK)).value();
-    disk.leave(BlobFiles.RESERVED_BYTES + 3 * BLOCK);
+    disk.leave(RESERVE * 3 / 4 + 3 * BLOCK);
     disk.shareWith(2);
     assertThat(pull(2, value)).isEqualTo(Outcome.NO_SPACE);
     assertThat(BlobFiles.blobsIn(second.directoryOf(CHUNK))).isEmpty();
 
     IncomingBlob incoming = second.receive(new EntryId(8));
-    disk.leave(BlobFiles.RESERVED_BYTES + BLOCK);
+    disk.leave(RESERVE + BLOCK);
     incoming.add(ByteBuffer.allocate(BLOCK));
-    disk.leave(BlobFiles.RESERVED_BYTES + BLOCK - 1);
+    disk.leave(RESERVE + BLOCK - 1);
     assertThatThrownBy(() -> incoming.add(ByteBuffer.allocate(BLOCK)))
         .isInstanceOf(IOException.class);
     incoming.drop();

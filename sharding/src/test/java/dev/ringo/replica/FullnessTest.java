@@ -13,8 +13,8 @@ final class FullnessTest {
   void aDiskIsNearlyFullWhileTheLargestValueStillFits() {
     long mib = 1 << 20;
     assertThat(Fullness.threshold(1000 * mib, 64 * mib, 100 * mib)).isEqualTo(174 * mib);
-    assertThat(Fullness.threshold(1000 * mib, 200 * mib, 100 * mib)).isEqualTo(410 * mib);
-    assertThat(Fullness.threshold(16L << 40, 0, 1024 * mib)).isEqualTo((64 + 1024 + 2048) * mib);
+    assertThat(Fullness.threshold(1000 * mib, 200 * mib, 100 * mib)).isEqualTo(310 * mib);
+    assertThat(Fullness.threshold(16L << 40, 0, 1024 * mib)).isEqualTo((1024 + 2048) * mib);
   }
 
   @Test

@@ -34,6 +34,7 @@ abstract class NodesWithBlobs {
 
   static final Duration LIMIT = Duration.ofMinutes(3);
   static final ChunkId CHUNK = ChunkId.of(0, DomainName.of("d"));
+  static final long RESERVE = 64 << 20;
   static final int BLOCK = BlobRef.BLOCK_BYTES;
 
   @TempDir Path root;
@@ -69,7 +70,7 @@ abstract class NodesWithBlobs {
   }
 
   BlobFiles start(int number, FileAccess disk, OrphanBlobCleaner leftovers) throws IOException {
-    BlobFiles files = new BlobFiles(root.resolve("node" + number), disk);
+    BlobFiles files = new BlobFiles(root.resolve("node" + number), disk, RESERVE);
     files.clearIncoming();
     hosts.put(
         node(number),

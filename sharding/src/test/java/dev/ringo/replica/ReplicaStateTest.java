@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.replication.Batch;
+import dev.ringo.replication.Capacity;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.Protocol.Append;
 import dev.ringo.replication.ReplicaLog.Appended;
@@ -41,7 +42,9 @@ final class ReplicaStateTest {
       Batch batch = new Batch(EPOCH, i + 1, 1, Batch.Kind.DATA, entry);
       state.apply(new PersistedEvent(new Appended(i, List.of(batch))));
     }
-    state.log().reply(new Append(EPOCH, new LogPosition(EPOCH, KEYS), List.of(), KEYS, 0), false);
+    state
+        .log()
+        .reply(new Append(EPOCH, new LogPosition(EPOCH, KEYS), List.of(), KEYS, 0), Capacity.ALL);
   }
 
   @Test

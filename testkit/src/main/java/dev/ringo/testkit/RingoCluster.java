@@ -88,12 +88,17 @@ public final class RingoCluster implements AutoCloseable {
   /**
    * Starts another node, with settings in addition to those of the cluster, and returns its number.
    */
-  public synchronized int add(String... more) {
+  public int add(String... more) {
+    return add(directory, more);
+  }
+
+  /** Starts another node, on disk if there is a parent for its directory. */
+  synchronized int add(Optional<Path> disk, String... more) {
     List<String> all = Stream.concat(settings.stream(), Stream.of(more)).toList();
     NodeId id = NodeId.random();
     // Must be free again when the node is restarted.
     NodeAddress address = new NodeAddress(HOST, FreePorts.choose(1)[0], 0);
-    nodes.add(start(id, directory.map(parent -> newDirectory(parent, id)), address, all));
+    nodes.add(start(id, disk.map(parent -> newDirectory(parent, id)), address, all));
     return nodes.size() - 1;
   }
 

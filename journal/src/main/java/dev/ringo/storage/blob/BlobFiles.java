@@ -6,6 +6,7 @@ import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.Disk;
 import dev.ringo.format.file.FileAccess;
+import dev.ringo.format.file.SpaceUse;
 import dev.ringo.format.file.StoredBlob;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.ring.ChunkId;
@@ -52,9 +53,6 @@ public final class BlobFiles {
   static final String INCOMING = "incoming";
   static final String PART = ".part";
 
-  /** Disk space that blobs leave free for the replicas' logs, in bytes. */
-  public static final long RESERVED_BYTES = 64 * 1024 * 1024;
-
   /**
    * The file that lists a replica's erased blobs. A check that began before must not repair them.
    */
@@ -70,6 +68,7 @@ public final class BlobFiles {
 
   private final Path root;
   private final FileAccess access;
+  private final long reservedBytes;
   private final UncheckedBlobs unchecked;
   private final StagedBlobs staged;
   private final DirectorySyncs directorySyncs;
@@ -95,12 +94,14 @@ public final class BlobFiles {
   private final Set<Path> syncedDirectories = ConcurrentHashMap.newKeySet();
 
   public BlobFiles(Path root) {
-    this(root, new FileAccess());
+    this(root, new FileAccess(), 0);
   }
 
-  public BlobFiles(Path root, FileAccess access) {
+  /** Creates the files of a node whose disk has a reserve: see {@link SpaceUse}. */
+  public BlobFiles(Path root, FileAccess access, long reservedBytes) {
     this.root = root;
     this.access = access;
+    this.reservedBytes = reservedBytes;
     this.unchecked = new UncheckedBlobs(root);
     this.staged = new StagedBlobs(() -> new StagedBlob(this, access));
     this.directorySyncs = new DirectorySyncs(access);
@@ -186,9 +187,9 @@ public final class BlobFiles {
     }
   }
 
-  /** Fails if this many blob bytes would use the space reserved for appends. */
-  public void checkSpaceFor(long bytes) throws IOException {
-    if (bytes > 0 && access.usableBytes(root) - bytes < RESERVED_BYTES) {
+  /** Fails if this many bytes would take more of the reserve than their use may. */
+  public void checkSpaceFor(SpaceUse use, long bytes) throws IOException {
+    if (bytes > 0 && access.usableBytes(root) - bytes < use.minFreeBytes(reservedBytes)) {
       throw new IOException("not enough disk space for " + bytes + " bytes of values");
     }
   }

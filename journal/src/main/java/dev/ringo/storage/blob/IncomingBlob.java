@@ -5,6 +5,7 @@ import dev.ringo.format.EntryId;
 import dev.ringo.format.ValueDigest;
 import dev.ringo.format.file.Disk;
 import dev.ringo.format.file.FileAccess;
+import dev.ringo.format.file.SpaceUse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -52,7 +53,7 @@ public final class IncomingBlob {
     int from = bytes.position();
     while (from < bytes.limit()) {
       if (bytesInBlock() == 0) {
-        files.checkSpaceFor(BlobRef.BLOCK_BYTES);
+        files.checkSpaceFor(SpaceUse.PUT, BlobRef.BLOCK_BYTES);
       }
       int length = Math.min(bytes.limit() - from, BlobRef.BLOCK_BYTES - bytesInBlock());
       Disk.writeAll(channel, digest.length(), bytes.slice(from, length));

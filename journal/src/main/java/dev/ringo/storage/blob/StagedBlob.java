@@ -3,6 +3,7 @@ package dev.ringo.storage.blob;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.FileAccess;
+import dev.ringo.format.file.SpaceUse;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -44,7 +45,7 @@ final class StagedBlob {
       return;
     }
     try {
-      files.checkSpaceFor(bytes.length);
+      files.checkSpaceFor(SpaceUse.PUT, bytes.length);
       if (writer == null) {
         writer =
             new BlockWriter(

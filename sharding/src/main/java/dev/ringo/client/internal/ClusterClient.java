@@ -570,7 +570,7 @@ final class ClusterClient extends StatusClient implements Extension {
                     internalName,
                     options,
                     ScanFailed::new,
-                    () -> page(internalName, scan, max, options))
+                    () -> page(internalName, scan, max, options, true))
                 .thenCompose(
                     raw ->
                         options.isRaw()
@@ -586,8 +586,8 @@ final class ClusterClient extends StatusClient implements Extension {
                             : result));
   }
 
-  private CompletionStage<ScanResult> page(
-      DomainName domain, Scan scan, int max, GetOptions options) {
+  CompletionStage<ScanResult> page(
+      DomainName domain, Scan scan, int max, GetOptions options, boolean isRecorded) {
     return read(
         requests
             .checkNodes()
@@ -601,7 +601,7 @@ final class ClusterClient extends StatusClient implements Extension {
                 .thenCompose(any -> scans.page(domain, scan, max, options, budget))
                 .whenComplete(
                     (page, failure) -> {
-                      if (catalog.policy(domain).marksBucket()) {
+                      if (isRecorded && catalog.policy(domain).marksBucket()) {
                         RecentScans.get(system).onPage(domain, scan, page);
                       }
                     }),

@@ -4,7 +4,9 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.typesafe.config.Config;
 import dev.ringo.catalog.Catalog;
+import dev.ringo.client.GetOptions;
 import dev.ringo.client.Scan;
 import dev.ringo.client.ScanCursor;
 import dev.ringo.client.ScanResult;
@@ -12,7 +14,9 @@ import dev.ringo.extension.OnePerSystem;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 
 /**
  * The ends of the scans of buckets that this member has served recently. A scan does not see an
@@ -24,12 +28,17 @@ public final class RecentScans implements Extension {
 
   private record Snapshot(DomainName bucket, ScanCursor end) {}
 
+  private final ActorSystem<?> system;
   private final Set<Snapshot> snapshots;
   private final ScanLease lease;
 
   private RecentScans(ActorSystem<?> system) {
-    Duration delay = system.settings().config().getDuration("ringo.compaction.delay");
-    lease = new ScanLease(delay, Catalog.get(system).isStoredLocally());
+    this.system = system;
+    Config config = system.settings().config().getConfig("ringo.compaction");
+    Duration delay = config.getDuration("delay");
+    Duration shortest = Collections.min(List.of(delay, config.getDuration("delay-when-full")));
+    boolean isRenewable = Catalog.get(system).isStoredLocally();
+    lease = new ScanLease(isRenewable ? delay : shortest, isRenewable);
     snapshots =
         Collections.newSetFromMap(
             Caffeine.newBuilder()
@@ -45,6 +54,12 @@ public final class RecentScans implements Extension {
 
   ScanLease lease() {
     return lease;
+  }
+
+  /** Reads a page of raw entries for compaction itself, which must not wait for its own scans. */
+  public CompletionStage<ScanResult> unrecordedPage(
+      DomainName bucket, Scan scan, int max, GetOptions options) {
+    return ClusterClient.get(system).page(bucket, scan, max, options, false);
   }
 
   void onPage(DomainName bucket, Scan scan, ScanResult result) {

@@ -7,6 +7,7 @@ import dev.ringo.client.Failure;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.ScanCursor;
+import dev.ringo.client.internal.RecentScans;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.TrustedTime;
@@ -50,14 +51,20 @@ final class BucketCompaction {
   private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
   private static final int MAX_PLANS = 256;
 
-  /** The entries of a replica that were dead when the bucket ended at a position. */
-  private record Plan(ReplicaId replica, BitSet dead, ScanCursor end) {}
+  /**
+   * The entries of a replica that were dead when the bucket ended at a position.
+   *
+   * @param madeAt in elapsed nanoseconds
+   * @param mayHurry whether the shorter delay of an urgent rule is enough
+   */
+  private record Plan(
+      ReplicaId replica, BitSet dead, ScanCursor end, long madeAt, boolean mayHurry) {}
 
   private final ReplicaActors actors;
   private final ClusterView view;
   private final Catalog catalog;
   private final LocalReplicaInventory local;
-  private final CompactionRule rule;
+  private final Duration normalDelay;
   private final DomainName bucket;
   private final GarbageLedger ledger;
   private final KeyHistories histories;
@@ -75,6 +82,7 @@ final class BucketCompaction {
   private final NavigableSet<Long> deferred = new TreeSet<>();
 
   private List<ByteBuffer> holds = List.of();
+  private CompactionRule rule;
   private boolean isBehind;
   private long openChunk;
   private long openedAt;
@@ -86,10 +94,11 @@ final class BucketCompaction {
     this.catalog = Catalog.get(actors.system());
     this.local = LocalReplicaInventory.get(actors.system());
     this.rule = rule;
+    this.normalDelay = rule.delay();
     this.bucket = bucket;
     this.ledger = new GarbageLedger(file, newestChunk());
     this.histories = new KeyHistories(RingoClient.get(actors.system()), bucket);
-    this.tracker = new GarbageTracker(histories, local, ledger);
+    this.tracker = new GarbageTracker(RecentScans.get(actors.system()), histories, local, ledger);
     this.openChunk = newestChunk().chunk();
     this.openedAt = -rule.delay().toNanos();
     local.ofDomain(bucket).keySet().forEach(ledger::track);
@@ -97,6 +106,19 @@ final class BucketCompaction {
 
   GarbageLedger ledger() {
     return ledger;
+  }
+
+  /** Changes the rule. Existing plans are only ever brought forward. */
+  void setRule(CompactionRule next) {
+    if (!next.equals(rule)) {
+      rule = next;
+      plans.forEach(this::schedule);
+      ledger.markAllChanged();
+    }
+  }
+
+  private void schedule(long chunk, Plan plan) {
+    due.schedule(chunk, plan.madeAt() + (plan.mayHurry() ? rule.delay() : normalDelay).toNanos());
   }
 
   private long now() {
@@ -223,7 +245,7 @@ final class BucketCompaction {
       } else if (garbage > 0
           && !plans.containsKey(chunk)
           && isCompactable(replica.get())
-          && CompactionRule.isWorthwhile(garbage, logBytes(replica.get()))) {
+          && rule.isWorthwhile(garbage, logBytes(replica.get()))) {
         attempt(chunk, () -> plan(chunk, replica.get()));
         return true;
       }
@@ -234,13 +256,24 @@ final class BucketCompaction {
   private void plan(long chunk, PublishedReplica replica) {
     GarbageSearch.Garbage garbage = search(replica, new BitSet());
     boolean isRequested = ledger.of(chunk) >= GarbageLedger.REQUESTED;
-    if (CompactionRule.isWorthwhile(garbage.bytes(), isRequested ? 0 : logBytes(replica))) {
-      plans.put(chunk, new Plan(replica.replica(), garbage.indexes(), tracker.end()));
+    if (rule.isWorthwhile(garbage.bytes(), isRequested ? 0 : logBytes(replica))) {
+      BitSet dead = garbage.indexes();
+      Plan plan =
+          new Plan(replica.replica(), dead, tracker.end(), now(), !mayBeRepeated(replica, dead));
+      plans.put(chunk, plan);
       due.remove(chunk);
-      due.schedule(chunk, now() + rule.delay().toNanos());
+      schedule(chunk, plan);
     } else {
       record(chunk, garbage);
     }
+  }
+
+  /** A put with an idempotency key may be repeated after its timeout, and a stub lacks that key. */
+  private boolean mayBeRepeated(PublishedReplica replica, BitSet indexes) {
+    long since = ClusterClock.get(actors.system()).now().minus(normalDelay).getEpochSecond();
+    return indexes.stream()
+        .mapToObj(replica.stored()::entryAt)
+        .anyMatch(entry -> entry.hasIdempotencyKey() && entry.frame().id().seconds() >= since);
   }
 
   private GarbageSearch.Garbage search(PublishedReplica replica, BitSet planned) {

@@ -27,6 +27,7 @@ import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeProfile;
 import dev.ringo.rpc.ControlMessage;
 import java.io.File;
 import java.nio.file.Path;
@@ -72,11 +73,12 @@ public final class Compactor {
   private final Catalog catalog;
   private final LocalReplicaInventory local;
   private final CompactionRule rule;
+  private final CompactionRule urgentRule;
   private final Map<DomainName, BucketCompaction> buckets = new HashMap<>();
   private final Set<DomainName> changedDomains = ConcurrentHashMap.newKeySet();
   private final Set<ChunkId> changedChunks = ConcurrentHashMap.newKeySet();
   private final Set<ChunkInfo> requested = ConcurrentHashMap.newKeySet();
-  private long nextPollNanos = System.nanoTime();
+  private long polledNanos = System.nanoTime();
 
   private Compactor(ActorSystem<?> system, ActorRef<ReplicaHost.Command> host) {
     this.system = system;
@@ -90,7 +92,9 @@ public final class Compactor {
         new CompactionRule(
             settings.positive("delay"),
             config.getBytes("seal-garbage"),
-            settings.positive("forget-grace"));
+            settings.positive("forget-grace"),
+            false);
+    this.urgentRule = rule.urgent(settings.positive("delay-when-full"));
   }
 
   /** Starts the compactor of a node that stores replicas. */
@@ -107,7 +111,7 @@ public final class Compactor {
     Semaphore wakeUps = new Semaphore(0);
     system.getWhenTerminated().thenRun(wakeUps::release);
     BackgroundTask.repeatWhenDue(
-        system, NAME, compactor.rule.pollInterval(), wakeUps, compactor::run);
+        system, NAME, compactor.urgentRule.pollInterval(), wakeUps, compactor::run);
   }
 
   /** Sends a {@link Propose} to all nodes, and returns whether all approve. Blocks. */
@@ -127,12 +131,22 @@ public final class Compactor {
             .allMatch(vote -> ReplicaActors.await(vote).filter(Vote::approved).isPresent());
   }
 
-  /** A replica that is catching up may have received entries whose blobs it has yet to pull. */
+  private boolean isNearlyFull() {
+    return view.self()
+        .map(self -> view.membership().ring().profiles().get(self.id()))
+        .filter(NodeProfile::isFull)
+        .isPresent();
+  }
+
+  /**
+   * A replica that is catching up may have received entries whose blobs it has yet to pull. Without
+   * space it may never finish, so then it has to fetch the entries again.
+   */
   private Behavior<Propose> onPropose(Propose request) {
     Optional<PublishedReplica> replica =
         local.replicaOf(ChunkId.of(request.chunk(), request.bucket()));
     boolean isApproved =
-        replica.map(PublishedReplica::isClosed).orElse(true)
+        (replica.map(PublishedReplica::isClosed).orElse(true) || isNearlyFull())
             && !RecentScans.get(system).anyEndsBefore(request.bucket(), request.end());
     if (isApproved && request.replyTo().path().address().hasGlobalScope()) {
       replica.ifPresent(it -> requested.add(it.info()));
@@ -152,10 +166,12 @@ public final class Compactor {
     long start = System.nanoTime();
     handleChanges();
     if (buckets.isEmpty()) {
-      return rule.pollInterval();
+      return urgentRule.pollInterval();
     }
-    if (start - nextPollNanos >= 0) {
-      nextPollNanos = start + rule.pollInterval().toNanos();
+    CompactionRule current = isNearlyFull() ? urgentRule : rule;
+    buckets.values().forEach(bucket -> bucket.setRule(current));
+    if (start - polledNanos >= current.pollInterval().toNanos()) {
+      polledNanos = start;
       poll();
     }
     Set<DomainName> busy = new HashSet<>();
@@ -172,7 +188,7 @@ public final class Compactor {
             bucket.ledger().save();
           }
         });
-    return busy.isEmpty() ? rule.pollInterval() : Duration.ofNanos(System.nanoTime() - start);
+    return busy.isEmpty() ? urgentRule.pollInterval() : Duration.ofNanos(System.nanoTime() - start);
   }
 
   private void handleChanges() {

@@ -4,6 +4,7 @@ import dev.ringo.client.FailedResult;
 import dev.ringo.client.Scan;
 import dev.ringo.client.ScanCursor;
 import dev.ringo.client.ScanResult;
+import dev.ringo.client.internal.RecentScans;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryId;
 import dev.ringo.maintenance.erasure.ReplicaActors;
@@ -30,7 +31,8 @@ import java.util.stream.Stream;
  * Follows a bucket's log, and adds the entries that each new one supersedes to the {@link
  * GarbageLedger}. Its work depends on the writes, not on the size of the bucket. Blocks.
  */
-record GarbageTracker(KeyHistories histories, LocalReplicaInventory local, GarbageLedger ledger) {
+record GarbageTracker(
+    RecentScans scans, KeyHistories histories, LocalReplicaInventory local, GarbageLedger ledger) {
   private static final int PAGE_SIZE = 1_000;
   private static final int MAX_PAGES = 1_000;
   private static final int MAX_KEYS = 10_000;
@@ -86,7 +88,7 @@ record GarbageTracker(KeyHistories histories, LocalReplicaInventory local, Garba
     return (ScanResult.Page)
         FailedResult.orThrow(
             ReplicaActors.await(
-                histories.client().entries(histories.bucket(), scan, max, KeyHistories.OPTIONS)));
+                scans.unrecordedPage(histories.bucket(), scan, max, KeyHistories.OPTIONS)));
   }
 
   private boolean isLocal(long chunk) {

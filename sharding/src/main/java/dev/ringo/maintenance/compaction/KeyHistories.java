@@ -31,8 +31,13 @@ record KeyHistories(RingoClient client, DomainName bucket) {
       List<byte[]> batch = keys.subList(from, Math.min(keys.size(), from + PARALLELISM));
       List<CompletionStage<ValuesResult<Value>>> gets =
           batch.stream().map(key -> client.get(bucket, key, OPTIONS)).toList();
+      gets.forEach(ReplicaActors::await);
       for (int i = 0; i < batch.size(); i++) {
-        consumer.accept(batch.get(i), entriesOf(gets.get(i)));
+        // Together, large inline values exceed the client's budget for replies on every attempt.
+        boolean repeatsAlone = FailedResult.isRetryable(ReplicaActors.await(gets.get(i)));
+        byte[] key = batch.get(i);
+        consumer.accept(
+            key, entriesOf(repeatsAlone ? client.get(bucket, key, OPTIONS) : gets.get(i)));
       }
     }
   }

@@ -5,6 +5,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.EntryStub;
+import dev.ringo.format.file.SpaceUse;
 import dev.ringo.journal.StagedEvents;
 import dev.ringo.maintenance.erasure.ReplicaActors;
 import dev.ringo.replica.LocalReplicaInventory;
@@ -119,7 +120,7 @@ final class ReplicaRewrite {
       List<Batch> page =
           rewrite.entries().read(done + 1, state.log().last(), LocalLog.MAX_READ_BYTES);
       long last = page.get(page.size() - 1).last();
-      blobs.checkSpaceFor(LocalLog.MAX_READ_BYTES);
+      blobs.checkSpaceFor(SpaceUse.COMPACTION, LocalLog.MAX_READ_BYTES);
       file.append(
           new PersistedEvent(
               new Appended(done, compact(page), Math.min(last, rewrite.committed()))));

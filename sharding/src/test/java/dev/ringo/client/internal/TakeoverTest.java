@@ -218,18 +218,18 @@ final class TakeoverTest {
   }
 
   @Test
-  void aFullReplicaTakesTheEntriesThatANewOwnerNeedsToServe() throws Exception {
+  void aFullReplicaTakesTheEntriesThatACommitWaitsFor() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
-      putOnOneOfTwoReplicas(cluster, 91_000);
+      addSmallReplica(cluster);
+      assertThat(await(cluster.client(0).put(DOMAIN, bytes("long"), new byte[91_000], PUT)))
+          .isInstanceOf(Stored.class);
       stopOwner(cluster);
       assertThat(await(cluster.client(0).get(DOMAIN, bytes("k"), GET))).isInstanceOf(Found.class);
     }
   }
 
-  /**
-   * Adds a node that has capacity for 90 kB, and for 100 kB in a takeover, and puts more than fits.
-   */
-  private static void putOnOneOfTwoReplicas(LocalCluster cluster, int bytes) throws Exception {
+  /** Adds a node that has capacity for 90 kB, and for 100 kB if a commit waits. */
+  private static void addSmallReplica(LocalCluster cluster) throws Exception {
     cluster.join(Map.of("ringo.memory.max-bytes", "80 kB"));
     RingoClient client = cluster.client(0);
     await(client.create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(2)));
@@ -239,6 +239,11 @@ final class TakeoverTest {
         .until(() -> firstReplica(cluster).replicas().members().size() == 2);
     assertThat(await(client.put(DOMAIN, bytes("k"), bytes("v"), PUT))).isInstanceOf(Stored.class);
     cluster.awaitSettledOwner(ChunkId.of(0, DOMAIN), () -> client.get(DOMAIN, bytes("k"), GET));
+  }
+
+  private static void putOnOneOfTwoReplicas(LocalCluster cluster, int bytes) throws Exception {
+    addSmallReplica(cluster);
+    RingoClient client = cluster.client(0);
     PutOptions longerThanAStall = PutOptions.within(Duration.ofSeconds(2));
     Awaitility.await("the first replica to have the value")
         .atMost(AWAIT_TIMEOUT)

@@ -155,7 +155,7 @@ final class ComponentOrder {
         Protocol.Accepted::epoch,
         Protocol.Accepted::index,
         Protocol.Accepted::committed,
-        Protocol.Accepted::full);
+        Protocol.Accepted::capacity);
     pin(
         Protocol.Append.class,
         Protocol.Append::epoch,

@@ -48,6 +48,7 @@ import dev.ringo.replica.TableWatchRequest;
 import dev.ringo.replica.TreeRoot;
 import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.Batch;
+import dev.ringo.replication.Capacity;
 import dev.ringo.replication.ChunkEnd;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ConfirmedRead;
@@ -136,7 +137,7 @@ final class DataSerializerTest {
             replica, partition, epoch, log, 4, ChunkEnd.NONE, false, List.of(replicas));
     return Stream.of(
         new Replica.Append(new Protocol.Append(epoch, position, List.of(batch), 3), ref()),
-        new Replica.AppendReply(new Protocol.Accepted(epoch, 4, 3, true)),
+        new Replica.AppendReply(new Protocol.Accepted(epoch, 4, 3, Capacity.DELETIONS)),
         new Replica.AppendReply(new Protocol.Mismatch(epoch, log)),
         new Replica.AppendReply(new Protocol.AppendRefused(epoch, epoch)),
         new Replica.AppendReply(new Protocol.StoreFull(epoch)),

@@ -35,6 +35,7 @@ import dev.ringo.replica.TableWatchReply;
 import dev.ringo.replica.TableWatchRequest;
 import dev.ringo.replication.Appender;
 import dev.ringo.replication.Batch;
+import dev.ringo.replication.Capacity;
 import dev.ringo.replication.ChunkEnd;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ConfirmedRead;
@@ -168,7 +169,14 @@ final class GoldenSamples {
         new Replica.Append(
             new Protocol.Append(EPOCH, POSITION, List.of(BATCH), 2, 1), ref.narrow()));
     samples.put(
-        "append-accepted", new Replica.AppendReply(new Protocol.Accepted(EPOCH, 4, 3, true)));
+        "append-accepted",
+        new Replica.AppendReply(new Protocol.Accepted(EPOCH, 4, 3, Capacity.DELETIONS)));
+    samples.put(
+        "append-accepted-all",
+        new Replica.AppendReply(new Protocol.Accepted(EPOCH, 4, 3, Capacity.ALL)));
+    samples.put(
+        "append-accepted-none",
+        new Replica.AppendReply(new Protocol.Accepted(EPOCH, 4, 3, Capacity.NONE)));
     samples.put("append-mismatch", new Replica.AppendReply(new Protocol.Mismatch(EPOCH, EPOCHS)));
     samples.put(
         "append-refused", new Replica.AppendReply(new Protocol.AppendRefused(OLD_EPOCH, EPOCH)));

@@ -1,6 +1,7 @@
 package dev.ringo.testkit.simulation;
 
 import dev.ringo.replica.memory.Promises;
+import dev.ringo.replication.Capacity;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.Protocol.Append;
 import dev.ringo.replication.Protocol.AppendReply;
@@ -68,7 +69,7 @@ final class RecoveryNode {
       table = table.upTo(event.keep());
       event.batches().forEach(batch -> table = table.plus(batch, log.committed()));
     }
-    return log.reply(append, false);
+    return log.reply(append, Capacity.ALL);
   }
 
   /** Drops or quarantines the replica. */

@@ -6,6 +6,7 @@ import dev.ringo.replica.ReplicaState;
 import dev.ringo.replica.StorageLimit;
 import dev.ringo.replica.memory.Promises.Reserved;
 import dev.ringo.replication.Batch;
+import dev.ringo.replication.Capacity;
 import dev.ringo.replication.ChildProtocol;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
@@ -290,7 +291,7 @@ final class SimulatedReplica {
   }
 
   private void answer(Append append, Consumer<AppendReply> reply) {
-    AppendReply answer = log().reply(append, node.isFull());
+    AppendReply answer = log().reply(append, node.isFull() ? Capacity.NONE : Capacity.ALL);
     chunk.ledger.checkCommitted(this);
     reply.accept(answer);
     if (log().closeEvent().isPresent()) {

@@ -80,7 +80,7 @@ final class DiskFullIT {
     assumeTrue(
         run("mount", "-t", "tmpfs", "-o", "size=200m", "ringo-test", directory),
         "a file system can be mounted");
-    NodeSpec spec = NodeSpec.SMALL.withData(data);
+    NodeSpec spec = NodeSpec.SMALL.withData(data).withSettings("ringo.store.min-free-space=64MiB");
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "disk-reserve"))) {
       ProcessNode node = cluster.start(spec);
       GatewayClient client = GatewayClient.of(cluster, "other", other, SHORT);
@@ -120,7 +120,7 @@ final class DiskFullIT {
         run("mount", "-t", "tmpfs", "-o", "size=64m", "ringo-test", directory),
         "a file system can be mounted");
     String[] settings = {
-      "ringo.store.min-free-space=1MiB",
+      "ringo.store.min-free-space=62MiB",
       "ringo.store.capacity=500000TB",
       "ringo.journal.commit-log-size=1MiB"
     };
@@ -136,7 +136,7 @@ final class DiskFullIT {
           .pollDelay(Duration.ZERO)
           .pollInterval(Duration.ofSeconds(1))
           .until(
-              () -> client.put("key", puts.incrementAndGet() + VALUE.repeat(10)),
+              () -> client.put("key", puts.incrementAndGet() + VALUE.repeat(50)),
               Outcome.STORED::equals);
     } finally {
       assertThat(run("umount", "-l", directory)).isTrue();

@@ -1,0 +1,324 @@
+package dev.ringo.testkit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.ringo.bucket.MultipartUploads;
+import dev.ringo.bucket.ObjectStore;
+import dev.ringo.client.FailedResult;
+import dev.ringo.client.Failure;
+import dev.ringo.client.ReadException;
+import dev.ringo.client.RingoClient;
+import dev.ringo.client.Table;
+import dev.ringo.client.internal.Content;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Metadata;
+import dev.ringo.journal.EntryFile;
+import dev.ringo.objects.Attributes;
+import dev.ringo.objects.Bucket;
+import dev.ringo.objects.EntryKind;
+import dev.ringo.objects.VersionId;
+import dev.ringo.objects.WriteOptions;
+import dev.ringo.retention.PolicyChange;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.IntFunction;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three nodes fill their disks, which are small in-memory file systems, and get space back. */
+@Tag("system")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class FreeingSpaceIT {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final int NODES = 3;
+  private static final int MIB = 1 << 20;
+  private static final int INLINE = 100_000;
+  private static final int RESERVE = 16 * MIB;
+
+  /** The normal delay of compaction stays far above the timeout. */
+  private static final String[] SETTINGS = {
+    "ringo.store.min-free-space=" + RESERVE,
+    "ringo.domain.chunk-size=6MiB",
+    "ringo.journal.commit-log-size=1MiB",
+    "ringo.compaction.delay-when-full=1s",
+    "ringo.compaction.seal-garbage=1MiB"
+  };
+
+  @TempDir private static Path root;
+  private static final List<Path> disks = new ArrayList<>();
+  private static RingoCluster onDisk;
+
+  private RingoCluster cluster = onDisk;
+  private final List<Bucket> buckets = new ArrayList<>();
+
+  @BeforeAll
+  static void start() throws Exception {
+    onDisk = RingoCluster.start(0, SETTINGS);
+    for (int node = 0; node < NODES; node++) {
+      Path disk = Files.createDirectory(root.resolve("disk" + node));
+      assumeTrue(
+          run("mount", "-t", "tmpfs", "-o", "size=36m", "ringo-test", disk.toString()),
+          "a file system can be mounted");
+      disks.add(disk);
+      onDisk.add(Optional.of(disk));
+    }
+    onDisk.awaitHealthy();
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    onDisk.close();
+    for (Path disk : disks) {
+      assertThat(run("umount", "-l", disk.toString())).isTrue();
+    }
+  }
+
+  @AfterEach
+  void emptyTheDisks() throws Exception {
+    for (Path disk : disks) {
+      Files.deleteIfExists(disk.resolve("filler"));
+    }
+    if (cluster == onDisk) {
+      buckets.forEach(bucket -> join(client().delete(bucket.name().baseName(), TIMEOUT)));
+      awaitFree(RESERVE + 15 * MIB);
+    }
+  }
+
+  private static boolean run(String... command) throws Exception {
+    return new ProcessBuilder(command).inheritIO().start().waitFor() == 0;
+  }
+
+  private static <T> T join(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().join();
+  }
+
+  private static void succeeds(CompletionStage<?> request) {
+    assertThat(join(request)).isNotInstanceOf(FailedResult.class);
+  }
+
+  private static void eventually(ThrowingRunnable check) {
+    Awaitility.await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(check);
+  }
+
+  private static long free(Path disk) {
+    return disk.toFile().getUsableSpace();
+  }
+
+  private static void awaitFree(long bytes) {
+    eventually(() -> assertThat(disks).map(FreeingSpaceIT::free).allMatch(free -> free > bytes));
+  }
+
+  /** Fills a disk as another program would. */
+  private static void leaveFree(Path disk, long bytes) throws Exception {
+    Files.write(disk.resolve("filler"), new byte[(int) (free(disk) - bytes)]);
+  }
+
+  private RingoClient client() {
+    return cluster.client(0);
+  }
+
+  private ObjectStore store() {
+    return new ObjectStore(cluster.system(0), TIMEOUT);
+  }
+
+  private Bucket create(String name) {
+    join(store().buckets().create(DomainName.of(name), List.of()));
+    Bucket bucket = join(store().buckets().find(DomainName.of(name)));
+    buckets.add(bucket);
+    return bucket;
+  }
+
+  private CompletionStage<VersionId> put(Bucket bucket, String key, int bytes) {
+    return store()
+        .put(bucket, key, Content.of(new byte[bytes]), Metadata.NONE, WriteOptions.DEFAULT);
+  }
+
+  private CompletionStage<ObjectStore.Deleted> delete(
+      Bucket bucket, String key, Optional<VersionId> version) {
+    return store().delete(bucket, key, version, WriteOptions.DEFAULT);
+  }
+
+  /** Returns the number of writes before the first failure, which must not be a timeout. */
+  private static int untilFull(IntFunction<CompletionStage<?>> write) {
+    for (int count = 0; ; count++) {
+      try {
+        join(write.apply(count));
+      } catch (CompletionException e) {
+        assertThat(e.getCause())
+            .isInstanceOfSatisfying(
+                ReadException.class,
+                it -> assertThat(it.failure().reason()).isEqualTo(Failure.Reason.FULL));
+        return count;
+      }
+    }
+  }
+
+  private int fill(Bucket bucket, int bytes) {
+    return untilFull(i -> put(bucket, bytes + "-" + i, bytes));
+  }
+
+  private void deleteEvery(int step, Bucket bucket, int bytes, int count) {
+    for (int i = 0; i < count; i += step) {
+      join(delete(bucket, bytes + "-" + i, Optional.empty()));
+    }
+  }
+
+  private void awaitPut(Bucket bucket, int bytes) {
+    eventually(() -> join(put(bucket, "new", bytes)));
+  }
+
+  @Test
+  void deletedObjectsMakeRoomAfterARestart() {
+    Bucket bucket = create("files");
+    int large = fill(bucket, 2 * MIB);
+    int small = fill(bucket, INLINE);
+    for (int node = 0; node < NODES; node++) {
+      cluster.crash(node);
+      cluster.restart(node);
+    }
+    deleteEvery(1, bucket, 2 * MIB, large);
+    deleteEvery(1, bucket, INLINE, small);
+    awaitFree(RESERVE + 14 * MIB);
+    awaitPut(bucket, 2 * MIB);
+  }
+
+  @Test
+  void chunksThatAreMostlyLiveAreRewrittenInTheReserve() {
+    Bucket bucket = create("inline");
+    int count = fill(bucket, INLINE);
+    // An idle reader must keep neither the replaced file nor the deleted one open.
+    try (EntryFile reader =
+        EntryFile.of(cluster.system(0), ChunkId.of(0, bucket.name()).directoryName())) {
+      reader.read(0, 1);
+      deleteEvery(8, bucket, INLINE, count);
+      awaitFree(RESERVE + MIB);
+      awaitPut(bucket, INLINE);
+      reader.read(0, 1);
+      succeeds(client().delete(bucket.name(), TIMEOUT));
+      awaitFree(RESERVE + 15 * MIB);
+    }
+  }
+
+  @Test
+  void aReplicaThatLagsForLackOfSpaceIsCompactedToo() throws Exception {
+    Bucket bucket = create("uneven");
+    leaveFree(disks.get(2), RESERVE - 2 * MIB);
+    deleteEvery(1, bucket, MIB, fill(bucket, MIB));
+    eventually(() -> assertThat(free(disks.get(0))).isGreaterThan(RESERVE + 15 * MIB));
+    eventually(() -> assertThat(free(disks.get(2))).isGreaterThan(RESERVE - 5 * MIB / 2));
+  }
+
+  @Test
+  void aFloodOfDeletionsLeavesRoomToSealAndCompact() throws Exception {
+    Bucket bucket = create("flood");
+    join(put(bucket, "large", 4 * MIB));
+    // The lock keeps the garbage in the open chunk until the flood is over.
+    join(
+        store()
+            .buckets()
+            .change(bucket, List.of(PolicyChange.lock(Instant.now().plus(Duration.ofDays(1))))));
+    Metadata deletion = Attributes.of(EntryKind.DELETION).applyTo(Metadata.NONE);
+    join(store().log().append(bucket.name(), "large".getBytes(UTF_8), Content.EMPTY, deletion));
+    join(store().buckets().setVersioning(bucket, true));
+    for (Path disk : disks) {
+      leaveFree(disk, RESERVE / 2 + MIB / 4);
+    }
+    // The owner may accept a put before it learns that the disks are full.
+    fill(bucket, 1);
+    String longKey = "k".repeat(1_000);
+    assertThat(untilFull(i -> delete(bucket, longKey + i, Optional.empty()))).isGreaterThan(50);
+    join(store().buckets().change(bucket, List.of(PolicyChange.lock(Instant.EPOCH))));
+    awaitFree(RESERVE / 2 + 3 * MIB);
+    eventually(() -> join(delete(bucket, longKey, Optional.empty())));
+  }
+
+  @Test
+  void everyKindOfDeletionWorks() {
+    Bucket versioned = join(store().buckets().setVersioning(create("locked"), true));
+    Bucket locked = join(store().locks().configure(versioned, Optional.empty()));
+    Optional<VersionId> version = Optional.of(join(put(locked, "key", 1)));
+    join(store().locks().setLegalHold(locked, "key", version, true));
+    MultipartUploads uploads = store().uploads(locked);
+    EntryId upload = join(uploads.create("parts", Metadata.NONE));
+    byte[] key = "key".getBytes(UTF_8);
+    Table<byte[], byte[]> table = client().table("table");
+    succeeds(table.create());
+    succeeds(table.put(key, key));
+    succeeds(client().domain("native").create());
+    succeeds(client().domain("native").put(key, key));
+    Bucket filler = create("filler");
+    join(put(filler, "key", 1));
+    fill(filler, INLINE);
+
+    Optional<VersionId> marker = join(delete(locked, "key", Optional.empty())).version();
+    join(delete(locked, "key", marker));
+    join(store().locks().setLegalHold(locked, "key", version, false));
+    join(delete(locked, "key", version));
+    assertThat(join(uploads.abort("parts", upload))).isTrue();
+    succeeds(table.delete(key));
+    succeeds(client().erase(DomainName.of("native"), key, TIMEOUT));
+    succeeds(client().erase(filler.name(), key, TIMEOUT));
+    join(store().deleteBucket(locked));
+    succeeds(client().deleteTable(table.name(), TIMEOUT));
+    succeeds(client().delete(DomainName.of("native"), TIMEOUT));
+    fill(filler, INLINE);
+    succeeds(
+        client()
+            .changePolicy(
+                filler.name(),
+                List.of(PolicyChange.retentionTime(Duration.ofSeconds(1))),
+                TIMEOUT));
+    awaitPut(filler, 5 * INLINE);
+  }
+
+  @Test
+  void deletionsMakeRoomInMemory() {
+    try (RingoCluster inMemory = RingoCluster.start(0, SETTINGS)) {
+      cluster = inMemory;
+      cluster.add("ringo.memory.max-bytes=4MiB");
+      Bucket bucket = create("memory");
+      deleteEvery(1, bucket, INLINE, fill(bucket, INLINE));
+      awaitPut(bucket, INLINE);
+      everyKindOfDeletionWorks();
+    }
+  }
+
+  /** Last, because the new node stays. */
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void fewerReplicasAndANewNodeMakeRoom() {
+    Bucket bucket = create("moved");
+    fill(bucket, INLINE);
+    succeeds(client().setReplicaCount(bucket.name(), 2, TIMEOUT));
+    eventually(() -> assertThat(totalFree()).isGreaterThan(NODES * RESERVE + 14 * MIB));
+    Bucket other = create("other");
+    fill(other, INLINE);
+    long before = totalFree();
+    cluster.add(Optional.of(root), "ringo.store.capacity=1000TB");
+    eventually(() -> assertThat(totalFree()).isGreaterThan(before + 5 * MIB));
+  }
+
+  private static long totalFree() {
+    return disks.stream().mapToLong(FreeingSpaceIT::free).sum();
+  }
+}
