@@ -34,7 +34,7 @@ jobs:
   jdk25:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-java@v4
@@ -42,3 +42,4 @@ jobs:
           distribution: temurin
           java-version: 25
       - run: JAVA25_HOME=$JAVA_HOME scripts/test-jdk25
+      - run: mvn -B verify -Psystem -DskipITs

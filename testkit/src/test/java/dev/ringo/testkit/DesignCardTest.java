@@ -42,9 +42,11 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks each point of the design card in {@code docs/architecture.md} on a running cluster. */
+@Tag("system")
 final class DesignCardTest {
 
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scala.jdk.javaapi.CollectionConverters;
 import scala.reflect.internal.Symbols.Symbol;
@@ -28,6 +29,7 @@ import scala.reflect.runtime.JavaUniverse;
  * this test reads the Scala signatures.
  */
 @AnalyzeClasses(packages = "dev.ringo", importOptions = ImportOption.DoNotIncludeTests.class)
+@Tag("system")
 final class PublicAkkaApiTest {
 
   private static final JavaUniverse SCALA = new JavaUniverse();

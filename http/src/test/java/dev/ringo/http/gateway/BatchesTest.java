@@ -37,8 +37,11 @@ final class BatchesTest {
 
   @AutoClose
   private static final RunningGateway gateway =
-      RunningGateway.with(
-          "ringo.http { drain-limit = 4 MiB, body-timeout = 1s, timeout.max = 1s }");
+      RunningGateway.with("ringo.http.drain-limit = 4 MiB");
+
+  @AutoClose
+  private static final RunningGateway impatient =
+      RunningGateway.with("ringo.http { body-timeout = 1s, timeout.max = 1s }");
 
   @BeforeEach
   void reset() {
@@ -344,14 +347,15 @@ final class BatchesTest {
 
   @Test
   void aStalledBodyTimesOut() {
-    try (Wire wire = gateway.connect()) {
+    impatient.post("/mon/data/D?create", "");
+    try (Wire wire = impatient.connect()) {
       wire.head("POST", TARGET, BYTES, "Content-Length: 1000");
       wire.send(item(bytes("a"), bytes("1")));
       List<String> lines = lines(wire.read());
       assertThat(lines.get(1)).startsWith("[\"error\",\"body-too-slow\"");
       assertThat(lines.get(2)).isEqualTo("{\"end\":false,\"items\":2,\"stored\":1}");
     }
-    gateway.awaitBudgetsReleased();
+    impatient.awaitBudgetsReleased();
   }
 
   @Test
@@ -367,16 +371,16 @@ final class BatchesTest {
 
   @Test
   void aBatchWithoutAFirstPartHoldsNothingAndFails() {
-    gateway.awaitBudgetsReleased();
-    try (Wire wire = gateway.connect()) {
+    impatient.awaitBudgetsReleased();
+    try (Wire wire = impatient.connect()) {
       wire.head("POST", TARGET, BYTES, "Expect: 100-continue", "Content-Length: 1000");
       assertThat(wire.readHead().status()).isEqualTo(100);
-      assertThat(gateway.budgets.uploads().used()).isZero();
+      assertThat(impatient.budgets.uploads().used()).isZero();
       Reply slow = wire.read();
       assertThat(slow.status()).isEqualTo(408);
       assertThat(slow.text()).startsWith("{\"code\":\"body-too-slow\"");
     }
-    gateway.awaitBudgetsReleased();
+    impatient.awaitBudgetsReleased();
     try (Wire wire = gateway.connect()) {
       wire.head("POST", TARGET, BYTES, "Expect: 100-continue", "Content-Length: 1000");
       assertThat(wire.readHead().status()).isEqualTo(100);

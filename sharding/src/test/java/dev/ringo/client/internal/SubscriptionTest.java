@@ -37,6 +37,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -47,11 +48,9 @@ import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Order(0)
 @Tag("system")
 final class SubscriptionTest {
 
@@ -66,7 +65,12 @@ final class SubscriptionTest {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = LocalCluster.shared();
+    // The refusal of a put that was sent again is reported as an unknown outcome.
+    cluster =
+        LocalCluster.start(
+            3,
+            1,
+            Map.of("ringo.domain.chunk-size", 100_000, "ringo.client.attempt-timeout", "5 s"));
     numbers = domain("numbers");
     assertThat(await(numbers.create())).isInstanceOf(Created.class);
     List<PutResult> puts =

@@ -23,22 +23,15 @@ import dev.ringo.ring.DomainName;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
-@Order(0)
-@Execution(ExecutionMode.CONCURRENT)
 @Tag("system")
 final class TableCreationTest {
 
+  private static final DomainName NAME = DomainName.of("half");
   private static final TableOptions FIVE =
       TableOptions.within(AWAIT_TIMEOUT).withPartitions(5).withReplicas(1);
-
-  private final DomainName name = DomainName.of("half-" + UUID.randomUUID());
 
   @Test
   void eachNodeCanOwnAPartitionByDefault() throws Exception {
@@ -50,7 +43,7 @@ final class TableCreationTest {
 
   @Test
   void anInterruptedCreationIsCompletedByAnIdenticalOne() throws Exception {
-    try (LocalCluster cluster = LocalCluster.shared()) {
+    try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       interrupt(cluster);
       assertThat(create(cluster, FIVE)).isEqualTo(new TableCreated(5, 1));
       assertThat(create(cluster, FIVE.withReplicas(2))).isEqualTo(new TableExists(5, 1));
@@ -59,7 +52,7 @@ final class TableCreationTest {
 
   @Test
   void anInterruptedCreationBlocksNoOtherTable() throws Exception {
-    try (LocalCluster cluster = LocalCluster.shared()) {
+    try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       interrupt(cluster);
       assertThat(create(cluster, FIVE.withPartitions(3))).isEqualTo(new TableCreated(3, 1));
       assertThat(create(cluster, FIVE)).isEqualTo(new TableExists(3, 1));
@@ -68,14 +61,15 @@ final class TableCreationTest {
 
   @Test
   void anInterruptedCreationBlocksNoDomain() throws Exception {
-    try (LocalCluster cluster = LocalCluster.shared()) {
+    Map<String, Object> settings = Map.of("ringo.domain.chunk-size", "1 KiB");
+    try (LocalCluster cluster = LocalCluster.start(1, 0, settings)) {
       interrupt(cluster);
       RingoClient client = RingoClient.get(cluster.system(0));
-      assertThat(await(client.create(name, CreateOptions.within(AWAIT_TIMEOUT))))
+      assertThat(await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT))))
           .isInstanceOf(Created.class);
       for (int i = 0; i < 10; i++) {
-        byte[] value = new byte[8_000];
-        assertThat(await(client.put(name, new byte[] {1}, value, PutOptions.within(AWAIT_TIMEOUT))))
+        byte[] value = new byte[400];
+        assertThat(await(client.put(NAME, new byte[] {1}, value, PutOptions.within(AWAIT_TIMEOUT))))
             .isInstanceOf(Stored.class);
       }
     }
@@ -88,16 +82,16 @@ final class TableCreationTest {
     int tables = 0;
     for (int partitions = 1; partitions <= TableOptions.MAX_PARTITIONS; partitions++) {
       for (int nrepl = 0; nrepl < 100; nrepl++, tables++) {
-        numbers.add(ChunkInfo.ofTable(name, 0, nrepl, partitions).creation());
+        numbers.add(ChunkInfo.ofTable(NAME, 0, nrepl, partitions).creation());
       }
       tables++;
-      numbers.add(ChunkInfo.ofTable(name, 0, ChunkInfo.ALL, partitions).creation());
+      numbers.add(ChunkInfo.ofTable(NAME, 0, ChunkInfo.ALL, partitions).creation());
     }
     assertThat(numbers).hasSize(tables);
   }
 
-  private void interrupt(LocalCluster cluster) {
-    ChunkInfo left = ChunkInfo.ofTable(name, 1, 0, 5);
+  private static void interrupt(LocalCluster cluster) {
+    ChunkInfo left = ChunkInfo.ofTable(NAME, 1, 0, 5);
     TestProbe<CreateReply> replies = TestProbe.create(cluster.system(0));
     Owners domains = Owners.get(cluster.system(0));
     replies.awaitAssert(
@@ -109,7 +103,8 @@ final class TableCreationTest {
         });
   }
 
-  private CreateTableResult create(LocalCluster cluster, TableOptions options) throws Exception {
-    return await(RingoClient.get(cluster.system(0)).table(name).create(options));
+  private static CreateTableResult create(LocalCluster cluster, TableOptions options)
+      throws Exception {
+    return await(RingoClient.get(cluster.system(0)).table(NAME).create(options));
   }
 }

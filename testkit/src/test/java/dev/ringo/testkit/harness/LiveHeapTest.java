@@ -3,8 +3,10 @@ package dev.ringo.testkit.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("system")
 final class LiveHeapTest {
 
   @Test

@@ -10,6 +10,7 @@ import dev.ringo.testkit.history.DomainHistory.Put;
 import dev.ringo.testkit.history.Violation.Kind;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class DomainCheckerTest {
@@ -227,6 +228,7 @@ final class DomainCheckerTest {
   }
 
   @Test
+  @Tag("system")
   void someHundredThousandOperationsAreCheckedInSeconds() {
     int keys = 1_000;
     int putsOfKey = 100;

@@ -35,6 +35,10 @@ final class MainJobIT {
   private static final int CONNECTIONS = 32;
   private static final Duration LIMIT = Duration.ofMinutes(10);
 
+  /** A busy machine delays heartbeats. The kill is detected without them. */
+  private static final NodeSpec NODE =
+      NodeSpec.SMALL.withSettings("akka.cluster.failure-detector.acceptable-heartbeat-pause=30s");
+
   private enum Victim {
     OWNER,
     /** The node that was started first. It has another replica, and the coordinator. */
@@ -48,13 +52,13 @@ final class MainJobIT {
 
   @Test
   void everyAcknowledgedRecordSurvivesTheKillOfTheOwnersNode() throws Exception {
-    writeKillAndRestart(Victim.OWNER, NodeSpec.SMALL.withData(data));
+    writeKillAndRestart(Victim.OWNER, NODE.withData(data));
   }
 
   @Test
   @Tag("system")
   void everyAcknowledgedRecordSurvivesTheKillOfTheCoordinatorsNode() throws Exception {
-    writeKillAndRestart(Victim.FIRST_STARTED, NodeSpec.SMALL);
+    writeKillAndRestart(Victim.FIRST_STARTED, NODE);
   }
 
   private void writeKillAndRestart(Victim victim, NodeSpec spec) throws Exception {
@@ -130,8 +134,12 @@ final class MainJobIT {
 
   private void checkAll(ProcessNode node, List<Map.Entry<String, String>> records) {
     GatewayClient client = client(List.of(node));
-    for (Map.Entry<String, String> record : records) {
-      assertThat(client.get(record.getKey())).contains(List.of(record.getValue()));
-    }
+    InParallel.run(
+        CONNECTIONS,
+        records.size(),
+        i -> {
+          Map.Entry<String, String> record = records.get(i);
+          assertThat(client.get(record.getKey())).contains(List.of(record.getValue()));
+        });
   }
 }
