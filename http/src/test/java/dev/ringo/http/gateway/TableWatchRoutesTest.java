@@ -213,7 +213,7 @@ final class TableWatchRoutesTest {
 
   @Test
   void anIdleWatchTakesNoCapacityFromReplies() {
-    String table = create("idle");
+    String table = create("unchanged");
     ByteBudget replies = node.budgets.replies();
     ByteBudget watches = node.budgets.watches();
     // The watches of earlier tests end when the node notices that their readers are gone.
