@@ -49,6 +49,7 @@ import java.util.zip.ZipInputStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,6 +73,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * </ul>
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("system")
 final class StoredFormatTest {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
