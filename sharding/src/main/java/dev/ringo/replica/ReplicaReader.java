@@ -357,7 +357,9 @@ public final class ReplicaReader {
       return replica.table().keys(selection, upTo, max, bytes);
     } else if (read.needsSortedKeys()) {
       return selection.answer(
-          replica.stored().keyIndex(chunk.number(), upTo, entry -> erased.isErased(chunk, entry)),
+          replica
+              .stored()
+              .keyIndex(selection, chunk.number(), upTo, entry -> erased.isErased(chunk, entry)),
           max,
           bytes);
     }

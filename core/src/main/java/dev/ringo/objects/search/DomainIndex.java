@@ -23,9 +23,10 @@ import java.util.stream.IntStream;
  * The key indexes of all chunks of a domain, as one. Stages fail as those of the {@link Transport}
  * do, or with an {@link EntryGoneException}. Thread-safe.
  *
- * @param hasObjectLock whether the domain is a bucket with object lock
+ * @param mayRepeatLocked whether a merge of divergent logs may have repeated a version after a
+ *     change of its lock
  */
-public record DomainIndex(Transport transport, boolean hasObjectLock) {
+public record DomainIndex(Transport transport, boolean mayRepeatLocked) {
 
   /** Runs {@link IndexSearch#run} on indexes that cover all chunks, and merges their answers. */
   public interface Transport {
@@ -122,7 +123,7 @@ public record DomainIndex(Transport transport, boolean hasObjectLock) {
     return page(search).thenCompose(first -> forEach(search, first, consumer));
   }
 
-  CompletionStage<Void> forEach(KeySearch search, Matches first, Consumer<Match> consumer) {
+  private CompletionStage<Void> forEach(KeySearch search, Matches first, Consumer<Match> consumer) {
     first.list().forEach(consumer);
     return first.next() == 0
         ? completedFuture(null)
@@ -204,7 +205,7 @@ public record DomainIndex(Transport transport, boolean hasObjectLock) {
             .sum();
     Map<Long, Match> whole = new HashMap<>();
     DomainIndex sized =
-        new DomainIndex((searches, any) -> transport.search(searches, bytes), hasObjectLock);
+        new DomainIndex((searches, any) -> transport.search(searches, bytes), mayRepeatLocked);
     return sized
         .forEach(
             searchFor(key, partial, KeySearch.Detail.ENTRY),

@@ -12,12 +12,13 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -57,18 +58,27 @@ public final class KeyHistory {
     return key;
   }
 
+  /** Returns the position up to which this history has the key's entries. */
+  public long end() {
+    return recent.list().isEmpty() ? recent.next() : recent.list().get(0).position();
+  }
+
   /** Returns the newest live version, which may be a delete marker. */
   public CompletionStage<Optional<LiveEntry>> current() {
-    KeySearch amongRecent =
-        search(VERSIONS, Positions.ALL.from(recent.next() + 1), Order.NEWEST_FIRST, 1);
-    return live(amongRecent)
+    return newest(VERSIONS)
         .thenCompose(
-            found ->
-                found.isEmpty() && recent.next() != 0
-                    ? versions(
-                        TimeSpan.ALWAYS, Positions.ALL.upTo(recent.next()), Order.NEWEST_FIRST, 1)
-                    : completedFuture(found))
+            newest ->
+                liveAmong(newest.stream().toList())
+                    .thenCompose(
+                        live ->
+                            live.isEmpty() && newest.isPresent()
+                                ? currentBefore(newest.get().position())
+                                : completedFuture(live)))
         .thenApply(KeyHistory::first);
+  }
+
+  private CompletionStage<List<LiveEntry>> currentBefore(long position) {
+    return versions(TimeSpan.ALWAYS, Positions.ALL.upTo(position - 1), Order.NEWEST_FIRST, 1);
   }
 
   /** Returns live versions that were put in a time span: {@code max} of them, or else all. */
@@ -107,16 +117,20 @@ public final class KeyHistory {
     Predicate<Match> isWanted =
         it ->
             it.summary().isVersion() && Arrays.binarySearch(subjects, it.summary().subject()) >= 0;
-    List<Match> known = recent.list().stream().filter(isWanted).toList();
-    return subjectsOf(known).length == subjects.length
-        ? liveAmong(known)
-        : related(subjects, 1)
-            .thenCompose(related -> liveAmong(related.stream().filter(isWanted).toList(), related));
+    Set<Long> seen = new HashSet<>();
+    Predicate<Match> isLast =
+        it ->
+            isWanted.test(it)
+                && seen.add(it.summary().subject())
+                && seen.size() == subjects.length
+                && !index.mayRepeatLocked();
+    return related(subjects, 1, isLast)
+        .thenCompose(related -> liveAmong(related.stream().filter(isWanted).toList(), related));
   }
 
   /** Returns the live versions among the few entries that a filter selects, newest first. */
   public CompletionStage<List<LiveEntry>> matching(EntryFilter filter) {
-    return all(search(filter, Positions.ALL, Order.NEWEST_FIRST, RELATED_PER_SUBJECT))
+    return all(search(filter, Positions.ALL, Order.NEWEST_FIRST, RELATED_PER_SUBJECT), any -> false)
         .thenCompose(
             found -> liveAmong(found.stream().filter(it -> it.summary().isVersion()).toList()));
   }
@@ -159,7 +173,7 @@ public final class KeyHistory {
                     Positions.ALL,
                     Order.NEWEST_FIRST,
                     PAGE_GROWTH),
-                it -> it.isVersion() && it.subject() == origin[0]);
+                it -> it.summary().isVersion() && it.summary().subject() == origin[0]);
     return creation
         .thenCompose(
             found ->
@@ -180,13 +194,11 @@ public final class KeyHistory {
     return first(search(filter, Positions.ALL, Order.NEWEST_FIRST, 1), any -> true);
   }
 
-  private CompletionStage<Optional<Match>> first(
-      KeySearch search, Predicate<EntrySummary> isWanted) {
+  private CompletionStage<Optional<Match>> first(KeySearch search, Predicate<Match> isWanted) {
     return page(search)
         .thenCompose(
             page -> {
-              Optional<Match> found =
-                  page.list().stream().filter(it -> isWanted.test(it.summary())).findFirst();
+              Optional<Match> found = page.list().stream().filter(isWanted).findFirst();
               return found.isPresent() || page.next() == 0
                   ? completedFuture(found)
                   : first(search.resumeAt(page.next(), search.max()), isWanted);
@@ -216,22 +228,59 @@ public final class KeyHistory {
                               live.size() == page.list().size()
                                   ? search.max()
                                   : Math.min(PAGE_GROWTH * search.max(), DomainIndex.MAX_IDS);
-                          return found.size() == max || page.next() == 0
-                              ? completedFuture(found)
-                              : live(search.resumeAt(page.next(), size), max, found);
+                          if (found.size() == max || page.next() == 0) {
+                            return completedFuture(found);
+                          }
+                          boolean isMassRemoval =
+                              found.isEmpty()
+                                  && size == DomainIndex.MAX_IDS
+                                  && search.max() < size
+                                  && search.filter() instanceof EntryFilter.Versions;
+                          KeySearch rest = search.resumeAt(page.next(), size);
+                          return (isMassRemoval && !index.mayRepeatLocked()
+                                  ? skipEnded(rest)
+                                  : completedFuture(rest))
+                              .thenCompose(next -> live(next, max, found));
                         }));
+  }
+
+  /**
+   * Moves a search to its first version that may be live, in one pass. Page by page, it would pass
+   * all removals again for each page of removed versions.
+   */
+  private CompletionStage<KeySearch> skipEnded(KeySearch rest) {
+    EndedVersions ended = new EndedVersions();
+    boolean isBackward = rest.order() == Order.NEWEST_FIRST;
+    AtomicLong start = new AtomicLong(isBackward ? 0 : rest.range().last() + 1);
+    KeySearch pass =
+        search(
+            EntryFilter.ANY,
+            Positions.ALL.from(rest.range().first()),
+            Order.NEWEST_FIRST,
+            Integer.MAX_VALUE);
+    return first(
+            pass,
+            match -> {
+              boolean isCandidate =
+                  ended.mayBeLive(match.summary()) && rest.range().contains(match.position());
+              if (isCandidate) {
+                start.set(match.position());
+              }
+              return isCandidate && isBackward;
+            })
+        .thenApply(done -> rest.resumeAt(start.get(), rest.max()));
   }
 
   private CompletionStage<List<LiveEntry>> liveAmong(List<Match> creations) {
     if (creations.isEmpty()) {
       return completedFuture(List.of());
     }
-    // A merge of divergent logs can repeat a version after a change of its lock.
+
     long from =
-        index.hasObjectLock()
+        index.mayRepeatLocked()
             ? 1
             : Math.min(creations.get(0).position(), creations.get(creations.size() - 1).position());
-    return related(subjectsOf(creations), from)
+    return related(subjectsOf(creations), from, any -> false)
         .thenCompose(related -> liveAmong(creations, related));
   }
 
@@ -298,37 +347,40 @@ public final class KeyHistory {
   }
 
   private static long[] subjectsOf(List<Match> matches) {
-    return matches.stream().mapToLong(it -> it.summary().subject()).distinct().sorted().toArray();
+    long[] subjects = new long[matches.size()];
+    Arrays.setAll(subjects, i -> matches.get(i).summary().subject());
+    Arrays.sort(subjects);
+    return subjects;
   }
 
-  private CompletionStage<List<Match>> related(long[] subjects, long from) {
+  private CompletionStage<List<Match>> related(
+      long[] subjects, long from, Predicate<Match> isLast) {
     return all(
         search(
             new EntryFilter.Related(subjects),
             Positions.ALL.from(from),
             Order.NEWEST_FIRST,
-            RELATED_PER_SUBJECT * subjects.length));
+            RELATED_PER_SUBJECT * subjects.length),
+        isLast);
   }
 
-  private CompletionStage<List<Match>> all(KeySearch search) {
+  private CompletionStage<List<Match>> all(KeySearch search, Predicate<Match> isLast) {
     // Each index and each page has applied the filter only to its own entries.
     EntryFilter.Matcher matcher = search.filter().newMatcher();
     List<Match> found = new ArrayList<>();
-    Consumer<Match> add =
-        match -> {
-          if (matcher.matches(match.position(), match.summary())) {
-            found.add(match);
-          }
-        };
-    return page(search)
-        .thenCompose(first -> index.forEach(search, first, add))
+    return first(
+            search,
+            match ->
+                matcher.matches(match.position(), match.summary())
+                    && found.add(match)
+                    && isLast.test(match))
         .thenApply(done -> found);
   }
 
   /** Returns a search that ignores the entries that were appended after this history was opened. */
   private KeySearch search(EntryFilter filter, Positions range, Order order, int max) {
-    long last = recent.list().isEmpty() ? recent.next() : recent.list().get(0).position();
-    return new KeySearch(key, filter, range.upTo(last), order, max, KeySearch.Detail.SUMMARY);
+
+    return new KeySearch(key, filter, range.upTo(end()), order, max, KeySearch.Detail.SUMMARY);
   }
 
   /** Returns the first matches, from the recent entries if the search starts among them. */

@@ -272,6 +272,27 @@ final class KeyHistoryTest {
   }
 
   @Test
+  void aMassRemovalAtBothEndsLeavesTheVersionsThatWereLocked() {
+    List<ObjectVersion> all = Stream.generate(() -> append(KEY, PUT)).limit(3_000).toList();
+    for (int held : List.of(1_000, 2_000)) {
+      append(
+          KEY,
+          ObjectLock.of(all.get(held))
+              .withLegalHold(true)
+              .applyTo(Attributes.NONE)
+              .asUpdateOf(all.get(held)));
+    }
+    all.forEach(version -> append(KEY, Attributes.removalOf(version)));
+
+    assertThat(read(history(), Optional.empty()).map(ObjectVersion::id))
+        .contains(all.get(2_000).id());
+    assertThat(versions(history(), Positions.ALL, Order.OLDEST_FIRST, 1))
+        .extracting(ObjectVersion::id)
+        .containsExactly(all.get(1_000).id());
+    assertThat(after(history(), all.get(1_000).id(), 1)).isEmpty();
+  }
+
+  @Test
   void aPageOfKeysEndsAfterBoundedWork() {
     for (int i = 0; i < 210_000; i++) {
       IndexedEntry tombstone =

@@ -11,9 +11,11 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -138,6 +140,21 @@ public final class SortedKeys {
 
   public long upTo() {
     return header.upTo();
+  }
+
+  /** Returns the indexes of the records with the empty key. */
+  public List<Long> withoutKey() {
+    List<Long> indexes = new ArrayList<>();
+    for (int number = 0; number < header.blocks(); number++) {
+      for (ByteBuffer block = block(number); block.hasRemaining(); ) {
+        IndexedEntry record = recordIn(block, new byte[0], 0);
+        if (record.key().length > 0) {
+          return indexes;
+        }
+        indexes.add(record.position());
+      }
+    }
+    return indexes;
   }
 
   /** Returns all records, with their indexes as positions. */

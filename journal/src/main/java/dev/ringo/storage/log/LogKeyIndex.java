@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Spliterators;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
@@ -23,6 +24,31 @@ import java.util.stream.StreamSupport;
 record LogKeyIndex(
     List<SortedKeys> runs, LogScan scan, long chunk, long upTo, Predicate<IndexedEntry> erased)
     implements IndexSearch.Index {
+
+  /**
+   * Adds the entries that were damaged when they were sorted, if a selection may need them. Fails
+   * unless they have been repaired.
+   */
+  LogKeyIndex completedFor(Selection selection) {
+    List<IndexedEntry> repaired = new ArrayList<>();
+    for (SortedKeys run : runs) {
+      for (long index : run.withoutKey()) {
+        if (index <= upTo
+            && (selection.kind() == Selection.Kind.KEYS
+                || selection.searches().stream()
+                    .anyMatch(it -> scan.mayHaveKey(index, it.key())))) {
+          scan.recordAt(index).ifPresent(repaired::add);
+        }
+      }
+    }
+    if (repaired.isEmpty()) {
+      return this;
+    }
+    repaired.sort(IndexedEntry.ORDER);
+    SortedKeys added = SortedKeys.of(SortedKeys.encode(0, upTo, repaired.iterator()));
+    return new LogKeyIndex(
+        Stream.concat(runs.stream(), Stream.of(added)).toList(), scan, chunk, upTo, erased);
+  }
 
   @Override
   public Iterator<IndexedEntry> from(byte[] key, long position) {

@@ -40,6 +40,8 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
   /** Maximum bytes of entries that are read for one reply but filtered out. */
   private static final long MAX_SKIPPED_BYTES = 8L * 1024 * 1024;
 
+  private static final int MAX_DAMAGED_RECORDS = 64;
+
   private static final byte[] NOTHING = {};
 
   /** Creates a scan that reads about {@code readAheadBytes} bytes at a time. */
@@ -235,19 +237,44 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
     return new Found(items, 0);
   }
 
-  /** Returns the sorted index records of the entries between two indexes. Reads only heads. */
+  /**
+   * Returns the sorted index records of the entries between two indexes. Reads only heads. A few
+   * damaged entries get the empty key, so that they do not keep the others from being sorted.
+   */
   List<IndexedEntry> records(long from, long upTo) {
     List<IndexedEntry> records = new ArrayList<>();
-    for (int slot = (int) from - 1; slot < upTo; slot++) {
-      EntryScan head = headAt(slot);
-      if (!head.frame().has(Frame.SKIP)) {
+    int damaged = 0;
+    for (long next = from; next <= upTo; next++) {
+      try {
+        recordAt(next).ifPresent(records::add);
+      } catch (DamagedEntryException e) {
+        if (++damaged > MAX_DAMAGED_RECORDS) {
+          throw e;
+        }
         records.add(
             new IndexedEntry(
-                readChecked(slot, head.frame()::key), slot + 1L, EntrySummary.of(head), 0));
+                NOTHING, next, new EntrySummary(EntrySummary.Role.UNKNOWN, 0, 0, 0), 0));
       }
     }
     records.sort(IndexedEntry.ORDER);
     return records;
+  }
+
+  Optional<IndexedEntry> recordAt(long entryIndex) {
+    int slot = (int) entryIndex - 1;
+    EntryScan head = headAt(slot);
+    return head.frame().has(Frame.SKIP)
+        ? Optional.empty()
+        : Optional.of(
+            new IndexedEntry(
+                readChecked(slot, head.frame()::key), entryIndex, EntrySummary.of(head), 0));
+  }
+
+  /** Whether an entry is lost or has the hash of a key. Does not read it. */
+  boolean mayHaveKey(long entryIndex, byte[] key) {
+    int slot = (int) entryIndex - 1;
+    return index.offset(slot) == LOST
+        || index.walk(Frame.crcOf(key), slot, slot).getAsInt() == slot;
   }
 
   List<Batch> batches(LogRuns runs, long from, long upTo, int maxBytes) {

@@ -365,7 +365,7 @@ public final class StoredLog implements LocalLog {
   /** Returns the selected entries between two indexes. May fail if one of them is damaged. */
   public Found find(Selection selection, long from, long upTo, int maxEntries, int maxBytes) {
     if (selection.kind() == Selection.Kind.KEYS) {
-      return selection.answer(keyIndex(0, upTo, any -> false), maxEntries, maxBytes);
+      return selection.answer(keyIndex(selection, 0, upTo, any -> false), maxEntries, maxBytes);
     }
     TimeSpan times = selection.times();
     // The timestamp of a lost entry is unknown, so the scan must not skip it.
@@ -386,9 +386,11 @@ public final class StoredLog implements LocalLog {
    *
    * @param chunk the number of the log's chunk
    */
-  public IndexSearch.Index keyIndex(long chunk, long upTo, Predicate<IndexedEntry> isErased) {
+  public IndexSearch.Index keyIndex(
+      Selection selection, long chunk, long upTo, Predicate<IndexedEntry> isErased) {
     LogScan scan = scan(LogScan.ONE_ENTRY);
-    return new LogKeyIndex(keys().runs(scan, upTo), scan, chunk, upTo, isErased);
+    return new LogKeyIndex(keys().runs(scan, upTo), scan, chunk, upTo, isErased)
+        .completedFor(selection);
   }
 
   /** Returns the first {@code max} whole entries of a key up to an index, by their indexes. */

@@ -8,6 +8,11 @@ import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.journal.EntryFile;
 import dev.ringo.journal.OpenFiles;
+import dev.ringo.objects.search.EntryFilter;
+import dev.ringo.objects.search.IndexSearch;
+import dev.ringo.objects.search.KeySearch;
+import dev.ringo.objects.search.Match;
+import dev.ringo.objects.search.Positions;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Epoch;
 import dev.ringo.storage.index.OpenIndex;
@@ -194,6 +199,34 @@ final class KeyOrderTest {
         .atMost(Duration.ofMinutes(1))
         .untilAsserted(() -> assertThat(Files.readAllBytes(file)).isEqualTo(whole));
     log.delete();
+  }
+
+  @Test
+  void aDamagedKeyFailsOnlyListingsAndItsOwnSearchesUntilItIsRepaired() {
+    StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
+    byte[] damaged = Frame.encode(new EntryId(1L << 32), 0, new byte[] {1}, NOTHING);
+    byte[] intact = Frame.encode(new EntryId(2L << 32), 0, new byte[] {2}, NOTHING);
+    log.add(new Batch(new Epoch(1, 1), 1, 1, Batch.Kind.DATA, damaged), 0);
+    log.add(new Batch(new Epoch(1, 1), 2, 1, Batch.Kind.DATA, intact), 0);
+    Selection all = Selection.keys(NOTHING, NOTHING);
+
+    damaged[Frame.BODY_OFFSET] ^= 4;
+    assertThat(search(log, (byte) 2)).hasSize(1);
+    assertThatThrownBy(() -> search(log, (byte) 1)).isInstanceOf(DamagedEntryException.class);
+    assertThatThrownBy(() -> log.find(all, 1, 2, 9, 999)).isInstanceOf(DamagedEntryException.class);
+
+    damaged[Frame.BODY_OFFSET] ^= 4;
+    assertThat(search(log, (byte) 1)).hasSize(1);
+    assertThat(log.find(all, 1, 2, 9, 999).frames()).hasSize(2);
+  }
+
+  private static List<Match> search(StoredLog log, byte... key) {
+    List<KeySearch> searches =
+        List.of(KeySearch.all(key, EntryFilter.ANY, Positions.ALL, KeySearch.Detail.HEAD));
+    return new IndexSearch(log.keyIndex(Selection.of(searches), 0, log.last(), any -> false), 999)
+        .run(searches)
+        .get(0)
+        .list();
   }
 
   @Test

@@ -56,9 +56,9 @@ public abstract class AbstractRingoClient implements RingoClient {
     return after.map(versions::after).orElseGet(versions::all).map(Value::version);
   }
 
-  /** Like {@link #get}, but may omit the values in the chunks before a number. */
+  /** Like {@link #get}, but may omit the values before the one with an id. */
   protected CompletionStage<ValuesResult<Value>> getFrom(
-      DomainName domain, byte[] key, long chunk, GetOptions options) {
+      DomainName domain, byte[] key, EntryId id, GetOptions options) {
     return get(domain, key, options);
   }
 

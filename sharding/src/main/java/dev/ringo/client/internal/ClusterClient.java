@@ -367,19 +367,19 @@ final class ClusterClient extends StatusClient implements Extension {
   @Override
   public CompletionStage<ValuesResult<Value>> get(
       DomainName domain, byte[] key, GetOptions options) {
-    return getByName(domain, key, Mode.ALL, 0, options);
+    return getByName(domain, key, Mode.ALL, options);
   }
 
   @Override
   public CompletionStage<ValuesResult<Value>> getOne(
       DomainName domain, byte[] key, GetOptions options) {
-    return getByName(domain, key, Mode.FIRST, 0, options);
+    return getByName(domain, key, Mode.FIRST, options);
   }
 
   @Override
   public CompletionStage<ValuesResult<Value>> getLatest(
       DomainName domain, byte[] key, GetOptions options) {
-    return getByName(domain, key, Mode.NEWEST, 0, options);
+    return getByName(domain, key, Mode.NEWEST, options);
   }
 
   @Override
@@ -399,12 +399,14 @@ final class ClusterClient extends StatusClient implements Extension {
 
   @Override
   protected CompletionStage<ValuesResult<Value>> getFrom(
-      DomainName domain, byte[] key, long chunk, GetOptions options) {
-    return getByName(domain, key, Mode.ALL, chunk, options);
+      DomainName domain, byte[] key, EntryId id, GetOptions options) {
+    return options.isRaw()
+        ? get(domain, key, options)
+        : new NativeView(this, catalog.current(domain), options).from(key, id);
   }
 
   private CompletionStage<ValuesResult<Value>> getByName(
-      DomainName domain, byte[] key, Mode mode, long firstChunk, GetOptions options) {
+      DomainName domain, byte[] key, Mode mode, GetOptions options) {
     return byName.send(
         domain,
         options.timeout(),
@@ -414,13 +416,12 @@ final class ClusterClient extends StatusClient implements Extension {
                     internalName,
                     options,
                     ValuesResult.Failed::new,
-                    () -> get(internalName, key, mode, firstChunk, options))
+                    () -> get(internalName, key, mode, options))
                 .thenCompose(
                     raw ->
                         options.isRaw()
                             ? completedFuture(raw)
-                            : new NativeView(this, internalName, options)
-                                .values(key, mode, firstChunk, raw)));
+                            : new NativeView(this, internalName, options).values(key, mode, raw)));
   }
 
   Puts puts() {
@@ -432,13 +433,13 @@ final class ClusterClient extends StatusClient implements Extension {
   }
 
   private CompletionStage<ValuesResult<Value>> get(
-      DomainName domain, byte[] key, Mode mode, long firstChunk, GetOptions options) {
+      DomainName domain, byte[] key, Mode mode, GetOptions options) {
     return read(
         requests.check(key).or(() -> chunks.checkIsDomain(domain)),
         Gets.FIRST_BYTES,
         options,
         ValuesResult.Failed::new,
-        budget -> gets.get(domain, key, mode, firstChunk, options, budget),
+        budget -> gets.get(domain, key, mode, options, budget),
         requests.getRecorder(true, ClusterClient::bytesOf));
   }
 

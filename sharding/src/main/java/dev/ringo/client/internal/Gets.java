@@ -77,12 +77,8 @@ record Gets(
 
   /** Returns the first page of a key's values, or only its first or its newest value. */
   CompletionStage<ValuesResult<Value>> get(
-      DomainName domain,
-      byte[] key,
-      Mode mode,
-      long firstChunk,
-      GetOptions options,
-      ReplyBudget budget) {
+      DomainName domain, byte[] key, Mode mode, GetOptions options, ReplyBudget budget) {
+
     long end = chunks.of(domain);
     int max = mode == Mode.FIRST ? 1 : Integer.MAX_VALUE;
     Selection selection = Selection.ofKey(key, options.times());
@@ -94,7 +90,7 @@ record Gets(
             range -> sealed.values(template, mode, range, budget),
             Gets::pageOf,
             ValuePage::followedBy);
-    long from = chunks.isUnindexed(domain) ? end - 1 : Math.min(firstChunk, end - 1);
+    long from = chunks.isUnindexed(domain) ? end - 1 : 0;
     Supplier<CompletionStage<ValuePage<Value>>> search =
         () ->
             (mode == Mode.NEWEST

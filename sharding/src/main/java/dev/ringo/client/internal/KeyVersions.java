@@ -51,15 +51,14 @@ record KeyVersions(AbstractRingoClient client, DomainName domain, byte[] key, Ge
     return stream(() -> client.get(domain, key, options));
   }
 
-  /** Continues in the chunk of a version, so that a page costs no more with many chunks. */
+  /** Continues at a version, so that a page does not read the earlier ones. */
   Source<Value, NotUsed> after(EntryId id) {
     Failure missing =
         new Failure(
             Failure.Reason.INVALID,
             "the key has no version " + id + " to continue after: list from the start");
     return stream(() -> find(id))
-        .flatMapConcat(
-            last -> stream(() -> client.getFrom(domain, key, last.chunkNumber(), options)))
+        .flatMapConcat(last -> stream(() -> client.getFrom(domain, key, id, options)))
         .dropWhile(value -> !value.entry().equals(id))
         .orElse(Source.lazySource(() -> Source.<Value>failed(new ReadException(missing))))
         .drop(1);

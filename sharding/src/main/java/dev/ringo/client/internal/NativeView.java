@@ -88,17 +88,12 @@ record NativeView(ClusterClient client, DomainName domain, GetOptions options) {
         : value;
   }
 
-  /**
-   * Converts the result of a get.
-   *
-   * @param firstChunk the chunk from which it has read
-   */
-  CompletionStage<ValuesResult<Value>> values(
-      byte[] key, Mode mode, long firstChunk, ValuesResult<Value> raw) {
+  /** Converts the result of a get. */
+  CompletionStage<ValuesResult<Value>> values(byte[] key, Mode mode, ValuesResult<Value> raw) {
     if (!(raw instanceof Found<Value> page) || (page.more().isEmpty() && isPlain(page.values()))) {
       return completedFuture(raw);
     }
-    return orFailed(completedFuture(page).thenCompose(any -> convert(key, mode, firstChunk, page)));
+    return orFailed(completedFuture(page).thenCompose(any -> convert(key, mode, page)));
   }
 
   private boolean isPlain(List<Value> values) {
@@ -110,8 +105,7 @@ record NativeView(ClusterClient client, DomainName domain, GetOptions options) {
     return !bucket().mayRemoveNativeValues();
   }
 
-  private CompletionStage<ValuesResult<Value>> convert(
-      byte[] key, Mode mode, long firstChunk, Found<Value> page) {
+  private CompletionStage<ValuesResult<Value>> convert(byte[] key, Mode mode, Found<Value> page) {
     if (page.values().stream().noneMatch(this::mayBeHidden)) {
       return continuePlain(key, page);
     }
@@ -128,14 +122,10 @@ record NativeView(ClusterClient client, DomainName domain, GetOptions options) {
                           .stream()
                           .toList(),
                       Optional.empty()));
-    } else if (mode == Mode.ALL && firstChunk == 0 && hasAllTimes() && page.more().isEmpty()) {
+    } else if (mode == Mode.ALL && hasAllTimes() && page.more().isEmpty()) {
       return completedFuture(liveAmong(page));
     }
-    return log()
-        .query(
-            domain,
-            key,
-            history -> search(history, mode, Positions.ALL.from(Positions.of(firstChunk, 1))));
+    return log().query(domain, key, history -> search(history, mode, Positions.ALL));
   }
 
   /** Returns the value with an entry id, if it is live. */
@@ -154,6 +144,20 @@ record NativeView(ClusterClient client, DomainName domain, GetOptions options) {
                                     .index(domain)
                                     .describe(live.stream().filter(LiveEntry::hasContent).toList()))
                         .thenCompose(heads -> read(history, heads, Optional.empty()))));
+  }
+
+  /** Returns the live values from the entry with an id on. */
+  CompletionStage<ValuesResult<Value>> from(byte[] key, EntryId id) {
+    return orFailed(
+        log()
+            .index(domain)
+            .history(key)
+            .thenCompose(
+                history ->
+                    history
+                        .positionOf(id)
+                        .thenCompose(
+                            first -> cursorAt(history, Positions.ALL.from(first)).next())));
   }
 
   /** Filters a page that has all entries of its key. */
@@ -175,14 +179,7 @@ record NativeView(ClusterClient client, DomainName domain, GetOptions options) {
     if (!(raw instanceof Found<Value> page)) {
       return completedFuture(raw);
     } else if (page.values().stream().anyMatch(this::mayBeHidden)) {
-      return log()
-          .index(domain)
-          .history(key)
-          .thenCompose(
-              history ->
-                  history
-                      .positionOf(page.values().get(0).entry())
-                      .thenCompose(first -> search(history, Mode.ALL, Positions.ALL.from(first))));
+      return from(key, page.values().get(0).entry());
     }
     Optional<ValuesResult.Cursor> more =
         page.more()
@@ -224,7 +221,15 @@ record NativeView(ClusterClient client, DomainName domain, GetOptions options) {
   }
 
   private ValuesResult.Cursor cursorAt(KeyHistory history, Positions range) {
-    return () -> orFailed(log().consistently(() -> search(history, Mode.ALL, range)));
+    return () ->
+        orFailed(
+            log()
+                .consistently(
+                    () ->
+                        log()
+                            .index(domain)
+                            .histories(List.of(history.key()), history.end())
+                            .thenCompose(again -> search(again.get(0), Mode.ALL, range))));
   }
 
   /** Reads as many values as fit into a page, at least one. */

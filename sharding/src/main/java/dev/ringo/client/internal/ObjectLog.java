@@ -20,6 +20,7 @@ import dev.ringo.format.Digests;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.file.MetadataCodec;
+import dev.ringo.membership.KnownNodes;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.EntryKind;
@@ -135,18 +136,34 @@ public final class ObjectLog {
         .thenApply(result -> (ValuesResult.Found<Value>) FailedResult.orThrow(result));
   }
 
-  /** Returns the key indexes of a domain. Searches ignore the time span of the options. */
+  /**
+   * Returns the key indexes of a domain, for one timeout. Searches ignore the time span of the
+   * options.
+   */
   public DomainIndex index(DomainName domain) {
+    long deadline = deadline();
+    KnownNodes nodes = client.view.known();
     return new DomainIndex(
-        (searches, maxBytes) ->
-            DomainReader.retry(
-                    remaining -> client.search(domain, searches, maxBytes, options), deadline())
-                // Even a local answer continues on a new stack, as a long history takes many
-                // searches.
-                .thenApplyAsync(
-                    result -> ((ValuesResult.Found<Matches>) FailedResult.orThrow(result)).values(),
-                    client.system.executionContext()),
-        client.catalog.policy(domain).hasObjectLock());
+        (searches, maxBytes) -> search(domain, searches, maxBytes, deadline),
+        client.catalog.policy(domain).hasObjectLock()
+            && (nodes.forgetVersion() != 0 || nodes.rollbackVersion() != 0));
+  }
+
+  private CompletionStage<List<Matches>> search(
+      DomainName domain, List<KeySearch> searches, int maxBytes, long deadline) {
+    if (deadline - System.nanoTime() <= 0) {
+      return failedFuture(
+          new ReadException(
+              new Failure(
+                  Failure.Reason.TIMEOUT,
+                  "timed out searching the versions of a key: try again later")));
+    }
+    return DomainReader.retry(
+            remaining -> client.search(domain, searches, maxBytes, options), deadline)
+        // Even a local answer continues on a new stack, as a long history takes many searches.
+        .thenApplyAsync(
+            result -> ((ValuesResult.Found<Matches>) FailedResult.orThrow(result)).values(),
+            client.system.executionContext());
   }
 
   /** Runs searches, and again if an entry is erased or compacted between them. */

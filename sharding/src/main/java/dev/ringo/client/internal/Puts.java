@@ -224,7 +224,7 @@ final class Puts {
       Optional<Precondition> precondition) {
     BlobRef value = spooled.value();
     ByteArrayOutputStream metadata = new ByteArrayOutputStream();
-    metadata.writeBytes(metadata(options));
+    metadata.writeBytes(metadata(options, EMPTY));
     metadata.writeBytes(value.metadataFrame());
     PendingWrite<PutResult> put =
         write(
@@ -317,21 +317,14 @@ final class Puts {
         deadline);
   }
 
-  /** A native value gets its digest, so that an S3 listing need not read it. */
   private byte[] metadata(PutOptions options, byte[] inlineValue) {
-    byte[] frames = metadata(options);
+    // A native value gets its digest, so that an S3 listing need not read it.
     byte[] digest =
         Attributes.of(options.metadata()).isNative() ? EntryHead.digestFrame(inlineValue) : EMPTY;
-    return digest.length == 0
-        ? frames
-        : ByteBuffer.allocate(frames.length + digest.length).put(frames).put(digest).array();
-  }
-
-  private byte[] metadata(PutOptions options) {
     if (options.id().isEmpty()
         && options.idempotencyKey().isEmpty()
         && options.metadata().isEmpty()) {
-      return EMPTY;
+      return digest;
     }
     ByteArrayOutputStream frames = new ByteArrayOutputStream();
     if (options.id().isPresent()) {
@@ -341,6 +334,7 @@ final class Puts {
         .idempotencyKey()
         .map(text -> IdempotencyKey.of(text.getBytes(StandardCharsets.UTF_8)).metadataFrame())
         .ifPresent(frames::writeBytes);
+    frames.writeBytes(digest);
     frames.writeBytes(MetadataCodec.toFrame(options.metadata()));
     return frames.toByteArray();
   }
