@@ -11,6 +11,7 @@ import dev.ringo.format.TimeSpan;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.ObjectVersion;
 import dev.ringo.objects.search.DomainIndex;
+import dev.ringo.objects.search.EntrySummary;
 import dev.ringo.objects.search.KeySearch;
 import dev.ringo.objects.search.LiveEntry;
 import dev.ringo.objects.search.Positions;
@@ -84,6 +85,10 @@ final class ObjectListing {
         .thenCompose(this::describe);
   }
 
+  private boolean isListed(EntrySummary current) {
+    return hasAllVersions || current.hasContent();
+  }
+
   private int room() {
     return query.max() + 1 - rows.size();
   }
@@ -106,7 +111,7 @@ final class ObjectListing {
         || itemOf(key).isFolder()) {
       return completedFuture(null);
     }
-    return log.liveAmong(bucket, List.of(key))
+    return log.liveAmong(bucket, List.of(key), this::isListed)
         .thenCompose(
             live ->
                 live.isEmpty()
@@ -139,7 +144,7 @@ final class ObjectListing {
     return log.keys(bucket, prefix, position, size)
         .thenCompose(
             keys ->
-                log.liveAmong(bucket, keys.keys())
+                log.liveAmong(bucket, keys.keys(), this::isListed)
                     .thenCompose(this::addAll)
                     .thenCompose(done -> continueAfter(keys)));
   }
@@ -191,7 +196,7 @@ final class ObjectListing {
     isCutShort |= isLate();
     if (Arrays.compareUnsigned(key.current().key(), position) <= 0) {
       skippedInFolders++;
-    } else if (room() > 0 && !isCutShort && (hasAllVersions || key.current().hasContent())) {
+    } else if (room() > 0 && !isCutShort) {
       KeyOrFolder<byte[]> item = itemOf(key.current().key());
       Optional<String> name = nameOf(item);
       position = FolderListing.greatestKeyOf(item);

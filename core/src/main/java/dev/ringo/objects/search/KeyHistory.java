@@ -63,6 +63,23 @@ public final class KeyHistory {
     return recent.list().isEmpty() ? recent.next() : recent.list().get(0).position();
   }
 
+  /**
+   * Whether the recent entries alone show that no version is current, or none that passes a test.
+   */
+  public boolean rulesOut(Predicate<EntrySummary> current) {
+    List<Match> entries = recent.list();
+    for (int i = 0; i < entries.size() && !index.mayRepeatLocked(); i++) {
+      EntrySummary entry = entries.get(i).summary();
+      if (entry.role() == Role.LOCK) {
+        return false;
+      } else if (entry.isVersion()
+          && !any(entries.subList(0, i), later -> later.summary().ends(entry))) {
+        return !current.test(entry);
+      }
+    }
+    return recent.next() == 0 && !index.mayRepeatLocked();
+  }
+
   /** Returns the newest live version, which may be a delete marker. */
   public CompletionStage<Optional<LiveEntry>> current() {
     return newest(VERSIONS)

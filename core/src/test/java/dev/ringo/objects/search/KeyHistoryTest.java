@@ -210,6 +210,12 @@ final class KeyHistoryTest {
     assertThat(versions(history, Positions.ALL, Order.OLDEST_FIRST, 1))
         .as(seed)
         .isEqualTo(expected.subList(Math.max(0, expected.size() - 1), expected.size()));
+    assertThat(history.rulesOut(any -> true) && !expected.isEmpty()).as(seed).isFalse();
+    assertThat(
+            history.rulesOut(EntrySummary::hasContent)
+                && expected.stream().limit(1).anyMatch(it -> !it.isDeleteMarker()))
+        .as(seed)
+        .isFalse();
     assertThat(read(history, Optional.empty())).as(seed).isEqualTo(expected.stream().findFirst());
     assertThat(read(history, Optional.of(VersionId.NULL)))
         .as(seed)

@@ -21,6 +21,7 @@ import dev.ringo.objects.Bucket;
 import dev.ringo.objects.EntryKind;
 import dev.ringo.objects.ObjectHistory;
 import dev.ringo.objects.search.DomainIndex;
+import dev.ringo.objects.search.EntrySummary;
 import dev.ringo.objects.search.KeyHistory;
 import dev.ringo.objects.search.KeySearch;
 import dev.ringo.objects.search.LiveEntry;
@@ -268,7 +269,7 @@ record NativeView(ClusterClient client, DomainName domain, GetOptions options) {
   CompletionStage<KeysResult> keys(byte[] prefix, KeysResult raw, int max) {
     return bucket().policy().marksBucket() && raw instanceof KeysResult.Keys found
         ? log()
-            .liveKeys(domain, prefix, found.page(), max, LiveEntry::hasContent, log().deadline())
+            .liveKeys(domain, prefix, found.page(), max, EntrySummary::hasContent, log().deadline())
             .<KeysResult>thenApply(KeysResult.Keys::new)
             .exceptionally(thrown -> new KeysResult.SearchFailed(ReadException.failureOf(thrown)))
         : completedFuture(raw);

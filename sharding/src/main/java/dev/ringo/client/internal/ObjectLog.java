@@ -244,7 +244,7 @@ public final class ObjectLog {
    * Returns the first keys with a prefix whose current version passes a test, at most {@code max}.
    */
   public CompletionStage<KeyPage> liveKeys(
-      DomainName domain, byte[] prefix, int max, Predicate<LiveEntry> test) {
+      DomainName domain, byte[] prefix, int max, Predicate<EntrySummary> test) {
     return keys(domain, prefix, new byte[0], max)
         .thenCompose(raw -> liveKeys(domain, prefix, raw, max, test, deadline()));
   }
@@ -255,13 +255,12 @@ public final class ObjectLog {
       byte[] prefix,
       KeyPage raw,
       int max,
-      Predicate<LiveEntry> test,
+      Predicate<EntrySummary> test,
       long deadline) {
-    return liveAmong(domain, raw.keys())
+    return liveAmong(domain, raw.keys(), test)
         .thenCompose(
             all -> {
-              List<byte[]> live =
-                  all.stream().map(LiveKey::current).filter(test).map(LiveEntry::key).toList();
+              List<byte[]> live = all.stream().map(LiveKey::current).map(LiveEntry::key).toList();
               if (!live.isEmpty() || !raw.hasMore()) {
                 return completedFuture(
                     new KeyPage(
@@ -278,18 +277,25 @@ public final class ObjectLog {
   /** A key that has a live version, and the newest one. */
   public record LiveKey(KeyHistory history, LiveEntry current) {}
 
-  /** Returns those of some distinct, ascending keys that have a live version. */
-  public CompletionStage<List<LiveKey>> liveAmong(DomainName domain, List<byte[]> keys) {
-    return queryEach(
-        domain,
-        keys,
-        Long.MAX_VALUE,
+  /** Returns those of some distinct, ascending keys whose current version passes a test. */
+  public CompletionStage<List<LiveKey>> liveAmong(
+      DomainName domain, List<byte[]> keys, Predicate<EntrySummary> test) {
+    Function<KeyHistory, CompletionStage<List<LiveKey>>> ifLive =
         history ->
             history
                 .current()
                 .thenApply(
                     current ->
-                        current.map(it -> List.of(new LiveKey(history, it))).orElse(List.of())));
+                        current
+                            .filter(it -> test.test(it.creation().summary()))
+                            .map(it -> List.of(new LiveKey(history, it)))
+                            .orElse(List.of()));
+    return consistently(
+        () ->
+            index(domain)
+                .histories(keys, Long.MAX_VALUE)
+                .thenCompose(
+                    all -> each(all.stream().filter(it -> !it.rulesOut(test)).toList(), ifLive)));
   }
 
   /**
@@ -302,15 +308,15 @@ public final class ObjectLog {
       long upTo,
       Function<KeyHistory, CompletionStage<List<T>>> query) {
     return consistently(
-        () ->
-            index(domain)
-                .histories(keys, upTo)
-                .thenCompose(
-                    histories ->
-                        Source.from(histories)
-                            .mapAsync(PARALLELISM, query::apply)
-                            .mapConcat(some -> some)
-                            .runWith(Sink.seq(), client.system)));
+        () -> index(domain).histories(keys, upTo).thenCompose(all -> each(all, query)));
+  }
+
+  private <T> CompletionStage<List<T>> each(
+      List<KeyHistory> histories, Function<KeyHistory, CompletionStage<List<T>>> query) {
+    return Source.from(histories)
+        .mapAsync(PARALLELISM, query::apply)
+        .mapConcat(some -> some)
+        .runWith(Sink.seq(), client.system);
   }
 
   /** Returns a key's current version, which may be a delete marker. */
