@@ -138,6 +138,16 @@ class FileTest(unittest.TestCase):
             self.write(event(journal(), self.external(b"", name)))
             self.assertEqual(([], 1), self.read())
 
+    def test_a_node_directory_of_another_format_is_refused(self) -> None:
+        self.write(event(journal(), frame(b"a", b"1")))
+        os.renames(self.data, os.path.join(self.directory, "rdomain-0", "data"))
+        self.assertEqual([b"a"], [entry.key for entry in ringo_reader(self.directory)])
+        for version in (2, 30):
+            with open(os.path.join(self.directory, "node"), "wb") as file:
+                file.write(b'{"format":%d}' % version)
+            with self.assertRaisesRegex(OSError, f"has format {version},"):
+                list(ringo_reader(self.directory))
+
     def test_what_is_missing(self) -> None:
         for source in (self.data, self.directory):
             with self.assertRaises(FileNotFoundError):

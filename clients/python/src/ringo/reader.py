@@ -25,6 +25,7 @@ _CONTINUED, _METADATA = 16, 131072
 _BLOB_FILE = re.compile(rb"value-[0-9A-F]{1,16}-([0-9A-F]{1,8})")
 _POSITION = b"ringo-position"
 _MAX_CHUNKS = 100_000
+_DIRECTORY_FORMAT = 3
 
 
 class _Header(NamedTuple):
@@ -210,6 +211,20 @@ class _DataFile:
             offset += len(block) - len(_MAGIC) + 1
 
 
+def _check_format(directory: str) -> None:
+    """Fails if a node directory states another format. Those of the original Ringo state none."""
+    try:
+        with open(os.path.join(directory, "node"), "rb") as file:
+            found = re.search(rb'"format"\s*:\s*(\d+)', file.read())
+    except FileNotFoundError:
+        return
+    if found and int(found[1]) != _DIRECTORY_FORMAT:
+        raise OSError(
+            f"{directory} has format {int(found[1])}, and this version of Ringo supports only format"
+            f" {_DIRECTORY_FORMAT}: use the version that wrote it"
+        )
+
+
 def _stored_name(directory: str, name: bytes) -> bytes:
     """Returns the name under which a node stores a domain. It changes each time the domain is deleted."""
     try:
@@ -230,6 +245,7 @@ def _data_files(directory: str, domain: Optional[Name]) -> List[str]:
         if domain is not None:
             raise ValueError(f"{directory} is a replica directory; domain requires a node directory")
         return [os.path.join(directory, "data")]
+    _check_format(directory)
     names = (name for name in os.listdir(directory) if name.startswith("rdomain-"))
     replicas = {name for name in names if os.path.exists(os.path.join(directory, name, "data"))}
     if domain is None:
@@ -262,7 +278,7 @@ def ringo_reader(
         raised after all intact entries have been returned.
     :raises CutOff: the stream is incomplete; with ``next`` to resume from
     :raises Damaged: a file is corrupt (see ``damaged``), or a stream is (raised immediately)
-    :raises OSError: a file cannot be read
+    :raises OSError: a file cannot be read, or a node directory has another format
     :raises ValueError: a file has entries of the S3 API
     """
     if not isinstance(source, (str, os.PathLike)):

@@ -15,7 +15,7 @@ import java.util.Optional;
 /** The file {@code info} of a directory: JSON with the format of the other files. */
 public final class InfoFile {
 
-  /** The newest format that this code reads, and the one that it writes. */
+  /** The only format that is read and written. */
   static final int FORMAT = 1;
 
   public static final String NAME = "info";
@@ -43,7 +43,7 @@ public final class InfoFile {
     }
   }
 
-  /** Reads a directory's info; empty if it has none. Fails if a newer version wrote it. */
+  /** Reads a directory's info; empty if it has none. Fails if it states another format. */
   public static Optional<Config> read(Path directory) throws IOException {
     Path file = directory.resolve(NAME);
     if (!Files.exists(file)) {
@@ -58,9 +58,9 @@ public final class InfoFile {
       // The file is damaged, but its contents can be derived from the other files.
       return Optional.empty();
     }
-    if (format > FORMAT) {
+    if (format != FORMAT) {
       throw new IOException(
-          "%s is in format %d, and this version reads up to %d: start a newer version"
+          "%s is in format %d, and this version reads only %d: use the version that wrote it"
               .formatted(directory, format, FORMAT));
     }
     return Optional.of(info);
