@@ -305,6 +305,27 @@ final class BatchesTest {
   }
 
   @Test
+  void aResetWithUnansweredPutsReleasesTheBudget() {
+    CompletableFuture<PutResult> answer = new CompletableFuture<>();
+    gateway.ringo.putAnswer = Optional.of(answer);
+    try (Wire wire = gateway.connect()) {
+      wire.head("POST", TARGET, BYTES, "Transfer-Encoding: chunked");
+      for (int i = 0; i < 30; i++) {
+        wire.chunk(item(bytes("k"), new byte[100_000]));
+      }
+      gateway.eventually(() -> assertThat(gateway.ringo.puts.get()).isEqualTo(10));
+      gateway.pagesOnceStable();
+      assertThat(gateway.budgets.uploads().used()).isGreaterThan(3_000_000L);
+      wire.reset();
+    }
+    // The gateway is not reading, so it notices the reset only when a put ends or times out.
+    // The puts that it starts then are never answered.
+    gateway.ringo.putAnswer = Optional.of(new CompletableFuture<>());
+    answer.complete(new PutResult.Unknown("timed out"));
+    gateway.awaitBudgetsReleased();
+  }
+
+  @Test
   void batchesInFlightAreBounded() {
     gateway.awaitBudgetsReleased();
     long others = gateway.budgets.uploads().limit();

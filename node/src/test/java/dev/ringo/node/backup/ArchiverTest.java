@@ -101,9 +101,7 @@ final class ArchiverTest {
             tuple(130L, DomainPosition.at("0:131")), tuple(1L, DomainPosition.at("0:132")));
   }
 
-  /**
-   * An earlier version ended an object anywhere, and recorded a number of entries after a cursor.
-   */
+  /** A number of entries after a cursor denotes another position once some are erased. */
   @Test
   void objectsThatEndAtNoCursorAreReadAgain() throws IOException {
     Backup.Piece exact =

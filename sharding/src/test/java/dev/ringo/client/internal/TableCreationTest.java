@@ -23,6 +23,8 @@ import dev.ringo.ring.DomainName;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -33,45 +35,45 @@ final class TableCreationTest {
   private static final TableOptions FIVE =
       TableOptions.within(AWAIT_TIMEOUT).withPartitions(5).withReplicas(1);
 
+  @AutoClose private static LocalCluster node;
+
+  @BeforeAll
+  static void start() {
+    node = LocalCluster.start(1, 0, Map.of("ringo.domain.chunk-size", "1 KiB"));
+  }
+
   @Test
   void eachNodeCanOwnAPartitionByDefault() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(3, 0, Map.of("ringo.table.partitions", 2))) {
       TableOptions usual = TableOptions.within(AWAIT_TIMEOUT).withReplicas(2);
-      assertThat(create(cluster, usual)).isEqualTo(new TableCreated(3, 2));
+      assertThat(create(cluster, NAME, usual)).isEqualTo(new TableCreated(3, 2));
     }
   }
 
   @Test
   void anInterruptedCreationIsCompletedByAnIdenticalOne() throws Exception {
-    try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
-      interrupt(cluster);
-      assertThat(create(cluster, FIVE)).isEqualTo(new TableCreated(5, 1));
-      assertThat(create(cluster, FIVE.withReplicas(2))).isEqualTo(new TableExists(5, 1));
-    }
+    DomainName name = interruptedCreation("completed");
+    assertThat(create(node, name, FIVE)).isEqualTo(new TableCreated(5, 1));
+    assertThat(create(node, name, FIVE.withReplicas(2))).isEqualTo(new TableExists(5, 1));
   }
 
   @Test
   void anInterruptedCreationBlocksNoOtherTable() throws Exception {
-    try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
-      interrupt(cluster);
-      assertThat(create(cluster, FIVE.withPartitions(3))).isEqualTo(new TableCreated(3, 1));
-      assertThat(create(cluster, FIVE)).isEqualTo(new TableExists(3, 1));
-    }
+    DomainName name = interruptedCreation("other-table");
+    assertThat(create(node, name, FIVE.withPartitions(3))).isEqualTo(new TableCreated(3, 1));
+    assertThat(create(node, name, FIVE)).isEqualTo(new TableExists(3, 1));
   }
 
   @Test
   void anInterruptedCreationBlocksNoDomain() throws Exception {
-    Map<String, Object> settings = Map.of("ringo.domain.chunk-size", "1 KiB");
-    try (LocalCluster cluster = LocalCluster.start(1, 0, settings)) {
-      interrupt(cluster);
-      RingoClient client = RingoClient.get(cluster.system(0));
-      assertThat(await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT))))
-          .isInstanceOf(Created.class);
-      for (int i = 0; i < 10; i++) {
-        byte[] value = new byte[400];
-        assertThat(await(client.put(NAME, new byte[] {1}, value, PutOptions.within(AWAIT_TIMEOUT))))
-            .isInstanceOf(Stored.class);
-      }
+    DomainName name = interruptedCreation("domain");
+    RingoClient client = RingoClient.get(node.system(0));
+    assertThat(await(client.create(name, CreateOptions.within(AWAIT_TIMEOUT))))
+        .isInstanceOf(Created.class);
+    for (int i = 0; i < 10; i++) {
+      byte[] value = new byte[400];
+      assertThat(await(client.put(name, new byte[] {1}, value, PutOptions.within(AWAIT_TIMEOUT))))
+          .isInstanceOf(Stored.class);
     }
   }
 
@@ -90,10 +92,11 @@ final class TableCreationTest {
     assertThat(numbers).hasSize(tables);
   }
 
-  private static void interrupt(LocalCluster cluster) {
-    ChunkInfo left = ChunkInfo.ofTable(NAME, 1, 0, 5);
-    TestProbe<CreateReply> replies = TestProbe.create(cluster.system(0));
-    Owners domains = Owners.get(cluster.system(0));
+  private static DomainName interruptedCreation(String table) {
+    DomainName name = DomainName.of(table);
+    ChunkInfo left = ChunkInfo.ofTable(name, 1, 0, 5);
+    TestProbe<CreateReply> replies = TestProbe.create(node.system(0));
+    Owners domains = Owners.get(node.system(0));
     replies.awaitAssert(
         AWAIT_TIMEOUT,
         () -> {
@@ -101,10 +104,11 @@ final class TableCreationTest {
           assertThat(replies.receiveMessage().status()).isEqualTo(CreateStatus.CREATED);
           return null;
         });
+    return name;
   }
 
-  private static CreateTableResult create(LocalCluster cluster, TableOptions options)
-      throws Exception {
-    return await(RingoClient.get(cluster.system(0)).table(NAME).create(options));
+  private static CreateTableResult create(
+      LocalCluster cluster, DomainName name, TableOptions options) throws Exception {
+    return await(RingoClient.get(cluster.system(0)).table(name).create(options));
   }
 }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node names the cause of an operator's mistake. */
-@Tag("nightly")
+@Tag("system")
 final class DiagnosticsIT {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -87,6 +87,7 @@ final class DiagnosticsIT {
   }
 
   @Test
+  @Tag("nightly")
   void theZoneOptionShowsInTheRingAndInAWarning() throws Exception {
     int[] ports = FreePorts.choose(2);
     List<String> start =
@@ -122,6 +123,7 @@ final class DiagnosticsIT {
   }
 
   @Test
+  @Tag("nightly")
   void healthNamesALackOfFileDescriptors() throws IOException {
     assertThat(health()).doesNotContain("descriptors");
     String usual = prlimit("--nofile", "--output=SOFT", "--noheadings");

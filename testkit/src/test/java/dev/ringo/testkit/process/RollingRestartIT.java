@@ -87,17 +87,15 @@ final class RollingRestartIT {
   }
 
   /** Puts an inline value and a blob. */
-  private void putWithMetadata(ProcessNode node) {
+  private void putWithMetadata(ProcessNode node) throws Exception {
     for (int length : new int[] {1, 300_000}) {
       HttpRequest put =
-          HttpRequest.newBuilder(node.gateway().resolve("/mon/data/archive/file"))
+          HttpRequest.newBuilder(node.gateway().resolve("/mon/data/archive/file?timeout=60000"))
+              .timeout(GENEROUS)
               .headers("Ringo-Meta-Author", "Ada", "Idempotency-Key", "file-" + length)
               .POST(BodyPublishers.ofString("x".repeat(length)))
               .build();
-      Awaitility.await("metadata is accepted")
-          .atMost(GENEROUS)
-          .ignoreExceptionsInstanceOf(IOException.class)
-          .until(() -> http.send(put, BodyHandlers.discarding()).statusCode() == 200);
+      assertThat(http.send(put, BodyHandlers.discarding()).statusCode()).isEqualTo(200);
     }
   }
 

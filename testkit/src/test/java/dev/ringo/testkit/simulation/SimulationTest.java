@@ -21,19 +21,27 @@ class SimulationTest {
   private static final long SEEDS_UNTIL_FOUND = 8_000;
 
   @Test
+  void noInvariantIsViolatedInTheFirstWorlds() {
+    assertThat(firstWorlds(200)).filteredOn(report -> report.failure().isPresent()).isEmpty();
+  }
+
+  @Test
   @Tag("nightly")
   void noInvariantIsViolatedInAnyOfManyWorlds() {
-    List<SimulationReport> reports =
-        LongStream.rangeClosed(1, SEEDS)
-            .parallel()
-            .mapToObj(seed -> Simulation.run(seed, Rules.PRODUCTION, Trace.off()))
-            .toList();
+    List<SimulationReport> reports = firstWorlds(SEEDS);
     assertThat(reports).filteredOn(report -> report.failure().isPresent()).isEmpty();
 
     Counters all = new Counters();
     reports.forEach(report -> all.addAll(report.counters()));
     assertThat(Counter.values()).allSatisfy(figure -> assertThat(all.of(figure)).isPositive());
     assertThat(all.of(Counter.ENTRIES_ACKNOWLEDGED)).isGreaterThan(10 * SEEDS);
+  }
+
+  private static List<SimulationReport> firstWorlds(long seeds) {
+    return LongStream.rangeClosed(1, seeds)
+        .parallel()
+        .mapToObj(seed -> Simulation.run(seed, Rules.PRODUCTION, Trace.off()))
+        .toList();
   }
 
   @ParameterizedTest
