@@ -213,7 +213,8 @@ public final class Uploads {
     }
     return entity
         .getDataBytes()
-        .idleTimeout(context.bodies().timeout())
+        // Progress does not count here, or anybody could hold a connection without credentials.
+        .completionTimeout(context.bodies().timeout())
         .runWith(Sink.ignore(), context.materializer())
         .handle(
             (done, failure) ->
