@@ -185,7 +185,17 @@ final class RequestFlowTest {
   }
 
   @Test
-  void aLoneBusyRequestIsRetriedUntilItsTimeout() throws Exception {
+  void aLoneBusyRequestIsRetried() throws Exception {
+    Asked asked = new Asked(AWAIT_TIMEOUT);
+    CompletionStage<Optional<Object>> outcome = run(List.of(1), 3, 1000, asked).pull();
+    asked.of(1).take().complete(BUSY);
+    asked.awaitRequests(2);
+    asked.of(1).take().complete("stored");
+    assertThat(LocalCluster.await(outcome)).contains("stored");
+  }
+
+  @Test
+  void aRequestThatStaysBusyEndsAtItsTimeout() throws Exception {
     Asked asked = new Asked(Duration.ofMillis(300));
     SinkQueueWithCancel<Object> outcomes = run(List.of(1), 3, 1000, asked);
     CompletionStage<Optional<Object>> outcome = outcomes.pull();
@@ -196,7 +206,6 @@ final class RequestFlowTest {
       }
     }
     assertThat(LocalCluster.await(outcome)).contains(BUSY);
-    assertThat(asked.order).hasSizeGreaterThan(1);
   }
 
   @Test
