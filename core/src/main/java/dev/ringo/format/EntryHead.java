@@ -1,6 +1,7 @@
 package dev.ringo.format;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * The head of an entry: the entry without its value, if that is inline and larger than 4 KiB. The
@@ -9,6 +10,8 @@ import java.nio.ByteBuffer;
 public final class EntryHead {
 
   private static final int MAX_VALUE_BYTES = 4096;
+
+  private static final int SHA256_BYTES = 32;
 
   private EntryHead() {}
 
@@ -36,12 +39,38 @@ public final class EntryHead {
   }
 
   /**
-   * Returns the metadata frame with the MD5 of a native value; no bytes if heads have the value.
+   * Returns the metadata frame with the digests that listings show; no bytes if heads have the
+   * value.
+   *
+   * @param withMd5 false if the entry has its entity tag in its attributes
    */
-  public static byte[] digestFrame(byte[] value) {
-    return value.length > MAX_VALUE_BYTES
-        ? Frame.control(Frame.METADATA | Frame.DIGEST, Digests.md5().digest(value))
-        : new byte[0];
+  public static byte[] digestFrame(byte[] value, boolean withMd5) {
+    if (value.length <= MAX_VALUE_BYTES) {
+      return new byte[0];
+    }
+    byte[] md5 = withMd5 ? Digests.md5().digest(value) : new byte[0];
+    return Frame.control(
+        Frame.METADATA | Frame.DIGEST,
+        ByteBuffer.allocate(SHA256_BYTES + md5.length)
+            .put(Digests.sha256().digest(value))
+            .put(md5)
+            .array());
+  }
+
+  private static byte[] digests(EntryScan head) {
+    return head.digestFrame()
+        .orElseThrow(() -> new DamagedEntryException(0, "the value has no digests"))
+        .value();
+  }
+
+  /** Returns the SHA-256 of a value, whether it is present, omitted or a blob. */
+  public static byte[] sha256(EntryScan head) {
+    if (head.frame().has(Frame.OMITTED)) {
+      return Arrays.copyOf(digests(head), SHA256_BYTES);
+    }
+    return head.blobRef()
+        .map(BlobRef::sha256)
+        .orElseGet(() -> Digests.sha256().digest(head.frame().value()));
   }
 
   /** Returns the size of the value that a head lacks; 0 if it is the whole entry. */
@@ -59,9 +88,8 @@ public final class EntryHead {
   /** Returns the MD5 of a native value, whether it is present, omitted or a blob. */
   public static byte[] md5(EntryScan head) {
     if (head.frame().has(Frame.OMITTED)) {
-      return head.digestFrame()
-          .orElseThrow(() -> new DamagedEntryException(0, "the value has no digest"))
-          .value();
+      byte[] both = digests(head);
+      return Arrays.copyOfRange(both, SHA256_BYTES, both.length);
     }
     return head.blobRef()
         .map(BlobRef::md5)

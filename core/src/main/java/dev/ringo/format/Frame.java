@@ -74,7 +74,7 @@ public final class Frame {
   /** With {@link #METADATA} and {@link #BLOCKS}: the value's {@link Metadata} instead. */
   public static final int VALUE_METADATA = 131072;
 
-  /** With {@link #METADATA}: the MD5 of a native inline value above 4 KiB. */
+  /** With {@link #METADATA}: the digests of an inline value above 4 KiB. */
   public static final int DIGEST = 262144;
 
   /** Only in an {@link EntryHead}: the frame has the length of the value instead of the value. */

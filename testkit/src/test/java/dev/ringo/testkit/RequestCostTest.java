@@ -15,6 +15,7 @@ import dev.ringo.client.Scan;
 import dev.ringo.client.ScanCursor;
 import dev.ringo.client.ValueResult;
 import dev.ringo.client.internal.Content;
+import dev.ringo.format.Digests;
 import dev.ringo.format.Metadata;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
@@ -27,6 +28,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +89,11 @@ final class RequestCostTest {
   @BeforeAll
   static void start() {
     cluster =
-        RingoCluster.startOnDisk(1, "ringo.domain.chunk-size=2MiB", "ringo.compaction.delay=1d");
+        RingoCluster.startOnDisk(
+            1,
+            "ringo.domain.chunk-size=2MiB",
+            "ringo.compaction.delay=1d",
+            "ringo.compaction.delay-when-full=1d");
     store = new ObjectStore(cluster.system(0), TIMEOUT);
   }
 
@@ -227,6 +233,7 @@ final class RequestCostTest {
                   .client(0)
                   .entries(
                       bucket.name(), Scan.of(ScanCursor.START), 20, GetOptions.within(TIMEOUT)));
+      assertThat(await(all(domain().versions(KEY)))).hasSize(count - count / 4 - 10);
       assertThat(await(all(domain().values(KEY)))).hasSize(count - count / 4 - 10);
     }
   }
@@ -329,6 +336,10 @@ final class RequestCostTest {
       assertThat(measure("list versions", () -> store.listVersions(bucket, firstPage(99))).items())
           .hasSize(20);
       assertThat(measure("native list", () -> all(domain().keys("")))).hasSize(20);
+      for (String key : List.of("s3-0", "native-0")) {
+        assertThat(measure(key, () -> all(domain().versions(key))).get(0).sha256())
+            .contains(HexFormat.of().formatHex(Digests.sha256().digest(new byte[bytes])));
+      }
     }
   }
 }

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -446,6 +447,30 @@ final class S3OperationsTest {
     assertError("InvalidArgument", mixed);
     assertThat(texts("DeleteMarkerVersionId", mixed)).containsExactly(marker);
     assertThat(get("/versioned/key").text()).isEqualTo("value");
+  }
+
+  @Test
+  void oneRequestRemovesManyVersionsOfAKeyExceptALockedOne() {
+    put("/pruned", "", "x-amz-bucket-object-lock-enabled: true");
+    List<String> ids =
+        IntStream.range(0, 20)
+            .mapToObj(i -> put("/pruned/key", "v" + i).headers().get("x-amz-version-id"))
+            .toList();
+    String held = ids.get(1);
+    put("/pruned/key?legal-hold&versionId=" + held, "<LegalHold><Status>ON</Status></LegalHold>");
+    String objects =
+        ids.stream()
+            .map(id -> "<Object><Key>key</Key><VersionId>" + id + "</VersionId></Object>")
+            .collect(Collectors.joining());
+
+    Reply reply = ok(send(ADMIN, "POST", "/pruned?delete", "<Delete>" + objects + "</Delete>"));
+
+    assertThat(texts("VersionId", reply)).isEqualTo(ids);
+    assertThat(reply.text())
+        .containsOnlyOnce("<Error>")
+        .contains(held + "</VersionId><Code>AccessDenied");
+    assertThat(texts("VersionId", get("/pruned?versions"))).containsExactly(held);
+    assertThat(get("/pruned/key").text()).isEqualTo("v1");
   }
 
   @ParameterizedTest

@@ -50,16 +50,10 @@ public abstract class AbstractRingoClient implements RingoClient {
   }
 
   @Override
-  public final Source<Version, NotUsed> versions(
+  public Source<Version, NotUsed> versions(
       DomainName domain, byte[] key, Optional<EntryId> after, GetOptions options) {
     KeyVersions versions = new KeyVersions(this, domain, key, options);
     return after.map(versions::after).orElseGet(versions::all).map(Value::version);
-  }
-
-  /** Like {@link #get}, but may omit the values before the one with an id. */
-  protected CompletionStage<ValuesResult<Value>> getFrom(
-      DomainName domain, byte[] key, EntryId id, GetOptions options) {
-    return get(domain, key, options);
   }
 
   protected abstract CompletionStage<DeleteResult> delete(

@@ -34,6 +34,7 @@ import dev.ringo.client.Value;
 import dev.ringo.client.ValueLimits;
 import dev.ringo.client.ValueResult;
 import dev.ringo.client.ValuesResult;
+import dev.ringo.client.Version;
 import dev.ringo.cluster.Connectivity;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
@@ -397,12 +398,25 @@ final class ClusterClient extends StatusClient implements Extension {
             () -> new NativeView(this, internalName, options).version(key, id));
   }
 
+  /**
+   * A get can still list the known values of a key while nodes are missing, which a search cannot.
+   */
   @Override
-  protected CompletionStage<ValuesResult<Value>> getFrom(
-      DomainName domain, byte[] key, EntryId id, GetOptions options) {
-    return options.isRaw()
-        ? get(domain, key, options)
-        : new NativeView(this, catalog.current(domain), options).from(key, id);
+  public Source<Version, NotUsed> versions(
+      DomainName domain, byte[] key, Optional<EntryId> after, GetOptions options) {
+    DomainName internalName = catalog.current(domain);
+    boolean isIndexed =
+        catalog
+            .find(internalName)
+            .map(CatalogEntry::firstChunk)
+            .filter(it -> !it.isTable() && !it.noindex())
+            .isPresent();
+    return isIndexed
+            && !options.isRaw()
+            && view.missing().isEmpty()
+            && requests.check(key).isEmpty()
+        ? new NativeView(this, internalName, options).versions(key, after)
+        : super.versions(domain, key, after, options);
   }
 
   private CompletionStage<ValuesResult<Value>> getByName(

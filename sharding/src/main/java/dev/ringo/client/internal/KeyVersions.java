@@ -51,16 +51,16 @@ record KeyVersions(AbstractRingoClient client, DomainName domain, byte[] key, Ge
     return stream(() -> client.get(domain, key, options));
   }
 
-  /** Continues at a version, so that a page does not read the earlier ones. */
+  static Failure missing(EntryId after) {
+    return new Failure(
+        Failure.Reason.INVALID,
+        "the key has no version " + after + " to continue after: list from the start");
+  }
+
   Source<Value, NotUsed> after(EntryId id) {
-    Failure missing =
-        new Failure(
-            Failure.Reason.INVALID,
-            "the key has no version " + id + " to continue after: list from the start");
-    return stream(() -> find(id))
-        .flatMapConcat(last -> stream(() -> client.getFrom(domain, key, id, options)))
+    return all()
         .dropWhile(value -> !value.entry().equals(id))
-        .orElse(Source.lazySource(() -> Source.<Value>failed(new ReadException(missing))))
+        .orElse(Source.lazySource(() -> Source.<Value>failed(new ReadException(missing(id)))))
         .drop(1);
   }
 

@@ -2,6 +2,8 @@ package dev.ringo.client.internal;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import akka.NotUsed;
+import akka.stream.javadsl.Source;
 import dev.ringo.client.Failure;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.KeysResult;
@@ -12,6 +14,7 @@ import dev.ringo.client.ScanResult;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.client.Version;
 import dev.ringo.format.EntryHead;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.TimeSpan;
@@ -20,6 +23,7 @@ import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.EntryKind;
 import dev.ringo.objects.ObjectHistory;
+import dev.ringo.objects.ObjectVersion;
 import dev.ringo.objects.search.DomainIndex;
 import dev.ringo.objects.search.EntrySummary;
 import dev.ringo.objects.search.KeyHistory;
@@ -31,12 +35,14 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.storage.log.LocalLog;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -148,7 +154,7 @@ record NativeView(ClusterClient client, DomainName domain, GetOptions options) {
   }
 
   /** Returns the live values from the entry with an id on. */
-  CompletionStage<ValuesResult<Value>> from(byte[] key, EntryId id) {
+  private CompletionStage<ValuesResult<Value>> from(byte[] key, EntryId id) {
     return orFailed(
         log()
             .index(domain)
@@ -159,6 +165,80 @@ record NativeView(ClusterClient client, DomainName domain, GetOptions options) {
                         .positionOf(id)
                         .thenCompose(
                             first -> cursorAt(history, Positions.ALL.from(first)).next())));
+  }
+
+  /** Streams the live versions with content, from their heads. */
+  Source<Version, NotUsed> versions(byte[] key, Optional<EntryId> after) {
+    return Paged.all(
+            () ->
+                log()
+                    .query(
+                        domain,
+                        key,
+                        history ->
+                            startAfter(history, after)
+                                .thenCompose(first -> versions(history, first))))
+        .mapConcat(page -> page);
+  }
+
+  private static CompletionStage<Long> startAfter(KeyHistory history, Optional<EntryId> after) {
+    return after.isEmpty()
+        ? completedFuture(1L)
+        : history
+            .withEntry(after.get())
+            .thenApply(
+                live ->
+                    live.stream()
+                            .filter(LiveEntry::hasContent)
+                            .findAny()
+                            .orElseThrow(() -> new ReadException(KeyVersions.missing(after.get())))
+                            .position()
+                        + 1);
+  }
+
+  private CompletionStage<Paged<List<Version>>> versions(KeyHistory history, long first) {
+    return history
+        .versions(
+            options.times(), Positions.ALL.from(first), KeySearch.Order.OLDEST_FIRST, PAGE_SIZE)
+        .thenCompose(
+            live -> {
+              Optional<Paged.PageRequest<List<Version>>> next =
+                  live.size() < PAGE_SIZE
+                      ? Optional.empty()
+                      : Optional.of(
+                          () ->
+                              reopen(
+                                  history,
+                                  again ->
+                                      versions(again, live.get(PAGE_SIZE - 1).position() + 1)));
+              return log()
+                  .index(domain)
+                  .describe(live.stream().filter(LiveEntry::hasContent).toList())
+                  .thenApply(
+                      heads ->
+                          new Paged<>(heads.stream().map(NativeView::versionOf).toList(), next));
+            });
+  }
+
+  private static Version versionOf(DomainIndex.Described described) {
+    ObjectVersion version = described.version();
+    Optional<String> sha256 =
+        version.entry().kind() == EntryKind.MANIFEST
+            ? Optional.empty()
+            : Optional.of(HexFormat.of().formatHex(EntryHead.sha256(described.head().scan())));
+    return new Version(version.entry().id(), version.size(), sha256, version.metadata());
+  }
+
+  /** Runs a later page's query at the same point of the log, without what was erased meanwhile. */
+  private <T> CompletionStage<T> reopen(
+      KeyHistory history, Function<KeyHistory, CompletionStage<T>> query) {
+    return log()
+        .consistently(
+            () ->
+                log()
+                    .index(domain)
+                    .histories(List.of(history.key()), history.end())
+                    .thenCompose(all -> query.apply(all.get(0))));
   }
 
   /** Filters a page that has all entries of its key. */
@@ -222,15 +302,7 @@ record NativeView(ClusterClient client, DomainName domain, GetOptions options) {
   }
 
   private ValuesResult.Cursor cursorAt(KeyHistory history, Positions range) {
-    return () ->
-        orFailed(
-            log()
-                .consistently(
-                    () ->
-                        log()
-                            .index(domain)
-                            .histories(List.of(history.key()), history.end())
-                            .thenCompose(again -> search(again.get(0), Mode.ALL, range))));
+    return () -> orFailed(reopen(history, again -> search(again, Mode.ALL, range)));
   }
 
   /** Reads as many values as fit into a page, at least one. */

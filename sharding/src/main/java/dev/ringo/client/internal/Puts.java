@@ -318,9 +318,8 @@ final class Puts {
   }
 
   private byte[] metadata(PutOptions options, byte[] inlineValue) {
-    // A native value gets its digest, so that an S3 listing need not read it.
     byte[] digest =
-        Attributes.of(options.metadata()).isNative() ? EntryHead.digestFrame(inlineValue) : EMPTY;
+        EntryHead.digestFrame(inlineValue, Attributes.of(options.metadata()).isNative());
     if (options.id().isEmpty()
         && options.idempotencyKey().isEmpty()
         && options.metadata().isEmpty()) {
