@@ -226,6 +226,17 @@ public final class LocalCluster implements AutoCloseable {
     addresses.forEach(address -> Cluster.get(systems.get(0)).manager().tell(new Down(address)));
   }
 
+  /** Waits until all running members have removed the crashed ones. */
+  void awaitRemovals() {
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(
+            () ->
+                systems.stream()
+                    .allMatch(
+                        system -> Cluster.get(system).state().members().size() == systems.size()));
+  }
+
   /** Sets OUTLIVED to LAST, as if a lagging witness had seen a stopped node depart. */
   static void recordDeparture(NodeDirectory stopped, NodeDirectory witness) throws IOException {
     List<String> own =

@@ -330,6 +330,7 @@ final class TablesThroughFailuresTest {
       }
       for (NodeDirectory directory : directories) {
         cluster.crash(cluster.indexOf(directory.node()));
+        cluster.awaitRemovals();
         cluster.join(directory);
       }
       assertThat(await(table.fetch(bytes("k0")))).isInstanceOf(Absent.class);
