@@ -132,12 +132,6 @@ final class RestoreCommandTest {
     return directory.resolve("backups").toFile().list().length;
   }
 
-  private String newestManifest() throws IOException {
-    try (Stream<Path> all = Files.list(directory.resolve("backups"))) {
-      return Files.readString(all.max(Path::compareTo).orElseThrow());
-    }
-  }
-
   @Test
   void aValueThatAProgramSetMeanwhileStays() {
     table.put("a", "new");
