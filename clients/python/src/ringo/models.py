@@ -162,4 +162,4 @@ class StreamedEntry(NamedTuple):
     id: str
     time: int
     next: str
-    metadata: Optional[Metadata] = None
+    metadata: Metadata = Metadata()
