@@ -145,8 +145,9 @@ final class ObjectListing {
         .thenCompose(
             keys ->
                 log.liveAmong(bucket, keys.keys(), this::isListed)
-                    .thenCompose(this::addAll)
-                    .thenCompose(done -> continueAfter(keys)));
+                    .thenCompose(
+                        live ->
+                            addAll(live).thenCompose(done -> continueAfter(keys, live.isEmpty()))));
   }
 
   /** After half of the timeout, a page ends as soon as the next one can begin at a later key. */
@@ -155,7 +156,7 @@ final class ObjectListing {
         && System.nanoTime() - startNanos > log.options().timeout().toNanos() / 2;
   }
 
-  private CompletionStage<Boolean> continueAfter(KeyPage keys) {
+  private CompletionStage<Boolean> continueAfter(KeyPage keys, boolean areAllDeleted) {
     if (room() == 0 || isCutShort) {
       return completedFuture(false);
     } else if (!keys.hasMore() || Byte.toUnsignedInt(keys.last()[0]) >= AFTER_UTF_8) {
@@ -179,7 +180,7 @@ final class ObjectListing {
     if (passed.isEmpty() && System.nanoTime() - startNanos > log.options().timeout().toNanos()) {
       throw new ReadException(ObjectLog.TOO_MANY_DELETED_KEYS);
     }
-    int used = keys.keys().size() - skippedInFolders;
+    int used = areAllDeleted ? ObjectLog.MAX_KEYS : keys.keys().size() - skippedInFolders;
     return addKeys(Math.min(ObjectLog.MAX_KEYS, Math.max(MIN_KEYS, PAGE_GROWTH * used)));
   }
 

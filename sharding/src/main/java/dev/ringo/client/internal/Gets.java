@@ -281,11 +281,14 @@ record Gets(
   CompletionStage<KeysResult> keys(
       DomainName domain, Selection selection, int max, GetOptions options, ReplyBudget budget) {
     long end = chunks.of(domain);
-    int bytes = end == 1 ? KEY_BYTES : KEY_BYTES_PER_REPLY;
+    // For each page of deleted keys, the indexes with their tombstones pass all later ones too.
+    boolean isLarge = max == ObjectLog.MAX_KEYS && budget.growTo(4 * KEY_BYTES);
+    int perReply = isLarge ? KEY_BYTES : KEY_BYTES_PER_REPLY;
+    int bytes = end == 1 ? KEY_BYTES : perReply;
     ReadRequest template = new ReadRequest(domain, 0, selection, 1, 0, max, bytes, false, options);
     Parts<ChunkRead.Keys> parts =
         new Parts<>(
-            range -> sealed.keys(template.asProbe(KEY_BYTES_PER_REPLY), range, budget),
+            range -> sealed.keys(template.asProbe(perReply), range, budget),
             (request, read) -> keysOfDomain(read),
             (earlier, later) -> earlier.merge(later, max));
     return checked(
