@@ -23,6 +23,9 @@ abstract class Batcher<T, P extends PendingRequest<T>> {
   private static final Failure NO_REPLY =
       new Failure(Reason.TIMEOUT, "timed out waiting for the owner's reply");
 
+  private static final Failure NOT_ACCEPTED =
+      new Failure(Reason.TIMEOUT, "no owner accepted the request in time");
+
   private final Messenger messenger;
   private final Deque<P> queue = new ArrayDeque<>();
   private List<P> batch = List.of();
@@ -150,9 +153,9 @@ abstract class Batcher<T, P extends PendingRequest<T>> {
 
   protected abstract T failed(P pending, Failure failure);
 
-  /** Returns the failure of a request that was not sent before its deadline. */
-  protected Failure notAccepted() {
-    return new Failure(Reason.TIMEOUT, "no owner accepted the request in time");
+  /** Returns why requests time out, if that is known. It also applies to a retry in flight. */
+  protected Optional<Failure> timeoutCause() {
+    return Optional.empty();
   }
 
   protected final void complete(P pending, T outcome) {
@@ -183,12 +186,12 @@ abstract class Batcher<T, P extends PendingRequest<T>> {
     List<P> overdue = batch.stream().filter(p -> !p.isDone() && p.isOverdue(now)).toList();
     if (!overdue.isEmpty()) {
       onNoReply(overdue);
-      overdue.forEach(p -> fail(p, NO_REPLY));
+      overdue.forEach(p -> fail(p, timeoutCause().orElse(NO_REPLY)));
     }
     queue.removeIf(
         p -> {
           if (p.isOverdue(now)) {
-            fail(p, notAccepted());
+            fail(p, timeoutCause().orElse(NOT_ACCEPTED));
           }
           return p.isDone();
         });

@@ -151,14 +151,14 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
   }
 
   @Override
-  protected Failure notAccepted() {
+  protected Optional<Failure> timeoutCause() {
     List<String> last = messenger().lastNodes();
     if (!last.isEmpty()) {
-      return END_UNKNOWN.withMissing(last);
+      return Optional.of(END_UNKNOWN.withMissing(last));
     } else if (areKeysUnknown) {
-      return KEYS_UNKNOWN;
+      return Optional.of(KEYS_UNKNOWN);
     }
-    return isWithoutReplicas ? Failure.NO_REPLICA : super.notAccepted();
+    return isWithoutReplicas ? Optional.of(Failure.NO_REPLICA) : Optional.empty();
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.ringo.client.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.client.Failure;
 import dev.ringo.client.PutResult;
 import dev.ringo.client.PutSequence;
 import dev.ringo.entity.PutBatch;
@@ -116,6 +117,16 @@ final class PutBatcherTest {
     pump();
     reply(PutStatus.STORED, 2);
     assertThat(((PutResult.Stored) later.join()).chunk()).isEqualTo(ChunkId.of(1, DOMAIN));
+  }
+
+  @Test
+  void aPutThatTimesOutDuringARetryStillSaysWhyItWasRefused() {
+    CompletableFuture<PutResult> result = put();
+    pump();
+    reply(PutStatus.NO_REPLICA, 1);
+    pump();
+    batcher.tick(now + Duration.ofMinutes(1).toNanos(), ATTEMPT);
+    assertThat(result).isCompletedWithValue(new PutResult.Unknown(Failure.NO_REPLICA.message()));
   }
 
   private void resend() {
