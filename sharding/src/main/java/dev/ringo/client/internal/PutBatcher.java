@@ -17,6 +17,7 @@ import dev.ringo.rpc.Reply;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Batches a client's puts to the newest chunk of one domain that need the same acknowledgement. */
 sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
@@ -68,7 +69,7 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
   /** How often the batch was sent. */
   private int attempts;
 
-  /** How many of these attempts were refused because the domain does not exist. */
+  /** How many of these attempts were refused as a whole. */
   private int refusals;
 
   private boolean isResentAfterRefusal;
@@ -165,7 +166,7 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
   protected void onReply(Reply response) {
     PutReply reply = (PutReply) response;
     chunks.learn(key.domain(), reply.chunks());
-    if (reply.statuses()[0] == PutStatus.NO_SUCH_DOMAIN && !mayExist()) {
+    if (refusesAll(reply)) {
       if (++refusals == attempts) {
         unsentBefore.forEach(PendingWrite::markNotStored);
       } else if (!isResentAfterRefusal) {
@@ -179,6 +180,13 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
         reply.statuses(),
         reply.horizonSeconds(),
         (put, status, item) -> settle(put, status, reply, item));
+  }
+
+  private boolean refusesAll(PutReply reply) {
+    return reply.statuses()[0] == PutStatus.NO_SUCH_DOMAIN
+        ? !mayExist()
+        : reply.statuses()[0] == PutStatus.FULL
+            && Stream.of(reply.statuses()).allMatch(PutStatus.FULL::equals);
   }
 
   /** Whether the domain may exist although the chunk's owner has not found it. */

@@ -148,6 +148,17 @@ final class PutBatcherTest {
   }
 
   @Test
+  void aResentPutToFullNodesIsNotStoredOnceEveryAttemptIsRefused() {
+    CompletableFuture<PutResult> result = put();
+    pump();
+    resend();
+    reply(PutStatus.FULL, 1);
+    assertThat(result).isNotCompleted();
+    reply(PutStatus.FULL, 1);
+    assertThat(result).isCompletedWithValueMatching(PutResult.NotStored.class::isInstance);
+  }
+
+  @Test
   void aResentPutToAMissingDomainIsUnknownIfAnAttemptStaysUnanswered() {
     CompletableFuture<PutResult> result = put();
     pump();
