@@ -3,11 +3,13 @@ package dev.ringo.objects;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** Typed access to {@link Metadata#attributes}. Immutable. The names are stored on disk. */
 public record Attributes(Map<String, String> values) {
@@ -137,6 +139,11 @@ public record Attributes(Map<String, String> values) {
 
   public Attributes withEtag(String etag) {
     return with(ETAG, etag);
+  }
+
+  /** Adds the entity tag of a native value, which does not store one. */
+  public Attributes withNativeEtag(Supplier<byte[]> md5) {
+    return isNative() ? withEtag(HexFormat.of().formatHex(md5.get())) : this;
   }
 
   /** Returns the size of the object in bytes, if it is not that of the entry's value. */

@@ -64,7 +64,7 @@ public record Outage(
   }
 
   private static List<String> sorted(List<String> names) {
-    return names == null ? List.of() : names.stream().distinct().sorted().toList();
+    return names.stream().distinct().sorted().toList();
   }
 
   /** Describes the unavailable chunks that a node's replicas represent. */

@@ -52,7 +52,7 @@ public record BackupManifest(
    *
    * @param name the SHA-256 of the file, in hex
    * @param size the size of the file in bytes
-   * @param cursor the object ends {@code skip} entries after this cursor
+   * @param cursor the cursor at which it ends
    * @param from the cursor at which it starts, unless that is the end of the previous object
    * @param lastEntry the id of its last entry; may be empty in a table
    */
@@ -61,7 +61,6 @@ public record BackupManifest(
       long size,
       long entries,
       String cursor,
-      long skip,
       Optional<String> from,
       Optional<String> lastEntry) {}
 
@@ -147,7 +146,6 @@ public record BackupManifest(
         number(fields, "size"),
         number(fields, "entries"),
         field(fields, "next", String.class),
-        number(fields, "after"),
         Optional.ofNullable(fields.get("from")).map(Object::toString),
         Optional.ofNullable(fields.get("last")).map(Object::toString));
   }
@@ -196,7 +194,6 @@ public record BackupManifest(
     fields.put("size", object.size());
     fields.put("entries", object.entries());
     fields.put("next", object.cursor());
-    fields.put("after", object.skip());
     object.from().ifPresent(from -> fields.put("from", from));
     object.lastEntry().ifPresent(id -> fields.put("last", id));
     return fields;

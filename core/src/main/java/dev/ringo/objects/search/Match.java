@@ -6,7 +6,6 @@ import dev.ringo.format.Metadata;
 import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.ObjectEntry;
-import java.util.HexFormat;
 
 /**
  * An entry that a {@link KeySearch} has found.
@@ -34,10 +33,7 @@ public record Match(long position, EntrySummary summary, byte[] frames) {
   public ObjectEntry entry() {
     EntryScan scan = scan();
     Metadata metadata = MetadataCodec.fromEntry(scan);
-    Attributes attributes = Attributes.of(metadata);
-    if (attributes.isNative()) {
-      attributes = attributes.withEtag(HexFormat.of().formatHex(EntryHead.md5(scan)));
-    }
+    Attributes attributes = Attributes.of(metadata).withNativeEtag(() -> EntryHead.md5(scan));
     return new ObjectEntry(
         scan.frame().id(), chunk(), EntryHead.valueLength(scan), metadata, attributes);
   }

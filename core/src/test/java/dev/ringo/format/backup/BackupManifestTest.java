@@ -19,7 +19,7 @@ final class BackupManifestTest {
       """
       {"format":3,"begin":"2026-12-21T00:00:00Z","erased":{"f0":2},"incomplete":["d"]}
       {"domain":"d","path":"d","rules":{"holds":["ä"]}}
-      {"object":"%s","size":5000000000,"entries":4,"next":"0:5","after":1}
+      {"object":"%s","size":5000000000,"entries":4,"next":"0:5"}
       """
           .formatted(OBJECT);
 
@@ -33,7 +33,7 @@ final class BackupManifestTest {
     assertThat(manifest.datasets().get(0).objects())
         .containsExactly(
             new BackupManifest.StoredObject(
-                OBJECT, 5_000_000_000L, 4, "0:5", 1, Optional.empty(), Optional.empty()));
+                OBJECT, 5_000_000_000L, 4, "0:5", Optional.empty(), Optional.empty()));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     manifest.writeTo(out);
     assertThat(out.toString(UTF_8)).isEqualTo(MANIFEST);

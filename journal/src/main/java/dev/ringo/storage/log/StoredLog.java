@@ -364,9 +364,6 @@ public final class StoredLog implements LocalLog {
 
   /** Returns the selected entries between two indexes. May fail if one of them is damaged. */
   public Found find(Selection selection, long from, long upTo, int maxEntries, int maxBytes) {
-    if (selection.kind() == Selection.Kind.KEYS) {
-      return selection.answer(keyIndex(selection, 0, upTo, any -> false), maxEntries, maxBytes);
-    }
     TimeSpan times = selection.times();
     // The timestamp of a lost entry is unknown, so the scan must not skip it.
     boolean isLimited = !times.equals(TimeSpan.ALWAYS) && !damage.hasGapIn(from, upTo);

@@ -213,11 +213,12 @@ final class KeyOrderTest {
     damaged[Frame.BODY_OFFSET] ^= 4;
     assertThat(search(log, (byte) 2)).hasSize(1);
     assertThatThrownBy(() -> search(log, (byte) 1)).isInstanceOf(DamagedEntryException.class);
-    assertThatThrownBy(() -> log.find(all, 1, 2, 9, 999)).isInstanceOf(DamagedEntryException.class);
+    assertThatThrownBy(() -> all.answer(log.keyIndex(all, 0, 2, any -> false), 9, 999))
+        .isInstanceOf(DamagedEntryException.class);
 
     damaged[Frame.BODY_OFFSET] ^= 4;
     assertThat(search(log, (byte) 1)).hasSize(1);
-    assertThat(log.find(all, 1, 2, 9, 999).frames()).hasSize(2);
+    assertThat(all.answer(log.keyIndex(all, 0, 2, any -> false), 9, 999).frames()).hasSize(2);
   }
 
   private static List<Match> search(StoredLog log, byte... key) {
@@ -237,8 +238,9 @@ final class KeyOrderTest {
       log.add(new Batch(new Epoch(1, 1), i, 1, Batch.Kind.DATA, entry), 0);
     }
     Selection all = Selection.keys(NOTHING, NOTHING);
-    assertThat(log.find(all, 1, 3, 9, 999).frames()).hasSize(3);
-    assertThat(log.find(all, 1, 2, 9, 999).frames()).hasSize(2);
-    assertThat(log.upTo(1).find(all, 1, 1, 9, 999).frames()).hasSize(1);
+    assertThat(all.answer(log.keyIndex(all, 0, 3, any -> false), 9, 999).frames()).hasSize(3);
+    assertThat(all.answer(log.keyIndex(all, 0, 2, any -> false), 9, 999).frames()).hasSize(2);
+    assertThat(all.answer(log.upTo(1).keyIndex(all, 0, 1, any -> false), 9, 999).frames())
+        .hasSize(1);
   }
 }

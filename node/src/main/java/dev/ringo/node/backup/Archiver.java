@@ -59,10 +59,8 @@ final class Archiver {
   /** Fields of a retention policy reply that report status and are not settings. */
   private static final Set<String> STATUS_FIELDS = Set.of("expired", "deletion");
 
-  /** Fields of a recorded object with the position of its first entry. */
+  /** The field of a recorded object with the position of its first entry. */
   private static final String FROM = "from";
-
-  private static final String AFTER = "after";
 
   /** Number of unavailable chunks in a row after which the rest of a domain is not requested. */
   private static final int MAX_UNAVAILABLE_CHUNKS = 100;
@@ -316,7 +314,7 @@ final class Archiver {
     Map<DomainPosition, Piece> byStart = new HashMap<>();
     for (Part checkpoint : before.checkpointsOf(part.options())) {
       if (checkpoint.options().get(FROM) instanceof String cursor) {
-        DomainPosition from = new DomainPosition(cursor, Reply.number(checkpoint.options(), AFTER));
+        DomainPosition from = DomainPosition.at(cursor);
         checkpoint.pieces().stream()
             .filter(piece -> from.isBefore(piece.next()))
             .forEach(piece -> byStart.put(from, piece.spanning(from, piece.next())));
@@ -512,7 +510,7 @@ final class Archiver {
   }
 
   private void checkpoint(Part part, DomainPosition from, Piece piece) throws IOException {
-    Map<String, Object> options = Json.object(FROM, from.cursor(), AFTER, from.after());
+    Map<String, Object> options = Json.object(FROM, from.cursor());
     part.options().forEach((name, value) -> options.put(name.toString(), value));
     archive.checkpoint(before.generation(), new Part(options, List.of(piece)));
   }

@@ -82,18 +82,15 @@ record Backup(
 
     private static Piece of(StoredObject stored, DomainPosition previous) {
       DomainPosition from = stored.from().map(DomainPosition::at).orElse(previous);
-      DomainPosition next = new DomainPosition(stored.cursor(), stored.skip());
+      DomainPosition next = DomainPosition.at(stored.cursor());
       return new Piece(
           stored.name(), stored.size(), stored.entries(), from, next, stored.lastEntry());
     }
 
     private StoredObject toStored(DomainPosition previous) {
       Optional<String> afterGap =
-          from.equals(previous)
-              ? Optional.empty()
-              : Optional.of(DomainPosition.at(from.chunk(), from.index() + from.after()).cursor());
-      return new StoredObject(
-          object, size, entries, next.cursor(), next.after(), afterGap, lastEntry);
+          from.equals(previous) ? Optional.empty() : Optional.of(from.cursor());
+      return new StoredObject(object, size, entries, next.cursor(), afterGap, lastEntry);
     }
 
     Piece spanning(DomainPosition start, DomainPosition end) {

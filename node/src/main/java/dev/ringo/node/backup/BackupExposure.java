@@ -94,7 +94,7 @@ final class BackupExposure {
       return " (a restore omits them)";
     }
     return Boolean.TRUE.equals(backups.get("synced"))
-        ? " (from another cluster or release: a restore can bring them back; see --all-clusters)"
+        ? " (from another cluster: a restore can bring them back; see --all-clusters)"
         : " (not synced: a restore can bring them back)";
   }
 }

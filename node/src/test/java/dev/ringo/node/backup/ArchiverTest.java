@@ -101,34 +101,6 @@ final class ArchiverTest {
             tuple(130L, DomainPosition.at("0:131")), tuple(1L, DomainPosition.at("0:132")));
   }
 
-  /** A number of entries after a cursor denotes another position once some are erased. */
-  @Test
-  void objectsThatEndAtNoCursorAreReadAgain() throws IOException {
-    Backup.Piece exact =
-        new Backup.Piece("a", 1, 1, DomainPosition.FIRST, DomainPosition.at("0:2"));
-    Backup.Piece inexact = new Backup.Piece("b", 1, 1, exact.next(), new DomainPosition("0:2", 1));
-    Map<String, Object> noted = Json.object("from", "0:2", "after", 0L);
-    noted.putAll(DOMAIN);
-    List<Backup.Part> last = List.of(new Backup.Part(DOMAIN, List.of(exact, inexact)));
-    List<Backup.Part> notes = List.of(new Backup.Part(noted, List.of(inexact)));
-    archiver =
-        archiver(
-            Duration.ofSeconds(3),
-            new ReusablePieces(
-                new Generation("cluster", ErasureMark.unknown(Instant.EPOCH)), last, notes));
-    gateway.on("GET /mon/retention/d", 200, "{}");
-    gateway.on("GET /mon/data/d?raw&from=0:2", 500, "{\"message\":\"damaged\"}");
-    Backup.Part part = archiver.known(DOMAIN);
-    assertThatThrownBy(() -> archiver.complete(part, Expiry.NONE))
-        .hasMessageStartingWith("damaged (at 0:");
-    assertThat(part.pieces()).containsExactly(exact, inexact);
-    byte[] read = new Entries().entry("b", "2").entry("c", "3").end("0:4").bytes();
-    gateway.on("GET /mon/data/d?raw&from=0:2", exchange -> FakeGateway.answer(exchange, 200, read));
-    assertThat(collected(DOMAIN).pieces())
-        .extracting(Backup.Piece::entries, Backup.Piece::next)
-        .containsExactly(tuple(1L, exact.next()), tuple(2L, DomainPosition.at("0:4")));
-  }
-
   /** Otherwise, most domains would have no new entry in any backup after one value is lost. */
   @Test
   void theEntriesBeforeAFailureAndInLaterChunksAreCollected() throws IOException {

@@ -42,7 +42,6 @@ import dev.ringo.replica.KeyPage;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -106,15 +105,13 @@ public final class ObjectLog {
 
   /** Describes a value of a raw read. Computes the entity tag of a native one. */
   public static ObjectEntry entryOf(Value value) {
-    Attributes attributes = Attributes.of(value.metadata());
-    if (attributes.isNative()) {
-      byte[] md5 =
-          value
-              .blobLocation()
-              .map(blob -> blob.value().md5())
-              .orElseGet(() -> Digests.md5().digest(value.bytes()));
-      attributes = attributes.withEtag(HexFormat.of().formatHex(md5));
-    }
+    Supplier<byte[]> md5 =
+        () ->
+            value
+                .blobLocation()
+                .map(blob -> blob.value().md5())
+                .orElseGet(() -> Digests.md5().digest(value.bytes()));
+    Attributes attributes = Attributes.of(value.metadata()).withNativeEtag(md5);
     return new ObjectEntry(
         value.entry(), value.chunkNumber(), value.length(), value.metadata(), attributes);
   }

@@ -47,7 +47,7 @@ final class ErasedBackupTest {
             """
             {"format":3,"begin":"2026-12-21T00:00:00Z","incomplete":[],"erased":{"%s":2,"%s-300000000":3}}
             {"domain":"d","path":"d","creation":"c1","chunks":1}
-            {"object":"%s","size":1,"entries":6,"next":"0:7","after":0}
+            {"object":"%s","size":1,"entries":6,"next":"0:7"}
             """
                 .formatted(
                     Erasure.hash(CREATION, bytes("a")), Erasure.hash(CREATION, bytes("b")), name));

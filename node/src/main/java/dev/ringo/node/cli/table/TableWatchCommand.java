@@ -107,7 +107,7 @@ final class TableWatchCommand implements Callable<Integer> {
         throw Reply.failure(code, String.valueOf(data.get("message")), !code.equals("invalid"));
       }
       default -> {
-        // The event is "caught-up", or comes from a later version.
+        // The event is "caught-up".
       }
     }
     if (event.containsKey("id")) {
