@@ -124,7 +124,7 @@
     <!-- JUnit listeners and extensions for all modules: timing (scripts/test-times), poll intervals and strict mode. -->
     <test.extensions>${maven.multiModuleProjectDirectory}/core/target/test-extensions</test.extensions>
 
-    <!-- JVMs that run a module's tests at the same time. Integration tests wait more, and get three. -->
+    <!-- JVMs that run a module's tests at the same time. -->
     <test.forks>2</test.forks>
 
     <!-- On two cores the common pool has no parallelism, and CompletableFuture then starts a thread for each callback. -->
@@ -439,7 +439,8 @@
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
             <argLine>${test.argLine}</argLine>
-            <forkCount>3</forkCount>
+            <!-- Three clusters of five nodes overload two cores, so that nodes miss their heartbeats. -->
+            <forkCount>2</forkCount>
             <groups>${it.groups}</groups>
             <excludedGroups>${it.excludedGroups}</excludedGroups>
             <additionalClasspathElements>${test.extensions}</additionalClasspathElements>
