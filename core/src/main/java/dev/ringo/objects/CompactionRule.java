@@ -48,6 +48,15 @@ public record CompactionRule(
   }
 
   /**
+   * Whether the seal waits for a burst of deletions to end. A seal in its middle parts values from
+   * their removals: listings then have to match them across indexes, and the last removals may stay
+   * for long.
+   */
+  public boolean awaitsBurst(GarbageGrowth growth, long nowNanos) {
+    return !isUrgent && nowNanos - growth.atNanos() < delay.toNanos() / 2;
+  }
+
+  /**
    * Whether to seal an open chunk. Chunks are never merged, so this must be rare.
    *
    * @param age for how long the chunk has been open

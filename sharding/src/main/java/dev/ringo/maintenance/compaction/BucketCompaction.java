@@ -15,6 +15,7 @@ import dev.ringo.format.file.EventReader;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.maintenance.erasure.ReplicaActors;
 import dev.ringo.objects.CompactionRule;
+import dev.ringo.objects.GarbageGrowth;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replication.DueQueue;
@@ -86,6 +87,7 @@ final class BucketCompaction {
   private boolean isBehind;
   private long openChunk;
   private long openedAt;
+  private GarbageGrowth growth = GarbageGrowth.NONE;
 
   BucketCompaction(
       ReplicaActors actors, CompactionRule rule, DomainName bucket, Optional<Path> file) {
@@ -142,10 +144,13 @@ final class BucketCompaction {
     if (newestChunk().chunk() != openChunk) {
       openChunk = newestChunk().chunk();
       openedAt = now();
+      growth = GarbageGrowth.NONE;
     }
     Duration age = Duration.ofNanos(now() - openedAt);
     long garbage = ledger.of(openChunk) % GarbageLedger.UNKNOWN;
+    growth = growth.after(garbage, now());
     replica(openChunk)
+        .filter(it -> !rule.awaitsBurst(growth, now()))
         .filter(it -> garbage > 0 && !it.isSealed() && mayRemove())
         .filter(it -> rule.shouldSeal(garbage, logBytes(it), age, before.equals(ledger.cursor())))
         .ifPresent(it -> local.requestSeal(it.info().id()));
