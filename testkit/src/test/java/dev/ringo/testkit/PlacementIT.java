@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
@@ -183,7 +184,16 @@ final class PlacementIT {
             () -> health(cluster),
             it ->
                 it.unreachable().isEmpty()
-                    && it.leaving() + it.catchingUp() + it.rebuild().replicas() == 0);
+                    && it.leaving() + it.catchingUp() + it.rebuild().replicas()
+                        == rootsOnFullNodes(it));
+  }
+
+  /** The table of roots is on all nodes, so it lags on a full one instead of moving away. */
+  private static long rootsOnFullNodes(ClusterHealth health) {
+    return health.moving().stream()
+        .filter(it -> it.replica().info().domain().equals(BuiltInTables.ROOTS))
+        .filter(it -> health.readOnlyNodes().toString().contains(it.node().toString()))
+        .count();
   }
 
   private static ClusterHealth health(RingoCluster cluster) {
