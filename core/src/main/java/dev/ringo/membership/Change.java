@@ -14,7 +14,7 @@ import java.util.TreeSet;
  *     without replicas
  */
 public record Change(
-    @JsonProperty("voters") NavigableSet<Voter> voters,
+    @JsonProperty("voters") NavigableSet<StoreId> voters,
     @JsonProperty("removed") Set<Long> removed) {
 
   public Change {

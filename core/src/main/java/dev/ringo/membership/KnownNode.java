@@ -14,7 +14,7 @@ import java.util.Comparator;
  * @param mergedAt the last {@code splitAt} after which all its logs were merged, or 0
  */
 public record KnownNode(
-    @JsonProperty("store") Voter store,
+    @JsonProperty("store") StoreId store,
     @JsonProperty("name") String name,
     @JsonProperty("address") String address,
     @JsonProperty("state") State state,
@@ -43,7 +43,7 @@ public record KnownNode(
           .thenComparing(KnownNode::name);
 
   /** Returns the record of a store that has just joined. */
-  public static KnownNode joined(Voter store, String name, String address) {
+  public static KnownNode joined(StoreId store, String name, String address) {
     return new KnownNode(store, name, address, State.MEMBER, 0, 0, 0, 0, StoreHistory.NONE);
   }
 

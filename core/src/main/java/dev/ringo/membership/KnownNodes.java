@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  *
  * <p>Pure and immutable.
  */
-public record KnownNodes(Map<Voter, KnownNode> byStore) {
+public record KnownNodes(Map<StoreId, KnownNode> byStore) {
 
   public static final KnownNodes NONE = new KnownNodes(Map.of());
 
@@ -41,7 +41,7 @@ public record KnownNodes(Map<Voter, KnownNode> byStore) {
     return byStore.values().stream().filter(node -> List.of(states).contains(node.state()));
   }
 
-  public Optional<KnownNode> find(Voter store) {
+  public Optional<KnownNode> find(StoreId store) {
     return Optional.ofNullable(byStore.get(store));
   }
 
@@ -50,7 +50,7 @@ public record KnownNodes(Map<Voter, KnownNode> byStore) {
     if (others.stream().allMatch(node -> node.equals(byStore.get(node.store())))) {
       return this;
     }
-    Map<Voter, KnownNode> merged = new TreeMap<>(byStore);
+    Map<StoreId, KnownNode> merged = new TreeMap<>(byStore);
     others.forEach(node -> merged.merge(node.store(), node, KnownNode::merge));
     List.copyOf(merged.values()).stream()
         .filter(node -> node.state() != State.MEMBER)
@@ -89,7 +89,7 @@ public record KnownNodes(Map<Voter, KnownNode> byStore) {
    *
    * @param serving the members that are up
    */
-  public KnownNodes retireReplaced(Collection<KnownNode> serving, Predicate<Voter> isMember) {
+  public KnownNodes retireReplaced(Collection<KnownNode> serving, Predicate<StoreId> isMember) {
     return mark(
         old ->
             old.state() != State.FORGOTTEN
@@ -109,7 +109,7 @@ public record KnownNodes(Map<Voter, KnownNode> byStore) {
    *
    * @param unidentified the number of further members, of which only an address is known
    */
-  public boolean hasMajority(Predicate<Voter> isReachable, int unidentified) {
+  public boolean hasMajority(Predicate<StoreId> isReachable, int unidentified) {
     long reachable = in(State.MEMBER).map(KnownNode::store).filter(isReachable).count();
     return 2 * reachable > in(State.MEMBER).count() + unidentified;
   }
@@ -123,19 +123,19 @@ public record KnownNodes(Map<Voter, KnownNode> byStore) {
   }
 
   /** Returns a known store's record with the next stamp of its current run. */
-  public KnownNode stamp(Voter store, StoreHistory.Run current, long nowMillis) {
+  public KnownNode stamp(StoreId store, StoreHistory.Run current, long nowMillis) {
     KnownNode node = find(store).orElseThrow();
     return node.with(node.history().stamp(current, nowMillis, rollbackVersion()));
   }
 
   /** Whether a running store needs a stamp to show that it has outlasted what is known. */
-  public boolean needsStamp(Voter store, StoreHistory.Run current) {
+  public boolean needsStamp(StoreId store, StoreHistory.Run current) {
     StoreHistory history = find(store).orElseThrow().history();
     return history.isOutlived() || !history.run().equals(current) || hasMissedRollback(history);
   }
 
   /** Records that a running member has seen some stores depart. */
-  public KnownNodes markOutlived(Predicate<Voter> hasDeparted) {
+  public KnownNodes markOutlived(Predicate<StoreId> hasDeparted) {
     return merge(
         notOutlived()
             .filter(node -> hasDeparted.test(node.store()))
@@ -158,7 +158,7 @@ public record KnownNodes(Map<Voter, KnownNode> byStore) {
    * alone may have writes that it acknowledged.
    */
   public List<KnownNode> awaitedAfterRollback(
-      Collection<Voter> stores, Predicate<Voter> isPresent) {
+      Collection<StoreId> stores, Predicate<StoreId> isPresent) {
     List<KnownNode> members = in(State.MEMBER).filter(it -> stores.contains(it.store())).toList();
     if (members.stream()
         .noneMatch(it -> it.history().rolledBack() > 0 && isPresent.test(it.store()))) {

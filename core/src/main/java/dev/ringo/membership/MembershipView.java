@@ -23,7 +23,7 @@ public record MembershipView(
     List<Participant> members,
     Collection<BrokenLink<Long>> brokenLinks,
     Set<Long> dead,
-    Set<Voter> awaited) {
+    Set<StoreId> awaited) {
 
   /**
    * A process in the cluster.
@@ -31,7 +31,7 @@ public record MembershipView(
    * @param uid of its actor system
    * @param voter empty for a member without replicas
    */
-  public record Participant(long uid, Optional<Voter> voter, Stage stage) {
+  public record Participant(long uid, Optional<StoreId> voter, Stage stage) {
 
     private boolean shouldVote(Roster roster) {
       return switch (stage) {
@@ -73,7 +73,7 @@ public record MembershipView(
       return Optional.empty();
     }
     Set<Long> removed = new HashSet<>();
-    TreeSet<Voter> voters = new TreeSet<>(awaited);
+    TreeSet<StoreId> voters = new TreeSet<>(awaited);
     voters.retainAll(roster.voters());
     for (Participant member : members) {
       if (survivors.contains(member.uid())) {

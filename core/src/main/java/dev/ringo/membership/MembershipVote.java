@@ -28,7 +28,8 @@ import java.util.TreeSet;
 public class MembershipVote {
 
   /** A proposer's attempt to have a change decided. A higher one replaces a lower one. */
-  public record Ballot(@JsonProperty("round") long round, @JsonProperty("proposer") Voter proposer)
+  public record Ballot(
+      @JsonProperty("round") long round, @JsonProperty("proposer") StoreId proposer)
       implements Comparable<Ballot> {
 
     private static final Comparator<Ballot> ORDER =
@@ -68,47 +69,47 @@ public class MembershipVote {
 
   /** Messages between voters. Each names the sender and the last roster that it knows. */
   public sealed interface Message {
-    Voter from();
+    StoreId from();
 
     Roster roster();
   }
 
-  public record Prepare(Voter from, Roster roster, Ballot ballot) implements Message {}
+  public record Prepare(StoreId from, Roster roster, Ballot ballot) implements Message {}
 
-  public record Promise(Voter from, Roster roster, Ballot ballot, Optional<Vote> vote)
+  public record Promise(StoreId from, Roster roster, Ballot ballot, Optional<Vote> vote)
       implements Message {}
 
-  public record Propose(Voter from, Roster roster, Vote vote) implements Message {}
+  public record Propose(StoreId from, Roster roster, Vote vote) implements Message {}
 
-  public record Voted(Voter from, Roster roster, Ballot ballot) implements Message {}
+  public record Voted(StoreId from, Roster roster, Ballot ballot) implements Message {}
 
   /** The reply to a ballot that is too low, with the higher ballot that was promised. */
-  public record Refused(Voter from, Roster roster, Ballot promised) implements Message {}
+  public record Refused(StoreId from, Roster roster, Ballot promised) implements Message {}
 
   /** Announces the sender's latest roster. */
-  public record Decided(Voter from, Roster roster) implements Message {}
+  public record Decided(StoreId from, Roster roster) implements Message {}
 
-  public record Outgoing(Voter to, Message message) {}
+  public record Outgoing(StoreId to, Message message) {}
 
   /** An attempt of this store. */
   private static final class Attempt {
     final Ballot ballot;
     final Change desired;
-    final Set<Voter> needed;
-    final Set<Voter> lost;
-    final Map<Voter, Optional<Vote>> promises = new HashMap<>();
-    final Set<Voter> votes = new HashSet<>();
+    final Set<StoreId> needed;
+    final Set<StoreId> lost;
+    final Map<StoreId, Optional<Vote>> promises = new HashMap<>();
+    final Set<StoreId> votes = new HashSet<>();
     Optional<Change> proposed = Optional.empty();
     int repeats;
 
-    Attempt(Ballot ballot, Change desired, Set<Voter> needed, Set<Voter> lost) {
+    Attempt(Ballot ballot, Change desired, Set<StoreId> needed, Set<StoreId> lost) {
       this.ballot = ballot;
       this.desired = desired;
       this.needed = Set.copyOf(needed);
       this.lost = Set.copyOf(lost);
     }
 
-    boolean isFor(Change change, Set<Voter> nowNeeded, Set<Voter> nowLost) {
+    boolean isFor(Change change, Set<StoreId> nowNeeded, Set<StoreId> nowLost) {
       return desired.equals(change) && needed.equals(nowNeeded) && lost.equals(nowLost);
     }
 
@@ -125,7 +126,7 @@ public class MembershipVote {
   /** The upper bound of {@link #repeatLimit}. */
   private static final int MAX_REPEATS = 32;
 
-  private final Voter self;
+  private final StoreId self;
   private State state;
   private long highestRound;
   private Optional<Attempt> attempt = Optional.empty();
@@ -134,14 +135,14 @@ public class MembershipVote {
   private int repeatLimit = 1;
 
   /** The voters that answered any ballot of this store since {@link #repeatLimit} was set. */
-  private final Set<Voter> responders = new HashSet<>();
+  private final Set<StoreId> responders = new HashSet<>();
 
   /**
    * Restores a store's saved state.
    *
    * @param state {@link State#NEW} for a store that never voted
    */
-  public MembershipVote(Voter self, State state) {
+  public MembershipVote(StoreId self, State state) {
     this.self = self;
     this.state = state;
     this.highestRound = state.promised().map(Ballot::round).orElse(0L);
@@ -165,7 +166,7 @@ public class MembershipVote {
    *
    * @param lost stores that will not vote again
    */
-  public void bootstrap(Set<Voter> lost) {
+  public void bootstrap(Set<StoreId> lost) {
     if (lost.containsAll(roster().voters())) {
       adopt(roster().after(new Change(new TreeSet<>(Set.of(self)), Set.of())));
     }
@@ -185,7 +186,7 @@ public class MembershipVote {
    * @param lost stores whose processes are proven dead, or that an operator has forgotten
    * @return the messages to send
    */
-  public List<Outgoing> propose(Change desired, Set<Voter> needed, Set<Voter> lost) {
+  public List<Outgoing> propose(Change desired, Set<StoreId> needed, Set<StoreId> lost) {
     if (attempt.filter(one -> one.isFor(desired, needed, lost)).isEmpty()) {
       setRepeatLimit(1);
     } else if (++attempt.get().repeats < repeatLimit) {
@@ -305,7 +306,7 @@ public class MembershipVote {
 
   /** Applies a decided change, and returns the messages to the voters before and after it. */
   protected final List<Outgoing> decide(Change change) {
-    Set<Voter> recipients = new TreeSet<>(roster().voters());
+    Set<StoreId> recipients = new TreeSet<>(roster().voters());
     adopt(roster().after(change));
     recipients.addAll(roster().voters());
     recipients.remove(self);

@@ -20,7 +20,7 @@ import java.util.TreeSet;
  */
 public record Roster(
     @JsonProperty("number") long number,
-    @JsonProperty("voters") NavigableSet<Voter> voters,
+    @JsonProperty("voters") NavigableSet<StoreId> voters,
     @JsonProperty("removed") List<Long> removed) {
 
   public static final Roster NONE = new Roster(0, new TreeSet<>(), List.of());
@@ -54,7 +54,7 @@ public record Roster(
    *
    * @param lost stores whose processes are proven dead, or that an operator has forgotten
    */
-  public boolean isDecidedBy(Collection<Voter> votes, Collection<Voter> lost) {
+  public boolean isDecidedBy(Collection<StoreId> votes, Collection<StoreId> lost) {
     long counted = voters.stream().filter(votes::contains).count();
     return 2 * counted > voters.size()
         || (counted > 0 && 2 * counted == voters.size() && votes.contains(voters.first()))
@@ -86,8 +86,8 @@ public record Roster(
     } else if (voters.size() != other.voters.size()) {
       return voters.size() > other.voters.size();
     }
-    Iterator<Voter> others = other.voters.iterator();
-    for (Voter voter : voters) {
+    Iterator<StoreId> others = other.voters.iterator();
+    for (StoreId voter : voters) {
       int order = voter.compareTo(others.next());
       if (order != 0) {
         return order < 0;

@@ -1,6 +1,6 @@
 package dev.ringo.retention;
 
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.LogPosition;
 import java.nio.charset.StandardCharsets;
@@ -145,7 +145,7 @@ public record PolicyChange(String rule, long value) {
   }
 
   /** Records that an erasure, a lock or a hold was decided without a forgotten store. */
-  public static PolicyChange decidedWithout(Voter store) {
+  public static PolicyChange decidedWithout(StoreId store) {
     return new PolicyChange(WITHOUT + store.node() + " " + store.store(), 1);
   }
 

@@ -1,7 +1,7 @@
 package dev.ringo.retention;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.ring.NodeId;
 import java.nio.charset.StandardCharsets;
@@ -141,10 +141,10 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
   }
 
   /** Returns the stores of {@link PolicyChange#decidedWithout}. */
-  public Stream<Voter> decidedWithout() {
+  public Stream<StoreId> decidedWithout() {
     return startingWith(PolicyChange.WITHOUT).keySet().stream()
         .map(rule -> rule.split(" ", -1))
-        .map(words -> new Voter(NodeId.parse(words[1]), Long.parseLong(words[2])));
+        .map(words -> new StoreId(NodeId.parse(words[1]), Long.parseLong(words[2])));
   }
 
   /**

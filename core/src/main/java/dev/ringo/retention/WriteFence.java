@@ -1,6 +1,6 @@
 package dev.ringo.retention;
 
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.ring.NodeId;
 import java.util.List;
 
@@ -38,7 +38,7 @@ public record WriteFence(RetentionPolicy policy) {
   }
 
   /** Like {@link #close}, for a deletion that cannot see the objects of some absent stores. */
-  public RetentionPolicy closeWithout(List<Voter> stores) {
+  public RetentionPolicy closeWithout(List<StoreId> stores) {
     RetentionPolicy closed = close();
     return closed.with(
         stores.stream()
@@ -49,11 +49,11 @@ public record WriteFence(RetentionPolicy policy) {
   /**
    * Whether the fence was {@linkplain #closeWithout closed without} a store, and not opened since.
    */
-  public boolean hasMissed(Voter store) {
+  public boolean hasMissed(StoreId store) {
     return policy.value(without(store)) > policy.conflicts().lastPin();
   }
 
-  private static String without(Voter store) {
+  private static String without(StoreId store) {
     return PREFIX + "without " + store.node() + " " + store.store();
   }
 

@@ -21,7 +21,7 @@ final class KnownNodesTest {
 
   private static KnownNode node(int id, long store, String address) {
     return KnownNode.joined(
-        new Voter(NodeId.parse("%032x".formatted(id)), store), "n" + id, address);
+        new StoreId(NodeId.parse("%032x".formatted(id)), store), "n" + id, address);
   }
 
   @Test
@@ -102,7 +102,7 @@ final class KnownNodesTest {
     assertThat(retiredBy(node(1, 1, "b:1"))).isEmpty();
   }
 
-  private static Stream<Voter> retiredBy(KnownNode member) {
+  private static Stream<StoreId> retiredBy(KnownNode member) {
     return ALL.confirm(member)
         .retireReplaced(List.of(member), member.store()::equals)
         .in(State.RETIRED)
@@ -138,8 +138,8 @@ final class KnownNodesTest {
 
   @Test
   void aPeerDetectsARollbackAndAwaitsTheAbsentReplica() {
-    List<Voter> replicas = List.of(A.store(), B.store(), C.store());
-    Predicate<Voter> withoutC = store -> !store.equals(C.store());
+    List<StoreId> replicas = List.of(A.store(), B.store(), C.store());
+    Predicate<StoreId> withoutC = store -> !store.equals(C.store());
     KnownNodes snapshot = start(start(ALL, C, 10), A, 10);
     KnownNodes peer = start(snapshot, A, 20);
     assertThat(start(peer, A, 5).merge(snapshot.all()).rollbackVersion()).isZero();

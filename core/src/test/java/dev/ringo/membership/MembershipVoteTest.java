@@ -26,13 +26,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class MembershipVoteTest {
 
-  private final Map<Voter, MembershipVote> stores = new HashMap<>();
+  private final Map<StoreId, MembershipVote> stores = new HashMap<>();
 
-  private static Voter voter(int number) {
-    return new Voter(NodeId.parse("%032x".formatted(number)), number);
+  private static StoreId voter(int number) {
+    return new StoreId(NodeId.parse("%032x".formatted(number)), number);
   }
 
-  private static NavigableSet<Voter> voters(int... numbers) {
+  private static NavigableSet<StoreId> voters(int... numbers) {
     return Arrays.stream(numbers)
         .mapToObj(MembershipVoteTest::voter)
         .collect(Collectors.toCollection(TreeSet::new));
@@ -48,7 +48,7 @@ final class MembershipVoteTest {
     all.voters().forEach(one -> stores.put(one, knowing(one, all)));
   }
 
-  private static MembershipVote knowing(Voter self, Roster roster) {
+  private static MembershipVote knowing(StoreId self, Roster roster) {
     MembershipVote vote = new MembershipVote(self, State.NEW);
     vote.receive(new Decided(voter(99), roster));
     return vote;
@@ -56,7 +56,7 @@ final class MembershipVoteTest {
 
   /** Delivers messages between some of the stores until there are none. */
   private void deliver(List<Outgoing> first, int... reached) {
-    Set<Voter> there = voters(reached);
+    Set<StoreId> there = voters(reached);
     Queue<Outgoing> inFlight = new ArrayDeque<>(first);
     while (!inFlight.isEmpty()) {
       Outgoing sent = inFlight.remove();
@@ -145,7 +145,7 @@ final class MembershipVoteTest {
     int[] dueAt = IntStream.range(0, count).map(i -> 150 * i).toArray();
     for (int now = 0; now < limitMillis && stores.get(voter(1)).roster().number() == 1; now += 10) {
       for (int i = 1; i < count; i++) {
-        Voter self = voter(i);
+        StoreId self = voter(i);
         MembershipVote store = stores.get(self);
         State before = store.state();
         List<Outgoing> messages = List.of();

@@ -2,7 +2,7 @@ package dev.ringo.retention;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,7 +52,7 @@ class ObjectLockPolicyTest {
     RetentionPolicy split =
         LOCKED.with(
             List.of(
-                PolicyChange.decidedWithout(new Voter(NODE, 1)),
+                PolicyChange.decidedWithout(new StoreId(NODE, 1)),
                 PolicyChange.reunited(Instant.ofEpochSecond(100))));
 
     assertThat(LOCKED.conflicts().mayHaveMissedObjectLockAt(100)).isFalse();

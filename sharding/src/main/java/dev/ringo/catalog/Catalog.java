@@ -22,7 +22,7 @@ import dev.ringo.cluster.ClusterView;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.membership.KnownNode;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.retention.Decision;
@@ -472,12 +472,14 @@ public final class Catalog extends CatalogView implements Extension {
    *     fence before it reads. Its failure becomes that of the result
    */
   public CompletionStage<Decision> deleteIfEmpty(
-      DomainName internalName, List<Voter> unchecked, Supplier<CompletionStage<Boolean>> isEmpty) {
+      DomainName internalName,
+      List<StoreId> unchecked,
+      Supplier<CompletionStage<Boolean>> isEmpty) {
     return localChanges().deleteIfEmpty(internalName, unchecked, isEmpty);
   }
 
   /** Revokes a {@link #deleteIfEmpty} that could not check this store, in the background. */
-  public void revokeDeletion(DomainName internalName, Voter self) {
+  public void revokeDeletion(DomainName internalName, StoreId self) {
     localChanges()
         .update(
             internalName,

@@ -8,7 +8,7 @@ import akka.cluster.ddata.typed.javadsl.Replicator.WriteAll;
 import akka.cluster.ddata.typed.javadsl.Replicator.WriteConsistency;
 import akka.cluster.ddata.typed.javadsl.Replicator.WriteMajority;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.PolicyChange;
@@ -131,7 +131,9 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
 
   /** See {@link Catalog#deleteIfEmpty}. */
   CompletionStage<Decision> deleteIfEmpty(
-      DomainName internalName, List<Voter> unchecked, Supplier<CompletionStage<Boolean>> isEmpty) {
+      DomainName internalName,
+      List<StoreId> unchecked,
+      Supplier<CompletionStage<Boolean>> isEmpty) {
     return lookUp(internalName, false)
         .thenCompose(
             found -> {

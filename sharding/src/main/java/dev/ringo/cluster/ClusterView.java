@@ -27,7 +27,7 @@ import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.KnownNode.State;
 import dev.ringo.membership.KnownNodes;
 import dev.ringo.membership.Roster;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
 import dev.ringo.ring.NodeProfile;
@@ -208,7 +208,7 @@ public final class ClusterView implements Extension {
     } else if (event instanceof Forget lost) {
       markForgotten(lost.node());
     } else if (event instanceof MemberEvent change && hasHandedOver(change)) {
-      Voter store = StoreMembers.voterOf(change.member()).orElseThrow();
+      StoreId store = StoreMembers.voterOf(change.member()).orElseThrow();
       registry.update(known -> known.mark(node -> node.store().equals(store), State.RETIRED));
     } else if (isSelfLeaving) {
       announceLeaving();
@@ -352,7 +352,7 @@ public final class ClusterView implements Extension {
   }
 
   /** See {@link KnownNodes#awaitedAfterRollback}. */
-  public List<KnownNode> awaitedAfterRollback(Stream<Voter> stores) {
+  public List<KnownNode> awaitedAfterRollback(Stream<StoreId> stores) {
     KnownNodes known = known();
     return known.rollbackVersion() == 0
         ? List.of()
@@ -360,7 +360,7 @@ public final class ClusterView implements Extension {
   }
 
   private void updateRegistry(Membership now) {
-    Predicate<Voter> hasLostMemory =
+    Predicate<StoreId> hasLostMemory =
         store -> isInMemory && absences.isDead(store.node(), store.store());
     registry.update(known -> new NodeTracker(now).track(known, this::isSelf, hasLostMemory));
     registry.get().addressesOf(State.FORGOTTEN, State.RETIRED).forEach(unseen::forget);
@@ -437,7 +437,7 @@ public final class ClusterView implements Extension {
    * @param node its name, or its address if nothing else is known
    * @param stores stores of the node that replica sets refer to, which may be unknown otherwise
    */
-  public CompletionStage<Void> forget(String node, List<Voter> stores, Duration timeout) {
+  public CompletionStage<Void> forget(String node, List<StoreId> stores, Duration timeout) {
     List<KnownNode> unknown =
         stores.stream()
             .filter(store -> registry.get().find(store).isEmpty())
@@ -490,13 +490,13 @@ public final class ClusterView implements Extension {
 
   /** Whether an operator has declared a store lost, and it is not a member. */
   public boolean isForgotten(NodeId node, long store) {
-    Voter voter = new Voter(node, store);
+    StoreId voter = new StoreId(node, store);
     return !membership.contains(voter)
         && registry.get().find(voter).filter(it -> it.state() == State.FORGOTTEN).isPresent();
   }
 
   /** Returns the absent stores that may return with their replicas. */
-  public Set<Voter> awaitedStores() {
+  public Set<StoreId> awaitedStores() {
     return known()
         .in(State.MEMBER)
         .map(KnownNode::store)

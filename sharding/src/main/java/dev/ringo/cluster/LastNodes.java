@@ -3,7 +3,7 @@ package dev.ringo.cluster;
 import akka.cluster.UniqueAddress;
 import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.KnownNodes;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.ring.NodeId;
 import java.util.Collections;
 import java.util.HashMap;
@@ -20,10 +20,10 @@ import java.util.function.Predicate;
 final class LastNodes {
 
   /** The last process of each store whose departure counts, provided that it has reported. */
-  private final Map<Voter, UniqueAddress> watched = new HashMap<>();
+  private final Map<StoreId, UniqueAddress> watched = new HashMap<>();
 
   /** The watched stores that have reported. */
-  private final Set<Voter> seen = new HashSet<>();
+  private final Set<StoreId> seen = new HashSet<>();
 
   private volatile List<String> names = List.of();
 
@@ -49,7 +49,7 @@ final class LastNodes {
     seen.retainAll(known.byStore().keySet());
     watched.keySet().retainAll(known.byStore().keySet());
     for (Map.Entry<NodeId, Long> member : now.stores().entrySet()) {
-      Voter store = new Voter(member.getKey(), member.getValue());
+      StoreId store = new StoreId(member.getKey(), member.getValue());
       // A failed attempt to join neither starts nor ends the wait for a store.
       if (up.contains(store.node())
           || known.notOutlived().map(KnownNode::store).noneMatch(store::equals)) {

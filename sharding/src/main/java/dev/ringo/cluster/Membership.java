@@ -4,7 +4,7 @@ import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
@@ -75,12 +75,12 @@ public record Membership(
   }
 
   /** Whether a store is a member. */
-  public boolean contains(Voter store) {
+  public boolean contains(StoreId store) {
     return Long.valueOf(store.store()).equals(stores.get(store.node()));
   }
 
   /** Whether a store is a member that the failure detector reaches. */
-  public boolean reaches(Voter store) {
+  public boolean reaches(StoreId store) {
     return contains(store) && reachable.contains(store.node());
   }
 

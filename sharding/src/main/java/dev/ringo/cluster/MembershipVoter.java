@@ -24,7 +24,7 @@ import dev.ringo.membership.MembershipVote.Decided;
 import dev.ringo.membership.MembershipVote.Message;
 import dev.ringo.membership.MembershipVote.Outgoing;
 import dev.ringo.membership.Roster;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
 import java.util.List;
@@ -66,10 +66,10 @@ final class MembershipVoter extends AbstractBehavior<Object> {
   private final StoreMembers members;
   private final OtherClusters others;
   private final Duration stableAfter;
-  private final Optional<Voter> self;
+  private final Optional<StoreId> self;
 
   /** The voter of this store. A client member has an unknown id, and only listens. */
-  private final Voter id;
+  private final StoreId id;
 
   private final VoteStorage storage;
   private final MembershipVote vote;
@@ -105,7 +105,7 @@ final class MembershipVoter extends AbstractBehavior<Object> {
     this.self = StoreMembers.voterOf(cluster.selfMember());
     this.storage = VoteStorage.of(system);
     this.others = new OtherClusters(context, cluster, members, storage);
-    this.id = self.orElseGet(() -> new Voter(NodeId.random(), 0));
+    this.id = self.orElseGet(() -> new StoreId(NodeId.random(), 0));
     this.vote = new MembershipVote(id, storage.read(system));
     akka.actor.ActorRef classic = Adapter.toClassic(context.getSelf());
     cluster.subscribe(classic, ClusterEvent.initialStateAsEvents(), ClusterDomainEvent.class);
@@ -209,7 +209,7 @@ final class MembershipVoter extends AbstractBehavior<Object> {
 
   /** Shuts down this side of a network partition if the other side has a newer decision. */
   private Behavior<Object> onGreeting(OtherClusters.Greeting greeting) {
-    Voter from = greeting.announcement().from();
+    StoreId from = greeting.announcement().from();
     if (self.isEmpty()
         || !isUp()
         || members.contains(greeting.from())
@@ -259,7 +259,7 @@ final class MembershipVoter extends AbstractBehavior<Object> {
     } else if (!isUp()) {
       return this;
     }
-    Set<Voter> lost = members.lost(vote.roster(), now);
+    Set<StoreId> lost = members.lost(vote.roster(), now);
     bootstrapRoster(lost, now);
     leaveIfMinority(lost, now);
     if (now - announcedAt > IDLE_INTERVAL.toNanos()) {
@@ -282,7 +282,7 @@ final class MembershipVoter extends AbstractBehavior<Object> {
   }
 
   private void observe(Member member) {
-    Optional<Voter> store = StoreMembers.voterOf(member);
+    Optional<StoreId> store = StoreMembers.voterOf(member);
     store.ifPresent(voter -> members.observe(voter, member));
     store.ifPresent(voter -> others.joined(voter, member));
   }
@@ -306,7 +306,7 @@ final class MembershipVoter extends AbstractBehavior<Object> {
   }
 
   /** Leaves this cluster if it no longer has a majority of the last decision's voters. */
-  private void leaveIfMinority(Set<Voter> lost, long now) {
+  private void leaveIfMinority(Set<StoreId> lost, long now) {
     if (majorityLastSeenAt.isEmpty() || hasMajority(lost)) {
       majorityLastSeenAt = OptionalLong.of(now);
     } else if (now - majorityLastSeenAt.getAsLong() > MINORITY_TIMEOUT.toNanos()
@@ -316,8 +316,8 @@ final class MembershipVoter extends AbstractBehavior<Object> {
   }
 
   /** Whether this cluster has a majority of the last decision's voters. */
-  private boolean hasMajority(Set<Voter> lost) {
-    Set<Voter> present = members.stores();
+  private boolean hasMajority(Set<StoreId> lost) {
+    Set<StoreId> present = members.stores();
     present.removeAll(others.outside());
     return vote.roster().number() == 0 || vote.roster().isDecidedBy(present, lost);
   }
@@ -356,9 +356,9 @@ final class MembershipVoter extends AbstractBehavior<Object> {
   }
 
   /** Creates a roster on the oldest store, if no store knows one or all voters are lost. */
-  private void bootstrapRoster(Set<Voter> lost, long now) {
+  private void bootstrapRoster(Set<StoreId> lost, long now) {
     Roster roster = vote.roster();
-    Set<Voter> present = members.stores();
+    Set<StoreId> present = members.stores();
     boolean mayBeKnown = roster.number() == 0 && present.size() > 1;
     if (mayBeKnown) {
       present.stream()
@@ -377,7 +377,7 @@ final class MembershipVoter extends AbstractBehavior<Object> {
    * Proposes a change once the view was stable for a while, or immediately if all removed processes
    * are proven dead. Proposals are staggered by voter id, lowest first.
    */
-  private void propose(Change change, Set<Voter> lost, long now) {
+  private void propose(Change change, Set<StoreId> lost, long now) {
     boolean isProven =
         members
             .all()
@@ -387,7 +387,7 @@ final class MembershipVoter extends AbstractBehavior<Object> {
     long due = pendingSince + (isProven ? 0 : stableAfter.toNanos()) + rank * STAGGER.toNanos();
     if (now - due >= 0 && now - attemptedAt >= RETRY_INTERVAL.toNanos()) {
       attemptedAt = now;
-      Set<Voter> needed = isProven ? Set.of() : members.staying(change, vote.roster());
+      Set<StoreId> needed = isProven ? Set.of() : members.staying(change, vote.roster());
       send(vote.propose(change, needed, lost));
     }
     if (!hasWarned

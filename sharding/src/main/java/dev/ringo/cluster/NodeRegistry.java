@@ -12,7 +12,7 @@ import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.KnownNodes;
 import dev.ringo.membership.Roster;
 import dev.ringo.membership.StoreHistory;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.rpc.ControlMessage;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -72,7 +72,7 @@ final class NodeRegistry {
 
   private final akka.actor.ActorSystem system;
   private final VoteStorage storage;
-  private final Optional<Voter> storeOnDisk;
+  private final Optional<StoreId> storeOnDisk;
   private final Runnable onLearned;
   private final ActorRef<Object> actor;
   private final long uid;
@@ -97,7 +97,7 @@ final class NodeRegistry {
   private Optional<Exchanged> newest = Optional.empty();
 
   /** Reads the saved set. {@code onLearned} is called when another member has changed it. */
-  NodeRegistry(ActorSystem<?> system, Optional<Voter> storeOnDisk, Runnable onLearned) {
+  NodeRegistry(ActorSystem<?> system, Optional<StoreId> storeOnDisk, Runnable onLearned) {
     this.system = system.classicSystem();
     this.storage = VoteStorage.of(this.system);
     this.onLearned = onLearned;

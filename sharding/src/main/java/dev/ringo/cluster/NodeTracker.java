@@ -3,7 +3,7 @@ package dev.ringo.cluster;
 import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.KnownNode.State;
 import dev.ringo.membership.KnownNodes;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
 import java.util.List;
@@ -20,7 +20,7 @@ record NodeTracker(Membership membership) {
    *     own return
    * @param hasLostMemory whether an absent store has certainly ended with its process
    */
-  KnownNodes track(KnownNodes before, Predicate<NodeId> isSelf, Predicate<Voter> hasLostMemory) {
+  KnownNodes track(KnownNodes before, Predicate<NodeId> isSelf, Predicate<StoreId> hasLostMemory) {
     List<KnownNode> serving = membership.ring().nodes().stream().map(this::describe).toList();
     KnownNodes known = before;
     for (KnownNode member : serving) {
@@ -39,7 +39,7 @@ record NodeTracker(Membership membership) {
 
   private KnownNode describe(NodeId node) {
     return KnownNode.joined(
-        new Voter(node, membership.stores().get(node)),
+        new StoreId(node, membership.stores().get(node)),
         new NodeName(node, membership.hosts().get(node)).toString(),
         ClusterView.hostPort(membership.addresses().get(node).address()));
   }

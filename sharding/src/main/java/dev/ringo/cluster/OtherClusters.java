@@ -9,7 +9,7 @@ import akka.cluster.Member;
 import akka.cluster.UniqueAddress;
 import dev.ringo.membership.MembershipVote.Decided;
 import dev.ringo.membership.MembershipVote.Message;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.rpc.ControlMessage;
 import dev.ringo.rpc.DataTransport;
 import java.io.IOException;
@@ -47,7 +47,7 @@ final class OtherClusters {
   private final DataTransport transport;
 
   /** Addresses of processes outside this cluster that have greeted this one. */
-  private final Map<Voter, Address> outside = new HashMap<>();
+  private final Map<StoreId, Address> outside = new HashMap<>();
 
   private int probeCursor;
 
@@ -60,7 +60,7 @@ final class OtherClusters {
     this.transport = DataTransport.get(context.getSystem());
   }
 
-  void joined(Voter store, Member member) {
+  void joined(StoreId store, Member member) {
     // The transport must reach the process after its removal, too.
     transport.learn(member.uniqueAddress());
     storage.addMember(store.node());
@@ -70,17 +70,17 @@ final class OtherClusters {
     }
   }
 
-  void greetedBy(Voter store, Address process) {
+  void greetedBy(StoreId store, Address process) {
     outside.put(store, process);
   }
 
   /** Returns the stores whose last process is not a member. */
-  Set<Voter> outside() {
+  Set<StoreId> outside() {
     return outside.keySet();
   }
 
   /** Sends a message to a store, or the last decision if the store is outside this cluster. */
-  void send(Voter to, Message message, Decided announcement) {
+  void send(StoreId to, Message message, Decided announcement) {
     if (outside.containsKey(to)) {
       greet(outside.get(to), announcement);
     } else {

@@ -9,7 +9,7 @@ import dev.ringo.membership.MembershipView;
 import dev.ringo.membership.MembershipView.Participant;
 import dev.ringo.membership.MembershipView.Stage;
 import dev.ringo.membership.Roster;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,20 +40,20 @@ final class StoreMembers {
   private final ProcessExits exits;
 
   /** The last process of each present or former store, unless it left gracefully. */
-  private final Map<Voter, Member> lastSeen =
+  private final Map<StoreId, Member> lastSeen =
       new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<Voter, Member> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<StoreId, Member> eldest) {
           return size() > MAX_SEEN;
         }
       };
 
-  private final Map<Voter, Long> absentSince = new HashMap<>();
+  private final Map<StoreId, Long> absentSince = new HashMap<>();
 
   /** The processes that left gracefully, until their stores have new ones. */
-  private final Map<Voter, UniqueAddress> left = new HashMap<>();
+  private final Map<StoreId, UniqueAddress> left = new HashMap<>();
 
   /**
    * Processes that an operator has declared lost. They count as dead until they are reached again.
@@ -66,10 +66,10 @@ final class StoreMembers {
   }
 
   /** Returns the store of a member, if it has one. */
-  static Optional<Voter> voterOf(Member member) {
+  static Optional<StoreId> voterOf(Member member) {
     Set<String> roles = member.getRoles();
     return Membership.nodeOf(roles)
-        .flatMap(node -> Membership.storeOf(roles).map(store -> new Voter(node, store)));
+        .flatMap(node -> Membership.storeOf(roles).map(store -> new StoreId(node, store)));
   }
 
   Stream<Member> all() {
@@ -94,11 +94,11 @@ final class StoreMembers {
     return cluster.state().getUnreachable().contains(member);
   }
 
-  Set<Voter> stores() {
+  Set<StoreId> stores() {
     return all().flatMap(member -> voterOf(member).stream()).collect(Collectors.toSet());
   }
 
-  void observe(Voter voter, Member member) {
+  void observe(StoreId voter, Member member) {
     lastSeen.put(voter, member);
     if (!member.uniqueAddress().equals(left.get(voter))) {
       left.remove(voter);
@@ -106,12 +106,12 @@ final class StoreMembers {
   }
 
   /** Records that a store left gracefully, which is as conclusive as a proof of process exit. */
-  void left(Voter voter, UniqueAddress process) {
+  void left(StoreId voter, UniqueAddress process) {
     lastSeen.remove(voter);
     left.put(voter, process);
   }
 
-  Optional<Member> lastOf(Voter voter) {
+  Optional<Member> lastOf(StoreId voter) {
     return Optional.ofNullable(lastSeen.get(voter));
   }
 
@@ -156,13 +156,13 @@ final class StoreMembers {
   }
 
   /** Returns the voters whose votes are not needed. */
-  Set<Voter> lost(Roster roster, long now) {
-    Set<Voter> present = stores();
+  Set<StoreId> lost(Roster roster, long now) {
+    Set<StoreId> present = stores();
     absentSince.keySet().retainAll(roster.voters());
     absentSince.keySet().removeAll(present);
     left.keySet().retainAll(roster.voters());
-    Set<Voter> lost = new HashSet<>(left.keySet());
-    for (Voter voter : roster.voters()) {
+    Set<StoreId> lost = new HashSet<>(left.keySet());
+    for (StoreId voter : roster.voters()) {
       long since =
           present.contains(voter) ? now : absentSince.computeIfAbsent(voter, absentVoter -> now);
       boolean isDead =
@@ -184,7 +184,7 @@ final class StoreMembers {
   }
 
   /** Returns the members that vote both before and after a change. */
-  Set<Voter> staying(Change change, Roster roster) {
+  Set<StoreId> staying(Change change, Roster roster) {
     return all()
         .filter(member -> !change.removed().contains(member.uniqueAddress().longUid()))
         .flatMap(member -> voterOf(member).stream())
@@ -207,7 +207,7 @@ final class StoreMembers {
                 dead.add(uid);
               }
             });
-    Set<Voter> awaited = new HashSet<>(roster.voters());
+    Set<StoreId> awaited = new HashSet<>(roster.voters());
     awaited.removeAll(stores());
     awaited.removeIf(voter -> now - absentSince.getOrDefault(voter, now) > RESTART_GRACE.toNanos());
     return new MembershipView(participants, UnreachableLinks.of(cluster), dead, awaited);

@@ -11,7 +11,7 @@ import dev.ringo.membership.KnownNodes;
 import dev.ringo.membership.MembershipVote.State;
 import dev.ringo.membership.Roster;
 import dev.ringo.membership.StoreHistory;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.ring.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -107,7 +107,7 @@ public final class VoteStorage extends Setup {
   }
 
   /** Whether another store belongs or belonged to this store's cluster. */
-  boolean knows(Voter store, Address at) {
+  boolean knows(StoreId store, Address at) {
     return reported.contains(at)
         || nodes.contains(store.node())
         || formerVoters.contains(store.toString())
@@ -191,7 +191,7 @@ public final class VoteStorage extends Setup {
     List<String> leaving =
         state.roster().voters().stream()
             .filter(voter -> !roster.voters().contains(voter))
-            .map(Voter::toString)
+            .map(StoreId::toString)
             .toList();
     List<String> all = new ArrayList<>(formerVoters);
     all.removeAll(leaving);
@@ -218,7 +218,7 @@ public final class VoteStorage extends Setup {
     try {
       return Stream.of(
           new KnownNode(
-              new Voter(NodeId.parse(fields[0]), Long.parseUnsignedLong(fields[1], 16)),
+              new StoreId(NodeId.parse(fields[0]), Long.parseUnsignedLong(fields[1], 16)),
               fields[6],
               fields[5],
               KnownNode.State.valueOf(fields[2]),

@@ -5,7 +5,7 @@ import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.monitoring.LoadMeter;
 import dev.ringo.replica.OwnerMessage;
 import dev.ringo.replica.OwnerMessage.Request;
@@ -142,7 +142,7 @@ final class OwnedChunk extends Replicators {
     Set<ReplicaId> present = new TreeSet<>();
     boolean hasRolledBack = false;
     for (ReplicaId replica : replicas) {
-      Voter store = new Voter(replica.node(), replica.store());
+      StoreId store = new StoreId(replica.node(), replica.store());
       if (chunk.view().membership().contains(store)) {
         present.add(replica);
         hasRolledBack |=

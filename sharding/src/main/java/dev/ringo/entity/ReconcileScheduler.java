@@ -7,7 +7,7 @@ import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
 import dev.ringo.entity.ChunkOwner.Reconcile;
 import dev.ringo.maintenance.retention.Expiry;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.replica.BackgroundTask;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.LosingReplica;
@@ -67,7 +67,7 @@ final class ReconcileScheduler {
   private record ClusterState(
       Membership membership,
       List<String> missing,
-      Set<Voter> awaited,
+      Set<StoreId> awaited,
       long forgetVersion,
       long countsVersion,
       boolean mayLowerCounts,

@@ -5,7 +5,7 @@ import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Connectivity;
 import dev.ringo.membership.KnownNode;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.monitoring.RateLimit;
 import dev.ringo.replica.OwnerMessage;
 import dev.ringo.replication.ChunkInfo;
@@ -167,7 +167,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
    * entries, so it continues alone only once their nodes are forgotten or replaced.
    */
   private boolean awaitsOperator(ReplicaId replica) {
-    Voter store = new Voter(replica.node(), replica.store());
+    StoreId store = new StoreId(replica.node(), replica.store());
     return !info.isTable()
         && ownership.replicas().members().stream().allMatch(this::isDead)
         && view.known()
@@ -189,7 +189,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
 
   @Override
   public boolean mayReturn(ReplicaId replica) {
-    Voter store = new Voter(replica.node(), replica.store());
+    StoreId store = new StoreId(replica.node(), replica.store());
     // If its record is lost, a missing node is known only by its address.
     boolean isAwaited =
         view.known().find(store).isPresent()

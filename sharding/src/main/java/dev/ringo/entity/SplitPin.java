@@ -7,7 +7,7 @@ import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
 import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.KnownNodes;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.replica.OwnerMessage;
 import dev.ringo.ring.DomainName;
 import java.util.Set;
@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 final class SplitPin {
 
   /** The circumstances for which one pin suffices. */
-  private record Split(Set<UniqueAddress> members, Set<Voter> absent, long divergenceVersion) {}
+  private record Split(Set<UniqueAddress> members, Set<StoreId> absent, long divergenceVersion) {}
 
   private final Catalog catalog;
   private final ClusterView view;
@@ -74,7 +74,7 @@ final class SplitPin {
     }
     membership = view.membership();
     known = view.known();
-    Set<Voter> absent =
+    Set<StoreId> absent =
         known
             .in(KnownNode.State.MEMBER, KnownNode.State.FORGOTTEN)
             .map(KnownNode::store)

@@ -5,7 +5,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.replica.OwnerMessage;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replication.ChunkInfo;
@@ -50,14 +50,15 @@ final class SurveyedNodes implements PreparedCreation.Nodes {
   @Override
   public boolean wasDeclaredLost(ReplicaId replica) {
     return view.known()
-        .find(new Voter(replica.node(), replica.store()))
+        .find(new StoreId(replica.node(), replica.store()))
         .filter(node -> node.forgottenAt() > 0)
         .isPresent();
   }
 
   /** Whether a claim cannot let a rolled-back replica outvote an absent one. */
   boolean mayElect(ReplicaSet replicas) {
-    Stream<Voter> stores = replicas.members().stream().map(it -> new Voter(it.node(), it.store()));
+    Stream<StoreId> stores =
+        replicas.members().stream().map(it -> new StoreId(it.node(), it.store()));
     return view.awaitedAfterRollback(stores).isEmpty();
   }
 

@@ -2,7 +2,7 @@ package dev.ringo.entity;
 
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ReconcileQueue.Need;
@@ -36,7 +36,7 @@ record WakeRule(
     OwnerSettings.Reconciliation settings,
     Function<ReplicaId, Duration> absence,
     Predicate<ReplicaId> isDead,
-    Set<Voter> awaitedStores,
+    Set<StoreId> awaitedStores,
     boolean mayRebalance,
     ToIntFunction<PublishedReplica> replicaCount) {
 
@@ -85,7 +85,7 @@ record WakeRule(
     return !replica.info().isTable()
         && !hasAllEntries
         && members.stream()
-            .anyMatch(one -> awaitedStores.contains(new Voter(one.node(), one.store())));
+            .anyMatch(one -> awaitedStores.contains(new StoreId(one.node(), one.store())));
   }
 
   private Optional<Need> placementNeedOf(

@@ -3,7 +3,7 @@ package dev.ringo.monitoring;
 import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.membership.KnownNode;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeName;
@@ -47,7 +47,7 @@ public record Outage(
   private static final int MAX_TABLES = 100;
 
   /** A store, and the name of its node. */
-  public record AwaitedStore(Voter store, String name) {}
+  public record AwaitedStore(StoreId store, String name) {}
 
   public Outage {
     tables =
@@ -82,7 +82,7 @@ public record Outage(
         unavailable.stream()
             .flatMap(chunk -> chunk.replicas().members().stream())
             .filter(replica -> !topology.reaches(replica))
-            .map(replica -> new Voter(replica.node(), replica.store()))
+            .map(replica -> new StoreId(replica.node(), replica.store()))
             .distinct()
             .filter(store -> !view.membership().contains(store))
             .flatMap(store -> awaited(store, view).stream())
@@ -104,7 +104,7 @@ public record Outage(
   }
 
   /** Omits forgotten stores, and those that are listed as missing for as long as they are down. */
-  private static Optional<AwaitedStore> awaited(Voter store, ClusterView view) {
+  private static Optional<AwaitedStore> awaited(StoreId store, ClusterView view) {
     Optional<KnownNode> known = view.known().find(store);
     return known.isEmpty()
         ? Optional.of(new AwaitedStore(store, new NodeName(store.node(), "unknown").toString()))
@@ -144,7 +144,7 @@ public record Outage(
   }
 
   /** Returns the awaited stores of the node with a name. */
-  public List<Voter> storesOf(String node) {
+  public List<StoreId> storesOf(String node) {
     return awaited.stream().filter(it -> it.name().equals(node)).map(AwaitedStore::store).toList();
   }
 }

@@ -7,7 +7,7 @@ import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.EntryStub;
 import dev.ringo.format.Frame;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.replica.ReplicaHost.DropReplica.Remaining;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ReplicaId;
@@ -80,7 +80,7 @@ final class DropCheck {
 
   /** Whether the others may have compacted a bucket's chunk while this store was forgotten. */
   private boolean mayBeCompactedWithout(PublishedReplica replica) {
-    Voter self = new Voter(replica.replica().node(), replica.replica().store());
+    StoreId self = new StoreId(replica.replica().node(), replica.replica().store());
     return replica.isClosed()
         && replica.stored().isOnDisk()
         && Catalog.get(system).policy(replica.info().domain()).marksBucket()

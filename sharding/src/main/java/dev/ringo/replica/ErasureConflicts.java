@@ -15,7 +15,7 @@ import dev.ringo.extension.OnePerSystem;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.Erasure;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.ErasureOrder;
 import dev.ringo.retention.RetentionPolicy;
@@ -95,7 +95,7 @@ public final class ErasureConflicts implements Extension {
   private final Map<DomainName, VerifiedPrefixes> verified = new ConcurrentHashMap<>();
 
   /** The forgotten stores whose return each domain's verification has taken into account. */
-  private final Map<DomainName, Set<Voter>> returned = new HashMap<>();
+  private final Map<DomainName, Set<StoreId>> returned = new HashMap<>();
 
   /** The replicas whose indexes may lack entries that their files have again. */
   private final Set<ChunkId> restoring = ConcurrentHashMap.newKeySet();
@@ -210,7 +210,7 @@ public final class ErasureConflicts implements Extension {
       return;
     }
     RetentionPolicy policy = catalog.policy(domain);
-    List<Voter> present = policy.decidedWithout().filter(view.membership()::contains).toList();
+    List<StoreId> present = policy.decidedWithout().filter(view.membership()::contains).toList();
     if (returned.computeIfAbsent(domain, any -> new HashSet<>()).addAll(present)) {
       verifyAgain(domain);
     }

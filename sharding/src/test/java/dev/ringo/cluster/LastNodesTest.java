@@ -7,7 +7,7 @@ import akka.cluster.UniqueAddress;
 import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.KnownNodes;
 import dev.ringo.membership.StoreHistory;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
 import java.util.HashMap;
@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 
 final class LastNodesTest {
 
-  private static final Voter A = new Voter(NodeId.random(), 1);
-  private static final Voter B = new Voter(NodeId.random(), 2);
+  private static final StoreId A = new StoreId(NodeId.random(), 1);
+  private static final StoreId B = new StoreId(NodeId.random(), 2);
 
   private final LastNodes last = new LastNodes();
   private Predicate<UniqueAddress> hasReported = any -> true;
@@ -33,14 +33,14 @@ final class LastNodesTest {
     known = known.merge(List.of(known.stamp(B, run.withAhead(isAhead), 10)));
   }
 
-  private static Membership members(long uid, Voter... up) {
+  private static Membership members(long uid, StoreId... up) {
     return members(uid, Set.of(), up);
   }
 
-  private static Membership members(long uid, Set<NodeId> joining, Voter... all) {
+  private static Membership members(long uid, Set<NodeId> joining, StoreId... all) {
     Map<NodeId, UniqueAddress> addresses = new HashMap<>();
     Map<NodeId, Long> stores = new HashMap<>();
-    for (Voter store : all) {
+    for (StoreId store : all) {
       Address address = new Address("akka", "ringo", "host", (int) store.store());
       addresses.put(store.node(), new UniqueAddress(address, uid));
       stores.put(store.node(), store.store());

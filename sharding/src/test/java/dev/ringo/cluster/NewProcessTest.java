@@ -19,7 +19,7 @@ import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.MembershipVote.Decided;
 import dev.ringo.membership.Roster;
 import dev.ringo.membership.StoreHistory;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.ring.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,8 +50,8 @@ final class NewProcessTest {
 
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
-  private final List<Voter> stores =
-      Stream.generate(() -> new Voter(NodeId.random(), 1)).limit(2).sorted().toList();
+  private final List<StoreId> stores =
+      Stream.generate(() -> new StoreId(NodeId.random(), 1)).limit(2).sorted().toList();
 
   private final List<ActorSystem<Void>> systems = new ArrayList<>();
   private final VoteStorage firstMemory = new VoteStorage();
@@ -62,7 +62,7 @@ final class NewProcessTest {
   }
 
   private ActorSystem<Void> start(int store, String host, Map<String, String> more) {
-    Voter voter = stores.get(store);
+    StoreId voter = stores.get(store);
     Set<String> roles = Membership.roles(voter.node(), voter.store(), "localhost");
     Map<String, Object> settings =
         Map.of(
@@ -204,7 +204,7 @@ final class NewProcessTest {
     // Without a view, it never replies.
     ActorSystem<Void> silent = start(1, "127.0.0.2");
     UniqueAddress process = addressOf(silent);
-    Voter store = stores.get(1);
+    StoreId store = stores.get(1);
     Awaitility.await().atMost(LIMIT).until(() -> view.known().find(store).isPresent());
     List<KnownNode> stamped = List.of(view.known().stamp(store, StoreHistory.NONE.run(), 1));
     view.tell(

@@ -10,7 +10,7 @@ import akka.cluster.UniqueAddress;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.client.internal.LocalCluster;
 import dev.ringo.membership.Roster;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.ring.NodeId;
 import java.util.List;
 import java.util.TreeSet;
@@ -29,7 +29,7 @@ final class StoreMembersTest {
   private final StoreMembers members =
       new StoreMembers(cluster, ProcessExits.get(testKit.system()));
   private final Member process = cluster.selfMember();
-  private final Voter voter = new Voter(NodeId.random(), 1);
+  private final StoreId voter = new StoreId(NodeId.random(), 1);
   private final Roster roster = new Roster(1, new TreeSet<>(List.of(voter)), List.of());
 
   @Test

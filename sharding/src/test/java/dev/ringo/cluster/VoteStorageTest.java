@@ -13,7 +13,7 @@ import dev.ringo.membership.MembershipVote.Ballot;
 import dev.ringo.membership.MembershipVote.State;
 import dev.ringo.membership.MembershipVote.Vote;
 import dev.ringo.membership.Roster;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
 import java.nio.file.Files;
@@ -31,9 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class VoteStorageTest {
 
-  private static final Voter VOTER = new Voter(NodeId.random(), -7);
-  private static final Voter STRANGER = new Voter(NodeId.random(), -7);
-  private static final TreeSet<Voter> VOTERS = new TreeSet<>(Set.of(VOTER));
+  private static final StoreId VOTER = new StoreId(NodeId.random(), -7);
+  private static final StoreId STRANGER = new StoreId(NodeId.random(), -7);
+  private static final TreeSet<StoreId> VOTERS = new TreeSet<>(Set.of(VOTER));
   private static final Ballot BALLOT = new Ballot(3, VOTER);
   private static final State STATE =
       new State(
@@ -76,8 +76,8 @@ final class VoteStorageTest {
         v2RoaWdoA2Nsb3cE//9lc3RvcmUF/2dyZW1vdmVkgQn///8=
         """;
     Files.write(directory.resolve("votes"), Base64.getMimeDecoder().decode(golden));
-    Voter voter = new Voter(new NodeId(new RingPosition(3, 4)), 5);
-    TreeSet<Voter> voters = new TreeSet<>(Set.of(voter));
+    StoreId voter = new StoreId(new NodeId(new RingPosition(3, 4)), 5);
+    TreeSet<StoreId> voters = new TreeSet<>(Set.of(voter));
     Ballot ballot = new Ballot(6, voter);
     Vote vote = new Vote(ballot, new Change(voters, Set.of(9L)));
     assertThat(new VoteStorage().read(system))
@@ -133,11 +133,11 @@ final class VoteStorageTest {
     VoteStorage later = new VoteStorage();
     later.read(system);
     later.addAddresses(List.of(ELSEWHERE));
-    assertThat(later.knows(new Voter(VOTER.node(), 1), ELSEWHERE)).isFalse();
+    assertThat(later.knows(new StoreId(VOTER.node(), 1), ELSEWHERE)).isFalse();
   }
 
   private static State withAnotherVoter(long number) {
-    TreeSet<Voter> voters = new TreeSet<>(Set.of(new Voter(NodeId.random(), 1)));
+    TreeSet<StoreId> voters = new TreeSet<>(Set.of(new StoreId(NodeId.random(), 1)));
     return new State(new Roster(number, voters, List.of()), Optional.empty(), Optional.empty());
   }
 

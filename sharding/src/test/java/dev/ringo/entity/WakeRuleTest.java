@@ -7,7 +7,7 @@ import static dev.ringo.entity.ClosedReplicas.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.cluster.Membership;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ReconcileQueue.Need;
@@ -55,7 +55,9 @@ final class WakeRuleTest {
         ON_DISK,
         replica -> Duration.ofSeconds(isDead.test(replica) ? absentSeconds : 0),
         isDead,
-        IntStream.of(awaited).mapToObj(i -> new Voter(node(i), STORE)).collect(Collectors.toSet()),
+        IntStream.of(awaited)
+            .mapToObj(i -> new StoreId(node(i), STORE))
+            .collect(Collectors.toSet()),
         mayRebalance,
         replica -> replica.info().replicationFactor());
   }

@@ -19,7 +19,7 @@ import dev.ringo.format.Metadata;
 import dev.ringo.format.file.EntryReader;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.maintenance.proof.Proofs;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.node.Main;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
@@ -266,7 +266,7 @@ final class CompactionTest {
 
     join(
         ClusterView.get(cluster.system(0))
-            .forget("other", List.of(new Voter(NodeId.random(), 1)), TIMEOUT));
+            .forget("other", List.of(new StoreId(NodeId.random(), 1)), TIMEOUT));
     join(uploads.abort("key", upload.id()));
     put(bucket, "gone", BLOB_BYTES);
 

@@ -8,7 +8,7 @@ import dev.ringo.client.Failure;
 import dev.ringo.client.ReadException;
 import dev.ringo.entity.EnforceFence;
 import dev.ringo.membership.KnownNode;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.RetentionPolicy;
@@ -69,8 +69,9 @@ public final class Fences {
    * Returns the forgotten stores, unless every chunk is known to have all its acknowledged entries.
    * A store that is merely out of date must not bring deleted objects back.
    */
-  private CompletionStage<List<Voter>> uncheckedStores(DomainName internalName, Duration timeout) {
-    List<Voter> forgotten =
+  private CompletionStage<List<StoreId>> uncheckedStores(
+      DomainName internalName, Duration timeout) {
+    List<StoreId> forgotten =
         client.view.known().in(KnownNode.State.FORGOTTEN).map(KnownNode::store).toList();
     if (forgotten.isEmpty()) {
       return completedFuture(forgotten);

@@ -9,7 +9,7 @@ import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
 import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.KnownNodes;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.replica.BackgroundTask;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.ReplicaHost.ReplicaList;
@@ -49,7 +49,7 @@ public final class RejoinCheck {
 
   /** A running or successful comparison, which concurrent reads share. */
   private record Comparison(
-      long divergenceVersion, Set<Voter> stores, CompletableFuture<List<String>> unmerged) {}
+      long divergenceVersion, Set<StoreId> stores, CompletableFuture<List<String>> unmerged) {}
 
   private record Listing(NodeId node, List<ReplicaStatus> replicas, boolean isComplete) {}
 
@@ -90,8 +90,8 @@ public final class RejoinCheck {
   /** Compares all domains, on the store with the lowest id, once both sides are back. Blocks. */
   private void endSplitIfMerged() {
     List<KnownNode> split = view.known().unmerged();
-    Set<Voter> stores = servingStores(view.membership());
-    Optional<NodeId> lowest = stores.stream().map(Voter::node).min(Comparator.naturalOrder());
+    Set<StoreId> stores = servingStores(view.membership());
+    Optional<NodeId> lowest = stores.stream().map(StoreId::node).min(Comparator.naturalOrder());
     if (!split.isEmpty()
         && lowest.equals(view.self().map(NodeName::id))
         && split.stream().map(KnownNode::store).allMatch(stores::contains)
@@ -101,10 +101,10 @@ public final class RejoinCheck {
     }
   }
 
-  private static Set<Voter> servingStores(Membership members) {
+  private static Set<StoreId> servingStores(Membership members) {
     return members.reachable().stream()
         .filter(node -> !members.joining().contains(node))
-        .map(node -> new Voter(node, members.stores().get(node)))
+        .map(node -> new StoreId(node, members.stores().get(node)))
         .collect(toSet());
   }
 
@@ -126,7 +126,7 @@ public final class RejoinCheck {
             .noneMatch(node -> node.forgottenAt() > 0 && members.contains(node.store()))) {
       return completedFuture(List.of());
     }
-    Set<Voter> stores = servingStores(members);
+    Set<StoreId> stores = servingStores(members);
     List<String> absent =
         split.stream()
             .filter(node -> !stores.contains(node.store()))
@@ -159,7 +159,8 @@ public final class RejoinCheck {
     return result.copy().completeOnTimeout(all, endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
   }
 
-  private CompletableFuture<List<String>> compare(Optional<DomainName> domain, Set<Voter> stores) {
+  private CompletableFuture<List<String>> compare(
+      Optional<DomainName> domain, Set<StoreId> stores) {
     return RequestSender.all(stores.stream().map(store -> list(store.node(), domain)).toList())
         .thenApply(this::unmergedIn)
         .toCompletableFuture();

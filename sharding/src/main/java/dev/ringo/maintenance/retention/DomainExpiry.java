@@ -8,7 +8,7 @@ import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.TrustedTime;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.TimeSpan;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.monitoring.DomainSize;
 import dev.ringo.monitoring.HealthHost;
 import dev.ringo.replica.LocalReplicaInventory;
@@ -222,7 +222,7 @@ final class DomainExpiry {
     boolean isGraceOver = now - expiredSince.computeIfAbsent(chunk, key -> now) >= GRACE.toNanos();
     effects.examineAfter(isGraceOver ? RECHECK_INTERVAL : Duration.ZERO);
     if (isDeleted) {
-      Voter self = new Voter(replica.replica().node(), replica.replica().store());
+      StoreId self = new StoreId(replica.replica().node(), replica.replica().store());
       return confirmDeletion(self, isGraceOver)
           && mayDropDeleted(replica.info(), reached, isGraceOver);
     }
@@ -243,7 +243,7 @@ final class DomainExpiry {
    * Revokes a deletion that found a bucket empty without this store's objects. Returns false if it
    * does, or cannot tell: a tombstone can reach a returning node before the policy does.
    */
-  private boolean confirmDeletion(Voter self, boolean isGraceOver) {
+  private boolean confirmDeletion(StoreId self, boolean isGraceOver) {
     if (!view.buckets().isPossible()) {
       return true;
     }

@@ -10,7 +10,7 @@ import dev.ringo.membership.MembershipVote.Decided;
 import dev.ringo.membership.MembershipVote.Message;
 import dev.ringo.membership.MembershipVote.Outgoing;
 import dev.ringo.membership.Roster;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,7 +31,7 @@ final class ClusterProcess {
   private final MembershipWorld world;
   private final int node;
   private final long uid;
-  private final Voter voter;
+  private final StoreId voter;
   private final MembershipVote vote;
 
   /** The ids of the processes in this one's cluster; empty before it has joined. */
@@ -39,7 +39,7 @@ final class ClusterProcess {
 
   private final Map<Long, Reachability> reachability = new HashMap<>();
 
-  ClusterProcess(MembershipWorld world, int node, long uid, Voter voter, MembershipVote vote) {
+  ClusterProcess(MembershipWorld world, int node, long uid, StoreId voter, MembershipVote vote) {
     this.world = world;
     this.node = node;
     this.uid = uid;
@@ -51,7 +51,7 @@ final class ClusterProcess {
     return node;
   }
 
-  Voter voter() {
+  StoreId voter() {
     return voter;
   }
 
@@ -71,7 +71,7 @@ final class ClusterProcess {
     return world.random.nextInt(oneIn) == 0;
   }
 
-  void bootstrap(Set<Voter> lost) {
+  void bootstrap(Set<StoreId> lost) {
     vote.bootstrap(lost);
     members.add(uid);
     applyVoteState();
@@ -140,8 +140,8 @@ final class ClusterProcess {
         .anyMatch(one -> one.isInCluster() || one.roster().isNewerThan(roster()))) {
       return;
     }
-    List<Voter> present = reachable.stream().map(ClusterProcess::voter).toList();
-    Set<Voter> lost = world.lostStores();
+    List<StoreId> present = reachable.stream().map(ClusterProcess::voter).toList();
+    Set<StoreId> lost = world.lostStores();
     boolean isFirst =
         roster().voters().stream()
             .filter(present::contains)
@@ -192,7 +192,7 @@ final class ClusterProcess {
    * one survives.
    */
   private boolean hasMajority() {
-    List<Voter> present = world.processes(members).stream().map(ClusterProcess::voter).toList();
+    List<StoreId> present = world.processes(members).stream().map(ClusterProcess::voter).toList();
     return roster().isDecidedBy(present, Set.of());
   }
 
@@ -206,8 +206,8 @@ final class ClusterProcess {
 
   private void propose() {
     Set<Long> dead = new HashSet<>();
-    Set<Voter> lost = world.isStrict ? new HashSet<>() : world.lostStores();
-    Set<Voter> present = new HashSet<>();
+    Set<StoreId> lost = world.isStrict ? new HashSet<>() : world.lostStores();
+    Set<StoreId> present = new HashSet<>();
     List<Participant> participants = new ArrayList<>();
     for (ClusterProcess member : world.processes(members)) {
       participants.add(new Participant(member.uid, Optional.of(member.voter), Stage.UP));
@@ -219,7 +219,7 @@ final class ClusterProcess {
         }
       }
     }
-    Set<Voter> awaited = new HashSet<>(chance(4) ? Set.of() : roster().voters());
+    Set<StoreId> awaited = new HashSet<>(chance(4) ? Set.of() : roster().voters());
     awaited.removeAll(present);
     askForRoster(present);
     if (mayBootstrap() && lost.containsAll(roster().voters())) {
@@ -235,15 +235,15 @@ final class ClusterProcess {
     applyVoteState();
   }
 
-  private void propose(Change change, Set<Long> dead, Set<Voter> present, Set<Voter> lost) {
-    Set<Voter> needed = new HashSet<>(change.voters());
+  private void propose(Change change, Set<Long> dead, Set<StoreId> present, Set<StoreId> lost) {
+    Set<StoreId> needed = new HashSet<>(change.voters());
     needed.retainAll(present);
     needed.retainAll(roster().voters());
     boolean isSure = dead.containsAll(change.removed());
     world.send(this, vote.propose(change, isSure ? Set.of() : needed, lost));
   }
 
-  private void askForRoster(Set<Voter> others) {
+  private void askForRoster(Set<StoreId> others) {
     if (roster().number() == 0) {
       Decided update = new Decided(voter, roster());
       world.send(this, others.stream().map(to -> new Outgoing(to, update)).toList());

@@ -5,7 +5,7 @@ import dev.ringo.membership.MembershipVote.Message;
 import dev.ringo.membership.MembershipVote.Outgoing;
 import dev.ringo.membership.MembershipVote.State;
 import dev.ringo.membership.Roster;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import dev.ringo.ring.NodeId;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 final class MembershipWorld {
 
   /** A function that creates the voting rule of a store from its persisted state. */
-  interface Rule extends BiFunction<Voter, State, MembershipVote> {}
+  interface Rule extends BiFunction<StoreId, State, MembershipVote> {}
 
   private static final int MAX_NODES = 7;
   private static final int FAULTY_MILLIS = 3_000;
@@ -58,7 +58,7 @@ final class MembershipWorld {
   private final BitSet paused = new BitSet();
   private final ClusterProcess[] running;
   private final State[] stores;
-  private final Voter[] voters;
+  private final StoreId[] voters;
   private final Map<Long, ClusterProcess> processes = new HashMap<>();
   private final Map<Long, Roster> decided = new HashMap<>();
   private long lastStore;
@@ -75,7 +75,7 @@ final class MembershipWorld {
     this.network = new Network(random, nodes, faultRates, timeline, new Counters());
     this.running = new ClusterProcess[nodes];
     this.stores = new State[nodes];
-    this.voters = new Voter[nodes];
+    this.voters = new StoreId[nodes];
   }
 
   /**
@@ -115,11 +115,11 @@ final class MembershipWorld {
 
   private void loseStore(int node) {
     stores[node] = State.NEW;
-    voters[node] = new Voter(NodeId.parse(String.format("%032x", node + 1)), ++lastStore);
+    voters[node] = new StoreId(NodeId.parse(String.format("%032x", node + 1)), ++lastStore);
   }
 
   private void start(int node) {
-    Voter voter = voters[node];
+    StoreId voter = voters[node];
     long uid = processes.size() + 1L;
     MembershipVote vote = rule.apply(voter, stores[node]);
     running[node] = new ClusterProcess(this, node, uid, voter, vote);
@@ -246,8 +246,8 @@ final class MembershipWorld {
   }
 
   /** Returns the stores that lost their contents. */
-  Set<Voter> lostStores() {
-    Set<Voter> lost = new HashSet<>();
+  Set<StoreId> lostStores() {
+    Set<StoreId> lost = new HashSet<>();
     processes.values().forEach(one -> lost.add(one.voter()));
     lost.removeAll(List.of(voters));
     return lost;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.membership.Change;
 import dev.ringo.membership.MembershipVote;
-import dev.ringo.membership.Voter;
+import dev.ringo.membership.StoreId;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -43,7 +43,7 @@ final class MembershipWorldTest {
                     new MembershipVote(self, state) {
                       @Override
                       public List<Outgoing> propose(
-                          Change wanted, Set<Voter> needed, Set<Voter> lost) {
+                          Change wanted, Set<StoreId> needed, Set<StoreId> lost) {
                         return roster().isDecidedBy(wanted.voters(), lost)
                             ? decide(wanted)
                             : List.of();
