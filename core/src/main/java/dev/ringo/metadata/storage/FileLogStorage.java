@@ -1,0 +1,231 @@
+package dev.ringo.metadata.storage;
+
+import dev.ringo.format.file.Disk;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.zip.CRC32;
+
+/**
+ * Frames in one preallocated file, which is overwritten in place so that a full disk does not stop
+ * it. All numbers are big-endian.
+ *
+ * <pre>
+ * header, in the first 4 KiB:  version (4), generation (8), start (8), end (8), CRC-32 (4)
+ * frames, from start on:       length (4), CRC-32 of generation, offset and contents (4), contents
+ * </pre>
+ *
+ * <p>The header's end is written after the frames before it are synced. So an invalid frame before
+ * that end is damage, and one after it is a torn write that was never acknowledged. A replacement
+ * is written beside the current frames under a new random generation, and the header then switches
+ * to it. This assumes that the disk writes a sector atomically.
+ */
+public final class FileLogStorage implements LogStorage, Closeable {
+
+  private static final int VERSION = 1;
+  private static final int HEADER_BYTES = 32;
+  private static final int FIRST_OFFSET = 4096;
+  private static final int FRAME_OVERHEAD = 8;
+
+  /** The file grows in steps of this size, and keeps at least as much in reserve. */
+  private static final int EXTENT_BYTES = 1 << 20;
+
+  /** Replacements need three times the size of the frames at worst. The rest allows for growth. */
+  private static final int RESERVE_FACTOR = 4;
+
+  private final FileChannel file;
+  private long generation;
+  private long start = FIRST_OFFSET;
+  private long end = FIRST_OFFSET;
+
+  private FileLogStorage(FileChannel file) {
+    this.file = file;
+  }
+
+  /**
+   * Opens or creates a file. A damaged one is renamed to {@code NAME.damaged}, and an empty one
+   * takes its place.
+   *
+   * @param onDamage receives the new path of a damaged file
+   * @throws IOException also if the file has another format, in which case it is left untouched
+   */
+  public static FileLogStorage open(Path path, Consumer<Path> onDamage) throws IOException {
+    if (Files.exists(path)) {
+      Optional<FileLogStorage> intact = openIfIntact(path);
+      if (intact.isPresent()) {
+        return intact.get();
+      }
+      onDamage.accept(
+          Files.move(
+              path,
+              path.resolveSibling(path.getFileName() + ".damaged"),
+              StandardCopyOption.REPLACE_EXISTING));
+    }
+    Disk.replace(path, channel -> new FileLogStorage(channel).writeGeneration(List.of()));
+    return openIfIntact(path)
+        .orElseThrow(() -> new IOException(path + " lost a write: replace the disk"));
+  }
+
+  private static Optional<FileLogStorage> openIfIntact(Path path) throws IOException {
+    FileLogStorage storage =
+        new FileLogStorage(
+            FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE));
+    boolean isIntact = false;
+    try {
+      isIntact = storage.recover(path);
+      return isIntact ? Optional.of(storage) : Optional.empty();
+    } finally {
+      if (!isIntact) {
+        storage.close();
+      }
+    }
+  }
+
+  private boolean recover(Path path) throws IOException {
+    ByteBuffer header = ByteBuffer.wrap(Disk.read(file, 0, HEADER_BYTES));
+    if (header.limit() < HEADER_BYTES
+        || header.getInt(HEADER_BYTES - Integer.BYTES) != crcOf(header)) {
+      return false;
+    }
+    int version = header.getInt();
+    if (version != VERSION) {
+      throw new IOException(
+          "%s has format %d, not %d: run the version of Ringo that wrote it"
+              .formatted(path, version, VERSION));
+    }
+    generation = header.getLong();
+    start = header.getLong();
+    long synced = header.getLong();
+    end = start + sizeOf(validFrames());
+    if (end < synced) {
+      return false;
+    }
+    // After a failed fsync, the page cache can hold frames that the disk lacks.
+    Disk.rewrite(file, synced, end);
+    commit();
+    file.force(false);
+    return true;
+  }
+
+  @Override
+  public List<byte[]> read() {
+    try {
+      List<byte[]> frames = validFrames();
+      if (start + sizeOf(frames) != end) {
+        throw new IOException("the metadata log was damaged while it was open");
+      }
+      return frames;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private List<byte[]> validFrames() throws IOException {
+    List<byte[]> frames = new ArrayList<>();
+    long size = file.size();
+    for (long offset = start; offset + FRAME_OVERHEAD <= size; ) {
+      ByteBuffer head = ByteBuffer.wrap(Disk.read(file, offset, FRAME_OVERHEAD));
+      int length = head.getInt();
+      byte[] frame = Disk.read(file, offset + FRAME_OVERHEAD, length);
+      if (frame.length != length || head.getInt() != crcOf(offset, frame)) {
+        break;
+      }
+      frames.add(frame);
+      offset += FRAME_OVERHEAD + length;
+    }
+    return frames;
+  }
+
+  @Override
+  public void append(byte[] frame) {
+    try {
+      write(frame);
+      commit();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void replace(List<byte[]> frames) {
+    try {
+      writeGeneration(frames);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void writeGeneration(List<byte[]> frames) throws IOException {
+    generation = new SecureRandom().nextLong();
+    start = FIRST_OFFSET + sizeOf(frames) <= start ? FIRST_OFFSET : end;
+    end = start;
+    for (byte[] frame : frames) {
+      write(frame);
+    }
+    commit();
+    file.force(false);
+  }
+
+  private void write(byte[] frame) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(FRAME_OVERHEAD + frame.length);
+    Disk.writeAll(
+        file, end, bytes.putInt(frame.length).putInt(crcOf(end, frame)).put(frame).flip());
+    end += bytes.limit();
+  }
+
+  /** Syncs the frames, and then writes the header without syncing it. */
+  private void commit() throws IOException {
+    reserve();
+    file.force(false);
+    ByteBuffer header =
+        ByteBuffer.allocate(HEADER_BYTES)
+            .putInt(VERSION)
+            .putLong(generation)
+            .putLong(start)
+            .putLong(end);
+    Disk.writeAll(file, 0, header.putInt(crcOf(header)).flip());
+  }
+
+  private void reserve() {
+    try {
+      while (file.size() < EXTENT_BYTES + RESERVE_FACTOR * (end - start)) {
+        Disk.writeAll(file, file.size(), ByteBuffer.allocate(EXTENT_BYTES));
+      }
+    } catch (IOException e) {
+      // The disk is full, which is what the existing reserve is for. The next write tries again.
+    }
+  }
+
+  private static long sizeOf(List<byte[]> frames) {
+    return frames.stream().mapToLong(frame -> (long) FRAME_OVERHEAD + frame.length).sum();
+  }
+
+  private static int crcOf(ByteBuffer header) {
+    CRC32 crc = new CRC32();
+    crc.update(header.slice(0, HEADER_BYTES - Integer.BYTES));
+    return (int) crc.getValue();
+  }
+
+  private int crcOf(long offset, byte[] frame) {
+    CRC32 crc = new CRC32();
+    crc.update(ByteBuffer.allocate(2 * Long.BYTES).putLong(generation).putLong(offset).flip());
+    crc.update(frame);
+    return (int) crc.getValue();
+  }
+
+  @Override
+  public void close() throws IOException {
+    file.close();
+  }
+}
