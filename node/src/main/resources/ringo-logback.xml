@@ -13,6 +13,8 @@
   <logger name="akka.stream.Materializer" level="ERROR"/>
   <!-- Startup reports the same error in one line, without a stack trace. -->
   <logger name="akka.io.TcpListener" level="OFF"/>
+  <!-- Warns about every election and late message. -->
+  <logger name="io.microraft" level="ERROR"/>
   <!-- The audit log: what token holders create, delete and revoke. -->
   <logger name="ringo.audit" level="INFO"/>
   <root level="WARN">

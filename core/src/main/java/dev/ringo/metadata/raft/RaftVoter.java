@@ -1,0 +1,344 @@
+package dev.ringo.metadata.raft;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.ringo.metadata.image.VoterId;
+import io.microraft.Ordered;
+import io.microraft.QueryPolicy;
+import io.microraft.RaftConfig;
+import io.microraft.RaftEndpoint;
+import io.microraft.RaftNode;
+import io.microraft.RaftNodeStatus;
+import io.microraft.model.message.AppendEntriesSuccessResponse;
+import io.microraft.model.message.InstallSnapshotRequest;
+import io.microraft.model.message.PreVoteResponse;
+import io.microraft.model.message.RaftMessage;
+import io.microraft.report.RaftGroupMembers;
+import io.microraft.report.RaftLogStats;
+import io.microraft.statemachine.StateMachine;
+import io.microraft.transport.Transport;
+import java.time.Duration;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * A MicroRaft node without threads, in the manner of etcd's {@code RawNode}: each call runs to
+ * completion, and {@link #flush} saves its effects and returns the messages to send. Not
+ * thread-safe.
+ */
+public final class RaftVoter {
+
+  /**
+   * The silence after which followers elect another leader, and a leader without a majority
+   * resigns.
+   */
+  public static final Duration LEADER_TIMEOUT = Duration.ofSeconds(4);
+
+  private static final int MAX_ENTRIES_PER_MESSAGE = 8;
+  private static final int MAX_UNCOMMITTED_ENTRIES = 1024;
+  private static final Object READ = new Object();
+
+  /** The replicated state. Its methods must be deterministic, and must not call the voter. */
+  public interface Machine {
+    void apply(byte[] entry);
+
+    /** Returns the state in parts that each fit into a message, at least one. */
+    List<byte[]> snapshot();
+
+    void restore(List<byte[]> snapshot);
+
+    /** Returns the entry with which a leader begins its term. */
+    byte[] firstEntryOf(int term);
+  }
+
+  public record Outgoing(VoterId to, byte[] packet) {}
+
+  private final VoterState state;
+  private final RaftScheduler scheduler;
+  private final RaftNode node;
+  private final FirstCommitGate gate = new FirstCommitGate();
+  private final List<Outgoing> outbox = new ArrayList<>();
+  private final Random random;
+  private final int termAtStart;
+  private int flushedTerm;
+  private CompletableFuture<?> transfer = completedFuture(null);
+
+  /** Stays true if the machine throws. MicroRaft would only log that, and skip the entry. */
+  private boolean isApplying;
+
+  /**
+   * Starts a voter.
+   *
+   * @param snapshotInterval the number of entries between snapshots
+   * @param clock monotonic, in milliseconds
+   * @param seed of the election timeouts
+   */
+  public RaftVoter(
+      VoterState state, Machine machine, int snapshotInterval, LongSupplier clock, long seed) {
+    this.state = state;
+    this.random = new Random(seed);
+    this.scheduler = new RaftScheduler(clock);
+    RaftConfig config =
+        RaftConfig.newBuilder()
+            .setLeaderHeartbeatPeriodSecs(1)
+            .setLeaderElectionTimeoutMillis(LEADER_TIMEOUT.toMillis())
+            .setLeaderHeartbeatTimeoutSecs(LEADER_TIMEOUT.toSeconds())
+            .setAppendEntriesRequestBatchSize(MAX_ENTRIES_PER_MESSAGE)
+            .setMaxPendingLogEntryCount(MAX_UNCOMMITTED_ENTRIES)
+            .setCommitCountToTakeSnapshot(snapshotInterval)
+            .setTransferSnapshotsFromFollowersEnabled(false)
+            .build();
+    Callbacks callbacks = new Callbacks(machine);
+    this.node =
+        RaftNode.newBuilder()
+            .setGroupId(RaftPackets.GROUP)
+            .setRestoredState(state.toRaft())
+            .setConfig(config)
+            .setStore(state)
+            .setExecutor(scheduler)
+            .setClock(scheduler.withZone(ZoneOffset.UTC))
+            .setRandom(random)
+            .setTransport(callbacks)
+            .setStateMachine(callbacks)
+            .build();
+    this.termAtStart = term();
+    resultOf(node.start());
+  }
+
+  private <T> T resultOf(CompletableFuture<Ordered<T>> local) {
+    scheduler.runDue();
+    return local.getNow(null).getResult();
+  }
+
+  private boolean isAccepted(CompletableFuture<?> request) {
+    scheduler.runDue();
+    return !request.isCompletedExceptionally();
+  }
+
+  /** Handles an {@link Outgoing#packet} of another voter. It may be late or a duplicate. */
+  public void receive(byte[] packet) {
+    RaftMessage message = RaftPackets.decode(packet);
+    RaftGroupMembers members = node.getEffectiveMembers();
+    if (message instanceof AppendEntriesSuccessResponse response
+        && response.getTerm() == term()
+        && state.termAt(response.getLastLogIndex()) == term()
+        && members.getVotingMembers().contains(response.getSender())) {
+      gate.pass(response, members.getMajorityQuorumSize()).forEach(node::handle);
+    } else if (message instanceof PreVoteResponse && message.getTerm() > term() + 1) {
+      adoptTermOf(message);
+    } else {
+      node.handle(message);
+    }
+    scheduler.runDue();
+  }
+
+  /**
+   * MicroRaft 0.9 ignores the higher term of a refused pre-vote. The voter with the newest log and
+   * the one with the highest term would then refuse each other forever. A vote request with an
+   * empty log makes the node adopt the term, and is never granted.
+   */
+  private void adoptTermOf(RaftMessage message) {
+    node.handle(
+        new RaftPackets.RequestVote(0, 0, true).toRaft(message.getSender(), message.getTerm()));
+  }
+
+  /** Runs the timers that are due, saves the state, and returns the messages to send. */
+  public List<Outgoing> flush() {
+    scheduler.runDue();
+    if (isApplying) {
+      throw new IllegalStateException("the metadata log could not be applied");
+    }
+    if (term() != flushedTerm
+        && leader().isEmpty()
+        && node.getLocalEndpoint().equals(node.getTerm().getVotedEndpoint())) {
+      // MicroRaft varies its election timeout by 100 ms, too little to part candidates with slow
+      // disks.
+      scheduler.skip(Duration.ofMillis(random.nextLong(LEADER_TIMEOUT.toMillis() / 2)));
+      scheduler.runDue();
+    }
+    flushedTerm = term();
+    state.save();
+    // A learner that was added twice applies its earlier removal, and must not be promoted.
+    List<Outgoing> messages = isRemoved() ? List.of() : List.copyOf(outbox);
+    outbox.clear();
+    return messages;
+  }
+
+  /** Returns the time by which {@link #flush} has to be called. */
+  public long nextDueMillis() {
+    return scheduler.nextDueMillis();
+  }
+
+  /** Starts to replicate an entry. After false, it is not appended in this term. */
+  public boolean append(byte[] entry) {
+    return isAccepted(node.replicate(entry));
+  }
+
+  /**
+   * Runs an action once a quorum has confirmed that the machine has all committed entries, or
+   * never.
+   */
+  public void whenConfirmed(Runnable action) {
+    node.query(READ, QueryPolicy.LINEARIZABLE, Optional.empty(), Optional.empty())
+        .minimalCompletionStage()
+        .thenRun(action);
+    scheduler.runDue();
+  }
+
+  /** Starts a change of the voters, unless another one is in flight. */
+  public void change(VoterChange change) {
+    isAccepted(
+        node.changeMembership(
+            new VoterEndpoint(change.voter()),
+            change.kind().mode,
+            node.getCommittedMembers().getLogIndex()));
+  }
+
+  public void transferLeadership(VoterId successor) {
+    transfer = node.transferLeadership(new VoterEndpoint(successor));
+    scheduler.runDue();
+  }
+
+  /** Stops waiting for the leader. If it is alive after all, the other voters keep it. */
+  public void suspectLeader() {
+    scheduler.skip(LEADER_TIMEOUT);
+  }
+
+  /**
+   * Takes a snapshot ahead of the interval, unless another is within a tenth of that. MicroRaft
+   * keeps so many entries before each snapshot, and corrupts its log if they are already gone.
+   */
+  public void compact() {
+    RaftLogStats log = resultOf(node.getReport()).getLog();
+    int interval = node.getConfig().getCommitCountToTakeSnapshot();
+    long distance =
+        Math.min(
+            log.getCommitIndex() - log.getLastSnapshotIndex(),
+            interval - log.getCommitIndex() % interval);
+    if (distance > interval / 10) {
+      isAccepted(node.takeSnapshot());
+    }
+  }
+
+  /** Returns the voters and learners that have not answered this leader for a time. */
+  public Set<VoterId> silentFor(Duration time) {
+    return resultOf(node.getReport()).getHeartbeatTimestamps().entrySet().stream()
+        .filter(it -> scheduler.millis() - it.getValue() > time.toMillis())
+        .map(it -> VoterEndpoint.idOf(it.getKey()))
+        .collect(Collectors.toSet());
+  }
+
+  /** Whether a majority answers this leader. MicroRaft's own check also counts learners. */
+  public boolean reachesMajority() {
+    Set<VoterId> silent = silentFor(LEADER_TIMEOUT);
+    RaftGroupMembers members = node.getEffectiveMembers();
+    return VoterEndpoint.idsOf(members.getVotingMembers()).stream()
+            .filter(it -> !silent.contains(it))
+            .count()
+        >= members.getMajorityQuorumSize();
+  }
+
+  /**
+   * Repeats the pre-vote if no election has begun since the start, when the others may have been
+   * down or elsewhere.
+   */
+  public void retryFirstElection() {
+    if (term() == termAtStart && leader().isEmpty()) {
+      scheduler.skip(LEADER_TIMEOUT.multipliedBy(2));
+    }
+  }
+
+  public int term() {
+    return node.getTerm().getTerm();
+  }
+
+  public Optional<VoterId> leader() {
+    return Optional.ofNullable(node.getTerm().getLeaderEndpoint()).map(VoterEndpoint::idOf);
+  }
+
+  /** Whether this voter has applied its own removal. */
+  public boolean isRemoved() {
+    return RaftNodeStatus.isTerminal(node.getStatus());
+  }
+
+  /** Returns the committed configuration. */
+  public VoterSet voters() {
+    return VoterSet.of(
+        node.getCommittedMembers().getMembers(), node.getCommittedMembers().getVotingMembers());
+  }
+
+  /** Whether a change of the voters or a transfer of the leadership is in flight. */
+  public boolean isChangingVoters() {
+    return !transfer.isDone()
+        || node.getCommittedMembers().getLogIndex() != node.getEffectiveMembers().getLogIndex();
+  }
+
+  /** Whether a follower of this leader has the entry that established the current voters. */
+  public boolean isCaughtUp(VoterId follower) {
+    return resultOf(node.getReport())
+            .getLog()
+            .getFollowerMatchIndices()
+            .getOrDefault(new VoterEndpoint(follower), 0L)
+        >= node.getCommittedMembers().getLogIndex();
+  }
+
+  private final class Callbacks implements Transport, StateMachine {
+    private final Machine machine;
+
+    Callbacks(Machine machine) {
+      this.machine = machine;
+    }
+
+    @Override
+    public void send(RaftEndpoint target, RaftMessage message) {
+      // A deposed leader still answers requests for its snapshot, which the receiver cannot handle.
+      if (!(message instanceof InstallSnapshotRequest request) || request.isSenderLeader()) {
+        outbox.add(new Outgoing(VoterEndpoint.idOf(target), RaftPackets.encode(message)));
+      }
+    }
+
+    @Override
+    public boolean isReachable(RaftEndpoint endpoint) {
+      return true;
+    }
+
+    @Override
+    public Object runOperation(long index, Object operation) {
+      if (operation instanceof byte[] entry) {
+        update(() -> machine.apply(entry));
+      }
+      return index;
+    }
+
+    @Override
+    public void takeSnapshot(long index, Consumer<Object> parts) {
+      machine.snapshot().forEach(parts);
+    }
+
+    @Override
+    public void installSnapshot(long index, List<Object> parts) {
+      update(() -> machine.restore(parts.stream().map(byte[].class::cast).toList()));
+    }
+
+    private void update(Runnable change) {
+      if (!isApplying) {
+        isApplying = true;
+        change.run();
+        isApplying = false;
+      }
+    }
+
+    @Override
+    public Object getNewTermOperation() {
+      return machine.firstEntryOf(term());
+    }
+  }
+}
