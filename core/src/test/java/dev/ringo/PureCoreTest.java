@@ -60,6 +60,21 @@ class PureCoreTest {
           .orShould()
           .dependOnClassesThat(equivalentTo(Random.class));
 
+  /** The metadata log uses futures and durations, but takes time, chance and I/O from its host. */
+  @ArchTest
+  static final ArchRule theMetadataLogIsDeterministic =
+      noClasses()
+          .that()
+          .resideInAnyPackage(
+              "dev.ringo.metadata.image", "dev.ringo.metadata.log", "dev.ringo.metadata.raft")
+          .should()
+          .dependOnClassesThat(
+              resideInAnyPackage(
+                      "java.net..", "java.nio.file..", "java.nio.channels..", "io.microraft.impl..")
+                  .or(equivalentTo(System.class))
+                  .or(equivalentTo(Thread.class))
+                  .or(equivalentTo(ThreadLocalRandom.class)));
+
   @ArchTest
   static final ArchRule itPerformsNoIo =
       noClasses()

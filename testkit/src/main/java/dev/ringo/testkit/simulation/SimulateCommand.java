@@ -50,6 +50,11 @@ public final class SimulateCommand implements Callable<Integer> {
   private boolean membership;
 
   @Option(
+      names = "--metadata",
+      description = "Simulate the metadata log: elections, changes of voters and recoveries.")
+  private boolean metadata;
+
+  @Option(
       names = "--lookups",
       description = "Simulate gets through the key index while chunks and indexes change.")
   private boolean lookups;
@@ -89,7 +94,7 @@ public final class SimulateCommand implements Callable<Integer> {
     }
     double seconds = (System.nanoTime() - startNanos) / 1e9;
     out.printf("%,d seeds from %d, %,d broken, %,.0f seeds/s%n", run, first, broken, run / seconds);
-    if (!membership && !lookups && !tableRecovery) {
+    if (!membership && !metadata && !lookups && !tableRecovery) {
       out.println(all);
     }
     out.flush();
@@ -97,7 +102,10 @@ public final class SimulateCommand implements Callable<Integer> {
   }
 
   private Optional<String> run(long seed, PrintWriter out, Counters all) {
-    if (tableRecovery) {
+    if (metadata) {
+      return MetadataScenario.run(seed, MetadataNode::crash, traceTo(out))
+          .map(failure -> "seed " + seed + ": " + failure);
+    } else if (tableRecovery) {
       return RecoveryWorld.run(seed, traceTo(out)).map(failure -> "seed " + seed + ": " + failure);
     }
     SimulationReport report = Simulation.run(seed, Rules.PRODUCTION, traceTo(out));

@@ -1,0 +1,145 @@
+package dev.ringo.metadata.log;
+
+import dev.ringo.metadata.image.VoterId;
+import dev.ringo.metadata.image.VoterProgress;
+import dev.ringo.metadata.raft.RaftVoter;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+
+/** The duties of a leader in one term, from the commit of its first entry on. */
+final class Leadership {
+
+  /** The number of proposing processes that a term remembers. Beyond it, the leader resigns. */
+  private static final int MAX_PROPOSERS = 100_000;
+
+  private static final String DIVERGED =
+      "this node has committed metadata that the voters lack, so one of them was rolled back:"
+          + " continue from this node and forget the others, or start it with an empty directory";
+
+  private final RaftVoter raft;
+  private final CommittedLog log;
+  private final Peers peers;
+  private final BiConsumer<String, LogMessage> outbox;
+  private final int term;
+
+  /** The last sequence number that was appended for each process. */
+  private final Map<Long, Long> appended = new HashMap<>();
+
+  /** The fetches that found nothing new, by address. The next commit answers them. */
+  private final Map<String, LogMessage.Fetch> waiting = new LinkedHashMap<>();
+
+  private QuorumStatus status;
+
+  Leadership(RaftVoter raft, CommittedLog log, Peers peers, BiConsumer<String, LogMessage> outbox) {
+    this.raft = raft;
+    this.log = log;
+    this.peers = peers;
+    this.outbox = outbox;
+    this.term = raft.term();
+
+    this.status =
+        new QuorumStatus(raft.leader().orElseThrow(), raft.voters(), log.current().position());
+    peers
+        .addresses(log.current().image())
+        .distinct()
+        .forEach(address -> outbox.accept(address, new LogMessage.Heartbeat(status)));
+  }
+
+  boolean isCurrent() {
+    return raft.term() == term && raft.leader().equals(Optional.of(status.leader()));
+  }
+
+  boolean mustResign() {
+    return appended.size() >= MAX_PROPOSERS || !raft.reachesMajority();
+  }
+
+  void onFetch(Sender from, LogMessage.Fetch fetch) {
+    outbox.accept(from.address(), new LogMessage.Heartbeat(status));
+    if (from.position().equals(status.end())) {
+      waiting.put(from.address(), fetch);
+    } else if (from.position().term() <= term) {
+      outbox.accept(
+          from.address(),
+          log.lacks(from.position())
+              ? new LogMessage.Refused(from.voter().process(), DIVERGED)
+              : log.replyTo(from.position(), fetch));
+    }
+    VoterProgress voter = from.voter();
+    if (!voter.isUnused() && !raft.isChangingVoters() && !status.voters().contains(voter.id())) {
+      outbox.accept(from.address(), new LogMessage.Removed(voter.id(), term));
+    }
+  }
+
+  /** Appends an entry at most once, and only in the term that it names. */
+  void propose(MetadataEntry entry) {
+    RequestId request = entry.request();
+    if (entry.term() == term
+        && request.sequence() > appended.getOrDefault(request.process(), 0L)
+        && raft.append(MetadataEntry.CODEC.encode(entry))) {
+      appended.put(request.process(), request.sequence());
+    }
+  }
+
+  void readIndex(String address, RequestId request) {
+    raft.whenConfirmed(
+        () ->
+            outbox.accept(
+                address, new LogMessage.ReadIndexReply(request, log.current().position())));
+  }
+
+  /**
+   * Sends new commits to the waiting members. Returns whether the image or the voters have changed
+   * or are about to.
+   */
+  boolean publish() {
+    QuorumStatus before = status;
+    status = new QuorumStatus(before.leader(), raft.voters(), log.current().position());
+    if (!status.end().equals(before.end())) {
+      waiting.forEach((address, fetch) -> outbox.accept(address, log.replyTo(before.end(), fetch)));
+      waiting.clear();
+    }
+    return !status.equals(before) || !status.voters().learners().isEmpty();
+  }
+
+  /** Takes the next step of the {@link VoterPlan}. */
+  void reconfigure(Duration replaceAfter) {
+    if (raft.isChangingVoters()) {
+      return;
+    }
+    VoterPlan plan = plan(replaceAfter);
+    plan.next(raft::isCaughtUp)
+        .ifPresent(
+            change -> {
+              if (change.voter().equals(status.leader())) {
+                raft.transferLeadership(plan.successor());
+              } else {
+                raft.change(change);
+              }
+            });
+  }
+
+  private VoterPlan plan(Duration replaceAfter) {
+    Set<VoterId> running = new HashSet<>(Set.of(status.leader()));
+    Set<VoterId> unused = new HashSet<>();
+    for (Sender store : peers.running()) {
+      running.add(store.voter().id());
+      if (store.voter().isUnused() && store.hasLeader()) {
+        unused.add(store.voter().id());
+      }
+    }
+    running.removeAll(raft.silentFor(RaftVoter.LEADER_TIMEOUT));
+    return new VoterPlan(
+        log.current().image(),
+        status.voters(),
+        status.leader(),
+        running,
+        unused,
+        raft.silentFor(replaceAfter));
+  }
+}

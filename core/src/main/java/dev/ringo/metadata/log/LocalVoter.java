@@ -1,0 +1,209 @@
+package dev.ringo.metadata.log;
+
+import dev.ringo.metadata.image.Incarnation;
+import dev.ringo.metadata.image.MetadataImage;
+import dev.ringo.metadata.image.VoterId;
+import dev.ringo.metadata.image.VoterProgress;
+import dev.ringo.metadata.raft.RaftVoter;
+import dev.ringo.metadata.raft.VoterState;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/**
+ * The life cycle of a member's vote. Raft runs only while the member is a learner or a voter.
+ *
+ * <pre>
+ * unused ──a leader adds it──&gt; learner ──&gt; voter, possibly the leader
+ *    ^                                        │
+ *    └── a new id: removed, rolled back, damaged, or a new incarnation
+ * </pre>
+ */
+final class LocalVoter {
+
+  /** Keeps the voters from all starting an election at once when they see the leader exit. */
+  private static final int MAX_ELECTION_DELAY_MILLIS = 200;
+
+  /**
+   * A second attempt follows, because the others refuse a pre-vote until they suspect the leader
+   * too.
+   */
+  private record Suspicion(int term, long dueMillis, boolean isFirst) {
+    Optional<Suspicion> next() {
+      return isFirst
+          ? Optional.of(new Suspicion(term, dueMillis + 2L * MAX_ELECTION_DELAY_MILLIS, false))
+          : Optional.empty();
+    }
+  }
+
+  private final LogHost host;
+  private final LogSettings settings;
+  private final Peers peers;
+  private final BiConsumer<String, LogMessage> outbox;
+  private final long process;
+
+  /** Raft's state machine. The member's own copy follows it as any other does. */
+  private final CommittedLog log;
+
+  private VoterState state;
+  private Optional<RaftVoter> raft = Optional.empty();
+  private Optional<Leadership> leadership = Optional.empty();
+  private Optional<Suspicion> suspicion = Optional.empty();
+
+  LocalVoter(
+      LogHost host, LogSettings settings, Peers peers, BiConsumer<String, LogMessage> outbox) {
+    this.host = host;
+    this.settings = settings;
+    this.peers = peers;
+    this.outbox = outbox;
+    this.process = host.random();
+    this.log = new CommittedLog(settings);
+    VoterState.read(host.voterStorage()).ifPresentOrElse(this::use, () -> renew(Incarnation.NONE));
+  }
+
+  private void use(VoterState next) {
+    state = next;
+    raft = Optional.empty();
+    leadership = Optional.empty();
+    log.reset(MetadataSnapshot.NONE);
+    if (!progress().isUnused()) {
+      start();
+    }
+  }
+
+  private RaftVoter start() {
+    raft =
+        Optional.of(
+            new RaftVoter(state, log, settings.snapshotInterval(), host::nowMillis, host.random()));
+    return raft.get();
+  }
+
+  private void renew(Incarnation incarnation) {
+    use(VoterState.create(host.voterStorage(), new VoterId(host.random()), incarnation));
+  }
+
+  /** Becomes the only voter of a new incarnation. */
+  void bootstrap(MetadataSnapshot first) {
+    use(
+        VoterState.bootstrap(
+            host.voterStorage(),
+            first.incarnation(),
+            first.position().term(),
+            first.toParts(settings.messageBytes())));
+  }
+
+  /**
+   * Brings the vote and the copy into the later of their incarnations. Losing only the copy costs
+   * no vote.
+   */
+  void alignWith(LocalCopy copy) {
+    Incarnation copied = copy.current().incarnation();
+    if (state.incarnation().equals(copied)) {
+      return;
+    }
+    if (state.incarnation().continues(copied) && !state.snapshot().isEmpty()) {
+      copy.install(MetadataSnapshot.fromParts(state.snapshot()));
+    } else {
+      renew(copied);
+    }
+  }
+
+  VoterProgress progress() {
+    return state.progress(process);
+  }
+
+  Optional<Leadership> leadership() {
+    return leadership;
+  }
+
+  void receive(VoterId to, byte[] packet) {
+    if (to.equals(state.id())) {
+      raft.orElseGet(this::start).receive(packet);
+    }
+  }
+
+  /** Ignores a deposed leader, which may not know that a later one has added this voter. */
+  void onRemoved(VoterId voter, int term) {
+    if (voter.equals(state.id()) && term >= state.lastTerm()) {
+      renew(state.incarnation());
+    }
+  }
+
+  /** Ignores the reply to a late message of an earlier process. */
+  void onRolledBack(VoterId voter, long ofProcess) {
+    if (voter.equals(state.id()) && ofProcess == process) {
+      renew(state.incarnation());
+    }
+  }
+
+  void onExit(String address) {
+    raft.filter(
+            it ->
+                it.leader().flatMap(peers::last).map(Sender::address).equals(Optional.of(address)))
+        .ifPresent(
+            it ->
+                suspicion =
+                    Optional.of(
+                        new Suspicion(
+                            it.term(),
+                            host.nowMillis()
+                                + Math.floorMod(host.random(), MAX_ELECTION_DELAY_MILLIS),
+                            true)));
+  }
+
+  long nextDueMillis() {
+    return raft.map(
+            it ->
+                Math.min(
+                    it.nextDueMillis(), suspicion.map(Suspicion::dueMillis).orElse(Long.MAX_VALUE)))
+        .orElse(Long.MAX_VALUE);
+  }
+
+  /**
+   * Runs Raft's timers and a leader's duties. Afterwards the state is saved, and the outbox may be
+   * sent.
+   */
+  void advance(MetadataImage image, boolean isHeartbeatDue) {
+    if (raft.isEmpty()) {
+      return;
+    }
+    RaftVoter running = raft.get();
+    long now = host.nowMillis();
+    suspicion
+        .filter(it -> it.dueMillis() <= now && it.term() == running.term())
+        .ifPresent(it -> running.suspectLeader());
+    suspicion = suspicion.flatMap(it -> it.dueMillis() > now ? Optional.of(it) : it.next());
+    if (isHeartbeatDue) {
+      running.retryFirstElection();
+    }
+    if (state.appendedBytes() >= settings.snapshotBytes()) {
+      running.compact();
+    }
+    boolean mayReconfigure = flush(running, image) || isHeartbeatDue;
+    if (mayReconfigure && leadership.isPresent()) {
+      leadership.get().reconfigure(settings.replaceAfter());
+      flush(running, image);
+    }
+    if (running.isRemoved()) {
+      renew(state.incarnation());
+    } else if (isHeartbeatDue && leadership.filter(Leadership::mustResign).isPresent()) {
+      use(state);
+    }
+  }
+
+  private boolean flush(RaftVoter running, MetadataImage image) {
+    for (RaftVoter.Outgoing message : running.flush()) {
+      peers
+          .addressOf(message.to(), image)
+          .ifPresent(
+              address ->
+                  outbox.accept(address, new LogMessage.Raft(message.to(), message.packet())));
+    }
+    leadership = leadership.filter(Leadership::isCurrent);
+    if (leadership.isEmpty()
+        && running.leader().equals(Optional.of(state.id()))
+        && log.current().position().term() == running.term()) {
+      leadership = Optional.of(new Leadership(running, log, peers, outbox));
+    }
+    return leadership.map(Leadership::publish).orElse(false);
+  }
+}

@@ -1,0 +1,36 @@
+package dev.ringo.metadata.log;
+
+import dev.ringo.metadata.image.MetadataRecord;
+import dev.ringo.metadata.storage.LogStorage;
+import java.util.Collection;
+
+/** What a {@link MetadataReplica} needs from its process. No method may call the replica. */
+public interface LogHost {
+
+  /** Returns a monotonic time in milliseconds. */
+  long nowMillis();
+
+  /** Returns a random number, from which the ids of voters and processes are made. */
+  long random();
+
+  /**
+   * Returns addresses at which other members may run. One that is in contact with the rest
+   * suffices.
+   */
+  Collection<String> seeds();
+
+  /** Sends a message without blocking. It may be lost, delayed or duplicated, but not altered. */
+  void send(String address, byte[] message);
+
+  /**
+   * Reports a record that has changed the image. Those that arrive within a snapshot are not
+   * reported.
+   */
+  void onApplied(long offset, MetadataRecord record);
+
+  /** Returns the storage for the copy of the committed log. */
+  LogStorage committedStorage();
+
+  /** Returns the storage for the Raft state, which stays empty unless this member votes. */
+  LogStorage voterStorage();
+}

@@ -1,0 +1,174 @@
+package dev.ringo.metadata.log;
+
+import dev.ringo.format.CodecTag;
+import dev.ringo.membership.StoreId;
+import dev.ringo.metadata.image.VoterId;
+import java.util.List;
+
+/** A message between members. It may be lost, delayed, duplicated or reordered. */
+sealed interface LogMessage {
+
+  /** Whether it also applies between an incarnation and a later one. */
+  default boolean crossesIncarnations() {
+    return false;
+  }
+
+  void deliver(Sender from, MetadataReplica to);
+
+  /**
+   * Asks for what follows the sender's position, or for the next part of a snapshot. Also serves as
+   * a heartbeat.
+   */
+  @CodecTag(0)
+  record Fetch(MetadataPosition snapshot, int part) implements LogMessage {
+    @Override
+    public boolean crossesIncarnations() {
+      return true;
+    }
+
+    @Override
+    public void deliver(Sender from, MetadataReplica to) {
+      to.onFetch(from, this);
+    }
+  }
+
+  /** The committed entries that follow a position. */
+  @CodecTag(1)
+  record Entries(MetadataPosition after, List<byte[]> entries) implements LogMessage {
+
+    @Override
+    public void deliver(Sender from, MetadataReplica to) {
+      to.onEntries(from, this);
+    }
+  }
+
+  /** A part of a snapshot, for the member whose copy ends at {@code replaces}. */
+  @CodecTag(2)
+  record SnapshotPart(
+      MetadataPosition replaces, MetadataPosition snapshot, int number, int count, byte[] bytes)
+      implements LogMessage {
+    @Override
+    public boolean crossesIncarnations() {
+      return true;
+    }
+
+    @Override
+    public void deliver(Sender from, MetadataReplica to) {
+      to.onSnapshotPart(from, this);
+    }
+  }
+
+  /** The leader's reply to each fetch, and the announcement of its election. */
+  @CodecTag(3)
+  record Heartbeat(QuorumStatus status) implements LogMessage {
+
+    @Override
+    public void deliver(Sender from, MetadataReplica to) {
+      to.onHeartbeat(from, status);
+    }
+  }
+
+  /**
+   * Another member's reply to a fetch: the leader's address, or else those of all running stores.
+   */
+  @CodecTag(4)
+  record Redirect(List<String> addresses) implements LogMessage {
+    @Override
+    public boolean crossesIncarnations() {
+      return true;
+    }
+
+    @Override
+    public void deliver(Sender from, MetadataReplica to) {
+      to.onRedirect(addresses);
+    }
+  }
+
+  /** Asks the leader to append an entry. The sender learns the outcome from the log. */
+  @CodecTag(5)
+  record Propose(MetadataEntry entry) implements LogMessage {
+
+    @Override
+    public void deliver(Sender from, MetadataReplica to) {
+      to.leadership().ifPresent(leader -> leader.propose(entry));
+    }
+  }
+
+  /** Asks the leader for the end of the committed log. */
+  @CodecTag(6)
+  record ReadIndex(RequestId request) implements LogMessage {
+
+    @Override
+    public void deliver(Sender from, MetadataReplica to) {
+      to.leadership().ifPresent(leader -> leader.readIndex(from.address(), request));
+    }
+  }
+
+  /** A position that includes everything that was committed before the request. */
+  @CodecTag(7)
+  record ReadIndexReply(RequestId request, MetadataPosition end) implements LogMessage {
+
+    @Override
+    public void deliver(Sender from, MetadataReplica to) {
+      to.requests().onReadIndex(request, end);
+    }
+  }
+
+  /** A message of MicroRaft to a voter. */
+  @CodecTag(8)
+  record Raft(VoterId voter, byte[] packet) implements LogMessage {
+
+    @Override
+    public void deliver(Sender from, MetadataReplica to) {
+      to.voter().receive(voter, packet);
+    }
+  }
+
+  /** Tells a former voter that the configuration of a term no longer has it. */
+  @CodecTag(9)
+  record Removed(VoterId voter, int term) implements LogMessage {
+
+    @Override
+    public void deliver(Sender from, MetadataReplica to) {
+      to.voter().onRemoved(voter, term);
+    }
+  }
+
+  /** Tells a process that it lacks writes of its voter, and must not vote under that id. */
+  @CodecTag(10)
+  record RolledBack(VoterId voter, long process) implements LogMessage {
+    @Override
+    public boolean crossesIncarnations() {
+      return true;
+    }
+
+    @Override
+    public void deliver(Sender from, MetadataReplica to) {
+      to.voter().onRolledBack(voter, process);
+    }
+  }
+
+  /** Tells a process that it cannot be a member with the data that it has. */
+  @CodecTag(11)
+  record Refused(long process, String reason) implements LogMessage {
+    @Override
+    public boolean crossesIncarnations() {
+      return true;
+    }
+
+    @Override
+    public void deliver(Sender from, MetadataReplica to) {
+      to.onRefused(from, this);
+    }
+  }
+
+  /** Passes an operator's request on to the store that has to start the next incarnation. */
+  @CodecTag(12)
+  record Recover(List<StoreId> lost) implements LogMessage {
+
+    @Override
+    public void deliver(Sender from, MetadataReplica to) {
+      to.tryRecovery(lost);
+    }
+  }
+}

@@ -1,0 +1,438 @@
+package dev.ringo.metadata.log;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.ringo.format.codec.BinaryCodec;
+import dev.ringo.membership.StoreId;
+import dev.ringo.metadata.image.Incarnation;
+import dev.ringo.metadata.image.MetadataImage;
+import dev.ringo.metadata.image.MetadataRecord;
+import dev.ringo.metadata.image.StoreLocation;
+import dev.ringo.metadata.image.StoreRegistration;
+import dev.ringo.metadata.image.VoterId;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * One member's part in the metadata log: it keeps a copy, sends requests to the leader, and votes
+ * if it is chosen. It needs nothing from Akka Cluster. See {@code
+ * docs/decisions/0053-metadata-log.md}.
+ *
+ * <p>Deterministic, and not thread-safe. Requests are only queued, so call {@link #advance} after
+ * them, and by {@link #nextDueMillis}. Timeouts are checked once a second. Storage errors are
+ * thrown as {@link java.io.UncheckedIOException}; the replica is then closed, and a new one
+ * continues as after a crash.
+ */
+public final class MetadataReplica {
+
+  /** The time without a leader before a recovery, in which a majority would have elected one. */
+  private static final long RECOVERY_DELAY_MILLIS = 3 * LogSettings.SILENCE_MILLIS;
+
+  private static final BinaryCodec<Envelope> CODEC = BinaryCodec.of(Envelope.class);
+
+  private record Envelope(Sender from, LogMessage message) {}
+
+  private record Outgoing(String address, LogMessage message) {}
+
+  private record Leader(String address, QuorumStatus status) {}
+
+  private final LogHost host;
+  private final String address;
+  private final Optional<Registrar> registrar;
+  private final Deque<Outgoing> outbox = new ArrayDeque<>();
+  private final Peers peers;
+  private final LocalCopy copy;
+  private final LocalVoter voter;
+  private final PendingRequests requests;
+
+  private Optional<Leader> leader = Optional.empty();
+  private long leaderHeardMillis;
+  private long nextHeartbeatMillis;
+  private int requestedTerm;
+  private Optional<String> refusal = Optional.empty();
+  private boolean isClosed;
+
+  private MetadataReplica(
+      LogHost host, LogSettings settings, String address, Optional<Registrar> registrar) {
+    this.host = host;
+    this.address = address;
+    this.registrar = registrar;
+    this.peers = new Peers(host::nowMillis);
+    this.copy = new LocalCopy(host.committedStorage(), settings);
+    this.voter = new LocalVoter(host, settings, peers, this::send);
+    this.requests = new PendingRequests(voter.progress().process(), settings.messageBytes());
+    this.leaderHeardMillis = host.nowMillis();
+    this.nextHeartbeatMillis = host.nowMillis();
+    onCopyChanged();
+  }
+
+  /** Opens the replica of a node. It registers its store as soon as it finds the leader. */
+  public static MetadataReplica ofStore(
+      LogHost host, LogSettings settings, StoreId store, StoreLocation location) {
+    return new MetadataReplica(
+        host, settings, location.address(), Optional.of(new Registrar(store, location)));
+  }
+
+  /** Opens the replica of a client member, which never votes. */
+  public static MetadataReplica ofClient(LogHost host, LogSettings settings, String address) {
+    return new MetadataReplica(host, settings, address, Optional.empty());
+  }
+
+  /**
+   * Returns the newest committed state that this member has saved. It may be stale: see {@link
+   * #sync}.
+   */
+  public MetadataSnapshot current() {
+    return copy.current();
+  }
+
+  /** Returns the leader's last report; empty while this member has no leader. */
+  public Optional<QuorumStatus> status() {
+    return leader.map(Leader::status);
+  }
+
+  /** Returns why the cluster refuses this store. The replica is then closed. */
+  public Optional<String> refusal() {
+    return refusal;
+  }
+
+  /**
+   * Starts a new cluster, with this store as its only voter.
+   *
+   * @throws IllegalStateException on a client member, or if this member has a log
+   */
+  public void bootstrap() {
+    if (registrar.isEmpty() || !current().incarnation().equals(Incarnation.NONE)) {
+      throw new IllegalStateException("only a store without a metadata log can start a cluster");
+    }
+    closeOnFailure(() -> startIncarnation(MetadataImage.EMPTY));
+  }
+
+  /**
+   * Appends a record, at most once and after this member's earlier ones. Never fails.
+   *
+   * @throws IllegalArgumentException if the record exceeds 64 KiB
+   */
+  public CompletionStage<ProposalOutcome> propose(MetadataRecord record, Duration timeout) {
+    return isClosed
+        ? completedFuture(ProposalOutcome.UNAVAILABLE)
+        : requests.propose(record, host.nowMillis() + timeout.toMillis());
+  }
+
+  /**
+   * Completes with true when {@link #current} has all that was committed before this call, or else
+   * with false.
+   */
+  public CompletionStage<Boolean> sync(Duration timeout) {
+    return isClosed ? completedFuture(false) : requests.read(host.nowMillis() + timeout.toMillis());
+  }
+
+  /** Unregisters this store and hands its vote over. The last store cannot finish that. */
+  public void leave() {
+    registrar.ifPresent(Registrar::leave);
+  }
+
+  /** Whether the log no longer needs this store after {@link #leave}. */
+  public boolean hasLeft() {
+    return registrar.filter(it -> it.hasLeft(current().image())).isPresent()
+        && voter.progress().isUnused();
+  }
+
+  /**
+   * Forgets stores although no majority of the voters is left, by starting a new incarnation from
+   * the newest remaining copy. Records that no remaining store has applied are gone. Repeat it
+   * until the incarnation changes.
+   *
+   * @return what prevents it for now, and what to do
+   */
+  public Optional<String> recover(List<StoreId> lost) {
+    Optional<String> obstacle = recoveryObstacle(lost);
+    if (obstacle.isEmpty()) {
+      send(recovery(lost).founder().address(), new LogMessage.Recover(lost));
+    }
+    return obstacle;
+  }
+
+  /**
+   * Reports that another process has exited, which hastens an election. A false report is harmless.
+   */
+  public void onExit(String other) {
+    voter.onExit(other);
+    leader = leader.filter(it -> !it.address().equals(other));
+  }
+
+  /**
+   * Handles a message that another replica gave to {@link LogHost#send}, and then {@link
+   * #advance}s.
+   */
+  public void receive(byte[] message) {
+    Envelope envelope = CODEC.read(message);
+    closeOnFailure(() -> handle(envelope.from(), envelope.message()));
+    advance();
+  }
+
+  /**
+   * Runs the timers that are due, saves the state, sends messages, and completes requests, in this
+   * order.
+   */
+  public void advance() {
+    closeOnFailure(this::runUntilIdle);
+    requests.runCompletions();
+  }
+
+  /** Returns the time of the next timer, on the clock of {@link LogHost#nowMillis}. */
+  public long nextDueMillis() {
+    return isClosed ? Long.MAX_VALUE : Math.min(nextHeartbeatMillis, voter.nextDueMillis());
+  }
+
+  /** Ends all requests. The replica no longer sends or stores anything. */
+  public void close() {
+    isClosed = true;
+    leader = Optional.empty();
+    requests.expire(Long.MAX_VALUE);
+    requests.runCompletions();
+  }
+
+  private void closeOnFailure(Runnable step) {
+    try {
+      if (!isClosed) {
+        step.run();
+      }
+    } catch (RuntimeException e) {
+      close();
+      throw e;
+    }
+  }
+
+  private void runUntilIdle() {
+    long now = host.nowMillis();
+    boolean isHeartbeatDue = now >= nextHeartbeatMillis;
+    if (isHeartbeatDue) {
+      nextHeartbeatMillis = now + LogSettings.HEARTBEAT_MILLIS;
+      leader = leader.filter(any -> now - leaderHeardMillis <= LogSettings.SILENCE_MILLIS);
+      requests.expire(now);
+      sources().forEach(this::fetchFrom);
+      probeAbsentStore(now);
+    }
+    step(isHeartbeatDue);
+    while (!isClosed && !outbox.isEmpty()) {
+      Outgoing next = outbox.remove();
+      if (next.address().equals(address)) {
+        handle(self(), next.message());
+        step(false);
+      } else {
+        host.send(next.address(), CODEC.encode(new Envelope(self(), next.message())));
+      }
+    }
+  }
+
+  private void step(boolean isHeartbeatDue) {
+    voter.advance(current().image(), isHeartbeatDue);
+    requests.onPosition(current().position());
+    int term = current().position().term();
+    if (leader.filter(it -> it.status().end().term() == term).isPresent()) {
+      registrar.ifPresent(
+          it -> it.advance(current(), voter.progress(), requests, host.nowMillis()));
+      requests.send(
+          term,
+          isHeartbeatDue || term != requestedTerm,
+          message -> send(leader.get().address(), message));
+      requestedTerm = term;
+    }
+  }
+
+  /**
+   * Returns the leader, or else everybody: that finds it, and spreads new addresses and the newest
+   * image.
+   */
+  private Stream<String> sources() {
+    return leader
+        .map(it -> Stream.of(it.address()))
+        .orElseGet(
+            () ->
+                Stream.of(
+                        Stream.of(address),
+                        host.seeds().stream(),
+                        peers.addresses(current().image()))
+                    .flatMap(some -> some)
+                    .distinct());
+  }
+
+  /**
+   * A majority that was forgotten while it was partitioned away learns of that only from a store
+   * that it misses.
+   */
+  private void probeAbsentStore(long now) {
+    List<StoreRegistration> stores = current().image().stores();
+    if (leadership().isPresent() && !stores.isEmpty()) {
+      StoreRegistration next =
+          stores.get(Math.floorMod(now / LogSettings.HEARTBEAT_MILLIS, stores.size()));
+      if (!peers.wasHeardWithin(next.voter().id(), LogSettings.SILENCE_MILLIS)) {
+        fetchFrom(next.location().address());
+      }
+    }
+  }
+
+  private void fetchFrom(String source) {
+    send(source, copy.nextFetch());
+  }
+
+  private void send(String to, LogMessage message) {
+    outbox.add(new Outgoing(to, message));
+  }
+
+  private Sender self() {
+    Optional<StoreId> store = registrar.map(Registrar::store);
+    return new Sender(
+        address,
+        store,
+        store.flatMap(current().image()::find).isPresent(),
+        voter.progress(),
+        current().incarnation(),
+        current().position(),
+        leader.isPresent());
+  }
+
+  private void handle(Sender from, LogMessage message) {
+    Incarnation own = current().incarnation();
+    if (!own.continues(from.incarnation()) && !from.incarnation().continues(own)) {
+      return;
+    }
+    Optional<LogMessage> rejection = rejectionOf(from);
+    if (rejection.isEmpty()) {
+      peers.record(from);
+      if (own.equals(from.incarnation()) || message.crossesIncarnations()) {
+        message.deliver(from, this);
+      }
+    } else if (message instanceof LogMessage.RolledBack) {
+      message.deliver(from, this);
+    } else if (message instanceof LogMessage.Fetch) {
+      send(from.address(), rejection.get());
+    }
+  }
+
+  private Optional<LogMessage> rejectionOf(Sender from) {
+    if (peers.isRolledBack(from.voter(), current().image())) {
+      return Optional.of(new LogMessage.RolledBack(from.voter().id(), from.voter().process()));
+    }
+    return Recovery.refusal(current(), from)
+        .map(reason -> new LogMessage.Refused(from.voter().process(), reason));
+  }
+
+  LocalVoter voter() {
+    return voter;
+  }
+
+  Optional<Leadership> leadership() {
+    return voter.leadership();
+  }
+
+  PendingRequests requests() {
+    return requests;
+  }
+
+  void onFetch(Sender from, LogMessage.Fetch fetch) {
+    if (leadership().isPresent() && from.incarnation().equals(current().incarnation())) {
+      leadership().get().onFetch(from, fetch);
+    } else {
+      copy.replyTo(from, fetch).ifPresent(reply -> send(from.address(), reply));
+      send(
+          from.address(),
+          new LogMessage.Redirect(
+              leader
+                  .map(it -> List.of(it.address()))
+                  .orElseGet(() -> peers.running().stream().map(Sender::address).toList())));
+    }
+  }
+
+  void onRedirect(List<String> addresses) {
+    addresses.forEach(peers::mention);
+  }
+
+  void onHeartbeat(Sender from, QuorumStatus status) {
+    int known = status().map(it -> it.end().term()).orElse(0);
+    if (status.end().term() >= Math.max(known, current().position().term())) {
+      leader = Optional.of(new Leader(from.address(), status));
+      leaderHeardMillis = host.nowMillis();
+      if (status.end().term() > known) {
+        fetchFrom(from.address());
+      }
+    }
+  }
+
+  void onEntries(Sender from, LogMessage.Entries entries) {
+    List<CommittedLog.Applied> applied = copy.append(entries);
+    if (!applied.isEmpty()) {
+      applied.forEach(requests::onApplied);
+      applied.forEach(it -> it.effective().forEach(record -> host.onApplied(it.offset(), record)));
+      onCopyChanged();
+      fetchFrom(leader.map(Leader::address).orElse(from.address()));
+    }
+  }
+
+  void onSnapshotPart(Sender from, LogMessage.SnapshotPart part) {
+    Incarnation before = current().incarnation();
+    if (copy.add(part, host.nowMillis())) {
+      if (current().position().equals(part.snapshot())) {
+        onSnapshotInstalled(before);
+      }
+      fetchFrom(from.address());
+    }
+  }
+
+  private void onSnapshotInstalled(Incarnation before) {
+    requests.onSnapshot();
+    onCopyChanged();
+    if (!current().incarnation().equals(before)) {
+      outbox.clear();
+      leader = Optional.empty();
+      leaderHeardMillis = host.nowMillis();
+      nextHeartbeatMillis = host.nowMillis();
+    }
+  }
+
+  private void onCopyChanged() {
+    voter.alignWith(copy);
+    Recovery.refusal(current(), self()).ifPresent(this::refuse);
+  }
+
+  void onRefused(Sender from, LogMessage.Refused refused) {
+    if (refused.process() == voter.progress().process()
+        && from.incarnation().continues(current().incarnation())) {
+      refuse(refused.reason());
+    }
+  }
+
+  private void refuse(String reason) {
+    refusal = Optional.of(reason);
+    close();
+  }
+
+  void tryRecovery(List<StoreId> lost) {
+    if (recoveryObstacle(lost).isEmpty()
+        && recovery(lost).founder().store().equals(self().store())) {
+      startIncarnation(recovery(lost).image());
+    }
+  }
+
+  private Recovery recovery(List<StoreId> lost) {
+    return new Recovery(current(), lost, peers.running());
+  }
+
+  private Optional<String> recoveryObstacle(List<StoreId> lost) {
+    return host.nowMillis() - leaderHeardMillis < RECOVERY_DELAY_MILLIS
+        ? Optional.of("a majority of the voters may still be running: try again in a few seconds")
+        : refusal.or(recovery(lost)::obstacle);
+  }
+
+  private void startIncarnation(MetadataImage first) {
+    Incarnation before = current().incarnation();
+    voter.bootstrap(current().nextIncarnation(new VoterId(host.random()), first));
+    onSnapshotInstalled(before);
+  }
+}

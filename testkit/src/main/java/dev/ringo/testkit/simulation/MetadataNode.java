@@ -1,0 +1,263 @@
+package dev.ringo.testkit.simulation;
+
+import dev.ringo.membership.StoreId;
+import dev.ringo.metadata.image.MetadataImage;
+import dev.ringo.metadata.image.MetadataRecord;
+import dev.ringo.metadata.image.StoreLocation;
+import dev.ringo.metadata.log.LogHost;
+import dev.ringo.metadata.log.MetadataReplica;
+import dev.ringo.metadata.storage.LogStorage;
+import dev.ringo.metadata.storage.MemoryLogStorage;
+import dev.ringo.ring.NodeId;
+import dev.ringo.ring.RingPosition;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** A machine in a {@link MetadataWorld}, which runs one {@link MetadataReplica} after the other. */
+final class MetadataNode implements LogHost {
+
+  final int number;
+  final MemoryLogStorage committed = new MemoryLogStorage();
+  final MemoryLogStorage votes = new MemoryLogStorage();
+
+  private final MetadataWorld world;
+  private final String zone;
+  private Optional<StoreId> store;
+  private int moves;
+  private Optional<MetadataReplica> replica = Optional.empty();
+  private long timerMillis;
+  private long pausedUntilMillis;
+  private boolean crashesAtNextWrite;
+  private int fsyncMillis;
+
+  MetadataNode(MetadataWorld world, int number, String zone, boolean isStore) {
+    this.world = world;
+    this.number = number;
+    this.zone = zone;
+    this.store =
+        isStore
+            ? Optional.of(
+                new StoreId(new NodeId(new RingPosition(0, number + 1L)), world.random.nextLong()))
+            : Optional.empty();
+  }
+
+  String address() {
+    return number + ":" + moves;
+  }
+
+  boolean isStore() {
+    return store.isPresent();
+  }
+
+  StoreId store() {
+    return store.orElseThrow();
+  }
+
+  boolean isRunning() {
+    return replica.isPresent();
+  }
+
+  MetadataReplica replica() {
+    return replica.orElseThrow();
+  }
+
+  MetadataImage image() {
+    return replica().current().image();
+  }
+
+  void start() {
+    if (isRunning()) {
+      return;
+    }
+    log("starts");
+    crashesAtNextWrite = false;
+    pausedUntilMillis = 0;
+    timerMillis = Long.MAX_VALUE;
+    replica =
+        Optional.of(
+            store
+                .map(
+                    id ->
+                        MetadataReplica.ofStore(
+                            this,
+                            world.settings,
+                            id,
+                            new StoreLocation(address(), "host" + number, zone, false)))
+                .orElseGet(() -> MetadataReplica.ofClient(this, world.settings, address())));
+    run(any -> {});
+  }
+
+  void crash() {
+    log("crashes");
+    replica.ifPresent(MetadataReplica::close);
+    replica = Optional.empty();
+  }
+
+  /** Makes the process crash just before or after its next write, or cancels that. */
+  void setCrashAtNextWrite(boolean crashes) {
+    crashesAtNextWrite = crashes;
+  }
+
+  void setFsyncMillis(int millis) {
+    fsyncMillis = millis;
+  }
+
+  void pause(long millis) {
+    log("pauses");
+    pausedUntilMillis = nowMillis() + millis;
+  }
+
+  /** Stops the node, and gives it another address. */
+  void move() {
+    crash();
+    moves++;
+  }
+
+  /**
+   * Stops the node, and overwrites one of its files. No frames stand for a damaged or missing file.
+   */
+  void overwrite(MemoryLogStorage file, List<byte[]> frames) {
+    crash();
+    log(file == votes ? "loses votes" : "loses committed entries");
+    file.replace(frames);
+    world.ledger.onDamage(this);
+  }
+
+  /** Stops the node, and replaces its disk or memory. */
+  void wipe() {
+    overwrite(committed, List.of());
+    overwrite(votes, List.of());
+    store = store.map(old -> new StoreId(old.node(), world.random.nextLong()));
+  }
+
+  /** Runs a step in the current process, once that is not paused. */
+  void run(Consumer<MetadataReplica> step) {
+    replica.ifPresent(process -> run(process, step));
+  }
+
+  private void run(MetadataReplica process, Consumer<MetadataReplica> step) {
+    if (!replica.equals(Optional.of(process))) {
+      return;
+    } else if (nowMillis() < pausedUntilMillis) {
+      world.timeline.schedule(
+          pausedUntilMillis - nowMillis(), () -> number + " resumes", () -> run(process, step));
+      return;
+    }
+    try {
+      step.accept(process);
+      process.advance();
+    } catch (UncheckedIOException e) {
+      crash();
+      return;
+    }
+    world.ledger.check(this);
+    setTimer(process);
+  }
+
+  private void setTimer(MetadataReplica process) {
+    long due = process.nextDueMillis();
+    if (due != Long.MAX_VALUE && (due < timerMillis || timerMillis <= nowMillis())) {
+      timerMillis = due;
+      world.timeline.schedule(
+          Math.max(0, due - nowMillis()), () -> "timer of " + this, () -> run(process, any -> {}));
+    }
+  }
+
+  private void log(String event) {
+    world.trace.log(() -> number + " " + event);
+  }
+
+  @Override
+  public long nowMillis() {
+    return world.timeline.now();
+  }
+
+  @Override
+  public long random() {
+    return world.random.nextLong();
+  }
+
+  @Override
+  public Collection<String> seeds() {
+    return world.seeds();
+  }
+
+  @Override
+  public void send(String address, byte[] message) {
+    if (nowMillis() < pausedUntilMillis) {
+      world.timeline.schedule(
+          pausedUntilMillis - nowMillis(),
+          () -> number + " has synced",
+          () -> world.send(this, address, message));
+    } else {
+      world.send(this, address, message);
+    }
+  }
+
+  @Override
+  public void onApplied(long offset, MetadataRecord record) {
+    world.ledger.onApplied(replica().current().incarnation(), offset, record);
+  }
+
+  @Override
+  public LogStorage committedStorage() {
+    return new CrashingStorage(committed);
+  }
+
+  @Override
+  public LogStorage voterStorage() {
+    return new CrashingStorage(votes);
+  }
+
+  @Override
+  public String toString() {
+    return number
+        + replica
+            .map(
+                it ->
+                    " in %s at %s as %s, %s"
+                        .formatted(
+                            it.current().incarnation().founders(),
+                            it.current().position(),
+                            store.flatMap(image()::find).map(own -> own.voter().id()),
+                            it.refusal().orElse(it.status().toString())))
+            .orElse(" is down");
+  }
+
+  private final class CrashingStorage implements LogStorage {
+    private final LogStorage file;
+
+    CrashingStorage(LogStorage file) {
+      this.file = file;
+    }
+
+    @Override
+    public List<byte[]> read() {
+      return file.read();
+    }
+
+    @Override
+    public void append(byte[] frame) {
+      write(() -> file.append(frame));
+    }
+
+    @Override
+    public void replace(List<byte[]> frames) {
+      write(() -> file.replace(frames));
+    }
+
+    private void write(Runnable write) {
+      pausedUntilMillis = Math.max(pausedUntilMillis, nowMillis()) + fsyncMillis;
+      if (!crashesAtNextWrite || world.random.nextBoolean()) {
+        write.run();
+      }
+      if (crashesAtNextWrite) {
+        throw new UncheckedIOException(new IOException("power cut"));
+      }
+    }
+  }
+}

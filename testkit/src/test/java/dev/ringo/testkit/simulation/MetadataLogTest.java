@@ -1,0 +1,300 @@
+package dev.ringo.testkit.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.membership.StoreId;
+import dev.ringo.metadata.image.MetadataImage;
+import dev.ringo.metadata.image.MetadataRecord;
+import dev.ringo.metadata.image.VoterId;
+import dev.ringo.metadata.log.MetadataReplica;
+import dev.ringo.metadata.log.ProposalOutcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Scripted faults of the metadata log, in virtual time. The ledger checks safety after every step.
+ */
+final class MetadataLogTest {
+
+  private static final Duration SOON = Duration.ofSeconds(15);
+  private static final long LONG_MILLIS = 40_000;
+
+  private final MetadataWorld world = new MetadataWorld(1, Trace.off());
+
+  private void grow(int stores) {
+    growIn(Collections.nCopies(stores, ""));
+  }
+
+  private void growIn(List<String> zones) {
+    world.network.heal();
+    zones.forEach(zone -> world.add(zone, true));
+    world.awaitSettled();
+  }
+
+  private List<MetadataNode> followers() {
+    return world.voters().stream().filter(it -> it != world.leader()).toList();
+  }
+
+  private <T> T await(MetadataNode node, Function<MetadataReplica, CompletionStage<T>> request) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    node.run(replica -> request.apply(replica).thenAccept(result::complete));
+    world.await("a request ends", SOON, result::isDone);
+    return result.join();
+  }
+
+  private static VoterId voterOf(MetadataNode node) {
+    return node.image().find(node.store()).orElseThrow().voter().id();
+  }
+
+  private static List<StoreId> storesOf(List<MetadataNode> nodes) {
+    return nodes.stream().map(MetadataNode::store).toList();
+  }
+
+  private void recover(MetadataNode at, List<StoreId> lost) {
+    world.runFor(LONG_MILLIS);
+    at.run(replica -> assertThat(replica.recover(lost)).isEmpty());
+    world.runFor(SOON.toMillis());
+  }
+
+  @Test
+  void votersFollowTheGrowthFromOneNodeToSevenAndBack() {
+    List<Integer> voters = new ArrayList<>();
+    for (int i = 0; i < 7; i++) {
+      grow(1);
+      voters.add(world.voters().size());
+    }
+    for (int i = 0; i < 6; i++) {
+      MetadataNode leader = world.leader();
+      leader.run(MetadataReplica::leave);
+      world.await("the hand-over", SOON, leader.replica()::hasLeft);
+      leader.crash();
+      world.awaitSettled();
+      voters.add(world.voters().size());
+    }
+    assertThat(voters).containsExactly(1, 1, 3, 3, 5, 5, 5, 5, 5, 3, 3, 1, 1);
+  }
+
+  @Test
+  void votersMoveIntoNewZones() {
+    growIn(List.of("a", "a", "a", "a", "a"));
+    growIn(List.of("b", "b", "c"));
+    assertThat(world.voters()).hasSize(5).containsAll(world.nodes.subList(5, 8));
+  }
+
+  @Test
+  void anAbsentVoterIsReplacedButNeverDropped() {
+    grow(6);
+    for (int i = 0; i < 3; i++) {
+      world.leader().crash();
+      world.runFor(LONG_MILLIS);
+      world.awaitSettled();
+    }
+    assertThat(world.status().voters().voters()).hasSize(5);
+    world.awaitService(SOON);
+  }
+
+  @Test
+  void aProvenExitOfTheLeaderNeedsNoTimeout() {
+    grow(3);
+    MetadataNode leader = world.leader();
+    leader.crash();
+    world.reportExit(leader);
+    world.awaitService(Duration.ofMillis(1500));
+  }
+
+  @Test
+  void aRollingRestartInMemoryKeepsTheLog() {
+    grow(3);
+    world.awaitService(SOON);
+    List<StoreId> written = world.leader().image().forgotten();
+    for (MetadataNode node : world.nodes) {
+      node.wipe();
+      node.start();
+      world.awaitSettled();
+    }
+    assertThat(world.leader().image().forgotten()).hasSize(3).isEqualTo(written);
+    assertThat(world.leader().image().stores()).hasSize(3);
+  }
+
+  @Test
+  void aMinorityKeepsItsImageButCommitsNothingEvenIfTheOthersSeemToHaveExited() {
+    grow(3);
+    MetadataNode cutOff = world.leader();
+    MetadataNode other = followers().get(0);
+    MetadataImage image = cutOff.image();
+    world.network.group(cutOff.number, 1);
+    world.nodes.forEach(world::reportExit);
+    assertThat(await(other, world.ledger::propose)).isEqualTo(ProposalOutcome.APPLIED);
+    assertThat(await(cutOff, world.ledger::sync)).isFalse();
+    cutOff.crash();
+    cutOff.start();
+    assertThat(await(cutOff, world.ledger::propose)).isEqualTo(ProposalOutcome.UNAVAILABLE);
+    assertThat(cutOff.image()).isEqualTo(image);
+    world.network.heal();
+    world.awaitService(SOON);
+  }
+
+  @Test
+  void aVoterWithoutItsVotesIsANewVoterThatAMajorityMustAdmit() {
+    grow(3);
+    MetadataNode damaged = followers().get(0);
+    assertLosesItsVote(damaged, List.of(), world.leader());
+  }
+
+  @Test
+  void aRollbackThatTheImageShowsCostsTheVoteEvenAfterAPowerCut() {
+    grow(3);
+    MetadataNode restored = followers().get(0);
+    MetadataNode leader = world.leader();
+    List<byte[]> old = restored.votes.read();
+    world.awaitService(SOON);
+    restored.crash();
+    restored.start();
+    world.awaitSettled();
+    world.nodes.forEach(MetadataNode::crash);
+    world.nodes.forEach(MetadataNode::start);
+    assertLosesItsVote(restored, old, leader);
+  }
+
+  @Test
+  void aRollbackThatOnlyARunningNodeKnowsOfCostsTheVote() {
+    grow(3);
+    MetadataNode restored = followers().get(0);
+    List<byte[]> old = restored.votes.read();
+    world.awaitService(SOON);
+    assertLosesItsVote(restored, old, followers().get(1));
+  }
+
+  private void assertLosesItsVote(MetadataNode node, List<byte[]> votes, MetadataNode absent) {
+    VoterId before = voterOf(node);
+    absent.crash();
+    node.overwrite(node.votes, votes);
+    node.start();
+    world.runFor(LONG_MILLIS);
+    assertThat(world.running()).allMatch(it -> it.replica().status().isEmpty());
+    absent.start();
+    world.awaitSettled();
+    assertThat(world.status().voters().voters()).contains(voterOf(node)).doesNotContain(before);
+  }
+
+  @Test
+  void anUndetectedRollbackNeverOverwritesANewerCopy() {
+    grow(2);
+    MetadataNode voter = world.nodes.get(0);
+    MetadataNode other = world.nodes.get(1);
+    List<byte[]> votes = voter.votes.read();
+    List<byte[]> committed = voter.committed.read();
+    world.awaitService(SOON);
+    MetadataImage newest = other.image();
+    other.crash();
+    voter.overwrite(voter.votes, votes);
+    voter.overwrite(voter.committed, committed);
+    world.ledger.allowDivergence();
+    voter.start();
+    other.start();
+    world.await("the refusal", SOON, () -> other.replica().refusal().isPresent());
+    assertThat(other.replica().refusal().orElseThrow()).contains("rolled back");
+    assertThat(other.image()).isEqualTo(newest);
+  }
+
+  @Test
+  void aBareMajorityWithSlowDisksElectsALeader() {
+    grow(3);
+    world.nodes.forEach(node -> node.setFsyncMillis(600));
+    world.leader().crash();
+    world.awaitService(Duration.ofMinutes(1));
+  }
+
+  @Test
+  void aLearnerDoesNotKeepALeaderWithoutAMajority() {
+    grow(4);
+    List<MetadataNode> lost = followers();
+    lost.get(0).crash();
+    world.runFor(world.settings.replaceAfter().toMillis() - 1500);
+    lost.get(1).crash();
+    world.runFor(LONG_MILLIS);
+    assertThat(world.running()).allMatch(it -> it.replica().status().isEmpty());
+  }
+
+  @Test
+  void emptyNodesMayStartBeforeTheLostOnesAreForgotten() {
+    grow(3);
+    List<MetadataNode> replaced = world.nodes.subList(0, 2);
+    List<StoreId> lost = storesOf(replaced);
+    replaced.forEach(MetadataNode::wipe);
+    replaced.forEach(MetadataNode::start);
+    recover(world.nodes.get(2), lost);
+    world.awaitSettled();
+    assertThat(world.voters()).hasSize(3);
+  }
+
+  @Test
+  void aLoneVoterRebuildsItsCopyFromItsRaftLog() {
+    grow(1);
+    world.awaitService(SOON);
+    MetadataNode node = world.leader();
+    node.overwrite(node.committed, List.of());
+    node.start();
+    world.awaitSettled();
+    assertThat(node.image().forgotten()).hasSize(1);
+  }
+
+  @Test
+  void aForgottenNodeIsToldWhyAndChangesNothing() {
+    grow(3);
+    MetadataNode lost = followers().get(0);
+    lost.crash();
+    ProposalOutcome outcome =
+        await(
+            world.leader(),
+            it -> it.propose(new MetadataRecord.ForgetStores(List.of(lost.store())), SOON));
+    assertThat(outcome).isEqualTo(ProposalOutcome.APPLIED);
+    world.awaitSettled();
+    List<List<byte[]>> files = List.of(lost.votes.read(), lost.committed.read());
+    lost.start();
+    world.runFor(LONG_MILLIS);
+    assertThat(lost.replica().refusal().orElseThrow()).contains("forgotten");
+    assertThat(List.of(lost.votes.read(), lost.committed.read())).isEqualTo(files);
+  }
+
+  @Test
+  void aRecoveryContinuesFromTheNewestSurvivorAndRefusesTheOldMajority() {
+    grow(5);
+    MetadataNode client = world.add("", false);
+    MetadataNode lagging = world.nodes.get(0);
+    lagging.crash();
+    world.awaitService(SOON);
+    world.awaitSettled();
+    List<StoreId> written = client.image().forgotten();
+    List<MetadataNode> lost = world.nodes.subList(2, 5);
+    lost.forEach(it -> world.network.group(it.number, 1));
+    lagging.start();
+
+    recover(world.nodes.get(1), storesOf(lost));
+    assertThat(client.image().forgotten()).containsAll(written).containsAll(storesOf(lost));
+
+    world.network.heal();
+    world.runFor(LONG_MILLIS);
+    assertThat(lost).allMatch(it -> it.replica().refusal().isPresent());
+    world.awaitService(SOON);
+  }
+
+  @Test
+  void aRecoveryNeedsEveryNodeToBeEitherForgottenOrRunning() {
+    grow(5);
+    MetadataReplica survivor = world.nodes.get(0).replica();
+    assertThat(survivor.recover(List.of()).orElseThrow()).contains("a majority");
+    world.nodes.subList(2, 5).forEach(MetadataNode::crash);
+    world.runFor(LONG_MILLIS);
+    assertThat(survivor.recover(storesOf(world.nodes.subList(3, 5))).orElseThrow())
+        .contains("is missing too");
+    assertThat(survivor.recover(storesOf(world.nodes.subList(1, 5))).orElseThrow())
+        .contains("is running");
+  }
+}

@@ -1,0 +1,50 @@
+package dev.ringo.testkit.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("system")
+final class MetadataScenarioTest {
+
+  private static Stream<String> failures(long seeds, Consumer<MetadataNode> powerCut) {
+    return LongStream.rangeClosed(1, seeds)
+        .boxed()
+        .flatMap(
+            seed ->
+                MetadataScenario.run(seed, powerCut, Trace.off())
+                    .map(it -> "seed " + seed + ": " + it)
+                    .stream());
+  }
+
+  @Test
+  void theLogHasOneHistoryAndAMajorityServes() {
+    assertThat(failures(100, MetadataNode::crash)).isEmpty();
+  }
+
+  @Test
+  void aVoterThatForgetsItsLastWritesIsCaught() {
+    Consumer<MetadataNode> lyingDisk =
+        node -> node.overwrite(node.votes, node.votes.read().stream().limit(2).toList());
+    assertThat(
+            failures(200, lyingDisk)
+                .filter(it -> it.contains("one history") || it.contains("one leader"))
+                .findAny())
+        .isPresent();
+  }
+
+  @Test
+  void theSameSeedGivesTheSameSteps() {
+    List<String> first = new ArrayList<>();
+    List<String> second = new ArrayList<>();
+    MetadataScenario.run(7, MetadataNode::crash, Trace.to(first::add));
+    MetadataScenario.run(7, MetadataNode::crash, Trace.to(second::add));
+    assertThat(first).hasSizeGreaterThan(100).isEqualTo(second);
+  }
+}
