@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  *
  * @param running the voter ids that were heard recently
  * @param unused those of them that have never taken part in Raft, and so may be added
- * @param overdue the voters that have been absent for too long
+ * @param overdue the voters and learners that have been absent for too long
  */
 record VoterPlan(
     MetadataImage image,
@@ -45,8 +45,9 @@ record VoterPlan(
           .or(() -> candidate().map(voter -> new VoterChange(VoterChange.Kind.ADD_LEARNER, voter)));
     }
     VoterId learner = current.learners().get(0);
-    return running.contains(learner) && isEligible(learner)
+    return isEligible(learner)
         ? Optional.of(learner)
+            .filter(running::contains)
             .filter(isCaughtUp)
             .map(voter -> new VoterChange(VoterChange.Kind.PROMOTE, voter))
         : Optional.of(new VoterChange(VoterChange.Kind.REMOVE, learner));
