@@ -21,6 +21,10 @@ final class FirstCommitGate {
   private int term;
   private boolean isOpen;
 
+  boolean isOpenIn(int leadersTerm) {
+    return isOpen && term == leadersTerm;
+  }
+
   /** Takes a voter's acknowledgement, and returns those that the leader may now receive. */
   List<RaftMessage> pass(RaftMessage acknowledgement, int majority) {
     if (acknowledgement.getTerm() != term) {

@@ -9,6 +9,7 @@ import io.microraft.RaftConfig;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
 import io.microraft.RaftNodeStatus;
+import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.PreVoteResponse;
@@ -290,6 +291,19 @@ public final class RaftVoter {
         >= node.getCommittedMembers().getLogIndex();
   }
 
+  private boolean maySend(RaftEndpoint target, RaftMessage message) {
+    if (message instanceof AppendEntriesRequest) {
+      // A learner must not get a term's entries before the voters. It cannot campaign, and would
+      // refuse its vote to a former leader that has an uncommitted promotion of it.
+      RaftGroupMembers members = node.getEffectiveMembers();
+      return members.getVotingMembers().contains(target)
+          || members.getMajorityQuorumSize() == 1
+          || gate.isOpenIn(term());
+    }
+    // A deposed leader still answers requests for its snapshot, which the receiver cannot handle.
+    return !(message instanceof InstallSnapshotRequest request) || request.isSenderLeader();
+  }
+
   private final class Callbacks implements Transport, StateMachine {
     private final Machine machine;
 
@@ -299,8 +313,7 @@ public final class RaftVoter {
 
     @Override
     public void send(RaftEndpoint target, RaftMessage message) {
-      // A deposed leader still answers requests for its snapshot, which the receiver cannot handle.
-      if (!(message instanceof InstallSnapshotRequest request) || request.isSenderLeader()) {
+      if (maySend(target, message)) {
         outbox.add(new Outgoing(VoterEndpoint.idOf(target), RaftPackets.encode(message)));
       }
     }

@@ -93,6 +93,23 @@ final class RaftVoterTest {
   }
 
   @Test
+  void aLearnerCannotBlockTheElectionAfterAnUncommittedPromotion() {
+    startWith(B, C);
+    start(VoterState.create(new MemoryLogStorage(), D, CLUSTER));
+    voters.get(A).change(new VoterChange(VoterChange.Kind.ADD_LEARNER, D));
+    run(List.of(A, B, C, D), (to, message) -> true);
+    voters.get(A).change(new VoterChange(VoterChange.Kind.PROMOTE, D));
+    run(List.of(A), (to, message) -> false);
+    run(
+        List.of(B, C, D),
+        (to, message) ->
+            !isRivalOf(B, message) && !(to.equals(C) && message instanceof AppendEntriesRequest));
+
+    run(List.of(A, C, D), (to, message) -> true);
+    assertThat(voters.get(C).leader()).contains(A);
+  }
+
+  @Test
   void anEntryThatCannotBeAppliedStopsTheVoter() {
     start(VoterState.bootstrap(new MemoryLogStorage(), CLUSTER, 1, List.of(new byte[0])));
     voters.get(A).append(new byte[0]);
