@@ -62,7 +62,7 @@ final class Leadership {
   void onFetch(Sender from, LogMessage.Fetch fetch) {
     outbox.accept(from.address(), new LogMessage.Heartbeat(status));
     if (from.position().equals(status.end())) {
-      waiting.put(from.address(), fetch);
+      Peers.putBounded(waiting, from.address(), fetch);
     } else if (from.position().term() <= term) {
       outbox.accept(
           from.address(),

@@ -37,15 +37,18 @@ final class Peers {
     Contact last = contacts.get(sender.voter().id());
     if (sender.store().isPresent()
         && (last == null || last.sender().voter().writes() <= sender.voter().writes())) {
-      put(contacts, sender.voter().id(), new Contact(sender, clock.getAsLong()));
+      putBounded(contacts, sender.voter().id(), new Contact(sender, clock.getAsLong()));
     }
   }
 
   void mention(String address) {
-    put(mentioned, address, clock.getAsLong());
+    putBounded(mentioned, address, clock.getAsLong());
   }
 
-  private static <K, V> void put(Map<K, V> map, K key, V value) {
+  /**
+   * Updates an insertion-ordered map with an entry per member, and drops the oldest if it is full.
+   */
+  static <K, V> void putBounded(Map<K, V> map, K key, V value) {
     map.remove(key);
     map.put(key, value);
     if (map.size() > MAX_ENTRIES) {
