@@ -363,7 +363,7 @@ paths:
   /mon/erasures:
     get:
       summary: >-
-        Lists erasures as NDJSON. One that conflicts with the other side of a split cluster is `suspended`.
+        Lists erasures as NDJSON.
         The end marker has the timestamp that a new erasure would get
       parameters:
         - $ref: '#/components/parameters/timeout'

@@ -22,12 +22,6 @@ public final class ErasedEntry {
     return Frame.encode(hashPrefix, Frame.SKIP | Frame.ERASED, new byte[0], hashSuffix);
   }
 
-  /** Whether a frame is the placeholder of an entry that is not erased itself. */
-  public static boolean standsFor(byte[] placeholder, byte[] entry) {
-    return !Frame.at(entry, 0).has(Frame.ERASED)
-        && Arrays.equals(placeholder, of(hash(entry, 0, entry.length), entry.length));
-  }
-
   /**
    * Returns the hash of an entry, erased or not: its SHA-256, or as much of it as fits into the
    * frame that replaces a short entry.

@@ -54,11 +54,6 @@ public final class Appender {
       return -1;
     }
 
-    /** Whether an erasure that is now suspended may have left only a placeholder of an entry. */
-    default boolean mayBePlaceholder(Frame entry) {
-      return false;
-    }
-
     /** Whether the keys of earlier chunks are overdue, so that unused keys do not wait for them. */
     default boolean areEarlierKeysOverdue() {
       return false;
@@ -124,9 +119,6 @@ public final class Appender {
 
   private final Ownership ownership;
   private final Chunk chunk;
-
-  /** Entries after this index were appended after their erasure was suspended. */
-  private long lastPlaceholder = Long.MAX_VALUE;
 
   private final long keySeconds;
 
@@ -220,12 +212,7 @@ public final class Appender {
             && chunk.deduplicationWindow().indexOf(item.id, item.contentHash)
                 < DeduplicationWindow.NEW
             && chunk.isStored(entry);
-    if (isMerged && chunk.mayBePlaceholder(entry)) {
-      lastPlaceholder = Math.min(lastPlaceholder, ownership.log().last());
-      item.isContentLost =
-          chunk.deduplicationWindow().indexOf(item.id, item.contentHash) <= lastPlaceholder
-              && !chunk.isStored(entry);
-    }
+
     return item;
   }
 

@@ -1,6 +1,5 @@
 package dev.ringo.retention;
 
-import dev.ringo.membership.StoreId;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.LogPosition;
 import java.nio.charset.StandardCharsets;
@@ -32,16 +31,8 @@ public record PolicyChange(String rule, long value) {
   /** The rules for which 0 means unlimited. */
   static final List<String> LIMITS = List.of(KEEP, KEEP_SIZE);
 
-  /** Prefix of a store that was forgotten while a key was erased, held or locked. */
-  static final String WITHOUT = "without ";
-
-  static final String REUNITED = "reunited";
-
-  /** Counts an erasure in the {@link ErasureOrder}, before it is committed. */
+  /** Records an erasure in a domain that is not a bucket, before it is committed. */
   public static final PolicyChange ERASURE = new PolicyChange("erasure", 1);
-
-  /** Replaces {@link #ERASURE} in a bucket, where an erasure cannot miss a later object lock. */
-  public static final PolicyChange OBJECT_ERASURE = new PolicyChange("object erasure", 1);
 
   /**
    * Enables S3's object lock, for good. Any version may then be locked, so nothing expires, and the
@@ -125,9 +116,7 @@ public record PolicyChange(String rule, long value) {
         || equals(MARK_BUCKET)
         || rule.startsWith(CHUNK)
         || rule.startsWith(DIVERGED)
-        || rule.startsWith(WITHOUT)
         || equals(ERASURE)
-        || equals(OBJECT_ERASURE)
         || rule.equals(OBJECT_LOCK.rule())
         || isHighWaterMark()
         || rule.startsWith(NEWEST);
@@ -142,16 +131,6 @@ public record PolicyChange(String rule, long value) {
   public static PolicyChange expiredLog(long chunk, LogPosition last) {
     long hash = Long.hashCode(31 * (31 * chunk + last.epoch().number()) + last.epoch().claimant());
     return new PolicyChange("log " + chunk % EXPIRED_LOGS, (hash << Integer.SIZE) + last.index());
-  }
-
-  /** Records that an erasure, a lock or a hold was decided without a forgotten store. */
-  public static PolicyChange decidedWithout(StoreId store) {
-    return new PolicyChange(WITHOUT + store.node() + " " + store.store(), 1);
-  }
-
-  /** Records when a store of {@link #decidedWithout} has returned. */
-  public static PolicyChange reunited(Instant time) {
-    return new PolicyChange(REUNITED, time.getEpochSecond());
   }
 
   /** Records that readers may have passed a chunk in a log that another one has replaced. */

@@ -64,12 +64,6 @@ public record PolicyConflicts(RetentionPolicy policy) {
       after = new ReplicaCount(after).retain(node);
     }
     boolean protects = changes.stream().anyMatch(PolicyChange::protects);
-    if (protects) {
-      after = after.merge(new ErasureOrder(policy).protectionBy(node));
-    } else if (changes.contains(PolicyChange.ERASURE)
-        || changes.contains(PolicyChange.OBJECT_ERASURE)) {
-      after = after.merge(new ErasureOrder(policy).erasureBy(node));
-    }
     return endsDefault || protects ? after.merge(writes(PIN).raiseFlag(node)) : after;
   }
 
@@ -86,29 +80,6 @@ public record PolicyConflicts(RetentionPolicy policy) {
     return currentLimits().stream().allMatch(limit -> limit.value() == 0)
         ? flagged
         : flagged.conflicts().change(currentLimits(), node);
-  }
-
-  /**
-   * Returns the ids of the {@link #created creations}, even of one whose chunks were merged away.
-   */
-  public Stream<Long> creations() {
-    return writes(CREATED).byNode().values().stream().map(Register::value).distinct();
-  }
-
-  /** Whether both sides created the domain, and were still apart at an epoch second. */
-  public boolean wasTwoDomainsAt(long second) {
-    return creations().count() > 1 && wasApartAt(second);
-  }
-
-  /** Whether a forgotten side may have locked objects unknown to an erasure at an epoch second. */
-  public boolean mayHaveMissedObjectLockAt(long second) {
-    return policy.hasObjectLock()
-        && policy.decidedWithout().findAny().isPresent()
-        && wasApartAt(second);
-  }
-
-  private boolean wasApartAt(long second) {
-    return !policy.wasReunited() || second <= policy.value(PolicyChange.REUNITED);
   }
 
   /** Whether all retention limits belong to another domain of the same name. */

@@ -1,9 +1,7 @@
 package dev.ringo.retention;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import dev.ringo.membership.StoreId;
 import dev.ringo.replication.LogPosition;
-import dev.ringo.ring.NodeId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,7 +15,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 
 /**
  * A domain's retention policy: how long values are retained, which may not be removed, and which
@@ -133,18 +130,6 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
 
   private static String stagePrefix(long creation) {
     return STAGED + Long.toHexString(creation) + " ";
-  }
-
-  /** See {@link PolicyChange#reunited}. */
-  public boolean wasReunited() {
-    return value(PolicyChange.REUNITED) > 0;
-  }
-
-  /** Returns the stores of {@link PolicyChange#decidedWithout}. */
-  public Stream<StoreId> decidedWithout() {
-    return startingWith(PolicyChange.WITHOUT).keySet().stream()
-        .map(rule -> rule.split(" ", -1))
-        .map(words -> new StoreId(NodeId.parse(words[1]), Long.parseLong(words[2])));
   }
 
   /**

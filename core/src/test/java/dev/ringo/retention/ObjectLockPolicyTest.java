@@ -2,7 +2,6 @@ package dev.ringo.retention;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.membership.StoreId;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,18 +44,5 @@ class ObjectLockPolicyTest {
     assertThat(merged.retentionTime()).isEmpty();
     assertThat(merged.protects(1, Instant.EPOCH, Instant.ofEpochSecond(100))).isTrue();
     assertThat(merged.protects(0, Instant.EPOCH, Instant.ofEpochSecond(100))).isFalse();
-  }
-
-  @Test
-  void onlyErasuresFromBeforeAReunionMayHaveMissedLocks() {
-    RetentionPolicy split =
-        LOCKED.with(
-            List.of(
-                PolicyChange.decidedWithout(new StoreId(NODE, 1)),
-                PolicyChange.reunited(Instant.ofEpochSecond(100))));
-
-    assertThat(LOCKED.conflicts().mayHaveMissedObjectLockAt(100)).isFalse();
-    assertThat(split.conflicts().mayHaveMissedObjectLockAt(100)).isTrue();
-    assertThat(split.conflicts().mayHaveMissedObjectLockAt(101)).isFalse();
   }
 }

@@ -1,7 +1,6 @@
 package dev.ringo.journal;
 
 import dev.ringo.format.DamagedEntryException;
-import dev.ringo.format.ErasedEntry;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.Disk;
 import java.io.IOException;
@@ -12,7 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 
 /**
- * Intact frames that replace damaged ones, or their own placeholder, in a data file.
+ * Intact frames that replace damaged ones in a data file.
  *
  * @param file the id of the data file; the patch fails for another one
  * @param before the damaged bytes; the patch fails if they have changed
@@ -31,7 +30,7 @@ public record Patch(long file, long offset, byte[] before, byte[] after) {
   void writeTo(Path data, long id, long end) throws IOException {
     check(file == id, data + " is not the file to be repaired");
     check(
-        areIntact(after) && (!areIntact(before) || ErasedEntry.standsFor(before, after)),
+        areIntact(after) && !areIntact(before),
         data + " is not damaged at byte " + offset + ", or would be afterwards");
     check(
         offset >= 0 && offset + after.length <= end,

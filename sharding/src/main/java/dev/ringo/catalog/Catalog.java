@@ -654,22 +654,6 @@ public final class Catalog extends CatalogView implements Extension {
     return !nodes.missing().isEmpty() || !nodes.forgottenNodes().isEmpty();
   }
 
-  /** Returns the changes that record which stores an operator has forgotten. */
-  public List<PolicyChange> forgottenStores() {
-    return nodes
-        .known()
-        .in(KnownNode.State.FORGOTTEN)
-        .map(node -> PolicyChange.decidedWithout(node.store()))
-        .toList();
-  }
-
-  /** Applies {@link PolicyChange#reunited} in the background. For storage nodes only. */
-  public void markReunited(DomainName internalName) {
-    List<PolicyChange> mark = List.of(PolicyChange.reunited(clock.now()));
-    localChanges()
-        .update(internalName, policy -> policy.wasReunited() ? policy : policy.with(mark));
-  }
-
   /**
    * Applies {@link PolicyChange#diverged} in the background, and returns whether it is applied
    * already. For storage nodes only.

@@ -365,10 +365,7 @@ record CatalogChanges(Catalog catalog, SharedData shared, ClusterView nodes) {
   }
 
   private RetentionPolicy changed(RetentionPolicy before, List<PolicyChange> changes) {
-    RetentionPolicy after = before.conflicts().change(changes, self());
-    return changes.stream().anyMatch(PolicyChange::protects)
-        ? after.with(catalog.forgottenStores())
-        : after;
+    return before.conflicts().change(changes, self());
   }
 
   private NodeId self() {

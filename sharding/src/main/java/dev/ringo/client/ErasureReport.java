@@ -17,8 +17,6 @@ import java.util.Optional;
  * @param done nodes that have erased the values from all their replicas
  * @param working nodes that are still scanning their replicas
  * @param unreachable unreachable nodes; they erase the values when they return
- * @param isSuspended whether a node keeps the values, because the other side of a split cluster
- *     protected them
  */
 public record ErasureReport(
     String id,
@@ -27,8 +25,7 @@ public record ErasureReport(
     Instant upTo,
     List<String> done,
     List<String> working,
-    List<String> unreachable,
-    boolean isSuspended) {
+    List<String> unreachable) {
 
   /** Returns the only version that was erased; empty if the whole key was. */
   public Optional<EntryId> version() {

@@ -27,15 +27,6 @@ public record RemovalStatus(
               .formatted(domain));
     }
 
-    /** Describes a domain with suspended erasures. */
-    public static Conflict suspendedErasure(DomainName domain) {
-      return new Conflict(
-          domain,
-          ("an erasure in '%s' is suspended, because the other side of a split cluster protected or"
-                  + " created the domain. It resumes when the lock or hold ends; without one, repeat it")
-              .formatted(domain));
-    }
-
     /**
      * Describes a domain that lost its name, because the deletion of an earlier one was revoked.
      */

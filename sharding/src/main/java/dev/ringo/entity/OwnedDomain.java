@@ -378,11 +378,6 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   }
 
   @Override
-  public boolean mayBePlaceholder(Frame entry) {
-    return returned.mayBePlaceholder(entry);
-  }
-
-  @Override
   public boolean isStored(Frame entry) {
     return returned.isStored(entry);
   }

@@ -7,8 +7,6 @@ import dev.ringo.format.BlobRef;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.Frame;
 import dev.ringo.replica.BlobNodes;
-import dev.ringo.replica.ErasureConflicts;
-import dev.ringo.replica.ErasureConflicts.Suspended;
 import dev.ringo.replica.OwnerMessage;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.ReplicaReader;
@@ -23,13 +21,10 @@ import dev.ringo.ring.ChunkId;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,11 +65,6 @@ final class ReturnedReplicas implements DivergentLogMerge.Effects {
 
   private Optional<ActorRef<BlobTransfer.Command>> transfer = Optional.empty();
 
-  /** The reviews of conflicting erasures, which precede the merge of each replica. */
-  private final Map<ReplicaId, CompletableFuture<Optional<Suspended>>> reviews = new HashMap<>();
-
-  private Suspended suspended = Suspended.NONE;
-
   ReturnedReplicas(ChunkContext chunk, Appender appender) {
     this.chunk = chunk;
     this.id = chunk.info().id();
@@ -90,9 +80,7 @@ final class ReturnedReplicas implements DivergentLogMerge.Effects {
 
   /** Whether the replica that a node reports may be dropped. */
   boolean mayDrop(Reconcile report) {
-    if (!chunk.ownership().tracked().contains(report.replica()) && !isReviewed(report)) {
-      return false;
-    }
+
     boolean mayDrop =
         merge.mayDrop(report.replica(), report.promised(), report.log(), report.forced());
     if (mayDrop && !chunk.ownership().isContained(report.log(), report.forced())) {
@@ -105,36 +93,8 @@ final class ReturnedReplicas implements DivergentLogMerge.Effects {
     return mayDrop;
   }
 
-  /** Whether all nodes have suspended the erasures that the replica's entries may have survived. */
-  private boolean isReviewed(Reconcile report) {
-    ReplicaId returned = report.replica();
-    boolean isFirst = !reviews.containsKey(returned);
-    ErasureConflicts conflicts = ErasureConflicts.get(chunk.actor().getSystem());
-    CompletableFuture<Optional<Suspended>> review =
-        reviews.computeIfAbsent(
-            returned,
-            any -> conflicts.suspendEverywhere(chunk.info().domain()).toCompletableFuture());
-    if (!review.isDone()) {
-      if (isFirst) {
-        ActorRef<OwnerMessage> self = chunk.actor().getSelf();
-        review.minimalCompletionStage().thenRun(() -> self.tell(report));
-      }
-      return false;
-    }
-    review.join().ifPresentOrElse(found -> suspended = found, () -> reviews.remove(returned));
-    return review.join().isPresent();
-  }
-
-  /**
-   * Without a current replica, the owner is on the returned node. It loaded its deduplication
-   * window after the erasure, so the window lists no placeholder.
-   */
-  boolean mayBePlaceholder(Frame entry) {
-    return suspended.mayCover(chunk.info(), entry) && localReplica().isPresent();
-  }
-
   boolean isBusy() {
-    return merge.isBusy() || reviews.values().stream().anyMatch(review -> !review.isDone());
+    return merge.isBusy();
   }
 
   private void mergePage(ReplicaReader.Fetched page) {

@@ -12,7 +12,6 @@ import dev.ringo.replica.ReplicaHost.DropReplica.Remaining;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
-import dev.ringo.ring.DomainName;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.BitSet;
@@ -33,8 +32,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Verifies, before a replica is dropped, that each of its entries and blobs is intact in a
  * remaining replica. Reading a damaged one makes its node repair it, if necessary from this
- * replica, so a later check passes. Likewise, locked or held values that were erased in the others
- * must be restored there first. Checks run one at a time, in the background. Thread-safe.
+ * replica, so a later check passes. Checks run one at a time, in the background. Thread-safe.
  */
 final class DropCheck {
 
@@ -73,9 +71,7 @@ final class DropCheck {
   boolean isNeeded(PublishedReplica replica, Remaining remaining) {
     return !replica.info().isTable()
         && replica.entries().entries() > 0
-        && (mayBeDamagedElsewhere(replica, remaining)
-            || ifProtected(replica).isPresent()
-            || mayBeCompactedWithout(replica));
+        && (mayBeDamagedElsewhere(replica, remaining) || mayBeCompactedWithout(replica));
   }
 
   /** Whether the others may have compacted a bucket's chunk while this store was forgotten. */
@@ -145,35 +141,9 @@ final class DropCheck {
             < Catalog.get(system).counts(replica.info().domain()).highestOf(replica.info());
   }
 
-  private Optional<ErasureConflicts> ifProtected(PublishedReplica replica) {
-    return ErasedKeys.get(system).conflicts().filter(it -> it.isProtected(replica.info().domain()));
-  }
-
   private boolean passes(PublishedReplica replica, Remaining remaining) {
-    DomainName domain = replica.info().domain();
-    long common = remaining.log().commonWith(replica.log());
-    if (ifProtected(replica).filter(it -> it.mayHaveErasedProtected(domain)).isPresent()
-        && !remaining.holders().stream().allMatch(it -> isRestored(it, replica, common))) {
-      return false;
-    }
-    return !mayBeDamagedElsewhere(replica, remaining) || isIntactElsewhere(replica, remaining);
-  }
 
-  /** Whether a holder has placeholders only where this node's replica has them too. */
-  private boolean isRestored(ReplicaId holder, PublishedReplica replica, long last) {
-    for (long next = 1; next <= last; ) {
-      List<Batch> page = fetch(replica.info().id(), List.of(holder), next, last);
-      if (page.isEmpty() && !isDamagedHere(replica, next)) {
-        return false;
-      }
-      for (long index : VerifiedPrefixes.placeholdersIn(page).keySet()) {
-        if (!replica.stored().entryAt(index).frame().has(Frame.ERASED)) {
-          return false;
-        }
-      }
-      next = (page.isEmpty() ? next : page.get(page.size() - 1).last()) + 1;
-    }
-    return true;
+    return !mayBeDamagedElsewhere(replica, remaining) || isIntactElsewhere(replica, remaining);
   }
 
   /** There is nothing to lose if an entry is damaged here too. */

@@ -68,7 +68,6 @@ public final class ErasedKeys extends ErasureList implements Extension {
 
   private final LongAdder searchedReplicas = new LongAdder();
 
-  private volatile Optional<ErasureConflicts> conflicts = Optional.empty();
   private volatile long generation;
 
   private ErasedKeys(ActorSystem<?> system) {
@@ -106,39 +105,6 @@ public final class ErasedKeys extends ErasureList implements Extension {
       listeners.forEach(listener -> listener.accept(erasure.domain()));
     }
     return isNew;
-  }
-
-  void attach(ErasureConflicts started) {
-    conflicts = Optional.of(started);
-  }
-
-  /** Returns what suspends erasures; empty until the node applies any. */
-  Optional<ErasureConflicts> conflicts() {
-    return conflicts;
-  }
-
-  /**
-   * Whether a replica must not serve a read, because a suspended erasure may have removed entries
-   * that are not restored yet. May read the replica.
-   *
-   * @param key empty for a read of all keys
-   */
-  public boolean awaitsRestoration(PublishedReplica replica, Optional<byte[]> key) {
-    return conflicts.isPresent() && conflicts.get().awaitsRestoration(replica, key);
-  }
-
-  /** Stops applying an erasure. If it is added again, it is unfinished again. */
-  synchronized void withdraw(Erasure erasure) {
-    remove(erasure);
-    finished.remove(erasure.id());
-    memory.ifPresent(known -> known.remove(erasure.id()));
-    unfinished.removeIf(other -> other.id().equals(erasure.id()));
-  }
-
-  /** Rewrites the files without the withdrawn erasures. Must not overlap with a pass. */
-  void saveWithdrawals() throws IOException {
-    save(FILE, finished.values());
-    saveUnfinished();
   }
 
   /** Adds a listener that receives the domain of each new or extended erasure. Must not block. */
@@ -184,7 +150,6 @@ public final class ErasedKeys extends ErasureList implements Extension {
     save(FILE, all.values());
     synchronized (this) {
       for (Erasure erasure : completed) {
-        // It may have been withdrawn during the pass.
         if (unfinished.remove(erasure)) {
           finished.merge(erasure.id(), erasure, later);
         }

@@ -201,17 +201,6 @@ final class KeyIndexWriter implements ReplicaListener, LsmIndex.Listener {
     return hasMerged;
   }
 
-  /** See {@link SealedKeyIndex#exclude}. */
-  void exclude(ChunkId chunk) {
-    load();
-    indexer.exclude(chunk);
-    commit();
-  }
-
-  void include(ChunkId chunk) {
-    indexer.include(chunk);
-  }
-
   /** See {@link SealedKeyIndex#purge}. */
   void purge(DomainName domain, byte[] key) {
     load();

@@ -15,7 +15,6 @@ import dev.ringo.rpc.DataTransport;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -74,9 +73,8 @@ public final class LookupServer implements Extension {
   public CompletionStage<Answers> execute(DomainName domain, List<Query> queries) {
     Result[] results = new Result[queries.size()];
     Arrays.fill(results, new LookupReply.Refused());
-    if (catalog.isDeleted(domain)
-        || awaitsRestoration(domain, queries)
-        || !capacity.tryAcquire(queries.size())) {
+    if (catalog.isDeleted(domain) || !capacity.tryAcquire(queries.size())) {
+
       return CompletableFuture.completedFuture(new Answers(Coverage.UNKNOWN, List.of(results)));
     }
     SealedKeyIndex.View view = local.keyIndex().open(domain);
@@ -102,20 +100,6 @@ public final class LookupServer implements Extension {
               }
               return new Answers(coverage, List.of(results));
             });
-  }
-
-  /** See {@link ErasedKeys#awaitsRestoration}. */
-  private boolean awaitsRestoration(DomainName domain, List<Query> queries) {
-    for (Query query : queries) {
-      Optional<byte[]> key =
-          query instanceof LookupRequest.Values values
-              ? Optional.of(values.key())
-              : Optional.empty();
-      if (erased.conflicts().filter(it -> it.awaitsRestoration(domain, key)).isPresent()) {
-        return true;
-      }
-    }
-    return false;
   }
 
   private static Result resultOf(Query query, IndexedDomain domain) {

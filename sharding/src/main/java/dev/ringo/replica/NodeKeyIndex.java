@@ -2,7 +2,6 @@ package dev.ringo.replica;
 
 import akka.actor.typed.ActorSystem;
 import dev.ringo.journal.FileJournal;
-import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.lsm.DiskStorage;
 import dev.ringo.storage.lsm.IndexStorage;
@@ -174,24 +173,6 @@ final class NodeKeyIndex implements SealedKeyIndex {
       }
     }
     return found;
-  }
-
-  @Override
-  public CompletionStage<Void> exclude(ChunkId chunk) {
-    return ask(
-        index -> {
-          index.exclude(chunk);
-          return null;
-        });
-  }
-
-  @Override
-  public CompletionStage<Void> include(ChunkId chunk) {
-    return ask(
-        index -> {
-          index.include(chunk);
-          return null;
-        });
   }
 
   @Override

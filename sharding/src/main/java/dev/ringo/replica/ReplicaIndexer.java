@@ -50,7 +50,6 @@ final class ReplicaIndexer {
   /** The chunks that could not be read, and are not read again before their retry is due. */
   private final Set<ChunkId> failed = new HashSet<>();
 
-  private final Set<ChunkId> excluded = new HashSet<>();
   private final Map<ChunkId, Retry> retries = new HashMap<>();
   private Optional<Build> build = Optional.empty();
 
@@ -62,16 +61,6 @@ final class ReplicaIndexer {
     this.index = index;
     this.coverage = coverage;
     this.onErasedKeys = onErasedKeys;
-  }
-
-  void exclude(ChunkId chunk) {
-    excluded.add(chunk);
-    index.remove(List.of(chunk));
-  }
-
-  void include(ChunkId chunk) {
-    excluded.remove(chunk);
-    enqueue(chunk);
   }
 
   void enqueue(ChunkId chunk) {
@@ -106,7 +95,7 @@ final class ReplicaIndexer {
 
   private Optional<PublishedReplica> readable(ChunkId chunk) {
     return node.replicaOf(chunk)
-        .filter(replica -> IndexedReplica.isIndexable(replica) && !excluded.contains(chunk))
+        .filter(IndexedReplica::isIndexable)
         .filter(replica -> !node.isDeleted(replica.info().domain()))
         .filter(replica -> !replica.stored().damage().hasUnknownKeys());
   }

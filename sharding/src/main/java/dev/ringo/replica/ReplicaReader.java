@@ -327,9 +327,7 @@ public final class ReplicaReader {
     }
 
     try {
-      if (read.from() <= upTo && erased.awaitsRestoration(replica, read.selection().onlyKey())) {
-        return ReadReply.failed(read.request(), ReadStatus.UNAVAILABLE);
-      }
+
       if (!isTable && read.needsSortedKeys() && !replica.stored().hasSortedKeys(upTo)) {
         return ReadReply.failed(read.request(), ReadStatus.UNSORTED);
       }

@@ -3,7 +3,6 @@ package dev.ringo.replica;
 import dev.ringo.objects.search.IndexSearch;
 import dev.ringo.objects.search.IndexedEntry;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.util.BitSet;
 import java.util.Iterator;
@@ -108,14 +107,6 @@ public interface SealedKeyIndex {
    * repeated.
    */
   CompletionStage<List<byte[]>> findStoredKeys(DomainName domain, Predicate<byte[]> matches);
-
-  /**
-   * Durably removes a replica from the index, so that entries can be restored in it. It is indexed
-   * again after {@link #include} or a restart.
-   */
-  CompletionStage<Void> exclude(ChunkId chunk);
-
-  CompletionStage<Void> include(ChunkId chunk);
 
   /** Completes once views reflect the files that the index had when the node started. */
   CompletionStage<Void> whenLoaded();

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  * @param creations by a domain's path, its creation ids in hex. They salt the key hashes, and each
  *     restore of a domain adds one
  * @param scopes by erasure id, a space and a cluster id or {@link #ALL_CLUSTERS}, the time in the
- *     name of the last backup in the scope. Also holds the counters of {@link #setSuspended}
+ *     name of the last backup in the scope
  */
 public record ErasureLedger(
     SortedMap<String, Long> seconds, Map<String, Set<String>> creations, Map<String, String> scopes)
@@ -47,11 +47,6 @@ public record ErasureLedger(
   public static final String ALL_CLUSTERS = "*";
 
   private static final Pattern ALIAS = Pattern.compile(".+~\\d+");
-
-  /**
-   * Follows an erasure id in the name of a counter. As in the scope of all clusters, it only grows.
-   */
-  private static final String SUSPENSIONS = " suspensions" + ALL_CLUSTERS;
 
   /**
    * A domain in a backup.
@@ -99,31 +94,6 @@ public record ErasureLedger(
     Comparator<String> order =
         scope.endsWith(ALL_CLUSTERS) ? Comparator.reverseOrder() : Comparator.naturalOrder();
     scopes.merge(scope, lastBackup, BinaryOperator.minBy(order));
-  }
-
-  /**
-   * Suspends or resumes an erasure by advancing its counter, which is odd while it is suspended.
-   * The ledger must include that of the target.
-   */
-  public void setSuspended(String id, boolean isSuspended) {
-    if (isSuspended != isSuspended(id)) {
-      scopes.put(id + SUSPENSIONS, HexFormat.of().toHexDigits(suspensions(id) + 1));
-    }
-  }
-
-  private int suspensions(String id) {
-    return HexFormat.fromHexDigits(scopes.getOrDefault(id + SUSPENSIONS, "0"));
-  }
-
-  private boolean isSuspended(String id) {
-    return suspensions(id) % 2 == 1;
-  }
-
-  /** Returns the {@link #seconds} of the erasures that are not suspended. */
-  public Map<String, Long> inEffect() {
-    Map<String, Long> inEffect = new TreeMap<>(seconds);
-    inEffect.keySet().removeIf(this::isSuspended);
-    return inEffect;
   }
 
   public void addAll(ErasureLedger other) {
@@ -214,7 +184,7 @@ public record ErasureLedger(
     }
     String hash = hash(creation, key);
     return Stream.of(hash, Erasure.idOf(hash, entry))
-        .filter(id -> entry.seconds() <= seconds.getOrDefault(id, -1L) && !isSuspended(id));
+        .filter(id -> entry.seconds() <= seconds.getOrDefault(id, -1L));
   }
 
   /** Returns the ids of the erasures of versions whose id a restore may have given to an entry. */
@@ -224,8 +194,7 @@ public record ErasureLedger(
     }
     String hash = hash(creation, key);
     return seconds.subMap(hash, hash + Character.MAX_VALUE).keySet().stream()
-        .filter(id -> Erasure.entryIn(id).filter(entry::mayBeAliasOf).isPresent())
-        .filter(id -> !isSuspended(id));
+        .filter(id -> Erasure.entryIn(id).filter(entry::mayBeAliasOf).isPresent());
   }
 
   private boolean covers(String hash, String cluster, Source source) {

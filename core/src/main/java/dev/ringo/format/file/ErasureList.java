@@ -8,11 +8,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
@@ -64,24 +61,6 @@ public class ErasureList {
   /** Adds an erasure. Returns whether it covers entries that no known erasure did. */
   public boolean add(Erasure erasure) {
     return domains.computeIfAbsent(erasure.domain(), fresh -> new DomainErasures()).add(erasure);
-  }
-
-  /** Removes the erasure of a key, however far it reaches. */
-  protected final void remove(Erasure erasure) {
-    Optional.ofNullable(domains.get(erasure.domain()))
-        .ifPresent(it -> it.byId.remove(erasure.id()));
-  }
-
-  /** Whether an erasure adds nothing to the known ones. */
-  public final boolean covers(Erasure erasure) {
-    return Optional.ofNullable(domains.get(erasure.domain()))
-        .map(domain -> domain.byId.get(erasure.id()))
-        .filter(known -> known.upTo() >= erasure.upTo())
-        .isPresent();
-  }
-
-  public final Set<DomainName> domains() {
-    return Collections.unmodifiableSet(domains.keySet());
   }
 
   public final Stream<Erasure> all() {

@@ -34,7 +34,5 @@ final class ErasureLedgerTest {
     assertThat(ledger.isErased(earlier, KEY, new EntryId(ORIGINAL.value() + 1))).isFalse();
     ErasureLedger.Source later = new ErasureLedger.Source("d", "c2", "cluster", "2026");
     assertThat(ledger.isErased(later, KEY, ORIGINAL)).as("the entry that kept the id").isFalse();
-    ledger.setSuspended(id, true);
-    assertThat(ledger.isErased(earlier, KEY, ORIGINAL)).isFalse();
   }
 }

@@ -395,15 +395,6 @@ public final class BlobFiles {
     }
   }
 
-  /** Forgets that a blob was {@link #delete deleted}, because its entry is being restored. */
-  public void unmarkErased(ChunkId chunk, String name) throws IOException {
-    if (isErased(chunk, name)) {
-      Path file = directoryOf(chunk).resolve(ERASED);
-      String lines = Files.readString(file, StandardCharsets.ISO_8859_1);
-      Files.writeString(file, lines.replace(lineOf(name), ""), StandardCharsets.ISO_8859_1);
-    }
-  }
-
   /** Hashes a blob's name, which has the CRC of its value. */
   private static String lineOf(String name) {
     byte[] hash = Digests.sha256().digest(name.getBytes(StandardCharsets.US_ASCII));

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Selects the entries that a read returns.
@@ -81,15 +80,6 @@ public record Selection(
   /** Selects the keys that begin with a prefix and come after another key. */
   public static Selection keys(byte[] prefix, byte[] after) {
     return new Selection(Kind.KEYS, prefix, after, TimeSpan.ALWAYS);
-  }
-
-  /** Returns the selected key; empty if the selection is not limited to one. */
-  public Optional<byte[]> onlyKey() {
-    return switch (kind) {
-      case KEY, NEWEST -> Optional.of(key);
-      case ALL, KEYS -> Optional.empty();
-      case SEARCHES -> Optional.of(searches.get(0).key()).filter(any -> searches.size() == 1);
-    };
   }
 
   /** Answers a selection of keys or of searches. */

@@ -76,8 +76,7 @@ final class BackupExposure {
   }
 
   private boolean includes(ErasureMark mark, Map<?, ?> erasure) {
-    return !ClusterErasures.isSuspended(erasure)
-        && marks.computeIfAbsent(mark, it -> it.among(erasures)).test(erasure);
+    return marks.computeIfAbsent(mark, it -> it.among(erasures)).test(erasure);
   }
 
   private static String phraseOf(Map<String, Object> backups) {

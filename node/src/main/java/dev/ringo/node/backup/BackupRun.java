@@ -125,25 +125,22 @@ final class BackupRun {
     long read = readAll(listing, base, reusable);
     NodeLosses losses = lossesBefore.until(NodeLosses.of(gateway));
     Set<String> lost = accountForUnlisted(base, listing, reusable, losses);
-    Optional<ClusterErasures> current = readErasures();
-    Optional<ClusterErasures> erasures = current.filter(any -> isOwner);
-    // A suspension destroys nothing, so it needs no ownership.
-    ClusterErasures states = erasures.orElse(current.orElse(ClusterErasures.NONE).onlySuspended());
+
+    Optional<ClusterErasures> erasures = readErasures().filter(any -> isOwner);
     ErasureLedger ledger =
         erasures
             .map(all -> all.toLedger(gateway, registry))
             .orElseGet(ErasureLedger::new)
             .scopedTo(cluster, archive.lastTime());
     ledger.addErasures(base.erased());
-    boolean isSynced = sync(ledger, states) && erasures.isPresent();
-    states.updateSuspensions(ledger);
+    boolean isSynced = sync(ledger) && erasures.isPresent();
     ObjectCheck objects = dropVanishedObjects();
     Backup backup =
         new Backup(
             generation,
             new Backup.History(
                 archive.nextRun(generation, time), losses.recoveries(), losses.forgotten(), lost),
-            ledger.inEffect(),
+            ledger.seconds(),
             List.copyOf(incomplete.keySet()),
             List.copyOf(parts.values()));
     if (isSynced) {
@@ -364,10 +361,10 @@ final class BackupRun {
   }
 
   /** Merges a ledger and that of the target into each other. Returns whether that succeeded. */
-  private boolean sync(ErasureLedger ledger, ClusterErasures states) throws IOException {
+  private boolean sync(ErasureLedger ledger) throws IOException {
     archive.last().ifPresent(last -> ledger.addErasures(last.erased()));
     try {
-      ledger.addAll(new LedgerFiles(archive).add(ledger, states));
+      ledger.addAll(new LedgerFiles(archive).add(ledger));
       return true;
     } catch (IOException e) {
       problems.add("cannot record the erasures in the target: " + CommandFailure.reason(e));

@@ -37,24 +37,6 @@ record ClusterErasures(List<Map<?, ?>> lines, Map<?, ?> trailer) {
         lines.stream().filter(erasure -> List.of().equals(erasure.get("working"))).toList());
   }
 
-  static boolean isSuspended(Map<?, ?> erasure) {
-    return Boolean.TRUE.equals(erasure.get("suspended"));
-  }
-
-  ClusterErasures onlySuspended() {
-    return new ClusterErasures(
-        lines.stream().filter(ClusterErasures::isSuspended).toList(), trailer);
-  }
-
-  /** Suspends and resumes erasures in a ledger. Only a node that is done proves a resumption. */
-  void updateSuspensions(ErasureLedger ledger) {
-    for (Map<?, ?> erasure : lines) {
-      if (isSuspended(erasure) || !Reply.texts(erasure, "done").isEmpty()) {
-        ledger.setSuspended(Reply.text(erasure, "id"), isSuspended(erasure));
-      }
-    }
-  }
-
   /** Returns the erasures with the creation ids that their domains have or had in the cluster. */
   ErasureLedger toLedger(GatewayClient gateway, Optional<BackupRegistry> registry) {
     ErasureLedger ledger = new ErasureLedger();

@@ -55,7 +55,6 @@ record ErasedEntries(
     ClusterErasures current = new Retries().retry(() -> ClusterErasures.read(gateway));
     ErasureLedger received = current.toLedger(gateway, registry);
     ledger.addAll(received);
-    current.updateSuspensions(ledger);
     if (!ledger.seconds().isEmpty()) {
       for (String name : archive.backups()) {
         archive.readIfIntact(name).stream()

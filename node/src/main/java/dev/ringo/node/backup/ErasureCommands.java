@@ -99,8 +99,7 @@ public final class ErasureCommands {
         archive.last();
       }
       Claims claims = ownClaims(archive, target, ledger, gateway);
-      new LedgerFiles(archive.store(), target.ledgerKey())
-          .add(target.scope(ledger, archive), erasures);
+      new LedgerFiles(archive.store(), target.ledgerKey()).add(target.scope(ledger, archive));
       claims.markSynced(erasures);
       return true;
     } catch (IOException | CommandFailure e) {
@@ -240,7 +239,7 @@ public final class ErasureCommands {
         known = known.with(new KnownTarget.Shared(mark, last));
       }
       Claims claims = ownClaims(archive, known, ledger, gateway);
-      new LedgerFiles(archive).add(known.scope(ledger, archive), erasures);
+      new LedgerFiles(archive).add(known.scope(ledger, archive));
       claims.markSynced(erasures);
       registry.put(known.with(mark));
     }

@@ -49,8 +49,7 @@ record ErasureMark(Instant time, String digest) {
   }
 
   private static String stateOf(Map<?, ?> erasure) {
-    String suffix = ClusterErasures.isSuspended(erasure) ? " suspended" : "";
-    return erasure.get("id") + " " + erasure.get("up_to") + suffix;
+    return erasure.get("id") + " " + erasure.get("up_to");
   }
 
   private static Instant timeOf(Map<?, ?> erasure) {

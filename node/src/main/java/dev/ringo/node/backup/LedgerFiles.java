@@ -34,13 +34,12 @@ final class LedgerFiles {
     return contents(trustsPlain).ledger();
   }
 
-  /** Adds erasures to the target, updates their suspensions, and returns all that it has. */
-  ErasureLedger add(ErasureLedger more, ClusterErasures current) throws IOException {
+  /** Adds erasures to the target, and returns all that it has. */
+  ErasureLedger add(ErasureLedger more) throws IOException {
     Contents before = contents(false);
     ErasureLedger union = new ErasureLedger();
     union.addAll(before.ledger());
     union.addAll(more);
-    current.updateSuspensions(union);
     if (!union.equals(before.ledger())) {
       files.add(ErasureLedger.FOLDER, "", false, union::writeTo);
       for (String file : before.files()) {

@@ -117,11 +117,7 @@ public final class RestoreCommand implements Callable<Integer> {
       ErasedEntries erased =
           ErasedEntries.in(
               archive, new Archive.Named(chosen, backup), gateway, registry, otherErasures);
-      if (erased.ledger().inEffect().size() < erased.ledger().seconds().size()) {
-        printNotice(
-            "the values of suspended erasures are restored, too. Erase them again when their lock"
-                + " or hold ends");
-      }
+
       List<String> missing = new ArrayList<>();
       for (Part part : parts) {
         try {

@@ -416,46 +416,14 @@ final class RestoreCommandTest {
   }
 
   private void erase(long creation, String key) {
-    erase(creation, key, "");
-  }
-
-  private void erase(long creation, String key, String moreFields) {
     gateway.on(
         "GET /mon/erasures",
         200,
         """
-        {"id":"%s","path":"d","time":"2026-12-21T00:00:00Z","up_to":"2026-12-21T00:00:00Z"%s}
+        {"id":"%s","path":"d","time":"2026-12-21T00:00:00Z","up_to":"2026-12-21T00:00:00Z"}
         {"end":true,"time":"2026-12-21T00:00:00Z"}
         """
-            .formatted(Erasure.hash(creation, key.getBytes(StandardCharsets.UTF_8)), moreFields));
-  }
-
-  @Test
-  void aRestoreOmitsNothingWhileAnErasureIsSuspended() {
-    erase(0xc1, "old");
-    assertThat(run("backup", "--full").code()).isZero();
-    erase(0xc1, "old", ",\"suspended\":true");
-    assertThat(run("restore", "d").out()).contains("d, 1 entries");
-    assertThat(run("backup", "--full").code()).isZero();
-
-    // From here on, only the target knows the state when a restore runs.
-    erase(0xc1, "old");
-    CommandRun restore = run("restore", "d");
-    assertThat(restore.out()).contains("d, 1 entries");
-    assertThat(restore.err()).contains("suspended erasures are restored");
-    erase(0xc1, "old", ",\"done\":[\"n\"]");
-    assertThat(run("backup", "--full").code()).isZero();
-    switchToNewCluster("c2");
-    assertThat(run("restore", "d").out()).contains("d, 0 entries");
-  }
-
-  @Test
-  void theLastBackupWithTheValuesOfASuspendedErasureIsNotPruned() {
-    erase(0xc1, "old", ",\"suspended\":true");
-    read("d?raw&from=0:1", new Entries().end("0:2"));
-    assertThat(keptAfterBackup("--full")).isEqualTo(2);
-    erase(0xc1, "old", ",\"done\":[\"n\"]");
-    assertThat(keptAfterBackup("--full")).isOne();
+            .formatted(Erasure.hash(creation, key.getBytes(StandardCharsets.UTF_8))));
   }
 
   @Test

@@ -360,9 +360,9 @@ record Erasures(StatusClient client) {
       DomainName internalName, Target target, Existing values, long deadline) {
     long now = now();
     long upTo = Math.max(now, values.newestSecond());
-    List<PolicyChange> marks = new ArrayList<>(client.catalog.forgottenStores());
+    List<PolicyChange> marks = new ArrayList<>();
     if (isBucket(internalName)) {
-      marks.addAll(List.of(PolicyChange.OBJECT_ERASURE, Bucket.ALLOW_REMOVALS));
+      marks.add(Bucket.ALLOW_REMOVALS);
     } else {
       marks.add(PolicyChange.ERASURE);
       if (target.version().isEmpty()) {
@@ -530,10 +530,7 @@ record Erasures(StatusClient client) {
                 client.view.missing().stream())
             .distinct()
             .sorted()
-            .toList(),
-        !nodesWhere(
-                reports, node -> node.report().orElseThrow().suspended().contains(erasure.key()))
-            .isEmpty());
+            .toList());
   }
 
   private static boolean isDone(

@@ -33,7 +33,6 @@ import dev.ringo.monitoring.LoadHost;
 import dev.ringo.monitoring.LoadReport;
 import dev.ringo.monitoring.LoadSpan;
 import dev.ringo.monitoring.NodeHealth;
-import dev.ringo.replica.ErasureConflicts;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.ReplicaHost.ReplicaList;
 import dev.ringo.retention.PolicyChange;
@@ -150,12 +149,7 @@ abstract class StatusClient extends AbstractRingoClient {
         Stream.of(
                 catalog.conflictDomains().stream().map(RemovalStatus.Conflict::salvagedTable),
                 catalog.displaced().stream()
-                    .map(name -> RemovalStatus.Conflict.displaced(name, catalog.aliasOf(name))),
-                ErasureConflicts.get(system)
-                    .suspended()
-                    .map(erasure -> erasure.domain())
-                    .distinct()
-                    .map(RemovalStatus.Conflict::suspendedErasure))
+                    .map(name -> RemovalStatus.Conflict.displaced(name, catalog.aliasOf(name))))
             .flatMap(conflicts -> conflicts)
             .toList());
   }

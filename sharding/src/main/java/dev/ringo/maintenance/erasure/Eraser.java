@@ -13,6 +13,7 @@ import akka.stream.javadsl.RestartSource;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ringo.catalog.Catalog;
+import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.client.Codec;
 import dev.ringo.client.FailedResult;
 import dev.ringo.client.FetchResult.Present;
@@ -26,9 +27,10 @@ import dev.ringo.format.EntryId;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.replica.BackgroundTask;
 import dev.ringo.replica.ErasedKeys;
-import dev.ringo.replica.ErasureConflicts;
 import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.ReplicaHost;
+import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.DomainName;
 import dev.ringo.rpc.ControlMessage;
@@ -44,6 +46,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -114,14 +117,11 @@ public final class Eraser {
    * The erasures that are complete in all replicas of the node.
    *
    * @param finished those of the requested erasure ids
-   * @param suspended the requested erasure ids whose erasure is suspended
    */
-  public record Progress(Set<String> finished, Set<String> suspended) implements ControlMessage {}
+  public record Progress(Set<String> finished) implements ControlMessage {}
 
   private final ActorSystem<?> system;
   private final ErasedKeys erased;
-  private final ErasureConflicts conflicts;
-  private final PlaceholderRepair placeholders;
   private final ActorRef<ReplicaHost.Command> host;
   private final long startNanos = System.nanoTime();
   private final KeyHints hints = new KeyHints();
@@ -147,8 +147,6 @@ public final class Eraser {
     this.system = system;
     this.host = host;
     this.erased = ErasedKeys.get(system);
-    this.conflicts = ErasureConflicts.get(system);
-    this.placeholders = new PlaceholderRepair(system, host);
   }
 
   /** Starts the eraser of a node that stores replicas. */
@@ -179,14 +177,12 @@ public final class Eraser {
     Map<String, Long> asked = request.erasures();
     Set<String> finished = new HashSet<>(asked.keySet());
     finished.removeIf(hash -> !erased.isFinished(hash, asked.get(hash)));
-    Set<String> suspended = new HashSet<>(asked.keySet());
-    suspended.removeIf(hash -> !conflicts.isSuspended(hash));
-    request.replyTo().tell(new Progress(finished, suspended));
+    request.replyTo().tell(new Progress(finished));
     return Behaviors.same();
   }
 
   private Behavior<Command> onPrepare(Prepare request) {
-    Set<Long> creations = ErasureConflicts.creationsOf(system, request.domain());
+    Set<Long> creations = creationsOf(system, request.domain());
     Optional<EntryId> entry = Optional.ofNullable(request.entry()).map(EntryId::new);
     Stream.concat(creations.stream(), Stream.of(request.creation()))
         .forEach(salt -> hints.add(Erasure.idOf(salt, request.key(), entry), request.key()));
@@ -206,13 +202,20 @@ public final class Eraser {
     return TableOptions.within(timeout).withPartitions(1).onAllNodes();
   }
 
+  /** Returns the creation ids of a domain in this node's replicas and catalog. */
+  static Set<Long> creationsOf(ActorSystem<?> system, DomainName domain) {
+    return Stream.concat(
+            LocalReplicaInventory.get(system).ofDomain(domain).values().stream()
+                .map(PublishedReplica::info),
+            Catalog.get(system).find(domain).map(CatalogEntry::firstChunk).stream())
+        .map(ChunkInfo::creation)
+        .collect(Collectors.toSet());
+  }
+
   private void check() {
     Catalog catalog = Catalog.get(system);
     hints.removeExpired();
-    conflicts.reviewAll();
-    if (hasCaughtUp && placeholders.step()) {
-      wakeUps.release();
-    }
+
     if (catalog.find(BuiltInTables.ERASURES).isPresent()
         || catalog.isDeleted(BuiltInTables.ERASURES)) {
       follow();
@@ -286,12 +289,11 @@ public final class Eraser {
       DomainName domain = new DomainName(put.value().domain());
       Erasure erasure = new Erasure(domain, put.key(), put.value().upTo(), put.version());
       listed.add(erasure);
-      return conflicts.admit(erasure).thenApply(any -> Done.getInstance());
+      erased.add(erasure);
     } else if (change instanceof TableChange.CaughtUp<String, ErasedKey>) {
-      conflicts.onCaughtUp();
       hasCaughtUp = true;
       wakeUps.release();
-      return Source.fromJavaStream(() -> Stream.concat(erased.all(), conflicts.suspended()))
+      return Source.fromJavaStream(erased::all)
           .filterNot(listed::contains)
           .mapAsync(PARALLELISM, erasure -> resubmit(erasure, table))
           .runWith(Sink.ignore(), system);

@@ -14,7 +14,6 @@ import dev.ringo.journal.ErasedRange;
 import dev.ringo.journal.ErasureFilter;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.replica.ErasedKeys;
-import dev.ringo.replica.ErasureConflicts;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.Replica;
@@ -105,7 +104,7 @@ final class ErasurePass {
                     domain,
                     new KeysToErase(
                         erasures.stream().filter(it -> !searched.contains(it)).toList(),
-                        ErasureConflicts.creationsOf(system, domain),
+                        Eraser.creationsOf(system, domain),
                         hints)));
   }
 

@@ -153,11 +153,7 @@ final class ChunkProver {
     PublishedReplica replica = found.get();
     long entries = provableEntries(replica);
     try {
-      if (request.key().length > 0
-          && erased.awaitsRestoration(replica, Optional.of(request.key()))) {
-        request.replyTo().tell(Proven.NONE);
-        return Behaviors.same();
-      }
+
       if (request.key().length > 0
           && replica.stored().entriesOf(request.key(), entries, 1).isEmpty()) {
         // A chunk without the key need not be hashed.

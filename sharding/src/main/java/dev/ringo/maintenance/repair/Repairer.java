@@ -10,7 +10,6 @@ import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.FileSnapshots;
 import dev.ringo.journal.Patch;
 import dev.ringo.replica.ErasedKeys;
-import dev.ringo.replica.ErasureConflicts;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.Replica;
@@ -165,7 +164,6 @@ final class Repairer {
       round.repaired(repair.isGap());
       if (repair.hasErasedEntry()) {
         erasedByRepair.add(repair.replica().info().id());
-        ErasureConflicts.get(system).verifyAgain(repair.replica().info().domain());
       }
       return;
     }

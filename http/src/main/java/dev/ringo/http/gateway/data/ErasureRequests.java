@@ -81,8 +81,7 @@ public record ErasureRequests(RingoClient client) {
             "up_to", report.upTo().toString(),
             "done", report.done(),
             "working", report.working(),
-            "unreachable", report.unreachable(),
-            "suspended", report.isSuspended());
+            "unreachable", report.unreachable());
     report.version().ifPresent(id -> fields.put(VERSION, id.toString()));
     return fields;
   }
