@@ -43,6 +43,7 @@
     <!-- Agrona 2 requires an add-exports of a JDK internal on every command line. -->
     <agrona.version>1.23.1</agrona.version>
     <microraft.version>0.9</microraft.version>
+    <pcollections.version>4.0.2</pcollections.version>
     <netty.version>4.2.22.Final</netty.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <!-- The console's libraries in the browser. -->
@@ -207,6 +208,11 @@
         <groupId>io.microraft</groupId>
         <artifactId>microraft</artifactId>
         <version>${microraft.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pcollections</groupId>
+        <artifactId>pcollections</artifactId>
+        <version>${pcollections.version}</version>
       </dependency>
       <dependency>
         <groupId>io.netty</groupId>

@@ -47,6 +47,10 @@
       <groupId>io.microraft</groupId>
       <artifactId>microraft</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.pcollections</groupId>
+      <artifactId>pcollections</artifactId>
+    </dependency>
 
     <dependency>
       <groupId>org.junit.jupiter</groupId>

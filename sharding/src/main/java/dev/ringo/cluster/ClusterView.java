@@ -131,7 +131,7 @@ public final class ClusterView implements Extension {
   private final Set<String> forgottenUnidentified = ConcurrentHashMap.newKeySet();
 
   private ClusterView(ActorSystem<?> system) {
-    this.cluster = Cluster.get(system);
+    MetadataLog.get(system); this.cluster = Cluster.get(system);
     this.resolver = ActorRefResolver.get(system);
     this.system = system;
     this.tokensPerNode = system.settings().config().getInt("ringo.ring.tokens");

@@ -77,7 +77,7 @@ public final class NodeProfiles {
     Announcement state = stateOf(member.uniqueAddress().longUid());
     return new NodeProfile(
         Membership.hostOf(roles).orElse(""),
-        Membership.valueOf(roles, ZONE_ROLE).orElse(""),
+        zoneOf(member),
         Membership.valueOf(roles, CAPACITY_ROLE)
             .filter(bytes -> bytes.matches("\\d{1,18}"))
             .map(Long::parseLong)
@@ -86,7 +86,9 @@ public final class NodeProfiles {
         state.isFull());
   }
 
-  private Announcement stateOf(long process) {
+  static String zoneOf(Member member) { return Membership.valueOf(member.getRoles(), ZONE_ROLE).orElse(""); }
+
+private Announcement stateOf(long process) {
     return announced.getOrDefault(process, new Announcement(process, false, false));
   }
 

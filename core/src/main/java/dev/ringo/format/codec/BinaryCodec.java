@@ -1,5 +1,9 @@
 package dev.ringo.format.codec;
 
+import java.util.Comparator;
+import java.time.Duration;
+import java.time.Instant;
+
 import static java.lang.invoke.MethodType.methodType;
 
 import dev.ringo.format.BlobRef;
@@ -20,6 +24,10 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import org.pcollections.PSortedMap;
+import org.pcollections.PSortedSet;
+import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -58,7 +66,11 @@ public final class BinaryCodec<T> {
     registerBasic(long[].class, "int64s");
     registerBasic(String.class, "text");
     registerBasic(OptionalInt.class, "optionalInt32");
-    registerVia(DomainName.class, byte[].class, DomainName::bytes, DomainName::of);
+    register(Long.class, WireWriter::int64, WireReader::int64);
+register(Integer.class, WireWriter::int32, WireReader::int32);
+registerVia(Instant.class, Time.class, it -> new Time(it.getEpochSecond(), it.getNano()), it -> Instant.ofEpochSecond(it.seconds(), it.nanos()));
+registerVia(Duration.class, Time.class, it -> new Time(it.getSeconds(), it.getNano()), it -> Duration.ofSeconds(it.seconds(), it.nanos()));
+registerVia(DomainName.class, byte[].class, DomainName::bytes, DomainName::of);
     registerVia(
         EpochRuns.class,
         Runs.class,
@@ -79,7 +91,9 @@ public final class BinaryCodec<T> {
     register(ChunkInfo.class, WireWriter::chunkInfo, WireReader::chunkInfo);
   }
 
-  private record Runs(long last, List<EpochRuns.Run> runs) {}
+  private record Time(long seconds, int nanos) {}
+
+private record Runs(long last, List<EpochRuns.Run> runs) {}
 
   private record Entries(Epoch epoch, long first, int count, Batch.Kind kind, byte[] bytes) {}
 
@@ -158,13 +172,33 @@ public final class BinaryCodec<T> {
       return ofAny(type.getRawType());
     }
     BinaryCodec<Object> item = ofAny(type.getActualTypeArguments()[0]);
-    return type.getRawType() == List.class
+    if (type.getRawType() == PSortedMap.class) {
+ return ofMap(item, ofAny(type.getActualTypeArguments()[1]));
+} else if (type.getRawType() == PSortedSet.class) {
+ return BinaryCodec.<PSortedSet<Object>>fromFunctions(PSortedSet.class, (out, set) -> item.writeAll(out, List.copyOf(set)), in -> TreePSet.from(naturalOrder(), item.readAll(in)));
+}
+return type.getRawType() == List.class
         ? BinaryCodec.<List<Object>>fromFunctions(List.class, item::writeAll, item::readAll)
         : BinaryCodec.<Optional<Object>>fromFunctions(
             Optional.class, item::writeOptional, item::readOptional);
   }
 
-  private static BinaryCodec<?> create(Class<?> type) {
+  /** Writes the number of entries, and then each key and its value. */
+private static BinaryCodec<PSortedMap<Object, Object>> ofMap(BinaryCodec<Object> keys, BinaryCodec<Object> values) {
+ return fromFunctions(PSortedMap.class, (out, map) -> {
+   out.int32(map.size());
+   map.forEach((key, value) -> { keys.write(out, key); values.write(out, value); });
+ }, in -> {
+   PSortedMap<Object, Object> map = TreePMap.empty(naturalOrder());
+   for (int count = in.length(); count > 0; count--) { map = map.plus(keys.read(in), values.read(in)); }
+   return map;
+ });
+}
+
+@SuppressWarnings("unchecked")
+private static Comparator<Object> naturalOrder() { return (one, other) -> ((Comparable<Object>) one).compareTo(other); }
+
+private static BinaryCodec<?> create(Class<?> type) {
     if (type.isRecord()) {
       return ofRecord(type);
     } else if (type.isEnum()) {
@@ -216,9 +250,7 @@ public final class BinaryCodec<T> {
   private static BinaryCodec<?> ofSealed(Class<?> type) {
     TagTable<Class<?>> tags = TagTable.ofSealed(type);
     Map<Class<?>, BinaryCodec<Object>> codecs = new HashMap<>();
-    for (Class<?> subtype : type.getPermittedSubclasses()) {
-      codecs.put(subtype, ofAny(subtype));
-    }
+    TagTable.leavesOf(type).forEach(subtype -> codecs.put(subtype, ofAny(subtype)));
     return fromFunctions(
         type,
         (out, value) -> {

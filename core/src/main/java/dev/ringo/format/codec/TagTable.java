@@ -1,5 +1,7 @@
 package dev.ringo.format.codec;
 
+import java.util.stream.Stream;
+
 import dev.ringo.format.CodecTag;
 import java.lang.reflect.AnnotatedElement;
 import java.util.HashMap;
@@ -37,11 +39,13 @@ final class TagTable<V> {
 
   static TagTable<Class<?>> ofSealed(Class<?> type) {
     TagTable<Class<?>> table = new TagTable<>(type);
-    for (Class<?> subtype : type.getPermittedSubclasses()) {
-      table.add(subtype, subtype);
-    }
-    return table;
-  }
+    leavesOf(type).forEach(subtype -> table.add(subtype, subtype));
+return table; }
+
+/** Returns the records that implement a sealed interface, directly or through further ones. */
+static Stream<Class<?>> leavesOf(Class<?> type) {
+ return type.isInterface() && type.isSealed() ? Stream.of(type.getPermittedSubclasses()).flatMap(TagTable::leavesOf) : Stream.of(type);
+}
 
   private void add(V variant, AnnotatedElement declaration) {
     CodecTag annotation = declaration.getAnnotation(CodecTag.class);

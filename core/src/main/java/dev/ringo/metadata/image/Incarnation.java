@@ -21,7 +21,10 @@ public record Incarnation(List<VoterId> founders) {
     return new Incarnation(Stream.concat(founders.stream(), Stream.of(founder)).toList());
   }
 
-  /** Returns the first voter of this incarnation, which must not be {@link #NONE}. */
+  /** Returns what all incarnations of a cluster have in common. This must not be {@link #NONE}. */
+public String clusterId() { return founders.get(0).toString(); }
+
+/** Returns the first voter of this incarnation, which must not be {@link #NONE}. */
   public VoterId founder() {
     return founders.get(founders.size() - 1);
   }

@@ -1,5 +1,9 @@
 package dev.ringo.metadata.log;
 
+import java.util.ArrayList;
+import dev.ringo.metadata.image.StoreRegistration;
+import java.util.List;
+
 import dev.ringo.metadata.image.VoterId;
 import dev.ringo.metadata.image.VoterProgress;
 import dev.ringo.metadata.raft.RaftVoter;
@@ -44,14 +48,24 @@ final class Leadership {
     this.term = raft.term();
 
     this.status =
-        new QuorumStatus(raft.leader().orElseThrow(), raft.voters(), log.current().position());
+        new QuorumStatus(raft.leader().orElseThrow(), raft.voters(), log.current().position(), List.of());
     peers
-        .addresses(log.current().image())
+        .addresses(log.current().cluster())
         .distinct()
-        .forEach(address -> outbox.accept(address, new LogMessage.Heartbeat(status)));
+        .forEach(address -> outbox.accept(address, heartbeat()));
   }
 
-  boolean isCurrent() {
+  private LogMessage heartbeat() {
+ List<QuorumStatus.Follower> running = new ArrayList<>();
+ for (StoreRegistration store : log.current().cluster().stores()) {
+  VoterProgress voter = store.voter();
+  peers.last(voter.id()).filter(it -> it.voter().process() == voter.process() && peers.wasHeardWithin(voter.id(), LogSettings.SILENCE_MILLIS))
+    .ifPresent(it -> running.add(new QuorumStatus.Follower(store.store(), it.position().offset())));
+ }
+ return new LogMessage.Heartbeat(new QuorumStatus(status.leader(), status.voters(), status.end(), running));
+}
+
+boolean isCurrent() {
     return raft.term() == term && raft.leader().equals(Optional.of(status.leader()));
   }
 
@@ -60,7 +74,7 @@ final class Leadership {
   }
 
   void onFetch(Sender from, LogMessage.Fetch fetch) {
-    outbox.accept(from.address(), new LogMessage.Heartbeat(status));
+    outbox.accept(from.address(), heartbeat());
     if (from.position().equals(status.end())) {
       Peers.putBounded(waiting, from.address(), fetch);
     } else if (from.position().term() <= term) {
@@ -99,7 +113,7 @@ final class Leadership {
    */
   boolean publish() {
     QuorumStatus before = status;
-    status = new QuorumStatus(before.leader(), raft.voters(), log.current().position());
+    status = new QuorumStatus(before.leader(), raft.voters(), log.current().position(), List.of());
     if (!status.end().equals(before.end())) {
       waiting.forEach((address, fetch) -> outbox.accept(address, log.replyTo(before.end(), fetch)));
       waiting.clear();
@@ -135,7 +149,7 @@ final class Leadership {
     }
     running.removeAll(raft.silentFor(RaftVoter.LEADER_TIMEOUT));
     return new VoterPlan(
-        log.current().image(),
+        log.current().cluster(),
         status.voters(),
         status.leader(),
         running,

@@ -1,7 +1,7 @@
 package dev.ringo.metadata.log;
 
 import dev.ringo.metadata.image.Incarnation;
-import dev.ringo.metadata.image.MetadataImage;
+import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.VoterId;
 import dev.ringo.metadata.image.VoterProgress;
 import dev.ringo.metadata.raft.RaftVoter;
@@ -162,7 +162,7 @@ final class LocalVoter {
    * Runs Raft's timers and a leader's duties. Afterwards the state is saved, and the outbox may be
    * sent.
    */
-  void advance(MetadataImage image, boolean isHeartbeatDue) {
+  void advance(ClusterImage image, boolean isHeartbeatDue) {
     if (raft.isEmpty()) {
       return;
     }
@@ -190,7 +190,7 @@ final class LocalVoter {
     }
   }
 
-  private boolean flush(RaftVoter running, MetadataImage image) {
+  private boolean flush(RaftVoter running, ClusterImage image) {
     for (RaftVoter.Outgoing message : running.flush()) {
       peers
           .addressOf(message.to(), image)

@@ -1,5 +1,7 @@
 package dev.ringo.metadata.log;
 
+import dev.ringo.metadata.image.Incarnation;
+
 import dev.ringo.metadata.image.MetadataRecord;
 import dev.ringo.metadata.storage.LogStorage;
 import java.util.Collection;
@@ -19,7 +21,10 @@ public interface LogHost {
    */
   Collection<String> seeds();
 
-  /** Sends a message without blocking. It may be lost, delayed or duplicated, but not altered. */
+  /** Whether a member without a log may take the one of the member at an address. */
+boolean mayAdopt(String address, Incarnation incarnation);
+
+/** Sends a message without blocking. It may be lost, delayed or duplicated, but not altered. */
   void send(String address, byte[] message);
 
   /**
@@ -27,6 +32,9 @@ public interface LogHost {
    * reported.
    */
   void onApplied(long offset, MetadataRecord record);
+
+/** Reports that a snapshot has replaced the image. */
+default void onSnapshot() {}
 
   /** Returns the storage for the copy of the committed log. */
   LogStorage committedStorage();

@@ -1,5 +1,7 @@
 package dev.ringo.metadata.log;
 
+import dev.ringo.metadata.image.ClusterImage;
+
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.ringo.format.codec.BinaryCodec;
@@ -33,7 +35,13 @@ public final class MetadataReplica {
   /** The time without a leader before a recovery, in which a majority would have elected one. */
   private static final long RECOVERY_DELAY_MILLIS = 3 * LogSettings.SILENCE_MILLIS;
 
-  private static final BinaryCodec<Envelope> CODEC = BinaryCodec.of(Envelope.class);
+  /** The heartbeats without a leader after which a member that hears from at most half of the stores is in a minority. */
+private static final int MINORITY_HEARTBEATS = 3;
+
+/** The heartbeats without a leader after which any member is. */
+private static final int ELECTION_HEARTBEATS = 15;
+
+private static final BinaryCodec<Envelope> CODEC = BinaryCodec.of(Envelope.class);
 
   private record Envelope(Sender from, LogMessage message) {}
 
@@ -41,7 +49,10 @@ public final class MetadataReplica {
 
   private record Leader(String address, QuorumStatus status) {}
 
-  private final LogHost host;
+  /** Another member has kept seeing this node at another address during a time. */
+private record DuplicateReport(String reporter, long firstMillis, long lastMillis) {}
+
+private final LogHost host;
   private final String address;
   private final Optional<Registrar> registrar;
   private final Deque<Outgoing> outbox = new ArrayDeque<>();
@@ -54,6 +65,12 @@ public final class MetadataReplica {
   private long leaderHeardMillis;
   private long nextHeartbeatMillis;
   private int requestedTerm;
+
+/** Counts instead of measuring time, so that a pause of this process is not taken for a minority. */
+private int heartbeatsWithoutLeader;
+
+private boolean isInMinority;
+private Optional<DuplicateReport> duplicate = Optional.empty();
   private Optional<String> refusal = Optional.empty();
   private boolean isClosed;
 
@@ -71,7 +88,7 @@ public final class MetadataReplica {
     onCopyChanged();
   }
 
-  /** Opens the replica of a node. It registers its store as soon as it finds the leader. */
+  /** Opens the replica of a node. A store that the log knows registers as soon as it finds the leader. */
   public static MetadataReplica ofStore(
       LogHost host, LogSettings settings, StoreId store, StoreLocation location) {
     return new MetadataReplica(
@@ -96,7 +113,22 @@ public final class MetadataReplica {
     return leader.map(Leader::status);
   }
 
-  /** Returns why the cluster refuses this store. The replica is then closed. */
+  /** Whether this member has a log but no leader, and expects none soon. Requests then fail at once. */
+public boolean isInMinority() { return isInMinority; }
+
+/** Returns the stores that this member has heard from recently. With a leader, it hears few others. */
+public List<StoreId> heardStores() { return peers.running().stream().flatMap(it -> it.store().stream()).distinct().toList(); }
+
+/** Returns the addresses of the stores that have recently reported having no log. */
+public List<String> peersWithoutLog() { return peers.running().stream().filter(it -> it.incarnation().equals(Incarnation.NONE)).map(Sender::address).toList(); }
+
+/** Lets this store register although the log does not know it. */
+public void register() { registrar.ifPresent(Registrar::invite); }
+
+/** Asks all members for the leader now, instead of at the next heartbeat, if there is none. */
+public void findLeader() { if (leader.isEmpty() && !isClosed) { sources().forEach(this::fetchFrom); } }
+
+/** Returns why the cluster refuses this store. The replica is then closed. */
   public Optional<String> refusal() {
     return refusal;
   }
@@ -119,8 +151,7 @@ public final class MetadataReplica {
    * @throws IllegalArgumentException if the record exceeds 64 KiB
    */
   public CompletionStage<ProposalOutcome> propose(MetadataRecord record, Duration timeout) {
-    return isClosed
-        ? completedFuture(ProposalOutcome.UNAVAILABLE)
+    return isClosed || isInMinority ? completedFuture(ProposalOutcome.UNAVAILABLE)
         : requests.propose(record, host.nowMillis() + timeout.toMillis());
   }
 
@@ -129,7 +160,7 @@ public final class MetadataReplica {
    * with false.
    */
   public CompletionStage<Boolean> sync(Duration timeout) {
-    return isClosed ? completedFuture(false) : requests.read(host.nowMillis() + timeout.toMillis());
+    return isClosed || isInMinority ? completedFuture(false) : requests.read(host.nowMillis() + timeout.toMillis());
   }
 
   /** Unregisters this store and hands its vote over. The last store cannot finish that. */
@@ -139,7 +170,7 @@ public final class MetadataReplica {
 
   /** Whether the log no longer needs this store after {@link #leave}. */
   public boolean hasLeft() {
-    return registrar.filter(it -> it.hasLeft(current().image())).isPresent()
+    return registrar.filter(it -> it.hasLeft(current().cluster())).isPresent()
         && voter.progress().isUnused();
   }
 
@@ -190,7 +221,16 @@ public final class MetadataReplica {
     return isClosed ? Long.MAX_VALUE : Math.min(nextHeartbeatMillis, voter.nextDueMillis());
   }
 
-  /** Ends all requests. The replica no longer sends or stores anything. */
+  /** Like {@link #close}, but a leader tells the others to elect a successor. */
+public void stop() {
+ if (!isClosed && leadership().isPresent()) {
+  byte[] message = CODEC.encode(new Envelope(self(), new LogMessage.Stopping()));
+  everybody().filter(other -> !other.equals(address)).forEach(other -> host.send(other, message));
+ }
+ close();
+}
+
+/** Ends all requests. The replica no longer sends or stores anything. */
   public void close() {
     isClosed = true;
     leader = Optional.empty();
@@ -214,8 +254,10 @@ public final class MetadataReplica {
     boolean isHeartbeatDue = now >= nextHeartbeatMillis;
     if (isHeartbeatDue) {
       nextHeartbeatMillis = now + LogSettings.HEARTBEAT_MILLIS;
-      leader = leader.filter(any -> now - leaderHeardMillis <= LogSettings.SILENCE_MILLIS);
-      requests.expire(now);
+      checkLeader(now);
+requests.expire(isInMinority ? Long.MAX_VALUE : now);
+duplicate = duplicate.filter(it -> now - it.lastMillis() <= 2 * LogSettings.HEARTBEAT_MILLIS);
+duplicate.map(DuplicateReport::reporter).ifPresent(this::fetchFrom);
       sources().forEach(this::fetchFrom);
       probeAbsentStore(now);
     }
@@ -231,13 +273,22 @@ public final class MetadataReplica {
     }
   }
 
-  private void step(boolean isHeartbeatDue) {
-    voter.advance(current().image(), isHeartbeatDue);
+  private void checkLeader(long now) {
+ leader = leader.filter(it -> it.address().equals(address) ? leadership().isPresent() : now - leaderHeardMillis <= LogSettings.SILENCE_MILLIS);
+ if (leader.isEmpty() && !current().incarnation().equals(Incarnation.NONE)) {
+  ClusterImage cluster = current().cluster();
+  long heard = heardStores().stream().filter(it -> cluster.find(it).isPresent()).count();
+  isInMinority = ++heartbeatsWithoutLeader >= (2 * heard > cluster.stores().size() ? ELECTION_HEARTBEATS : MINORITY_HEARTBEATS);
+ }
+}
+
+private void step(boolean isHeartbeatDue) {
+    voter.advance(current().cluster(), isHeartbeatDue);
     requests.onPosition(current().position());
     int term = current().position().term();
     if (leader.filter(it -> it.status().end().term() == term).isPresent()) {
       registrar.ifPresent(
-          it -> it.advance(current(), voter.progress(), requests, host.nowMillis()));
+          it -> it.advance(copy, voter.progress(), requests, host.nowMillis()));
       requests.send(
           term,
           isHeartbeatDue || term != requestedTerm,
@@ -253,14 +304,9 @@ public final class MetadataReplica {
   private Stream<String> sources() {
     return leader
         .map(it -> Stream.of(it.address()))
-        .orElseGet(
-            () ->
-                Stream.of(
-                        Stream.of(address),
-                        host.seeds().stream(),
-                        peers.addresses(current().image()))
-                    .flatMap(some -> some)
-                    .distinct());
+        .orElseGet(this::everybody); }
+
+private Stream<String> everybody() { return Stream.of(Stream.of(address), host.seeds().stream(), peers.addresses(current().cluster())).flatMap(some -> some).distinct();
   }
 
   /**
@@ -268,7 +314,7 @@ public final class MetadataReplica {
    * that it misses.
    */
   private void probeAbsentStore(long now) {
-    List<StoreRegistration> stores = current().image().stores();
+    List<StoreRegistration> stores = current().cluster().stores();
     if (leadership().isPresent() && !stores.isEmpty()) {
       StoreRegistration next =
           stores.get(Math.floorMod(now / LogSettings.HEARTBEAT_MILLIS, stores.size()));
@@ -291,7 +337,7 @@ public final class MetadataReplica {
     return new Sender(
         address,
         store,
-        store.flatMap(current().image()::find).isPresent(),
+        store.flatMap(current().cluster()::find).isPresent(),
         voter.progress(),
         current().incarnation(),
         current().position(),
@@ -300,24 +346,28 @@ public final class MetadataReplica {
 
   private void handle(Sender from, LogMessage message) {
     Incarnation own = current().incarnation();
-    if (!own.continues(from.incarnation()) && !from.incarnation().continues(own)) {
-      return;
-    }
+    if (isForeign(from)) { return; }
     Optional<LogMessage> rejection = rejectionOf(from);
     if (rejection.isEmpty()) {
       peers.record(from);
       if (own.equals(from.incarnation()) || message.crossesIncarnations()) {
         message.deliver(from, this);
       }
-    } else if (message instanceof LogMessage.RolledBack) {
+    } else if (message instanceof LogMessage.RolledBack || message instanceof LogMessage.Duplicate) {
       message.deliver(from, this);
     } else if (message instanceof LogMessage.Fetch) {
       send(from.address(), rejection.get());
     }
   }
 
-  private Optional<LogMessage> rejectionOf(Sender from) {
-    if (peers.isRolledBack(from.voter(), current().image())) {
+  private boolean isForeign(Sender from) {
+ Incarnation own = current().incarnation();
+ return !own.continues(from.incarnation()) && !(own.equals(Incarnation.NONE) ? host.mayAdopt(from.address(), from.incarnation()) : from.incarnation().continues(own));
+}
+
+private Optional<LogMessage> rejectionOf(Sender from) {
+Optional<String> original = peers.originalOf(from, current().cluster());
+if (original.isPresent() && !from.address().equals(address)) { return original.map(LogMessage.Duplicate::new); } else if (peers.isRolledBack(from.voter(), current().cluster())) {
       return Optional.of(new LogMessage.RolledBack(from.voter().id(), from.voter().process()));
     }
     return Recovery.refusal(current(), from)
@@ -357,7 +407,7 @@ public final class MetadataReplica {
   void onHeartbeat(Sender from, QuorumStatus status) {
     int known = status().map(it -> it.end().term()).orElse(0);
     if (status.end().term() >= Math.max(known, current().position().term())) {
-      leader = Optional.of(new Leader(from.address(), status));
+      leader = Optional.of(new Leader(from.address(), status)); heartbeatsWithoutLeader = 0; isInMinority = false;
       leaderHeardMillis = host.nowMillis();
       if (status.end().term() > known) {
         fetchFrom(from.address());
@@ -386,7 +436,7 @@ public final class MetadataReplica {
   }
 
   private void onSnapshotInstalled(Incarnation before) {
-    requests.onSnapshot();
+    requests.onSnapshot(); host.onSnapshot();
     onCopyChanged();
     if (!current().incarnation().equals(before)) {
       outbox.clear();
@@ -408,7 +458,17 @@ public final class MetadataReplica {
     }
   }
 
-  private void refuse(String reason) {
+  /** A node that has only moved is reported until its old address has been silent for long enough. */
+void onDuplicate(Sender from, String original) {
+ long now = host.nowMillis();
+ long first = duplicate.map(DuplicateReport::firstMillis).orElse(now);
+ duplicate = Optional.of(new DuplicateReport(from.address(), first, now));
+ if (now - first > 3 * LogSettings.SILENCE_MILLIS) {
+  refuse(("the member at %s is node %s too: is one of their directories a copy of the other?" + " If this one is a clone, start with an empty one instead").formatted(original, registrar.orElseThrow().store().node()));
+ }
+}
+
+private void refuse(String reason) {
     refusal = Optional.of(reason);
     close();
   }

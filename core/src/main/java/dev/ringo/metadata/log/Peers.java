@@ -1,6 +1,6 @@
 package dev.ringo.metadata.log;
 
-import dev.ringo.metadata.image.MetadataImage;
+import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.metadata.image.VoterId;
 import dev.ringo.metadata.image.VoterProgress;
@@ -57,7 +57,7 @@ final class Peers {
   }
 
   /** Whether a message or the image shows writes of a voter that this process of it lacks. */
-  boolean isRolledBack(VoterProgress voter, MetadataImage image) {
+  boolean isRolledBack(VoterProgress voter, ClusterImage image) {
     return last(voter.id()).map(Sender::voter).filter(voter::lacksWritesOf).isPresent()
         || image
             .find(voter.id())
@@ -66,11 +66,18 @@ final class Peers {
             .isPresent();
   }
 
-  Optional<Sender> last(VoterId voter) {
+  /** Returns another address at which the sender's node has registered, and was heard recently. */
+Optional<String> originalOf(Sender sender, ClusterImage image) {
+ return sender.store().flatMap(store -> image.find(store.node()))
+  .filter(it -> !it.location().address().equals(sender.address()) && wasHeardWithin(it.voter().id(), LogSettings.SILENCE_MILLIS))
+  .flatMap(it -> last(it.voter().id()).map(Sender::address).filter(it.location().address()::equals));
+}
+
+Optional<Sender> last(VoterId voter) {
     return Optional.ofNullable(contacts.get(voter)).map(Contact::sender);
   }
 
-  Optional<String> addressOf(VoterId voter, MetadataImage image) {
+  Optional<String> addressOf(VoterId voter, ClusterImage image) {
     return last(voter)
         .map(Sender::address)
         .or(() -> image.find(voter).map(it -> it.location().address()));
@@ -90,7 +97,7 @@ final class Peers {
   }
 
   /** Returns the addresses at which stores may run. */
-  Stream<String> addresses(MetadataImage image) {
+  Stream<String> addresses(ClusterImage image) {
     mentioned.values().removeIf(at -> !isRecent(at));
     return Stream.of(
             running().stream().map(Sender::address),

@@ -1,11 +1,24 @@
 package dev.ringo.metadata.log;
 
+import dev.ringo.membership.StoreId;
+import java.util.OptionalLong;
+import java.util.List;
+
 import dev.ringo.metadata.image.VoterId;
 import dev.ringo.metadata.raft.VoterSet;
 
 /**
- * The state of the log as its leader reports it.
+ * The state of the log as its leader reports it, once a second.
  *
- * @param end the last committed position. A member's lag is the difference of the offsets
+ * @param end the last committed position
+ * @param running the registered stores that the leader has heard from in the last seconds, including its own
  */
-public record QuorumStatus(VoterId leader, VoterSet voters, MetadataPosition end) {}
+public record QuorumStatus(VoterId leader, VoterSet voters, MetadataPosition end, List<Follower> running) {
+ /** A store, and the offset of its copy of the log. */
+ public record Follower(StoreId store, long offset) {}
+
+ /** Returns the number of entries that a store lacks; empty if it is not running. */
+ public OptionalLong lagOf(StoreId store) { return running.stream().filter(it -> it.store().equals(store)).mapToLong(it -> Math.max(0, end.offset() - it.offset())).findAny(); }
+
+ public boolean isRunning(StoreId store) { return lagOf(store).isPresent(); }
+}

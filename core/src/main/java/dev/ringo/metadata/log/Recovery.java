@@ -1,5 +1,7 @@
 package dev.ringo.metadata.log;
 
+import dev.ringo.metadata.image.ClusterRecord;
+
 import dev.ringo.membership.StoreId;
 import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.metadata.image.MetadataRecord;
@@ -17,6 +19,8 @@ import java.util.stream.Stream;
  * @param running the stores that were heard recently, the latest last
  */
 record Recovery(MetadataSnapshot current, List<StoreId> lost, List<Sender> running) {
+static final String REMEDY = "Its data is untouched: import what only it has with 'ringo salvage DIR', and start it" + " with an empty directory";
+
 
   /** Returns what prevents the recovery, and what to do about it. */
   Optional<String> obstacle() {
@@ -53,14 +57,11 @@ record Recovery(MetadataSnapshot current, List<StoreId> lost, List<Sender> runni
   }
 
   /** Returns the first image of the next incarnation. There must be no obstacle. */
-  MetadataImage image() {
-    return new MetadataRecord.ForgetStores(lost)
-        .applyTo(current.image(), current.position().offset() + 1)
-        .orElseThrow();
+  MetadataImage image() { return current.image().with(new ClusterRecord.ForgetStores(lost).applyTo(current.cluster(), current.position().offset() + 1).orElseThrow().withUnconfirmedRecovery(true));
   }
 
   private Stream<StoreId> survivors() {
-    return current.image().stores().stream()
+    return current.cluster().stores().stream()
         .map(StoreRegistration::store)
         .filter(store -> !lost.contains(store));
   }
@@ -73,14 +74,14 @@ record Recovery(MetadataSnapshot current, List<StoreId> lost, List<Sender> runni
 
   /** Returns why a member must never rejoin a cluster in this state. */
   static Optional<String> refusal(MetadataSnapshot current, Sender member) {
-    if (member.store().filter(current.image().forgotten()::contains).isPresent()) {
-      return Optional.of("an operator has forgotten this node: start it with an empty directory");
+    if (member.store().filter(current.cluster().forgotten()::contains).isPresent()) {
+      return Optional.of("an operator has forgotten this node, which is final. " + REMEDY);
     }
     boolean isOfOldIncarnation =
         member.isRegistered() && !member.incarnation().continues(current.incarnation());
-    return isOfOldIncarnation && member.store().flatMap(current.image()::find).isEmpty()
+    return isOfOldIncarnation && member.store().flatMap(current.cluster()::find).isEmpty()
         ? Optional.of(
-            "the cluster was recovered without this node: start it with an empty directory")
+            "the cluster was recovered without this node. " + REMEDY)
         : Optional.empty();
   }
 }

@@ -1,9 +1,11 @@
 package dev.ringo.metadata.log;
 
+import dev.ringo.metadata.image.ClusterRecord;
+
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.ringo.membership.StoreId;
-import dev.ringo.metadata.image.MetadataImage;
+import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.MetadataRecord;
 import dev.ringo.metadata.image.StoreLocation;
 import dev.ringo.metadata.image.StoreRegistration;
@@ -17,10 +19,13 @@ final class Registrar {
 
   private static final long TIMEOUT_MILLIS = 10_000;
 
-  private final StoreId store;
+  /** The interval of checkpoints while the members do not change. A longer rollback is detected. */
+private static final long CHECKPOINT_MILLIS = 10 * 60_000;
+
+private final StoreId store;
   private final StoreLocation location;
   private CompletableFuture<ProposalOutcome> inFlight = completedFuture(ProposalOutcome.APPLIED);
-  private boolean isLeaving;
+  private boolean isLeaving; private boolean isInvited; private long checkpointMillis;
 
   /** The voter id with which this process was seen registered. */
   private Optional<VoterId> registered = Optional.empty();
@@ -34,11 +39,13 @@ final class Registrar {
     return store;
   }
 
-  void leave() {
+  void invite() { isInvited = true; }
+
+void leave() {
     isLeaving = true;
   }
 
-  boolean hasLeft(MetadataImage image) {
+  boolean hasLeft(ClusterImage image) {
     return isLeaving && inFlight.isDone() && image.find(store).isEmpty();
   }
 
@@ -46,29 +53,38 @@ final class Registrar {
    * Once registered, a process yields to a later one of its node, so that two clones do not take
    * turns.
    */
-  void advance(MetadataSnapshot current, VoterProgress voter, PendingRequests requests, long now) {
-    Optional<StoreRegistration> ofNode =
-        current.image().stores().stream()
-            .filter(it -> it.store().node().equals(store.node()))
-            .findAny();
+  void advance(LocalCopy copy, VoterProgress voter, PendingRequests requests, long now) {
+ClusterImage cluster = copy.current().cluster();
+Optional<StoreRegistration> ofNode = cluster.find(store.node());
     Optional<VoterId> own =
         ofNode
             .map(StoreRegistration::voter)
             .filter(it -> it.process() == voter.process())
             .map(VoterProgress::id);
-    registered = own.or(() -> registered);
-    long offset = current.position().offset();
-    if (!inFlight.isDone()) {
-      return;
-    }
-    if (isLeaving && current.image().find(store).isPresent()) {
-      inFlight =
-          requests.propose(new MetadataRecord.UnregisterStore(store, offset), now + TIMEOUT_MILLIS);
-    } else if (!isLeaving && (ofNode.isEmpty() || !registered.equals(Optional.of(voter.id())))) {
-      inFlight =
-          requests.propose(
-              new MetadataRecord.RegisterStore(store, location, voter, offset),
-              now + TIMEOUT_MILLIS);
-    }
-  }
+    if (registered.isEmpty()) { checkpointMillis = now; }
+registered = own.or(() -> registered);
+    if (inFlight.isDone()) { next(copy, voter, now).ifPresent(record -> inFlight = requests.propose(record, now + TIMEOUT_MILLIS)); }
+}
+
+private Optional<ClusterRecord> next(LocalCopy copy, VoterProgress voter, long now) {
+ ClusterImage cluster = copy.current().cluster();
+ long offset = copy.current().position().offset();
+ if (isLeaving) {
+  return cluster.find(store).map(any -> new ClusterRecord.UnregisterStore(store, offset));
+ } else if (cluster.find(store.node()).isEmpty() || !registered.equals(Optional.of(voter.id()))) {
+  return isInvited || !voter.isUnused() || cluster.find(store).isPresent()
+    ? Optional.of(new ClusterRecord.RegisterStore(store, location, voter, copy.checkpoint(), offset)) : Optional.empty();
+ } else if (isCheckpointDue(cluster, now)) {
+  checkpointMillis = now;
+  copy.saveCheckpoint();
+  return Optional.of(new ClusterRecord.Checkpoint(location.uid(), copy.checkpoint()));
+ }
+ return Optional.empty();
+}
+
+/** Waits for a heartbeat's time, so that a burst of changes costs few checkpoints. */
+private boolean isCheckpointDue(ClusterImage cluster, long now) {
+ return !location.isInMemory() && cluster.findProcess(location.uid())
+   .filter(own -> now - checkpointMillis >= (own.history().checkpoint() < cluster.version() ? LogSettings.HEARTBEAT_MILLIS : CHECKPOINT_MILLIS)).isPresent();
+}
 }

@@ -1,6 +1,6 @@
 package dev.ringo.metadata.log;
 
-import dev.ringo.metadata.image.MetadataImage;
+import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.StoreLocation;
 import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.metadata.image.VoterId;
@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * @param overdue the voters and learners that have been absent for too long
  */
 record VoterPlan(
-    MetadataImage image,
+    ClusterImage image,
     VoterSet current,
     VoterId leader,
     Set<VoterId> running,
@@ -33,8 +33,10 @@ record VoterPlan(
   /** Exceeds the number of pairs of voters, so that zones count before hosts. */
   private static final int SHARED_ZONE_COST = 100;
 
-  private int wanted() {
-    int stores = image.stores().size();
+  /** Grows only with running stores, because an absent voter would add to the majority and never vote. */
+private int wanted() {
+ long present = image.stores().stream().filter(it -> running.contains(it.voter().id())).count();
+ long stores = Math.min(image.stores().size(), Math.max(present, current.voters().size()));
     return stores >= 5 ? 5 : stores >= 3 ? 3 : 1;
   }
 
@@ -62,7 +64,7 @@ record VoterPlan(
   }
 
   private boolean isEligible(VoterId voter) {
-    return image.find(voter).isPresent() && !overdue.contains(voter);
+    return image.find(voter).filter(it -> it.state() != StoreRegistration.State.LOST).isPresent() && !overdue.contains(voter);
   }
 
   private Optional<VoterId> surplus() {

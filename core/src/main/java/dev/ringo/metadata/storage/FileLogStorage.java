@@ -1,5 +1,7 @@
 package dev.ringo.metadata.storage;
 
+import java.util.OptionalLong;
+
 import dev.ringo.format.file.Disk;
 import java.io.Closeable;
 import java.io.IOException;
@@ -77,7 +79,15 @@ public final class FileLogStorage implements LogStorage, Closeable {
         .orElseThrow(() -> new IOException(path + " lost a write: replace the disk"));
   }
 
-  private static Optional<FileLogStorage> openIfIntact(Path path) throws IOException {
+  /** Returns the frames of a file without changing it; none if it is missing or damaged. */
+public static List<byte[]> framesOf(Path path) throws IOException {
+ if (!Files.exists(path)) { return List.of(); }
+ try (FileLogStorage storage = new FileLogStorage(FileChannel.open(path))) {
+  return storage.load(path).isPresent() ? storage.validFrames() : List.of();
+ }
+}
+
+private static Optional<FileLogStorage> openIfIntact(Path path) throws IOException {
     FileLogStorage storage =
         new FileLogStorage(
             FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE));
@@ -92,11 +102,11 @@ public final class FileLogStorage implements LogStorage, Closeable {
     }
   }
 
-  private boolean recover(Path path) throws IOException {
+  /** Finds the frames, and returns the end of those known to be synced; empty if the file is damaged. */
+private OptionalLong load(Path path) throws IOException {
     ByteBuffer header = ByteBuffer.wrap(Disk.read(file, 0, HEADER_BYTES));
     if (header.limit() < HEADER_BYTES
-        || header.getInt(HEADER_BYTES - Integer.BYTES) != crcOf(header)) {
-      return false;
+        || header.getInt(HEADER_BYTES - Integer.BYTES) != crcOf(header)) { return OptionalLong.empty();
     }
     int version = header.getInt();
     if (version != VERSION) {
@@ -108,11 +118,13 @@ public final class FileLogStorage implements LogStorage, Closeable {
     start = header.getLong();
     long synced = header.getLong();
     end = start + sizeOf(validFrames());
-    if (end < synced) {
+    return end < synced ? OptionalLong.empty() : OptionalLong.of(synced); }
+
+private boolean recover(Path path) throws IOException { OptionalLong synced = load(path); if (synced.isEmpty()) {
       return false;
     }
     // After a failed fsync, the page cache can hold frames that the disk lacks.
-    Disk.rewrite(file, synced, end);
+    Disk.rewrite(file, synced.getAsLong(), end);
     commit();
     file.force(false);
     return true;

@@ -1,5 +1,9 @@
 package dev.ringo.client.internal;
 
+import java.util.stream.Collectors;
+import dev.ringo.metadata.image.ClusterImage;
+import dev.ringo.cluster.MetadataLog;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.Address;
@@ -191,7 +195,18 @@ public final class LocalCluster implements AutoCloseable {
                 .filter(member -> member.status().equals(MemberStatus.up()))
                 .count()
             == systems.size()
-        && ClusterView.get(system).membership().isStable();
+        && ClusterView.get(system).membership().isStable() && hasSettledLog(system); }
+
+/** Whether all running stores vote that can, so that any minority of them may crash next. */
+private boolean hasSettledLog(ActorSystem<Void> system) {
+ MetadataLog log = MetadataLog.get(system);
+ long stores = systems.stream().filter(it -> ClusterView.get(it).self().isPresent()).count();
+ if (stores == 0 || log.isInMinority()) { return true; }
+ ClusterImage image = log.image().cluster();
+ Set<Long> running = systems.stream().map(it -> Cluster.get(it).selfMember().uniqueAddress().longUid()).collect(Collectors.toSet());
+ long voting = log.status().stream().flatMap(it -> it.voters().voters().stream()).flatMap(it -> image.find(it).stream()).filter(it -> running.contains(it.location().uid())).count();
+ return running.stream().filter(it -> image.findProcess(it).isPresent()).count() == stores
+   && voting >= (image.stores().size() > stores ? 1 : Math.min(5, stores - 1 + stores % 2));
   }
 
   /** Returns a table as seen by a member, with longer timeouts than the defaults. */

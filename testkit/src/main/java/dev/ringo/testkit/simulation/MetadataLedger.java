@@ -1,5 +1,7 @@
 package dev.ringo.testkit.simulation;
 
+import dev.ringo.metadata.image.ClusterRecord;
+
 import dev.ringo.membership.StoreId;
 import dev.ringo.metadata.image.Incarnation;
 import dev.ringo.metadata.image.MetadataRecord;
@@ -48,7 +50,7 @@ final class MetadataLedger {
   /** Proposes a record that no other proposal has: it forgets a store that never existed. */
   CompletionStage<ProposalOutcome> propose(MetadataReplica replica) {
     StoreId unique = new StoreId(new NodeId(new RingPosition(0, 0)), proposed.size());
-    MetadataRecord record = new MetadataRecord.ForgetStores(List.of(unique));
+    MetadataRecord record = new ClusterRecord.ForgetStores(List.of(unique));
     proposed.add(record);
     return replica
         .propose(record, TIMEOUT)
@@ -56,7 +58,7 @@ final class MetadataLedger {
             outcome -> {
               if (outcome == ProposalOutcome.APPLIED) {
                 expect(
-                    replica.current().image().forgotten().contains(unique),
+                    replica.current().cluster().forgotten().contains(unique),
                     "a member reads its own writes");
               } else if (outcome != ProposalOutcome.UNKNOWN) {
                 refused.add(record);
@@ -137,7 +139,7 @@ final class MetadataLedger {
   private static boolean succeeds(MetadataSnapshot now, MetadataSnapshot before) {
     return now.incarnation().equals(before.incarnation())
         ? now.position().offset() > before.position().offset()
-            && Set.copyOf(now.image().forgotten()).containsAll(before.image().forgotten())
+            && Set.copyOf(now.cluster().forgotten()).containsAll(before.cluster().forgotten())
         : now.incarnation().continues(before.incarnation());
   }
 }

@@ -1,7 +1,9 @@
 package dev.ringo.testkit.simulation;
 
+import dev.ringo.metadata.image.Incarnation;
+
 import dev.ringo.membership.StoreId;
-import dev.ringo.metadata.image.MetadataImage;
+import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.MetadataRecord;
 import dev.ringo.metadata.image.StoreLocation;
 import dev.ringo.metadata.log.LogHost;
@@ -65,8 +67,8 @@ final class MetadataNode implements LogHost {
     return replica.orElseThrow();
   }
 
-  MetadataImage image() {
-    return replica().current().image();
+  ClusterImage cluster() {
+    return replica().current().cluster();
   }
 
   void start() {
@@ -86,9 +88,9 @@ final class MetadataNode implements LogHost {
                             this,
                             world.settings,
                             id,
-                            new StoreLocation(address(), "host" + number, zone, false)))
+                            new StoreLocation(address(), random(), "host" + number, zone, false)))
                 .orElseGet(() -> MetadataReplica.ofClient(this, world.settings, address())));
-    run(any -> {});
+    run(MetadataReplica::register);
   }
 
   void crash() {
@@ -186,6 +188,8 @@ final class MetadataNode implements LogHost {
     return world.seeds();
   }
 
+@Override public boolean mayAdopt(String address, Incarnation incarnation) { return true; }
+
   @Override
   public void send(String address, byte[] message) {
     if (nowMillis() < pausedUntilMillis) {
@@ -223,7 +227,7 @@ final class MetadataNode implements LogHost {
                         .formatted(
                             it.current().incarnation().founders(),
                             it.current().position(),
-                            store.flatMap(image()::find).map(own -> own.voter().id()),
+                            store.flatMap(cluster()::find).map(own -> own.voter().id()),
                             it.refusal().orElse(it.status().toString())))
             .orElse(" is down");
   }

@@ -1,5 +1,7 @@
 package dev.ringo.testkit.simulation;
 
+import dev.ringo.metadata.image.ClusterRecord;
+
 import dev.ringo.membership.StoreId;
 import dev.ringo.metadata.image.Incarnation;
 import dev.ringo.metadata.image.MetadataRecord;
@@ -156,7 +158,7 @@ final class MetadataScenario {
         replica -> {
           List<StoreId> lost =
               new ArrayList<>(
-                  node.image().stores().stream().map(StoreRegistration::store).toList());
+                  node.cluster().stores().stream().map(StoreRegistration::store).toList());
           world.runningStores().stream()
               .filter(it -> world.network.areConnected(node.number, it.number))
               .forEach(it -> lost.remove(it.store()));
@@ -164,7 +166,7 @@ final class MetadataScenario {
           if (replica.status().isEmpty()) {
             replica.recover(lost);
           } else if (!lost.isEmpty()) {
-            replica.propose(new MetadataRecord.ForgetStores(lost), Duration.ofSeconds(1));
+            replica.propose(new ClusterRecord.ForgetStores(lost), Duration.ofSeconds(1));
           }
         });
   }
@@ -194,7 +196,7 @@ final class MetadataScenario {
   private boolean repair() {
     Optional<MetadataNode> newest =
         world.runningStores().stream()
-            .filter(node -> node.image().find(node.store()).isPresent())
+            .filter(node -> node.cluster().find(node.store()).isPresent())
             .max(Comparator.comparingInt(node -> incarnationOf(node).founders().size()));
     List<MetadataNode> strangers =
         world.nodes.stream()
@@ -203,7 +205,7 @@ final class MetadataScenario {
                     newest.isEmpty()
                         || node.replica().refusal().isPresent()
                         || (node.isStore()
-                            && newest.get().image().forgotten().contains(node.store()))
+                            && newest.get().cluster().forgotten().contains(node.store()))
                         || !incarnationOf(newest.get()).continues(incarnationOf(node)))
             .toList();
     boolean wasServing = strangers.isEmpty() && isServing();

@@ -164,8 +164,10 @@ final class MetadataWorld {
   private boolean isSettled() {
     Violation.unless(!running().isEmpty(), "not all members are refused", nodes);
     MetadataNode first = running().get(0);
-    int stores = first.image().stores().size();
-    int wanted = Math.min(5, stores - 1 + stores % 2);
+    int stores = first.cluster().stores().size();
+    int voters = first.replica().status().map(it -> it.voters().voters().size()).orElse(0);
+int counted = Math.min(stores, Math.max(voters, runningStores().size()));
+int wanted = Math.min(5, counted - 1 + counted % 2);
     return first.replica().status().isPresent()
         && running().stream()
             .map(MetadataNode::replica)
@@ -177,7 +179,7 @@ final class MetadataWorld {
             .allMatch(
                 node ->
                     first
-                        .image()
+                        .cluster()
                         .find(node.store())
                         .filter(it -> it.location().address().equals(node.address()))
                         .isPresent())
@@ -202,7 +204,7 @@ final class MetadataWorld {
   private Optional<MetadataNode> nodeOf(VoterId voter) {
     return running()
         .get(0)
-        .image()
+        .cluster()
         .find(voter)
         .flatMap(
             it ->

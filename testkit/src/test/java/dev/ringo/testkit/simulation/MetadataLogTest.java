@@ -1,9 +1,11 @@
 package dev.ringo.testkit.simulation;
 
+import dev.ringo.metadata.image.ClusterRecord;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.membership.StoreId;
-import dev.ringo.metadata.image.MetadataImage;
+import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.MetadataRecord;
 import dev.ringo.metadata.image.VoterId;
 import dev.ringo.metadata.log.MetadataReplica;
@@ -49,7 +51,7 @@ final class MetadataLogTest {
   }
 
   private static VoterId voterOf(MetadataNode node) {
-    return node.image().find(node.store()).orElseThrow().voter().id();
+    return node.cluster().find(node.store()).orElseThrow().voter().id();
   }
 
   private static List<StoreId> storesOf(List<MetadataNode> nodes) {
@@ -112,14 +114,14 @@ final class MetadataLogTest {
   void aRollingRestartInMemoryKeepsTheLog() {
     grow(3);
     world.awaitService(SOON);
-    List<StoreId> written = world.leader().image().forgotten();
+    List<StoreId> written = world.leader().cluster().forgotten();
     for (MetadataNode node : world.nodes) {
       node.wipe();
       node.start();
       world.awaitSettled();
     }
-    assertThat(world.leader().image().forgotten()).hasSize(3).isEqualTo(written);
-    assertThat(world.leader().image().stores()).hasSize(3);
+    assertThat(world.leader().cluster().forgotten()).hasSize(3).isEqualTo(written);
+    assertThat(world.leader().cluster().stores()).hasSize(3);
   }
 
   @Test
@@ -127,7 +129,7 @@ final class MetadataLogTest {
     grow(3);
     MetadataNode cutOff = world.leader();
     MetadataNode other = followers().get(0);
-    MetadataImage image = cutOff.image();
+    ClusterImage image = cutOff.cluster();
     world.network.group(cutOff.number, 1);
     world.nodes.forEach(world::reportExit);
     assertThat(await(other, world.ledger::propose)).isEqualTo(ProposalOutcome.APPLIED);
@@ -135,7 +137,7 @@ final class MetadataLogTest {
     cutOff.crash();
     cutOff.start();
     assertThat(await(cutOff, world.ledger::propose)).isEqualTo(ProposalOutcome.UNAVAILABLE);
-    assertThat(cutOff.image()).isEqualTo(image);
+    assertThat(cutOff.cluster()).isEqualTo(image);
     world.network.heal();
     world.awaitService(SOON);
   }
@@ -191,7 +193,7 @@ final class MetadataLogTest {
     List<byte[]> votes = voter.votes.read();
     List<byte[]> committed = voter.committed.read();
     world.awaitService(SOON);
-    MetadataImage newest = other.image();
+    ClusterImage newest = other.cluster();
     other.crash();
     voter.overwrite(voter.votes, votes);
     voter.overwrite(voter.committed, committed);
@@ -200,7 +202,7 @@ final class MetadataLogTest {
     other.start();
     world.await("the refusal", SOON, () -> other.replica().refusal().isPresent());
     assertThat(other.replica().refusal().orElseThrow()).contains("rolled back");
-    assertThat(other.image()).isEqualTo(newest);
+    assertThat(other.cluster()).isEqualTo(newest);
   }
 
   @Test
@@ -242,7 +244,7 @@ final class MetadataLogTest {
     node.overwrite(node.committed, List.of());
     node.start();
     world.awaitSettled();
-    assertThat(node.image().forgotten()).hasSize(1);
+    assertThat(node.cluster().forgotten()).hasSize(1);
   }
 
   @Test
@@ -253,7 +255,7 @@ final class MetadataLogTest {
     ProposalOutcome outcome =
         await(
             world.leader(),
-            it -> it.propose(new MetadataRecord.ForgetStores(List.of(lost.store())), SOON));
+            it -> it.propose(new ClusterRecord.ForgetStores(List.of(lost.store())), SOON));
     assertThat(outcome).isEqualTo(ProposalOutcome.APPLIED);
     world.awaitSettled();
     List<List<byte[]>> files = List.of(lost.votes.read(), lost.committed.read());
@@ -271,13 +273,13 @@ final class MetadataLogTest {
     lagging.crash();
     world.awaitService(SOON);
     world.awaitSettled();
-    List<StoreId> written = client.image().forgotten();
+    List<StoreId> written = client.cluster().forgotten();
     List<MetadataNode> lost = world.nodes.subList(2, 5);
     lost.forEach(it -> world.network.group(it.number, 1));
     lagging.start();
 
     recover(world.nodes.get(1), storesOf(lost));
-    assertThat(client.image().forgotten()).containsAll(written).containsAll(storesOf(lost));
+    assertThat(client.cluster().forgotten()).containsAll(written).containsAll(storesOf(lost));
 
     world.network.heal();
     world.runFor(LONG_MILLIS);

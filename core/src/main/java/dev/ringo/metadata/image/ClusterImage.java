@@ -1,0 +1,86 @@
+package dev.ringo.metadata.image;
+
+import java.util.Optional;
+import dev.ringo.membership.StoreId;
+import java.util.stream.Stream;
+import java.util.List;
+import dev.ringo.ring.NodeId;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+import dev.ringo.metadata.image.StoreRegistration.State;
+
+/**
+ * The stores of the cluster and their processes. Immutable.
+ *
+ * @param stores in the order of their last registrations
+ * @param forgotten the stores that are refused forever
+ * @param downed the Akka uids of the processes that must leave the Akka cluster, the latest last
+ * @param version the log offset of the last change, other than a checkpoint
+ * @param isRecoveryUnconfirmed whether the cluster has continued without a majority, which may have lost locks and holds, and no operator has checked those yet
+ */
+public record ClusterImage(List<StoreRegistration> stores, List<StoreId> forgotten, List<Long> downed, long version, boolean isRecoveryUnconfirmed) {
+ static final ClusterImage EMPTY = new ClusterImage(List.of(), List.of(), List.of(), 0, false);
+
+ /** Enough for every member to act on a downing before it is dropped. */
+ private static final int MAX_DOWNED = 1000;
+
+ public ClusterImage { stores = List.copyOf(stores); forgotten = List.copyOf(forgotten); downed = List.copyOf(downed); }
+
+ public Optional<StoreRegistration> find(StoreId store) { return findAny(it -> it.store().equals(store)); }
+
+ public Optional<StoreRegistration> find(NodeId node) { return findAny(it -> it.store().node().equals(node)); }
+
+ /** Returns the store that has last registered with a voter id. */
+ public Optional<StoreRegistration> find(VoterId voter) { return findAny(it -> it.voter().id().equals(voter)); }
+
+ /** Returns the store whose current process has an Akka uid. */
+ public Optional<StoreRegistration> findProcess(long uid) { return findAny(it -> it.location().uid() == uid); }
+
+ private Optional<StoreRegistration> findAny(Predicate<StoreRegistration> selected) { return stores.stream().filter(selected).findAny(); }
+
+ /** Returns the stores whose processes are, or were until they stopped, in the Akka cluster. */
+ public List<StoreRegistration> joined() { return stores.stream().filter(it -> it.state() == State.JOINED).toList(); }
+
+ public boolean hasJoined(long uid) { return findProcess(uid).filter(it -> it.state() == State.JOINED).isPresent(); }
+
+ /** Returns the log offset at which a rolled-back directory was last detected, or 0. */
+ public long lastRollback() { return lastRollback(any -> true); }
+
+ private long lastRollback(Predicate<StoreId> selected) {
+  return stores.stream().filter(it -> selected.test(it.store())).mapToLong(it -> it.history().rolledBackAt()).max().orElse(0);
+ }
+
+ /** Returns the absent stores among some that have not run since a present one of them was rolled back. They alone may have writes that it acknowledged. */
+ public List<StoreRegistration> awaitedAfterRollback(Predicate<StoreId> selected, Predicate<StoreId> isPresent) {
+  long rollback = lastRollback(selected.and(isPresent));
+  return stores.stream().filter(it -> it.history().checkpoint() < rollback && !it.location().isInMemory()).filter(it -> selected.test(it.store()) && !isPresent.test(it.store())).toList();
+ }
+
+ public ClusterImage withUnconfirmedRecovery(boolean isUnconfirmed) { return new ClusterImage(stores, forgotten, downed, version, isUnconfirmed); }
+
+ ClusterImage at(long offset) { return new ClusterImage(stores, forgotten, downed, offset, isRecoveryUnconfirmed); }
+
+ ClusterImage with(StoreRegistration added) { return withStores(Stream.concat(stores.stream(), Stream.of(added))); }
+
+ ClusterImage without(Predicate<StoreRegistration> removed) { return withStores(stores.stream().filter(removed.negate())); }
+
+ /** Changes the stores of the processes with some uids. */
+ ClusterImage update(List<Long> uids, UnaryOperator<StoreRegistration> change) {
+  return withStores(stores.stream().map(it -> uids.contains(it.location().uid()) ? change.apply(it) : it));
+ }
+
+ private ClusterImage withStores(Stream<StoreRegistration> all) { return new ClusterImage(all.toList(), forgotten, downed, version, isRecoveryUnconfirmed); }
+
+ ClusterImage withForgotten(List<StoreId> lost) { return new ClusterImage(stores, union(forgotten, lost), downed, version, isRecoveryUnconfirmed); }
+
+ ClusterImage down(Predicate<StoreRegistration> selected) { return down(stores.stream().filter(selected).map(it -> it.location().uid()).toList()); }
+
+ ClusterImage down(List<Long> uids) {
+  List<Long> all = union(downed, uids);
+  List<Long> latest = all.subList(Math.max(0, all.size() - MAX_DOWNED), all.size());
+  return new ClusterImage(stores, forgotten, latest, version, isRecoveryUnconfirmed).update(uids, it -> it.state() == State.JOINED ? it.in(State.REGISTERED) : it);
+ }
+
+ private static <T> List<T> union(List<T> first, List<T> second) { return Stream.concat(first.stream(), second.stream()).distinct().toList(); }
+}
