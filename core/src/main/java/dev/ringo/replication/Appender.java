@@ -7,7 +7,6 @@ import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
 import dev.ringo.format.IdempotencyKey;
-import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -58,9 +57,6 @@ public final class Appender {
     default boolean areEarlierKeysOverdue() {
       return false;
     }
-
-    /** Whether the log contains an entry that is outside the {@link DeduplicationWindow}. */
-    boolean isStored(Frame entry);
   }
 
   /** The sender of entries. */
@@ -68,12 +64,6 @@ public final class Appender {
     /** A writer that may have sent the entries before. */
     @CodecTag(0)
     WRITER,
-    /**
-     * A returned replica. The idempotency keys of earlier chunks do not count for its entries, as
-     * they may have been read from that very replica.
-     */
-    @CodecTag(1)
-    REPLICA,
     /** A writer that sends the entries for the first time. */
     @CodecTag(2)
     NEW,
@@ -153,7 +143,7 @@ public final class Appender {
     /** The status that the entry gets if it is new. */
     PutStatus admission;
 
-    /** Whether the entry is omitted: an earlier chunk has it, or it was erased. */
+    /** Whether the entry is omitted: an earlier chunk has it. */
     boolean isOmitted;
 
     final long erasedUpTo;
@@ -161,30 +151,17 @@ public final class Appender {
     /** Whether the entry restores an erased one, which the deduplication window may still know. */
     final boolean restoresErased;
 
-    /** Whether the entry is merged from a divergent log, and so was already acknowledged. */
-    final boolean isMerged;
-
-    /** Whether the entry is in the log but outside the deduplication window. */
-    boolean isFound;
-
-    /** Whether the log lacks the entry's content, although the window may know its id. */
-    boolean isContentLost;
-
     /** Whether the entry may be appended before the keys of earlier chunks are known. */
     boolean skipsEarlierKeys;
 
     /** The number of the earlier chunk that has the entry; -1 if there is none. */
     long earlierChunk = -1;
 
-    Item(EntryScan scan, long erasedUpTo, boolean isMerged) {
+    Item(EntryScan scan, long erasedUpTo) {
       super(scan, scan.contentHash());
       this.erasedUpTo = erasedUpTo;
-      this.isMerged = isMerged;
       restoresErased =
-          !isMerged
-              && id.seconds() <= erasedUpTo
-              && scan.arrival().filter(Arrival::isRestored).isPresent();
-      skipsEarlierKeys = isMerged;
+          id.seconds() <= erasedUpTo && scan.arrival().filter(Arrival::isRestored).isPresent();
       key = scan.idempotencyKey();
       keyCrc = scan.frame().keyCrc();
       storedAs = id;
@@ -200,20 +177,11 @@ public final class Appender {
     }
   }
 
-  private Item item(EntryScan scan, boolean isMerged) {
+  private Item item(EntryScan scan) {
     scan.verify();
     Frame entry = scan.frame();
     long erasedUpTo = entry.has(Frame.SKIP) ? Long.MAX_VALUE : chunk.erasedUpTo(entry);
-    Item item = new Item(scan, erasedUpTo, isMerged);
-    // Check before accepting any entry, since the log may be damaged there.
-    item.isFound =
-        isMerged
-            && item.id.seconds() > erasedUpTo
-            && chunk.deduplicationWindow().indexOf(item.id, item.contentHash)
-                < DeduplicationWindow.NEW
-            && chunk.isStored(entry);
-
-    return item;
+    return new Item(scan, erasedUpTo);
   }
 
   /**
@@ -236,11 +204,10 @@ public final class Appender {
       conditionCheck = new ConditionCheck(ownership.chunkNumber(), ownership.log().last());
     }
     PutStatus admission = admission(entries.length);
-    // Merged entries must keep their order, so none may overtake a refused one.
-    boolean triesReserve = admission == PutStatus.FULL && origin != Origin.REPLICA;
+    boolean triesReserve = admission == PutStatus.FULL;
     List<Item> items = new ArrayList<>();
     for (EntryScan scan = new EntryScan(entries, 0); scan.next(); ) {
-      Item item = item(scan, origin == Origin.REPLICA);
+      Item item = item(scan);
       item.admission = triesReserve ? chunk.admissionToReserve(scan) : admission;
       items.add(item);
     }
@@ -251,12 +218,12 @@ public final class Appender {
     Map<Integer, Long> earlierChunks = new HashMap<>();
     long maxIndex = 0;
     long horizon = chunk.deduplicationWindow().horizonSeconds();
-    long refusedUpTo = origin == Origin.REPLICA ? -1 : chunk.refusedUpTo();
+    long refusedUpTo = chunk.refusedUpTo();
     PutStatus[] statuses = new PutStatus[items.size()];
     long[] ids = new long[items.size()];
     for (int i = 0; i < ids.length; i++) {
       Item item = items.get(i);
-      item.skipsEarlierKeys |= skipsEarlierKeys;
+      item.skipsEarlierKeys = skipsEarlierKeys;
       classify(item, item.admission, now);
       if (item.needsAppend() && item.id.seconds() <= refusedUpTo) {
         item.status = PutStatus.FORGOTTEN;
@@ -292,73 +259,22 @@ public final class Appender {
     return new Outcome(statuses, ids, maxIndex, horizon, earlierChunks);
   }
 
-  /**
-   * Appends the entries of a returned replica that are missing from the log.
-   *
-   * @return false if there is no capacity now
-   */
-  public boolean merge(byte[] entries) {
-    if (admission(entries.length) != PutStatus.STORED) {
-      return false;
-    }
-    byte[] missing = missing(entries);
-    long index = ownership.log().last();
-    int count = 0;
-    for (EntryScan scan = new EntryScan(missing, 0); scan.next(); count++) {
-      Item item = item(scan, false);
-      item.index = ++index;
-      remember(item, chunk.now());
-    }
-    if (count > 0) {
-      ownership.append(missing, count);
-      onAppended(missing);
-    }
-    return true;
-  }
-
-  /** Returns the entries of a returned replica that are missing from the log. */
-  public byte[] missing(byte[] entries) {
-    long now = chunk.now();
-    ByteArrayOutputStream missing = new ByteArrayOutputStream();
-    for (EntryScan scan = new EntryScan(entries, 0); scan.next(); ) {
-      Item item = item(scan, true);
-      classify(item, PutStatus.SEALED, now);
-      if (item.status == PutStatus.SEALED) {
-        missing.write(entries, item.start, item.end - item.start);
-      }
-    }
-    return missing.toByteArray();
-  }
-
   private PutStatus admission(int bytes) {
     return ownership.isSealed() ? PutStatus.SEALED : chunk.admission(bytes);
   }
 
-  /**
-   * Decides whether to append, skip or refuse an entry. An entry of a returned replica was
-   * acknowledged, so it is appended unless the log has it, even if another entry has its id or
-   * idempotency key. The keys of earlier chunks do not count for it, as they may have been read
-   * from that very replica.
-   */
+  /** Decides whether to append, skip or refuse an entry. */
   private void classify(Item item, PutStatus admission, long now) {
-    boolean checksEarlierChunks = !item.isMerged;
     DeduplicationWindow entries = chunk.deduplicationWindow();
     Optional<DeduplicationWindow.Known> withKey =
         item.key.flatMap(key -> entries.withKey(key, item.contentHash, now));
-    Optional<DeduplicationWindow.Known> before =
-        checksEarlierChunks ? item.key.flatMap(key -> earlier(key, item, now)) : Optional.empty();
+    Optional<DeduplicationWindow.Known> before = item.key.flatMap(key -> earlier(key, item, now));
     long index = entries.indexOf(item.id, item.contentHash);
-    if (item.isContentLost) {
-      item.status = admission;
-    } else if (index > 0 && !item.restoresErased) {
+    if (index > 0 && !item.restoresErased) {
       item.index = index;
     } else if (item.id.seconds() <= item.erasedUpTo) {
-      if (checksEarlierChunks) {
-        // A writer whose clock is slow put the entry after the erasure.
-        item.status = PutStatus.FORGOTTEN;
-      } else {
-        item.isOmitted = true;
-      }
+      // A writer whose clock is slow put the entry after the erasure.
+      item.status = PutStatus.FORGOTTEN;
     } else if (withKey.filter(item::isDuplicateOf).isPresent()) {
       item.index = withKey.get().index();
       item.storedAs = withKey.get().id();
@@ -366,13 +282,11 @@ public final class Appender {
       item.isOmitted = true;
       item.storedAs = before.get().id();
       item.earlierChunk = before.get().index();
-    } else if (checksEarlierChunks && (withKey.isPresent() || before.isPresent())) {
+    } else if (withKey.isPresent() || before.isPresent()) {
       item.status = PutStatus.IDEMPOTENCY_KEY_REUSED;
-    } else if (item.isFound) {
-      item.index = ownership.log().last();
-    } else if (!item.isMerged && index == DeduplicationWindow.TAKEN) {
+    } else if (index == DeduplicationWindow.TAKEN) {
       item.status = PutStatus.ID_TAKEN;
-    } else if (!item.isMerged && index == DeduplicationWindow.FORGOTTEN) {
+    } else if (index == DeduplicationWindow.FORGOTTEN) {
       item.status = PutStatus.FORGOTTEN;
     } else if (admission == PutStatus.SEALED) {
       item.status = admission;

@@ -28,9 +28,6 @@ public record ChunkInfo(
   /** A replica on every node. The value exceeds any cluster size. */
   public static final int ALL = 0xffff;
 
-  /** The number of bits that a table's parameters take in its {@code creation}. */
-  private static final int PARAMETER_BITS = 28;
-
   /** Creates the properties of a domain's chunk. */
   public ChunkInfo(
       DomainName domain, long number, int nrepl, boolean keycache, boolean noindex, long creation) {
@@ -39,19 +36,7 @@ public record ChunkInfo(
 
   /** Returns the properties of a table's partition. {@code creation} encodes the parameters. */
   public static ChunkInfo ofTable(DomainName table, int partition, int nrepl, int partitions) {
-    return ofTable(table, partition, nrepl, partitions, 0);
-  }
-
-  /**
-   * Returns the properties of a partition of a table that supersedes those of its name with a lower
-   * rank. The rank lowers {@code creation}, because the catalog keeps the lowest one.
-   *
-   * @param rank not negative; all ranks from 32,767 are equal
-   */
-  public static ChunkInfo ofTable(
-      DomainName table, int partition, int nrepl, int partitions, long rank) {
-    long parameters = ((long) partitions << Short.SIZE) | nrepl;
-    long creation = parameters - (Math.min(rank, Short.MAX_VALUE) << PARAMETER_BITS);
+    long creation = ((long) partitions << Short.SIZE) | nrepl;
     return new ChunkInfo(table, partition, nrepl, false, false, creation, partitions);
   }
 
@@ -75,11 +60,6 @@ public record ChunkInfo(
 
   public boolean isTable() {
     return partitions > 0;
-  }
-
-  /** Whether this is a partition of a table with a rank above 0. */
-  boolean hasRank() {
-    return isTable() && creation < 0;
   }
 
   /**

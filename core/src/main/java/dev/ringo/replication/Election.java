@@ -173,7 +173,7 @@ final class Election {
   /**
    * Returns the newest log that a majority of its own replica set can elect: they granted the
    * epoch, and have neither a newer log nor a divergent one. Logs that ended before the last forced
-   * recovery are excluded. Entries of divergent logs are merged later.
+   * recovery are excluded.
    */
   private Optional<Grant> reference() {
     return grants.values().stream()

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -50,10 +49,7 @@ public class Ownership extends OwnershipState {
 
     void close(ReplicaId replica);
 
-    /**
-     * Deletes a replica that is no longer in any replica set and holds nothing that the others
-     * lack.
-     */
+    /** Drops a replica that is no longer in any replica set. */
     void drop(ReplicaId replica);
 
     /** Calls {@link Replicator#begin} of the replica's replicator. */
@@ -94,9 +90,6 @@ public class Ownership extends OwnershipState {
 
   /** The replicas that the domain no longer waits for, although they may return. */
   private Set<ReplicaId> away = Set.of();
-
-  /** See {@link #expectTwin}. */
-  private boolean mayHaveTwin;
 
   /** See {@link #onReplicaCount}. */
   private int highestCount;
@@ -146,14 +139,6 @@ public class Ownership extends OwnershipState {
    */
   public void requireGrants(Set<ReplicaId> replicas) {
     election.require(replicas);
-  }
-
-  /**
-   * Declares that forgotten nodes may have a table of this name, so that a new partition must not
-   * repeat its versions even if it has no rank. Call it before {@link #start}.
-   */
-  public void expectTwin() {
-    mayHaveTwin = true;
   }
 
   /** Records a replica count that applies to the chunk, or once did. */
@@ -302,32 +287,6 @@ public class Ownership extends OwnershipState {
     return highestCount > 2 && !replicaSetAt().forced().equals(LogPosition.ORIGIN);
   }
 
-  /**
-   * Returns the first divergent epoch of a returned log if its readers would skip entries of this
-   * one: it has committed positions at which this log may have other user entries.
-   *
-   * @param committed see {@link ReplicaSetAt#protectedIn}
-   */
-  public Optional<Epoch> conflictWithReadersOf(EpochRuns other, LogPosition committed) {
-    // A deposed owner must not take its successor's entries for a divergence.
-    if (phase != Phase.SERVING
-        || committed.epoch().compareTo(epoch) > 0
-        || log().holds(committed)) {
-      return Optional.empty();
-    }
-    long common = log().commonWith(other);
-    // A log without user entries is reported as empty, so where it diverges is unknown.
-    boolean isEmpty = common == other.last();
-    // No put follows such a recovery in its chunk, unless the count was raised only afterwards.
-    boolean endsWithRecovery =
-        info.replicationFactor() > 2
-            && mayHaveLostEntries()
-            && (isEmpty || replicaSetAt().forced().index() <= common + 1);
-    return endsWithRecovery || isAllUpTo(common)
-        ? Optional.empty()
-        : Optional.of(isEmpty ? committed.epoch() : other.epochAt(common + 1));
-  }
-
   /** Whether a claimed replica has the record that the next chunk exists. */
   boolean hasFoundNext() {
     return election.hasNext();
@@ -354,9 +313,12 @@ public class Ownership extends OwnershipState {
    *     majority with a replica that the claimant does not know of
    */
   protected boolean mayAbandon(boolean isOnlyAbsent) {
-    return phase == Phase.CLAIMING
-        ? election.hasCommittedSeal() || (isOnlyAbsent && isSuspended() && hasOneOfPair())
-        : isClosed();
+    return isKnownComplete() || (isOnlyAbsent && isSuspended() && hasOneOfPair());
+  }
+
+  /** Whether the chunk has ended, and a replica that follows this epoch has all its entries. */
+  public boolean isKnownComplete() {
+    return phase == Phase.CLAIMING ? election.hasCommittedSeal() : isClosed();
   }
 
   private void recover(Elected elected) {
@@ -377,11 +339,6 @@ public class Ownership extends OwnershipState {
       }
     }
     offer(Batch.barrier(replicaSetAt()));
-    if (info.hasRank() || (mayHaveTwin && log().last() == 1)) {
-      // Forgotten nodes may have a table of this name, so the creation counts as a recovery.
-      LogPosition creation = new LogPosition(log().epochAt(1), 1);
-      TableRecovery.gap(creation, nextPosition()).ifPresent(this::offer);
-    }
     if (info.isTable()) {
       TableRecovery.gap(replicaSetAt().forced(), nextPosition()).ifPresent(this::offer);
       extendBarrier();
@@ -393,22 +350,16 @@ public class Ownership extends OwnershipState {
     rounds.forget(replica);
     effects.close(replica);
     // The log of a replica that never granted is unknown; the replica's node will report it.
-    if (election.has(replica)
-        && isContained(election.of(replica).log(), election.of(replica).forced())) {
+    if (election.has(replica)) {
       effects.drop(replica);
     }
   }
 
   /**
-   * Whether a replica that its node reported may be dropped: it is in no replica set, and its
-   * entries are in this log, or have all been merged.
+   * Whether a replica that its node reported may be dropped: it is in no replica set. The replica
+   * quarantines what this log lacks, see {@link ReplicaLog#hasCommittedAfter}.
    */
-  public boolean mayDrop(
-      ReplicaId returned,
-      Epoch promised,
-      EpochRuns log,
-      LogPosition forced,
-      BooleanSupplier isMerged) {
+  public boolean mayDrop(ReplicaId returned, Epoch promised, LogPosition forced) {
     if (isSupersededBy(forced)) {
       resign();
     }
@@ -417,7 +368,7 @@ public class Ownership extends OwnershipState {
     }
     // The replica may have granted a higher epoch to a claimant that failed.
     onRefused(promised);
-    return phase == Phase.SERVING && (isContained(log, forced) || isMerged.getAsBoolean());
+    return phase == Phase.SERVING;
   }
 
   /** Ends the ownership if a replica follows a higher epoch. */

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,9 +35,6 @@ abstract class OwnershipState {
   private final Deque<Batch> uncommitted = new ArrayDeque<>();
 
   private long uncommittedBytes;
-
-  /** For the barriers that were read, by their indexes: the last forced recovery up to there. */
-  private final Map<Long, Long> recoveriesByBarrier = new HashMap<>();
 
   OwnershipState(Epoch epoch, Quorum quorum) {
     this.epoch = epoch;
@@ -302,77 +298,5 @@ abstract class OwnershipState {
    */
   public long liveUpTo(ReplicaId replica) {
     return quorum.liveUpTo(replica);
-  }
-
-  /**
-   * Whether the owner's log holds every entry of another log that may have been acknowledged. It
-   * holds all committed entries, unless a forced recovery forgot a replica that had more, or that
-   * replica continued after one.
-   *
-   * @param forced the last forced recovery in the other log, or {@link ReplicaSetAt#protectedIn}
-   */
-  public boolean isContained(EpochRuns other, LogPosition forced) {
-    long common = log.commonWith(other);
-    // A log without a common entry comes from another creation, which went unnoticed.
-    return common == other.last()
-        || (common > 0 && common >= recoveryAfter(other) && log.holds(forced));
-  }
-
-  /**
-   * Returns the index of the last forced recovery that may have dropped committed entries of
-   * another log. Recoveries after the election that ended that log's last epoch do not count.
-   */
-  private long recoveryAfter(EpochRuns other) {
-    return barrierAfter(other)
-        .map(recoveriesByBarrier::get)
-        .orElse(replicaSetAt().forced().index());
-  }
-
-  /** Returns the index of the first barrier with a later epoch than all entries of another log. */
-  private Optional<Long> barrierAfter(EpochRuns other) {
-    Epoch last = other.lastPosition().epoch();
-    return log.runs().stream()
-        .filter(run -> run.epoch().compareTo(last) > 0)
-        .map(EpochRuns.Run::first)
-        .findFirst();
-  }
-
-  /**
-   * Returns the index of an unread barrier that may prove that the tail of another log was never
-   * committed. Merging that tail would store puts that were refused afterwards.
-   */
-  Optional<Long> barrierToRead(EpochRuns other) {
-    return barrierAfter(other)
-        .filter(index -> index < replicaSetAt().forced().index())
-        .filter(index -> !recoveriesByBarrier.containsKey(index));
-  }
-
-  /** Records the batch of the owner's log that {@link #barrierToRead} asked for. */
-  void onBarrierRead(Batch batch) {
-    if (log.holds(new LogPosition(batch.epoch(), batch.first()))) {
-      ReplicaSetAt then = batch.kind() == Batch.Kind.BARRIER ? batch.replicaSet() : replicaSetAt();
-      recoveriesByBarrier.put(batch.first(), then.forced().index());
-    }
-  }
-
-  /** Whether the owner serves, and a replica in no replica set has entries that this log lacks. */
-  public boolean isDivergent(ReplicaId replica, EpochRuns other, LogPosition forced) {
-    return phase == Phase.SERVING
-        && !quorum.tracked.contains(replica)
-        && !isContained(other, forced);
-  }
-
-  /**
-   * Whether the owner serves, and a replica in no replica set belongs to another creation of the
-   * chunk.
-   *
-   * @param other the replica's log; empty if it has no user entries. These follow a committed
-   *     barrier, which every later log of the same creation holds
-   */
-  public boolean isConflictingCreation(ReplicaId replica, EpochRuns other) {
-    return phase == Phase.SERVING
-        && !quorum.tracked.contains(replica)
-        && other.last() > 0
-        && log.commonWith(other) == 0;
   }
 }

@@ -213,22 +213,12 @@ public class ReplicaLog {
     return Math.min(append.end().index(), append.committed());
   }
 
-  /** What has to happen to a replica that its owner drops. */
-  public enum Disposal {
-    /** It is deleted, after any entries that the owner lacks were quarantined. */
-    DELETE,
-    /** It has committed entries that the owner lacks, and reports them to have them merged. */
-    MERGE_FIRST,
-    /** It has such entries, and belongs to a table, whose logs cannot be merged. */
-    QUARANTINE
-  }
-
-  /** Decides on a drop by an owner that has this replica's entries up to an index. */
-  public Disposal disposal(long storedUpTo) {
-    if (everCommitted() <= storedUpTo) {
-      return Disposal.DELETE;
-    }
-    return info.isTable() ? Disposal.QUARANTINE : Disposal.MERGE_FIRST;
+  /**
+   * Whether committed user entries may follow an index. A replica is quarantined rather than
+   * deleted if its owner's log shares only the entries up to that index.
+   */
+  public boolean hasCommittedAfter(long index) {
+    return index < everCommitted() && !(end.isSealed() && end.seal() <= index);
   }
 
   /** Returns the owner's commit index, as last received. Not persisted. */

@@ -22,15 +22,6 @@ public record ReplicaSetAt(LogPosition position, ReplicaSet replicas, LogPositio
     return forced.index() <= log.last() ? forced : LogPosition.ORIGIN;
   }
 
-  /**
-   * Returns the position of a domain's log that an owner must hold to drop it without a merge: its
-   * last forced recovery or its last committed entry, whichever is later.
-   */
-  public LogPosition protectedIn(EpochRuns log, long committed) {
-    long index = Math.min(committed, log.last());
-    return index > forcedIn(log).index() ? log.positionAt(index) : forcedIn(log);
-  }
-
   /** Compares the last forced recovery, then the position: the newest set is the highest. */
   @Override
   public int compareTo(ReplicaSetAt other) {

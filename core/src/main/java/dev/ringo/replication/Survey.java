@@ -21,9 +21,9 @@ import java.util.stream.Stream;
  * replica that answers it refuses every lower epoch from then on (the promise of Paxos, Lamport
  * 1998). So of two creators, the later one sees the earlier one's chunk, or the earlier one fails.
  *
- * <p>Two parts of a split cluster may each create a table. The two logs of a partition cannot be
- * merged, so the survey chooses a replica set, and the replicas of the other log are not claimed:
- * otherwise the order of the grants would decide each takeover.
+ * <p>A creation that was interrupted may have left empty replicas on nodes that were absent when it
+ * was repeated. So the survey chooses a replica set, and the replicas of the other log are not
+ * claimed: otherwise the order of the grants would decide each takeover.
  *
  * <p>Pure; not thread-safe.
  */
@@ -39,7 +39,6 @@ public final class Survey {
   public record Answer(ReplicaId replica, Optional<Found> found, Epoch promised) {}
 
   private final Set<Object> awaited;
-  private final Predicate<ReplicaId> wasDeclaredLost;
   private final Map<ReplicaId, Answer> answers = new HashMap<>();
 
   /**
@@ -50,13 +49,8 @@ public final class Survey {
    *     reservation, so its reply belongs to a new survey
    */
   public Survey(Collection<?> members) {
-    this(members, replica -> false);
-  }
 
-  /** See {@link Takeover.Nodes#wasDeclaredLost}. */
-  Survey(Collection<?> members, Predicate<ReplicaId> wasDeclaredLost) {
     this.awaited = new HashSet<>(members);
-    this.wasDeclaredLost = wasDeclaredLost;
   }
 
   public void onReply(Object member, Answer answer) {
@@ -72,36 +66,27 @@ public final class Survey {
   public Optional<Found> found() {
     return allFound()
         .max((a, b) -> a.replicaSet().compareTo(b.replicaSet()))
-        .map(this::resolveConflict)
-        .filter(newest -> isComplete() || isConclusive(newest));
+        .map(this::skipLeftover)
+        .filter(newest -> isComplete() || hasMajority(newest));
   }
 
-  /** A table may have continued without forgotten replicas, so their replies prove nothing. */
-  private boolean isConclusive(Found newest) {
-    Set<ReplicaId> holders = new HashSet<>(holdersOf(any -> true));
-    holders.removeIf(replica -> newest.info().isTable() && wasDeclaredLost.test(replica));
-    return replicaSetOf(newest).hasMajority(holders);
+  private boolean hasMajority(Found found) {
+    return replicaSetOf(found).hasMajority(holdersOf(any -> true));
   }
 
   /**
-   * Prefers a replica set of another creation of the table if it is larger, as the larger part of
-   * the cluster made it, or if the newest set has lost its majority. An earlier set of the same log
-   * never qualifies: each majority of it has a replica that stored the next set. The chosen set is
-   * the newest after the takeover, so it wins again. A set of forgotten nodes ranks below all
-   * others, and a set from before the last recovery never wins.
+   * Prefers another creation of a table if the newest set has no majority. An earlier set of the
+   * same log never qualifies: each majority of it has a replica that stored the next set.
    */
-  private Found resolveConflict(Found newest) {
-    Comparator<Found> byRank =
-        Comparator.comparing(
-                (Found found) -> !replicaSetOf(found).members().stream().allMatch(wasDeclaredLost))
-            .thenComparingInt(found -> replicaSetOf(found).members().size());
-    boolean isLost = isComplete() && !replicaSetOf(newest).hasMajority(holdersOf(any -> true));
+  private Found skipLeftover(Found newest) {
+    if (!newest.info().isTable() || !isComplete() || hasMajority(newest)) {
+      return newest;
+    }
     return allFound()
-        .filter(
-            other -> areDisjoint(other, newest) && (isLost || byRank.compare(other, newest) > 0))
+        .filter(other -> areDisjoint(other, newest))
         .filter(other -> other.replicaSet().forced().equals(newest.replicaSet().forced()))
         .filter(other -> isHeldByMajority(replicaSetOf(other)))
-        .max(byRank.thenComparing(Found::replicaSet))
+        .max(Comparator.comparing(Found::replicaSet))
         .orElse(newest);
   }
 
@@ -109,11 +94,8 @@ public final class Survey {
     return members.hasMajority(holdersOf(found -> replicaSetOf(found).equals(members)));
   }
 
-  /** Whether two replicas of a table have disjoint replica sets. */
   private static boolean areDisjoint(Found one, Found other) {
-    return one.info().isTable()
-        && other.info().isTable()
-        && Collections.disjoint(replicaSetOf(one).members(), replicaSetOf(other).members());
+    return Collections.disjoint(replicaSetOf(one).members(), replicaSetOf(other).members());
   }
 
   private static ReplicaSet replicaSetOf(Found found) {
@@ -147,12 +129,12 @@ public final class Survey {
   }
 
   /**
-   * Returns the replicas to claim. Omits a table's replicas whose replica sets are disjoint from
-   * the chosen one: they belong to another creation, or were replaced long ago. Their nodes report
-   * them.
+   * Returns the replicas to claim. Omits those whose replica sets are disjoint from the chosen one:
+   * they belong to another creation, or were replaced long ago. Their nodes report them. A domain's
+   * chunk without a majority claims them too, as they may be all that is left.
    */
   public Set<ReplicaId> holders() {
-    Optional<Found> chosen = found();
+    Optional<Found> chosen = found().filter(it -> it.info().isTable() || hasMajority(it));
     return holdersOf(replica -> chosen.filter(members -> areDisjoint(replica, members)).isEmpty());
   }
 

@@ -7,8 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The rules by which a table's partition continues without a majority of its replicas. Unlike a
- * domain's logs, two logs of a table cannot be merged, so:
+ * The rules by which a table's partition continues without a majority of its replicas.
  *
  * <ul>
  *   <li>only an operator starts a recovery, by forgetting the absent replicas' nodes;

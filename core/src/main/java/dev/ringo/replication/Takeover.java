@@ -33,11 +33,6 @@ public final class Takeover {
 
     boolean isReachable(NodeId node);
 
-    /** Whether an operator has ever forgotten a replica's store, even if it has returned since. */
-    default boolean wasDeclaredLost(ReplicaId replica) {
-      return false;
-    }
-
     /**
      * Asks a node for its replica.
      *
@@ -197,7 +192,7 @@ public final class Takeover {
     creation = toCreate;
     promised = above.next(nodes.newNumber());
     members = nodes.members();
-    survey = new Survey(members.keySet(), nodes::wasDeclaredLost);
+    survey = new Survey(members.keySet());
     surveys++;
     timesAsked = 0;
     askAwaited();

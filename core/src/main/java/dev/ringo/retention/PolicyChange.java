@@ -1,6 +1,5 @@
 package dev.ringo.retention;
 
-import dev.ringo.replication.Epoch;
 import dev.ringo.replication.LogPosition;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -39,9 +38,6 @@ public record PolicyChange(String rule, long value) {
    * domain can be deleted only when it is empty.
    */
   public static final PolicyChange OBJECT_LOCK = new PolicyChange("object lock", 1);
-
-  /** Prefix of a chunk number and the epoch of a log that was replaced in that chunk. */
-  static final String DIVERGED = "diverged ";
 
   /** The number of recently expired chunks whose last log position is recorded. */
   private static final int EXPIRED_LOGS = 64;
@@ -115,7 +111,6 @@ public record PolicyChange(String rule, long value) {
         || rule.startsWith(BUCKET_TAGS)
         || equals(MARK_BUCKET)
         || rule.startsWith(CHUNK)
-        || rule.startsWith(DIVERGED)
         || equals(ERASURE)
         || rule.equals(OBJECT_LOCK.rule())
         || isHighWaterMark()
@@ -131,11 +126,6 @@ public record PolicyChange(String rule, long value) {
   public static PolicyChange expiredLog(long chunk, LogPosition last) {
     long hash = Long.hashCode(31 * (31 * chunk + last.epoch().number()) + last.epoch().claimant());
     return new PolicyChange("log " + chunk % EXPIRED_LOGS, (hash << Integer.SIZE) + last.index());
-  }
-
-  /** Records that readers may have passed a chunk in a log that another one has replaced. */
-  public static PolicyChange diverged(long chunk, Epoch replaced) {
-    return new PolicyChange(DIVERGED + chunk + " " + replaced, 1);
   }
 
   /** Whether users can weaken a rule, or the rule of a marker. */

@@ -144,12 +144,6 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
         && expired >= own.value();
   }
 
-  /** Returns the chunk number of each {@link PolicyChange#diverged divergence}. */
-  public LongStream divergences() {
-    return startingWith(PolicyChange.DIVERGED).keySet().stream()
-        .mapToLong(rule -> Long.parseLong(rule.split(" ", -1)[1]));
-  }
-
   /** Returns a policy with the changes of both. */
   public RetentionPolicy merge(RetentionPolicy other) {
     SortedMap<String, Register> all = new TreeMap<>(registers);

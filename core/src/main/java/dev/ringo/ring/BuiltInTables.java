@@ -25,8 +25,5 @@ public final class BuiltInTables {
   /** The access tokens, which no request may read. */
   public static final DomainName TOKENS = DomainName.of("ringo.tokens");
 
-  /** Precedes a table's name in the name of the domain with the values of its losing replicas. */
-  public static final String CONFLICT_PREFIX = "ringo.conflict.";
-
   private BuiltInTables() {}
 }

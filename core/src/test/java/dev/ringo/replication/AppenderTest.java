@@ -40,7 +40,6 @@ final class AppenderTest extends OwnershipScript implements Appender.Chunk {
       damaged[bit / 8] ^= (byte) (1 << bit % 8);
       assertThatThrownBy(() -> appender.put(damaged, Origin.NEW))
           .isInstanceOf(DamagedEntryException.class);
-      assertThatThrownBy(() -> appender.merge(damaged)).isInstanceOf(DamagedEntryException.class);
     }
     assertThat(ownership.log().last()).isEqualTo(last);
     assertThat(appender.put(entry(1, 'a'), Origin.NEW).statuses())
@@ -55,16 +54,6 @@ final class AppenderTest extends OwnershipScript implements Appender.Chunk {
     assertIsStoredAs('b', 611);
     known.addKey(KEY, stored(621, 'a'), now(), -10);
     assertIsStoredAs('a', 621);
-  }
-
-  @Test
-  void aPutAndAMergedEntryWithTheSameKeyCanBothBeRepeated() {
-    appender.put(entry(1, 'a'), Origin.WRITER);
-    assertThat(appender.merge(entry(2, 'b'))).isTrue();
-    assertIsStoredAs('a', 1);
-    assertIsStoredAs('b', 2);
-    assertThat(appender.put(entry(3, 'c'), Origin.WRITER).statuses())
-        .containsExactly(PutStatus.IDEMPOTENCY_KEY_REUSED);
   }
 
   @Test
@@ -153,10 +142,5 @@ final class AppenderTest extends OwnershipScript implements Appender.Chunk {
   @Override
   public long now() {
     return 0;
-  }
-
-  @Override
-  public boolean isStored(Frame entry) {
-    return false;
   }
 }

@@ -91,8 +91,7 @@ final class ElectionTest extends OwnershipScript {
     assertThat(ownership.changeReplicaSet(ownership.replicas().without(C))).isTrue();
     ownership.onMatched(A, 4, Capacity.ALL);
     ownership.onMatched(B, 4, Capacity.ALL);
-    assertThat(happened()).contains("close C").doesNotContain("drop C");
-    assertThat(ownership.isContained(log(1, 2, 2), Scripts.at(2, 2))).isFalse();
+    assertThat(happened()).contains("close C", "drop C");
   }
 
   @Test
@@ -132,7 +131,6 @@ final class ElectionTest extends OwnershipScript {
     assertThat(of.phase()).isEqualTo(Phase.RECOVERING);
     assertThat(of.replicas().members()).containsExactly(C);
     assertThat(happened()).contains("begin C at 3").doesNotContain("begin D at 3");
-    assertThat(of.isContained(log(1, 1, 4, 4), LogPosition.ORIGIN)).isFalse();
   }
 
   @Test
@@ -179,8 +177,8 @@ final class ElectionTest extends OwnershipScript {
    * Each letter is a replica. The first part created the table in epoch 1, the second in epoch 2.
    */
   @ParameterizedTest
-  @CsvSource({"A,BC,ABC,2", "A,BC,BCA,2", "BC,A,ABC,1", "BC,A,BCA,1", "A,B,AB,2", "A,B,BA,2"})
-  void theLargerOrNewerReplicaSetOfATableCreatedTwiceWinsInAnyOrder(
+  @CsvSource({"A,BC,ABC,2", "A,BC,BCA,2", "BC,A,ABC,2", "BC,A,BCA,2", "A,B,AB,2", "A,B,BA,2"})
+  void theNewerReplicaSetOfATableCreatedTwiceWinsInAnyOrder(
       String one, String two, String order, int winner) {
     ChunkInfo table = ChunkInfo.ofTable(Scripts.INFO.domain(), 0, 2, 4);
     ReplicaSetAt older = listed(1, 1, named(one));

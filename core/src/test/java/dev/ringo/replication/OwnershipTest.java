@@ -298,11 +298,4 @@ final class OwnershipTest extends OwnershipScript {
     assertThat(ownership.hasNext()).isTrue();
     assertThat(ownership.isClosed()).isTrue();
   }
-
-  @Test
-  void aLogThatSharesNothingWithTheOwnersIsNotContainedInIt() {
-    serve();
-    assertThat(ownership.isContained(log(2, 2), LogPosition.ORIGIN)).isFalse();
-    assertThat(ownership.isContained(log(), LogPosition.ORIGIN)).isTrue();
-  }
 }

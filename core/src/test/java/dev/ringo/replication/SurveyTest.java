@@ -72,12 +72,12 @@ class SurveyTest {
   }
 
   @Test
-  void allReplicasOfADomainThatTwoPartsCreatedAreClaimed() {
+  void theLeftoversOfAnInterruptedCreationAreNotClaimed() {
     has(A, listed(2, 1, A), 2);
     has(B, first(B, C), 1);
     has(C, first(B, C), 1);
     assertThat(survey.found()).map(Found::replicaSet).contains(listed(2, 1, A));
-    assertThat(survey.holders()).containsExactlyInAnyOrder(A, B, C);
+    assertThat(survey.holders()).containsExactly(A);
   }
 
   @Test

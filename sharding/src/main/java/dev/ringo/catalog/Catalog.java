@@ -24,7 +24,6 @@ import dev.ringo.extension.PermanentActor;
 import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.StoreId;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.replication.Epoch;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.RetentionPolicy;
@@ -652,19 +651,6 @@ public final class Catalog extends CatalogView implements Extension {
   /** Whether absent nodes may be running as a separate cluster. */
   boolean mayBeSplit() {
     return !nodes.missing().isEmpty() || !nodes.forgottenNodes().isEmpty();
-  }
-
-  /**
-   * Applies {@link PolicyChange#diverged} in the background, and returns whether it is applied
-   * already. For storage nodes only.
-   */
-  public boolean markDiverged(ChunkInfo chunk, Epoch replaced) {
-    PolicyChange mark = PolicyChange.diverged(chunk.number(), replaced);
-    boolean isApplied = policy(chunk.domain()).registers().containsKey(mark.rule());
-    if (!isApplied) {
-      localChanges().update(chunk.domain(), policy -> policy.with(List.of(mark)));
-    }
-    return isApplied;
   }
 
   /** Explains why the removal of data is paused and what to do; empty if it is not. */

@@ -3,7 +3,6 @@ package dev.ringo.catalog;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.ReplicaCount;
 import dev.ringo.retention.RetentionPolicy;
-import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.util.ArrayList;
@@ -361,26 +360,6 @@ class CatalogView {
       }
     }
     return Optional.empty();
-  }
-
-  /**
-   * Whether a partition belongs to a table that has lost its name to a domain, or to a table with a
-   * lower creation id. Learning more entries never reverses this.
-   */
-  public boolean isSuperseded(ChunkInfo chunk) {
-    return chunk.isTable()
-        && find(chunk.domain())
-            .filter(listed -> !listed.table() || listed.creation() < chunk.creation())
-            .isPresent();
-  }
-
-  /** Returns the first 100 domains that have the values of a losing table. */
-  public List<DomainName> conflictDomains() {
-    return byName.tailMap(BuiltInTables.CONFLICT_PREFIX, false).keySet().stream()
-        .takeWhile(name -> name.startsWith(BuiltInTables.CONFLICT_PREFIX))
-        .limit(100)
-        .map(DomainName::new)
-        .toList();
   }
 
   /** Finds the domain of a chunk. */

@@ -12,6 +12,12 @@ public record Failure(Reason reason, String message) {
   public static final Failure NO_REPLICA =
       new Failure(Reason.UNAVAILABLE, "no reachable node has a replica of the domain");
 
+  /** No value of a key was found, but the end of a chunk is unknown. */
+  public static final Failure MAY_HAVE_VALUES =
+      new Failure(
+          Reason.UNAVAILABLE,
+          "no value of the key was found, but nodes that are missing or have just rejoined may have some");
+
   public static final Failure NO_SUCH_DOMAIN =
       new Failure(Reason.NO_SUCH_DOMAIN, "the domain does not exist: create it first");
 

@@ -18,15 +18,6 @@ public record RemovalStatus(
   /** A conflict about a domain or table, with a sentence for the operator. */
   public record Conflict(DomainName domain, String description) {
 
-    /** Describes a domain with the values of a table that was created twice. */
-    public static Conflict salvagedTable(DomainName domain) {
-      return new Conflict(
-          domain,
-          ("both sides of a split cluster created a table, and the values that it does not serve"
-                  + " are in the domain '%s'. Copy what you need from it, and delete it")
-              .formatted(domain));
-    }
-
     /**
      * Describes a domain that lost its name, because the deletion of an earlier one was revoked.
      */

@@ -1,7 +1,6 @@
 package dev.ringo.cluster;
 
 import akka.actor.Address;
-import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
@@ -112,8 +111,6 @@ public final class ClusterView implements Extension {
   private final ActorRef<Object> listener;
   private final BucketPresence buckets;
   private final Absences absences = new Absences();
-  private final LastNodes lastNodes = new LastNodes();
-  private final FirstReports firstReports = new FirstReports(Duration.ofSeconds(1));
   private final UnseenMembers unseen = new UnseenMembers();
   private final Map<String, Long> missingSince = new ConcurrentHashMap<>();
   private final Logger log = LoggerFactory.getLogger(ClusterView.class);
@@ -231,8 +228,6 @@ public final class ClusterView implements Extension {
     }
     List<Long> sameProcesses = now.storesNotRestartedSince(membership);
     updateBuckets(now);
-    updateLastNodes(now);
-    updateFirstReports(now);
     membership = now;
     absences.update(membership, exits::isProvenDead);
     leaving.retainAll(sameProcesses);
@@ -295,60 +290,12 @@ public final class ClusterView implements Extension {
     return profiles;
   }
 
-  private void updateLastNodes(Membership now) {
-    // A member that is shutting down sees all others as removed.
-    if (isUp(now) && CoordinatedShutdown.get(system).getShutdownReason().isEmpty()) {
-      lastNodes.observe(known(), now, it -> registry.hasRecordFrom(it) || isOwnProcess(it));
-      if (self().isPresent()) {
-        registry.update(known -> lastNodes.witness(known, now));
-      }
-    }
-    lastNodes.update(known(), now);
-  }
-
-  private void updateFirstReports(Membership now) {
-    if (isUp(now)) {
-      Map<UniqueAddress, Boolean> up = new HashMap<>();
-      now.addresses()
-          .forEach(
-              (node, process) -> {
-                if (!now.joining().contains(node)) {
-                  boolean isDone = registry.hasHeardFrom(process) || isOwnProcess(process);
-                  up.put(process, isDone || !now.reachable().contains(node));
-                }
-              });
-      firstReports.update(up);
-    }
-  }
-
-  private boolean isOwnProcess(UniqueAddress process) {
-    return process.equals(cluster.selfMember().uniqueAddress());
-  }
-
-  /** Whether this store has saved that the others must wait for it even if they see it depart. */
-  public boolean isAhead() {
-    return registry.isAhead();
-  }
-
-  /** Changes {@link #isAhead} in the background. For stores on disk only. */
-  public void setAhead(boolean isAhead) {
-    registry.setAhead(isAhead);
-  }
-
   /** Whether this member is up, and is not a second process on a copy of a node's directory. */
   private boolean isUp(Membership now) {
     Member member = cluster.selfMember();
     return member.status().equals(MemberStatus.up())
         && !cluster.isTerminated()
         && (self().isEmpty() || now.addresses().containsValue(member.uniqueAddress()));
-  }
-
-  /**
-   * Returns the names of the absent nodes that may have been the last to run, and may have accepted
-   * puts alone. While there are any, the end of every domain is unknown.
-   */
-  public List<String> lastNodes() {
-    return lastNodes.names();
   }
 
   /** See {@link KnownNodes#awaitedAfterRollback}. */
@@ -464,16 +411,6 @@ public final class ClusterView implements Extension {
   /** See {@link NodeRegistry#markSplit}. */
   void markSplit(Roster one, Roster other) {
     registry.markSplit(one, other);
-  }
-
-  /** See {@link KnownNodes#markMerged}. */
-  public void markMerged(List<KnownNode> compared) {
-    registry.update(known -> known.markMerged(compared));
-  }
-
-  /** Completes when {@link #known} has what new members know, or soon after they are up. */
-  public CompletableFuture<Void> firstReports() {
-    return firstReports.all();
   }
 
   private void markForgotten(String name) {

@@ -12,7 +12,6 @@ import com.typesafe.config.ConfigException;
 import dev.ringo.bucket.PartExpiry;
 import dev.ringo.bucket.UploadCleaner;
 import dev.ringo.client.ValueLimits;
-import dev.ringo.client.internal.RejoinCheck;
 import dev.ringo.cluster.Connectivity;
 import dev.ringo.cluster.LeaveRequests;
 import dev.ringo.entity.HandOver;
@@ -24,10 +23,8 @@ import dev.ringo.maintenance.erasure.Eraser;
 import dev.ringo.maintenance.proof.RootRecorder;
 import dev.ringo.maintenance.repair.RepairService;
 import dev.ringo.maintenance.retention.ExpiryHook;
-import dev.ringo.maintenance.salvage.TableSalvage;
 import dev.ringo.monitoring.HealthHost;
 import dev.ringo.replica.LocalReplicaInventory;
-import dev.ringo.replica.MinorityGuard;
 import dev.ringo.replica.ReplicaBounds;
 import dev.ringo.replica.ReplicaHost;
 import java.time.Duration;
@@ -57,7 +54,6 @@ public final class RingoStore {
     checkFrameSize(system.settings().config());
     long maxBytes = new ConfigSection(ringo, "ringo").bytesOrShare("memory.max-bytes");
     ActorRef<ReplicaHost.Command> host = LocalReplicaInventory.get(system).start(system, maxBytes);
-    MinorityGuard.get(system);
     ExpiryHook.get(system).install(replica -> new PartExpiry(system, replica));
     RepairService.start(system, host);
     PermanentActor.start(
@@ -71,8 +67,6 @@ public final class RingoStore {
     Owners.get(system);
     Eraser.start(system, host);
     Compactor.start(system, host);
-    TableSalvage.start(system, host);
-    RejoinCheck.start(system);
     RootRecorder.start(system);
     UploadCleaner.start(system);
     PermanentActor.start(system, HealthHost.create(), HealthHost.NAME, Props.empty());

@@ -54,18 +54,9 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
    *
    * @param number of the domain's newest known chunk
    * @param holder the node that has the value
-   * @param alsoIn another chunk, if the holder has the value for its replica of that chunk
-   * @param forPut whether a client is waiting. Otherwise the transfer ends once a majority of the
-   *     nodes has failed
    */
   public record Task(
-      DomainName domain,
-      long number,
-      BlobRef value,
-      NodeId holder,
-      Optional<ChunkId> alsoIn,
-      boolean forPut,
-      long deadlineNanos) {}
+      DomainName domain, long number, BlobRef value, NodeId holder, long deadlineNanos) {}
 
   private static final Duration TICK = Duration.ofMillis(100);
 
@@ -125,7 +116,6 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
     this.task = task;
     this.onComplete = onComplete;
     number = task.number();
-    task.alsoIn().ifPresent(alsoIn::add);
     onLocated = context.messageAdapter(ReplicaNodes.class, Located::new);
     onPulled = context.messageAdapter(BlobHost.Pulled.class, Pulled::new);
     timers.startTimerWithFixedDelay(Tick.INSTANCE, Duration.ZERO, TICK);
@@ -191,8 +181,7 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
     List<NodeId> sources = new ArrayList<>(nodes);
     sources.add(0, task.holder());
     BlobHost.Pull pull =
-        new BlobHost.Pull(
-            chunk(), List.copyOf(alsoIn), task.value(), sources, task.forPut(), onPulled);
+        new BlobHost.Pull(chunk(), List.copyOf(alsoIn), task.value(), sources, true, onPulled);
     // On the connection of the pushed blocks, so that it does not overtake them.
     hosts
         .hostOn(node)
@@ -251,7 +240,7 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
     } else if (pulled.outcome() == Outcome.COMPLETE) {
       completeNodes.add(pulled.node());
       failedNodes.remove(pulled.node());
-    } else if (pulled.outcome() == Outcome.NO_SPACE || !task.forPut()) {
+    } else if (pulled.outcome() == Outcome.NO_SPACE) {
       failedNodes.add(pulled.node());
     }
     return check();
@@ -263,7 +252,7 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
       boolean allHave =
           nodes.stream()
               .allMatch(node -> completeNodes.contains(node) || hosts.hostOn(node).isEmpty());
-      boolean isDone = allHave || !task.forPut() || now - noMajorityNanos > GRACE.toNanos();
+      boolean isDone = allHave || now - noMajorityNanos > GRACE.toNanos();
       return isDone ? finish(PutStatus.STORED) : this;
     }
     noMajorityNanos = now;

@@ -20,7 +20,6 @@ import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.ChildProtocol;
 import dev.ringo.replication.ChildProtocol.ChildId;
 import dev.ringo.replication.Epoch;
-import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.ReplicaId;
@@ -62,17 +61,11 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
    * replica set.
    *
    * @param replica the replica on the reporting node, which follows {@code promised}
-   * @param log the replica's log; empty if it has no user entries, and so nothing to lose
-   * @param forced the last forced recovery in that log
+   * @param forced the last forced recovery in the replica's log
    * @param mustClose whether the chunk must be closed even if it is not full
    */
   public record Reconcile(
-      ChunkId chunk,
-      ReplicaId replica,
-      Epoch promised,
-      EpochRuns log,
-      LogPosition forced,
-      boolean mustClose)
+      ChunkId chunk, ReplicaId replica, Epoch promised, LogPosition forced, boolean mustClose)
       implements OwnerMessage.ForChunk, ControlMessage, NotInfluenceReceiveTimeout {}
 
   /**
@@ -300,7 +293,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   }
 
   private void serve(Request request) {
-    if (request instanceof PutRequest put && !owned.admits(put.batch())) {
+    if (request instanceof PutRequest && !owned.admitsPut()) {
       enqueue(request);
     } else {
       owned.serve(request);
@@ -322,11 +315,6 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     if (finding instanceof Takeover.Claimable claimable && catalog.isRemoved(claimable.info())) {
       // The chunk was deleted or has expired, but its replicas are not dropped yet.
       waiting.refuseAll(ReadStatus.NO_SUCH_DOMAIN);
-      passivate();
-    } else if (finding instanceof Takeover.Claimable claimable
-        && catalog.isSuperseded(claimable.info())) {
-      // Its replicas are about to be retired.
-      waiting.refuseAll(ReadStatus.UNAVAILABLE);
       passivate();
     } else if (finding instanceof Takeover.Claimable claimable
         && nodes.mayElect(claimable.replicaSet().replicas())) {
@@ -433,7 +421,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
       owned.close();
       owned = null;
       waiting.refuseAll(ReadStatus.NO_SUCH_DOMAIN);
-    } else if (owned != null && (owned.mayBeSuperseded() || catalog.isSuperseded(owned.info()))) {
+    } else if (owned != null && owned.mayHaveRolledBackGrant()) {
       waiting.requestReconcile();
       stepDown();
     }

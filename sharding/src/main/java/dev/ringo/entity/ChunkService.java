@@ -10,7 +10,7 @@ interface ChunkService {
   default void onServing() {}
 
   /** Called before a put is checked against {@link #isReadyForPuts}. */
-  default void beforePut(PutBatch put) {}
+  default void beforePut() {}
 
   /** Whether writes can be accepted or refused now, rather than wait. */
   boolean isReadyForPuts();
@@ -45,13 +45,6 @@ interface ChunkService {
 
   /** Drops stale requests, which their clients have already retried. */
   void tick();
-
-  /**
-   * Handles a node's report that its replica is out of date, or no longer in the replica set.
-   *
-   * @return whether the replica may be dropped
-   */
-  boolean mayDrop(ChunkOwner.Reconcile request);
 
   /**
    * Stops the service. Waiting clients get no reply, because the outcome of their writes is

@@ -2,7 +2,6 @@ package dev.ringo.entity;
 
 import akka.actor.typed.javadsl.ActorContext;
 import dev.ringo.catalog.Catalog;
-import dev.ringo.cluster.ClusterView;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
 import dev.ringo.membership.StoreId;
@@ -71,11 +70,7 @@ final class OwnedChunk extends Replicators {
 
   private final long startedNanos = System.nanoTime();
   private final Duration takeoverTimeout;
-  private final long forgetVersion;
   private final long rollbackVersion;
-
-  /** Whether a node that may have fenced this chunk was absent at the claim. It takes no puts. */
-  private final boolean isProvisional;
 
   /** The members at the time of the claim. */
   private final Map<NodeId, ?> members;
@@ -115,9 +110,7 @@ final class OwnedChunk extends Replicators {
     this.id = info.id();
     this.ownership = new Ownership(found.epoch(), info, found.replicaSet(), this);
     this.chunk = new ChunkContext(context, info, ownership, settings, limits);
-    this.forgetVersion = chunk.view().known().forgetVersion();
     this.rollbackVersion = chunk.view().known().rollbackVersion();
-    this.isProvisional = awaitsLastNodes();
     this.members = chunk.view().membership().addresses();
     this.placement = new ReplicaPlacement(chunk);
     this.service = info.isTable() ? new OwnedTable(chunk) : new OwnedDomain(chunk);
@@ -126,9 +119,6 @@ final class OwnedChunk extends Replicators {
         settings.takeoverTimeout().multipliedBy(1L << Math.min(slowClaims, MAX_DOUBLINGS));
     this.takeoverTimeout =
         timeout.plusMillis(ThreadLocalRandom.current().nextLong(timeout.toMillis()));
-    if (info.isTable() && forgetVersion != 0) {
-      ownership.expectTwin();
-    }
     ownership.requireGrants(peersOfRolledBack(found.replicaSet().replicas().members()));
     ownership.start(found.others(), found.mayForce());
     step(placement::tick);
@@ -171,27 +161,15 @@ final class OwnedChunk extends Replicators {
         && (chunk.deduplication().isLoaded() || ownership.isSealed());
   }
 
-  /**
-   * Whether the claim has to be repeated: a rolled-back replica may have granted it, a last node
-   * may have returned with a fence, or a node was forgotten since a table's partition was claimed.
-   * The forgotten node may be this one, and the table may have continued elsewhere.
-   */
-  boolean mayBeSuperseded() {
-    ClusterView view = chunk.view();
-    return rollbackVersion != view.known().rollbackVersion()
-        || isProvisional != awaitsLastNodes()
-        || (isProvisional && !members.equals(view.membership().addresses()))
-        || (info.isTable() && forgetVersion != view.known().forgetVersion());
-  }
-
-  private boolean awaitsLastNodes() {
-    return !info.isTable() && !chunk.view().lastNodes().isEmpty();
+  /** Whether the claim has to be repeated: a rolled-back replica may have granted it. */
+  boolean mayHaveRolledBackGrant() {
+    return rollbackVersion != chunk.view().known().rollbackVersion();
   }
 
   /** Prepares for a put, and returns whether it can be served now. */
-  boolean admits(PutBatch put) {
-    if (isServing() && !isProvisional) {
-      step(() -> service.beforePut(put));
+  boolean admitsPut() {
+    if (isServing()) {
+      step(service::beforePut);
     }
     return isReadyForPuts(() -> true);
   }
@@ -367,16 +345,8 @@ final class OwnedChunk extends Replicators {
     if (System.nanoTime() - committedNanos < scaledByOwners(SHORT_IDLE_TIMEOUT).toNanos()) {
       reportedNanos = System.nanoTime();
     }
-    boolean mayDrop = service.mayDrop(ask);
-    placement.onReport(
-        ask.replica(),
-        !mayDrop
-            && !info.isTable()
-            && isServing()
-            && !ownership.tracked().contains(ask.replica())
-            && !ownership.isContained(ask.log(), ask.forced()));
-    if (mayDrop) {
-      drop(ask.replica(), !ownership.isContained(ask.log(), ask.forced()));
+    if (ownership.mayDrop(ask.replica(), ask.promised(), ask.forced())) {
+      drop(ask.replica());
     }
     // The replica may follow another owner.
     if (ask.mustClose() && isServing()) {
@@ -398,8 +368,6 @@ final class OwnedChunk extends Replicators {
                 .tell(
                     new GetTableInfo.TableFound(
                         ask.request(), Optional.empty(), Optional.of(info)));
-          } else if (isProvisional && request instanceof PutBatch) {
-            request.refuse(ReadStatus.UNAVAILABLE, chunk.self());
           } else if (!service.serve(request)) {
             request.refuse(ReadStatus.NO_SUCH_DOMAIN, chunk.self());
           }
@@ -449,13 +417,10 @@ final class OwnedChunk extends Replicators {
 
   @Override
   public void drop(ReplicaId replica) {
-    drop(replica, false);
-  }
 
-  private void drop(ReplicaId replica, boolean isMerged) {
     ReplicaHost.DropReplica.Remaining remaining =
         new ReplicaHost.DropReplica.Remaining(
-            ownership.log(), ownership.holding(ownership.committed()), isMerged);
+            ownership.log(), ownership.holding(ownership.committed()));
     chunk
         .view()
         .tell(
@@ -492,10 +457,7 @@ final class OwnedChunk extends Replicators {
 
   @Override
   public void publish(OwnedLog log) {
-    // Readers of a published log bypass the entity, which must notice a last node's return.
-    if (!isProvisional) {
-      chunk.local().owned().publish(id, log);
-    }
+    chunk.local().owned().publish(id, log);
   }
 
   @Override

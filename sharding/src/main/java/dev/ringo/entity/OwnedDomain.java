@@ -16,7 +16,6 @@ import dev.ringo.replica.ReplicaReader.Read;
 import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replica.ReserveRule;
 import dev.ringo.replication.Appender;
-import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.CommittedPrefix;
 import dev.ringo.replication.DeduplicationWindow;
@@ -49,7 +48,6 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   private final Acknowledgements reads;
   private final Sealing sealing;
   private final Appender appender;
-  private final ReturnedReplicas returned;
   private final ErasedKeys erasedKeys;
   private final FenceGate gate;
   private final SplitPin pin;
@@ -78,7 +76,6 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
         new Appender(
             ownership, info.number() == 0, chunk.settings().deduplication().keySeconds(), this);
     this.sealing = new Sealing(chunk, appender);
-    this.returned = new ReturnedReplicas(chunk, appender);
     this.gate = new FenceGate(chunk);
     this.pin = new SplitPin(chunk);
     this.erasedKeys = ErasedKeys.get(chunk.actor().getSystem());
@@ -119,10 +116,8 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   }
 
   @Override
-  public void beforePut(PutBatch put) {
-    if (put.origin() != Origin.REPLICA) {
-      sealing.sealIfRecovered();
-    }
+  public void beforePut() {
+    sealing.sealIfRecovered();
   }
 
   @Override
@@ -377,11 +372,6 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
     return erasedKeys.upTo(info, entry);
   }
 
-  @Override
-  public boolean isStored(Frame entry) {
-    return returned.isStored(entry);
-  }
-
   /** Returns the nodes of the current replica set, or a refusal while no chunk accepts puts. */
   private ReplicaNodes nodes(GetReplicaNodes ask) {
     List<NodeId> nodes = ownership.replicas().members().stream().map(ReplicaId::node).toList();
@@ -403,7 +393,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
 
   @Override
   public boolean isWaiting() {
-    return puts.size() > 0 || reads.size() > 0 || sealing.isInProgress() || returned.isBusy();
+    return puts.size() > 0 || reads.size() > 0 || sealing.isInProgress();
   }
 
   @Override
@@ -421,7 +411,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
     puts.expireOld();
     reads.expireOld();
     // An old chunk skips unresponsive ones. It still tries first, because after a restart, restored
-    // or merged entries make a new chunk look old.
+    // entries make a new chunk look old.
     if (earlierKeys != null && chunk.deduplication().isOld()) {
       earlierKeys.partialIfStalled().ifPresent(this::onEarlierKeys);
     }
@@ -431,19 +421,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   }
 
   @Override
-  public boolean mayDrop(ChunkOwner.Reconcile ask) {
-    Catalog catalog = Catalog.get(chunk.actor().getSystem());
-    boolean areReadersTold =
-        ownership
-            .conflictWithReadersOf(ask.log(), ask.forced())
-            .map(replaced -> catalog.markDiverged(info, replaced))
-            .orElse(true);
-    return returned.mayDrop(ask) && areReadersTold;
-  }
-
-  @Override
   public void close() {
-    returned.close();
     countKeys(0);
   }
 }

@@ -1,12 +1,8 @@
 package dev.ringo.entity;
 
 import dev.ringo.entity.Acknowledgements.Condition;
-import dev.ringo.format.EntryScan;
-import dev.ringo.format.Frame;
 import dev.ringo.replica.OwnerMessage.Request;
 import dev.ringo.replica.PublishedReplica;
-import dev.ringo.replica.ReplicaHost;
-import dev.ringo.replica.ReplicaHost.QuarantineReplica;
 import dev.ringo.replica.ReplicaReader;
 import dev.ringo.replica.ReplicaReader.Read;
 import dev.ringo.replica.ReplicaReader.ReadStatus;
@@ -17,7 +13,6 @@ import dev.ringo.replication.Ownership;
 import dev.ringo.replication.ReplicaId;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.stream.IntStream;
 
 /**
  * The service of a table's partition. A read waits until the replicas have confirmed the ownership,
@@ -31,15 +26,11 @@ final class OwnedTable implements ChunkService {
   private final Acknowledgements reads;
   private final Acknowledgements watchers;
 
-  /** Whether a superseded table with other partitions may have had this partition's id. */
-  private final boolean mayHaveTwin;
-
   OwnedTable(ChunkContext chunk) {
     this.chunk = chunk;
     this.ownership = chunk.ownership();
     this.appender = new TableAppender(chunk);
     this.reads = new Acknowledgements(chunk);
-    this.mayHaveTwin = chunk.info().number() == 0 && chunk.view().known().forgetVersion() != 0;
     this.watchers = new Acknowledgements(chunk);
   }
 
@@ -55,9 +46,7 @@ final class OwnedTable implements ChunkService {
 
   @Override
   public boolean serve(Request request) {
-    if (mayHaveTwin && hasForeignKey(request)) {
-      request.refuse(ReadStatus.UNAVAILABLE, chunk.self());
-    } else if (request instanceof TableWrite write) {
+    if (request instanceof TableWrite write) {
       appender.write(write);
     } else if (request instanceof TableWatchRequest watch && watch.waits()) {
       watch(watch);
@@ -70,21 +59,6 @@ final class OwnedTable implements ChunkService {
       return false;
     }
     return true;
-  }
-
-  /** Whether the sender has assigned a key to this partition that belongs to another one. */
-  private boolean hasForeignKey(Request request) {
-    IntStream.Builder crcs = IntStream.builder();
-    if (request instanceof TableWrite write) {
-      for (EntryScan scan = new EntryScan(write.entries(), 0); scan.next(); ) {
-        crcs.add(scan.frame().keyCrc());
-      }
-    } else if (request instanceof TableReadRequest read) {
-      read.keys().forEach(key -> crcs.add(Frame.crcOf(key)));
-    } else if (request instanceof TableWatchRequest watch) {
-      watch.key().ifPresent(key -> crcs.add(Frame.crcOf(key)));
-    }
-    return crcs.build().anyMatch(crc -> chunk.info().partitionOf(crc) != chunk.info().number());
   }
 
   /**
@@ -115,29 +89,6 @@ final class OwnedTable implements ChunkService {
   public void tick() {
     reads.expireOld();
     appender.tick();
-  }
-
-  /**
-   * Divergent logs of a table cannot be merged. A replica from the other side is quarantined, so
-   * that no takeover elects it and its node can hold a replica of this log.
-   */
-  @Override
-  public boolean mayDrop(ChunkOwner.Reconcile ask) {
-    ReplicaId replica = ask.replica();
-    boolean mayDrop =
-        ownership.mayDrop(replica, ask.promised(), ask.log(), ask.forced(), () -> false);
-    if (ownership.isDivergent(replica, ask.log(), ask.forced())) {
-      boolean isSuperseded = !ownership.isConflictingCreation(replica, ask.log());
-      QuarantineReplica.Conflict conflict =
-          new QuarantineReplica.Conflict(replica, chunk.info(), ownership.epoch(), isSuperseded);
-      chunk
-          .view()
-          .tell(
-              replica.node(),
-              ReplicaHost.NAME,
-              new QuarantineReplica(ask.chunk(), Optional.of(conflict)));
-    }
-    return mayDrop;
   }
 
   /**

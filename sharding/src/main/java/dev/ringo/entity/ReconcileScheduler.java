@@ -10,11 +10,9 @@ import dev.ringo.maintenance.retention.Expiry;
 import dev.ringo.membership.StoreId;
 import dev.ringo.replica.BackgroundTask;
 import dev.ringo.replica.LocalReplicaInventory;
-import dev.ringo.replica.LosingReplica;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
-import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.ReconcileQueue;
 import dev.ringo.replication.ReconcileQueue.Need;
@@ -292,11 +290,7 @@ final class ReconcileScheduler {
     } else if (isRemoved || !replica.isSealed()) {
       watched.computeIfAbsent(info.domain(), domain -> new HashSet<>()).add(chunk);
     }
-    boolean isSuperseded = catalog.isSuperseded(info);
-    if (isSuperseded) {
-      local.losing().put(chunk, new LosingReplica(replica.replica(), replica.promised()));
-    }
-    if (isRemoved || isSuperseded) {
+    if (isRemoved) {
       suspects.remove(chunk);
       return Optional.empty();
     }
@@ -380,22 +374,14 @@ final class ReconcileScheduler {
     Optional<PublishedReplica> found = local.replicaOf(chunk);
     if (found.isEmpty()) {
       ReplicaId placeholder = new ReplicaId(self, 0, 0);
-      return new Reconcile(
-          chunk, placeholder, Epoch.NONE, EpochRuns.EMPTY, LogPosition.ORIGIN, false);
+      return new Reconcile(chunk, placeholder, Epoch.NONE, LogPosition.ORIGIN, false);
     }
     PublishedReplica replica = found.get();
-    // The owner of a table's first partition may serve another table, which this one supersedes.
-    boolean isDispensable =
-        replica.entries().entries() == 0
-            && !(replica.info().isTable() && replica.info().number() == 0);
     return new Reconcile(
         chunk,
         replica.replica(),
         replica.promised(),
-        isDispensable ? EpochRuns.EMPTY : replica.log(),
-        replica
-            .replicaSetAt()
-            .protectedIn(replica.log(), replica.info().isTable() ? 0 : replica.committed()),
+        replica.replicaSetAt().forcedIn(replica.log()),
         mustClose(chunk, replica));
   }
 }

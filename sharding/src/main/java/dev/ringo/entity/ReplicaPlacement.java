@@ -13,16 +13,13 @@ import dev.ringo.replication.Ownership;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaReconciler;
 import dev.ringo.ring.NodeId;
-import dev.ringo.ring.Ring;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.Stream;
 
 /**
  * The cluster as the {@link ReplicaReconciler} of a chunk sees it. Limits how many chunks of the
@@ -51,9 +48,6 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   /** When the move began, or its transfer last advanced. */
   private long moveProgressNanos;
 
-  /** The returned replicas whose divergent logs wait to be merged. */
-  private final Set<ReplicaId> unmerged = new HashSet<>();
-
   private boolean awaitsPing;
   private OptionalLong laggingSinceNanos = OptionalLong.empty();
 
@@ -79,8 +73,6 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
       onMovesFinished();
     }
     awaitsPing = false;
-    unmerged.removeIf(
-        replica -> !Long.valueOf(replica.store()).equals(stores().get(replica.node())));
     ownership.onReplicaCount(catalog.counts(info.domain()).highestOf(info));
     reconciler.tick();
     reportUrgency();
@@ -105,15 +97,6 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
         && now() - laggingSinceNanos.getAsLong() > MAX_LAG.toNanos();
   }
 
-  /** Records whether the log of a reported replica waits to be merged. */
-  void onReport(ReplicaId replica, boolean awaitsMerge) {
-    if (awaitsMerge) {
-      unmerged.add(replica);
-    } else {
-      unmerged.remove(replica);
-    }
-  }
-
   /** Takes the next step if the last one has just completed. */
   void advance() {
     if (reconciler.hasCompletedStep()) {
@@ -133,7 +116,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   }
 
   private void reportUrgency() {
-    if (reconciler.isUnderReplicated() || !unmerged.isEmpty()) {
+    if (reconciler.isUnderReplicated()) {
       limits.markUrgent(now());
     }
   }
@@ -159,17 +142,21 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   /** Whether a replica is lost. A replica on disk survives its process, and comes back with it. */
   @Override
   public boolean isLost(ReplicaId replica) {
-    return !settings.onDisk() && isDead(replica) && !awaitsOperator(replica);
+    return !settings.onDisk()
+        && isDead(replica)
+        && !awaitsOperator(replica)
+        && view.reachesMajorityOfKnownNodes();
   }
 
   /**
-   * Whether all members of a domain's replica set have died. A learner may lack any number of
-   * entries, so it continues alone only once their nodes are forgotten or replaced.
+   * Whether most members of a domain's replica set have died. The others may lack entries, and a
+   * firewall can fake an exit, so they continue only once those nodes are forgotten or replaced.
    */
   private boolean awaitsOperator(ReplicaId replica) {
     StoreId store = new StoreId(replica.node(), replica.store());
     return !info.isTable()
-        && ownership.replicas().members().stream().allMatch(this::isDead)
+        && !ownership.isKnownComplete()
+        && ownership.replicas().reachedByMajority(member -> isDead(member) ? 1 : 0) > 0
         && view.known()
             .find(store)
             .map(KnownNode::state)
@@ -179,7 +166,9 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
 
   @Override
   public boolean isForgotten(ReplicaId replica) {
-    return absence(replica).compareTo(settings.forcedRecoveryAfter()) > 0;
+    return isDeclaredLost(replica)
+        || (absence(replica).compareTo(settings.forcedRecoveryAfter()) > 0
+            && view.reachesMajorityOfKnownNodes());
   }
 
   @Override
@@ -198,7 +187,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
     return (isAwaited && !info.isTable()) || awaitsOperator(replica);
   }
 
-  /** Waits longer in a minority, and while nodes are joining, as after a full restart. */
+  /** Waits longer while nodes are joining, as after a full restart. */
   @Override
   public boolean isAway(ReplicaId replica) {
     Duration absence = absence(replica);
@@ -240,24 +229,15 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
         || connectivity.reachesMajority(settings.stragglerAfter().dividedBy(2));
   }
 
-  /** Adds the owner's node during a merge, which finds duplicates in the local replica. */
   @Override
   public List<NodeId> placement() {
-    Ring ring = view.membership().ring();
-    List<NodeId> assigned =
-        ring.placement(
+    return view.membership()
+        .ring()
+        .placement(
             info.id(),
             catalog.replicaCount(info),
             ownership.replicas().nodes(),
             ownership::isCompleteOn);
-    boolean needsLocalReplica =
-        !assigned.contains(self)
-            && unmerged.stream().anyMatch(replica -> !replica.node().equals(self))
-            && ring.hosts().containsKey(self)
-            && ring.ownerOf(info.id().shard()).equals(self);
-    return needsLocalReplica
-        ? Stream.concat(Stream.of(self), assigned.stream()).toList()
-        : assigned;
   }
 
   @Override

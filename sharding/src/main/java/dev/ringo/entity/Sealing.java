@@ -7,7 +7,6 @@ import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
 import dev.ringo.entity.PrepareChunk.CreatePrepared;
 import dev.ringo.entity.PrepareChunk.PrepareReply;
-import dev.ringo.replica.MinorityGuard;
 import dev.ringo.replication.Appender;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
@@ -102,9 +101,6 @@ final class Sealing implements Rollover.Successor {
 
   @Override
   public void create(Optional<Epoch> permit) {
-    if (ownership.isSuspended() && !MinorityGuard.get(chunk.actor().getSystem()).mayContinue()) {
-      return;
-    }
     chunk
         .actor()
         .getLog()

@@ -38,7 +38,7 @@ import java.util.function.Consumer;
  * cases, the {@link ReconcileScheduler} wakes the owners of only those chunks. A node with longer
  * replicas is asked again until the local replicas have caught up: their last entries may never be
  * committed, and then they are truncated. All nodes are asked again while a local replica lacks a
- * newer set, whose log may move, or be merged into the local one.
+ * newer set, whose log may move.
  *
  * <p>The comparison is repeated when another node is lost or restarts, because only an owner on it
  * may have known that a replica here is lagging, or was never created.

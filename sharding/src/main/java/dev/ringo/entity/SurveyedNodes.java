@@ -47,14 +47,6 @@ final class SurveyedNodes implements PreparedCreation.Nodes {
     return view.membership().reachable().contains(node);
   }
 
-  @Override
-  public boolean wasDeclaredLost(ReplicaId replica) {
-    return view.known()
-        .find(new StoreId(replica.node(), replica.store()))
-        .filter(node -> node.forgottenAt() > 0)
-        .isPresent();
-  }
-
   /** Whether a claim cannot let a rolled-back replica outvote an absent one. */
   boolean mayElect(ReplicaSet replicas) {
     Stream<StoreId> stores =

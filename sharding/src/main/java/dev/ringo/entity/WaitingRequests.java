@@ -122,9 +122,7 @@ final class WaitingRequests {
    */
   private boolean mayExistOnUnseenNodes(ChunkInfo info, Optional<CatalogEntry> listed) {
     int replicas = catalog.counts(info.domain()).lowestOf(info);
-    if (!info.isTable() && !view.lastNodes().isEmpty()) {
-      return listed.filter(entry -> entry.chunks() > info.number()).isEmpty();
-    } else if (listed.isEmpty()) {
+    if (listed.isEmpty()) {
       // An existing domain of this name may have fewer replicas than the new one.
       return view.mayBeMissingDomains(info.isTable() ? replicas : 1);
     }
@@ -189,9 +187,7 @@ final class WaitingRequests {
     // missing.
     int minReplicas = isBuiltIn() ? Math.max(1, view.membership().ring().nodes().size()) : 1;
     boolean mayExist =
-        catalog.findByChunk(chunk).isPresent()
-            || view.mayBeMissingDomains(minReplicas)
-            || view.lastNodes().size() >= minReplicas;
+        catalog.findByChunk(chunk).isPresent() || view.mayBeMissingDomains(minReplicas);
     refuseAll(mayExist ? ReadStatus.NO_REPLICA : ReadStatus.NO_SUCH_DOMAIN);
   }
 

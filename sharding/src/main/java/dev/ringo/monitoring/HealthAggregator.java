@@ -6,7 +6,6 @@ import dev.ringo.monitoring.NodeHealth.CatchUpProgress;
 import dev.ringo.monitoring.ReplicaHealth.Flag;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.StoreHealth;
-import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -199,18 +198,6 @@ final class HealthAggregator {
     return sizes;
   }
 
-  /** A replica that cannot be read may be outdated, and of any domain. */
-  OutdatedReplicas outdated() {
-    return unread.isEmpty()
-        ? OutdatedReplicas.of(
-            unsettled.values().stream()
-                .filter(health -> health.is(Flag.OUTDATED))
-                .map(ReplicaHealth::info)
-                .filter(info -> !info.isTable() && !source.isExpired(info))
-                .map(ChunkInfo::domain))
-        : OutdatedReplicas.UNKNOWN;
-  }
-
   /** Returns the totals as of the last refresh. */
   NodeHealth toHealth(
       List<MissingNode> missingNodes, StoreHealth.Report disk, IndexProgress index) {
@@ -229,7 +216,6 @@ final class HealthAggregator {
         missingNodes,
         disk,
         Map.of(),
-        OutdatedReplicas.NONE,
         presence.report(refreshedNanos),
         incomplete.isEmpty() ? AbsentChunks.NONE : incompleteIds.snapshot(),
         Outage.NONE,

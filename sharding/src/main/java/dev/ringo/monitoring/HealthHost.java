@@ -174,8 +174,6 @@ public final class HealthHost {
   }
 
   private NodeHealth sum() {
-    // Read first, so that the totals include all results of the comparison.
-    boolean isCompared = local.newer().isComplete();
     refresh();
     StoreHealth.Report disk = local.areInMemory() ? StoreHealth.Report.NONE : store.report(local);
     NodeHealth now =
@@ -185,7 +183,6 @@ public final class HealthHost {
             IndexProgress.of(local.keyIndex().stats()));
     return now.with(
         badSince.update(now.badStates(), Instant.now()),
-        isCompared ? totals.outdated() : OutdatedReplicas.UNKNOWN,
         totals.outage(view),
         certificates.map(
             tls -> CertificateExpiry.of(view.self().orElseThrow(), tls.expiry(), Instant.now())));

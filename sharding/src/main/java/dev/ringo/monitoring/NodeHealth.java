@@ -49,7 +49,6 @@ public record NodeHealth(
     List<MissingNode> missingNodes,
     StoreHealth.Report disk,
     Map<State, Instant> badSince,
-    OutdatedReplicas outdated,
     AbsentChunks absent,
     AbsentChunks complete,
     Outage outage,
@@ -75,11 +74,7 @@ public record NodeHealth(
     return states;
   }
 
-  NodeHealth with(
-      Map<State, Instant> times,
-      OutdatedReplicas replicas,
-      Outage current,
-      Optional<CertificateExpiry> expiry) {
+  NodeHealth with(Map<State, Instant> times, Outage current, Optional<CertificateExpiry> expiry) {
     return new NodeHealth(
         known,
         chunks,
@@ -95,7 +90,6 @@ public record NodeHealth(
         missingNodes,
         disk,
         times,
-        replicas,
         absent,
         complete,
         current,

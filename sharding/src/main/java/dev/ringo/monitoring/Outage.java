@@ -25,8 +25,8 @@ import java.util.stream.Stream;
  * @param hasUnseenNodes whether a node has been missing since all nodes started, so that its
  *     domains may be unknown
  * @param forgetVersion changes whenever a node is forgotten, but not when it returns; 0 before
- * @param ahead the names of absent nodes that alone may have the newest writes: they may have been
- *     the last to run, or have been absent since another node was rolled back
+ * @param ahead the names of absent nodes that alone may have the newest writes: they have been
+ *     absent since another node was rolled back
  * @param rolledBack the names of the nodes that have started on a rolled-back directory
  * @param criticalZones the zones whose loss would leave no majority of the nodes, or of the
  *     replicas of a chunk
@@ -90,11 +90,9 @@ public record Outage(
         view.forgottenNodes(),
         view.mayBeMissingDomains(1),
         view.known().forgetVersion(),
-        concat(
-            view.lastNodes(),
-            view.awaitedAfterRollback(view.known().byStore().keySet().stream()).stream()
-                .map(KnownNode::name)
-                .toList()),
+        view.awaitedAfterRollback(view.known().byStore().keySet().stream()).stream()
+            .map(KnownNode::name)
+            .toList(),
         view.known()
             .in(KnownNode.State.MEMBER)
             .filter(node -> node.history().isRolledBack())

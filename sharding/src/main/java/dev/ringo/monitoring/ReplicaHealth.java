@@ -47,11 +47,6 @@ record ReplicaHealth(
     USEFUL,
     /** The replica is a voter that may be missing entries. */
     INCOMPLETE,
-    /**
-     * The other replicas may have continued without this one, or its tail is unresolved or may soon
-     * be: reports are cached.
-     */
-    OUTDATED,
     CATCHING_UP,
     LEAVING
   }
@@ -85,8 +80,6 @@ record ReplicaHealth(
             case FORCED -> represents && !info.isTable() && replica.hadForcedRecovery();
             case USEFUL -> isVoter || !reachable.isEmpty();
             case INCOMPLETE -> isVoter && (isLagging || isOutdated);
-            case OUTDATED ->
-                isOutdated || replica.hasUnresolvedTail() || (!info.isTable() && isBlocked);
             case CATCHING_UP -> isAssigned && (!isVoter || isLagging);
             case LEAVING -> !isAssigned;
           };
@@ -123,9 +116,6 @@ record ReplicaHealth(
 
   /** Whether an ordinary append or the passing of time can change the contribution. */
   boolean isUnsettled() {
-    return progress.behind() > 0
-        || is(Flag.CATCHING_UP)
-        || is(Flag.INCOMPLETE)
-        || is(Flag.OUTDATED);
+    return progress.behind() > 0 || is(Flag.CATCHING_UP) || is(Flag.INCOMPLETE);
   }
 }

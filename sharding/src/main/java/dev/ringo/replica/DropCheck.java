@@ -5,16 +5,12 @@ import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryScan;
-import dev.ringo.format.EntryStub;
-import dev.ringo.format.Frame;
-import dev.ringo.membership.StoreId;
 import dev.ringo.replica.ReplicaHost.DropReplica.Remaining;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
-import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +21,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +43,7 @@ final class DropCheck {
   private final Map<ChunkId, PublishedReplica> published;
 
   /** The latest callbacks: a check may outlast the owner that asked first, and its epoch. */
-  private final Map<ChunkId, Consumer<Boolean>> pending = new ConcurrentHashMap<>();
+  private final Map<ChunkId, Runnable> pending = new ConcurrentHashMap<>();
 
   private final Executor executor =
       new ThreadPoolExecutor(
@@ -71,67 +66,7 @@ final class DropCheck {
   boolean isNeeded(PublishedReplica replica, Remaining remaining) {
     return !replica.info().isTable()
         && replica.entries().entries() > 0
-        && (mayBeDamagedElsewhere(replica, remaining) || mayBeCompactedWithout(replica));
-  }
-
-  /** Whether the others may have compacted a bucket's chunk while this store was forgotten. */
-  private boolean mayBeCompactedWithout(PublishedReplica replica) {
-    StoreId self = new StoreId(replica.replica().node(), replica.replica().store());
-    return replica.isClosed()
-        && replica.stored().isOnDisk()
-        && Catalog.get(system).policy(replica.info().domain()).marksBucket()
-        && ClusterView.get(system)
-            .known()
-            .find(self)
-            .filter(it -> it.forgottenAt() > 0)
-            .isPresent();
-  }
-
-  /**
-   * Whether a holder has compacted entries that may be live now that the logs are merged. This
-   * cannot wait until the bucket is readable, which may require this very drop.
-   */
-  private boolean mayHaveLastCopies(PublishedReplica replica, Remaining remaining) {
-    long common = remaining.log().commonWith(replica.log());
-    BitSet lacking = new BitSet();
-    remaining.holders().forEach(it -> lacking.or(compactedOnlyIn(it, replica, common)));
-    try {
-      if (!lacking.isEmpty()) {
-        lacking.andNot(LocalReplicaInventory.get(system).deadEntriesOf(replica));
-      }
-    } catch (RuntimeException e) {
-      LOG.info("The dead entries of {} are unknown: {}", replica.info().id(), e.toString());
-    }
-    if (!lacking.isEmpty()) {
-      LOG.warn(
-          "Quarantining replica {} of {}: {} entries that were compacted while this node was"
-              + " forgotten may be live",
-          replica.info().id(),
-          replica.info().domain(),
-          lacking.cardinality());
-    }
-    return !lacking.isEmpty();
-  }
-
-  private BitSet compactedOnlyIn(ReplicaId holder, PublishedReplica replica, long last) {
-    BitSet lacking = new BitSet();
-    for (long next = 1; next <= last; ) {
-      List<Batch> page = fetch(replica.info().id(), List.of(holder), next, last);
-      if (page.isEmpty() && !isDamagedHere(replica, next++)) {
-        throw new IllegalStateException(holder + " does not provide its entries");
-      }
-      for (Batch batch : page) {
-        EntryScan scan = new EntryScan(batch.bytes(), 0);
-        for (long index = batch.first(); batch.kind() == Batch.Kind.DATA && scan.next(); index++) {
-          if (EntryStub.isStub(scan.frame())
-              && !replica.stored().entryAt(index).frame().has(Frame.SKIP)) {
-            lacking.set(Math.toIntExact(index));
-          }
-        }
-        next = batch.last() + 1;
-      }
-    }
-    return lacking;
+        && mayBeDamagedElsewhere(replica, remaining);
   }
 
   /** A replica that is dropped for a lower count has no replacement. */
@@ -141,22 +76,14 @@ final class DropCheck {
             < Catalog.get(system).counts(replica.info().domain()).highestOf(replica.info());
   }
 
-  private boolean passes(PublishedReplica replica, Remaining remaining) {
-
-    return !mayBeDamagedElsewhere(replica, remaining) || isIntactElsewhere(replica, remaining);
-  }
-
   /** There is nothing to lose if an entry is damaged here too. */
   private static boolean isDamagedHere(PublishedReplica replica, long index) {
     replica.stored().check(index, index);
     return replica.stored().damage().has(index);
   }
 
-  /**
-   * Starts a check unless one is pending. Calls {@code onIntact}, on any thread, if it passes, with
-   * whether the replica has to be quarantined.
-   */
-  void start(ChunkId chunk, Remaining remaining, Consumer<Boolean> onIntact) {
+  /** Starts a check unless one is pending. Calls {@code onIntact}, on any thread, if it passes. */
+  void start(ChunkId chunk, Remaining remaining, Runnable onIntact) {
     if ((pending.size() < MAX_PENDING || pending.containsKey(chunk))
         && pending.put(chunk, onIntact) == null) {
       executor.execute(() -> run(chunk, remaining));
@@ -168,10 +95,8 @@ final class DropCheck {
       PublishedReplica replica = published.get(chunk);
       if (replica == null || system.whenTerminated().isCompleted()) {
         return;
-      } else if (passes(replica, remaining)) {
-        boolean keepsFiles =
-            mayBeCompactedWithout(replica) && mayHaveLastCopies(replica, remaining);
-        pending.get(chunk).accept(keepsFiles);
+      } else if (isIntactElsewhere(replica, remaining)) {
+        pending.get(chunk).run();
       } else {
         LOG.info("Keeping the replica of {} until the others can provide all its values", chunk);
         LockSupport.parkNanos(FAILURE_BACKOFF.toNanos());

@@ -163,7 +163,7 @@ final class IndexCoverage {
     Row known = covered.get(source.chunk());
     if (known != null
         && known.source().id() == source.id()
-        && known.mayBeIncomplete() == replica.mayBeIncomplete()) {
+        && known.mayBeIncomplete() == replica.hasUnresolvedTail()) {
       return;
     }
     withdraw(source.chunk());
@@ -171,7 +171,7 @@ final class IndexCoverage {
         new Row(
             replica.info(),
             source,
-            replica.mayBeIncomplete(),
+            replica.hasUnresolvedTail(),
             new IndexedReplica(node, source, () -> onMoved(source)));
     Domain domain = domains.computeIfAbsent(replica.info().domain(), name -> new Domain());
     domain.rows.put(replica.info().number(), row);

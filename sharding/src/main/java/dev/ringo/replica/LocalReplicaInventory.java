@@ -18,7 +18,6 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.storage.blob.BlobFiles;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -51,8 +50,6 @@ public final class LocalReplicaInventory implements Extension, PublishedReplicas
   private final LongerReplicas longer = new LongerReplicas(this::replicaOf);
   private final Optional<NodeStore> self;
   private volatile Optional<LocalBlobs> blobs = Optional.empty();
-
-  private volatile Function<PublishedReplica, BitSet> deadEntries = replica -> new BitSet();
 
   /** Null before the start. */
   private volatile StorageLimit limit;
@@ -177,11 +174,6 @@ public final class LocalReplicaInventory implements Extension, PublishedReplicas
     return published.damaged();
   }
 
-  /** Returns the replicas of tables whose values have to be saved before they are retired. */
-  public Map<ChunkId, LosingReplica> losing() {
-    return published.losing;
-  }
-
   /** Returns the monitor that keeps compaction from copying entries that are being erased. */
   public Object rewriteLock() {
     return rewriteLock;
@@ -261,16 +253,5 @@ public final class LocalReplicaInventory implements Extension, PublishedReplicas
   /** Returns the number of entries whose index fits into the memory; 0 without a store. */
   public long maxEntries() {
     return limit == null ? 0 : limit.maxEntries();
-  }
-
-  /**
-   * Sets the blocking search for the log indexes of the dead entries in a bucket's closed replica.
-   */
-  public void setDeadEntrySearch(Function<PublishedReplica, BitSet> search) {
-    deadEntries = search;
-  }
-
-  BitSet deadEntriesOf(PublishedReplica replica) {
-    return deadEntries.apply(replica);
   }
 }

@@ -12,7 +12,6 @@ import dev.ringo.replica.ReplicaHost.DropReplica.Remaining;
 import dev.ringo.replica.ReplicaHost.Step;
 import dev.ringo.replica.memory.Promises;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
@@ -388,26 +387,19 @@ final class LocalReplicas {
     if (replica == null || !replica.replica().equals(command.replica())) {
       return;
     }
-    Optional<Remaining> remaining = command.remaining().filter(any -> node.store().onDisk());
-    Optional<EpochRuns> log = remaining.filter(others -> !others.merged()).map(Remaining::log);
-    Consumer<Boolean> drop =
-        keepsFiles -> {
+    Optional<EpochRuns> log = command.remaining().map(Remaining::log);
+    Runnable drop =
+        () -> {
           PublishedReplica current = node.published().get(command.chunk());
           if (current != null && current.replica().equals(command.replica())) {
-            tell(
-                command.chunk(),
-                new Replica.Drop(
-                    command.epoch(), keepsFiles, log.filter(it -> !keepsFiles), onDropping));
+            tell(command.chunk(), new Replica.Drop(command.epoch(), log, onDropping));
           }
         };
     if (command.remaining().filter(others -> dropCheck.isNeeded(replica, others)).isPresent()) {
       ActorRef<ReplicaHost.Command> host = context.getSelf();
-      dropCheck.start(
-          command.chunk(),
-          command.remaining().get(),
-          keepsFiles -> host.tell(new Step(() -> drop.accept(keepsFiles))));
+      dropCheck.start(command.chunk(), command.remaining().get(), () -> host.tell(new Step(drop)));
     } else {
-      drop.accept(false);
+      drop.run();
     }
   }
 
@@ -417,13 +409,8 @@ final class LocalReplicas {
     if (promiseStore.isLoaded()
         && replica != null
         && promiseStore.promises().isGone(chunk, replica.replica())) {
-      tell(chunk, new Replica.Drop(replica.promised(), false, onDropping));
+      tell(chunk, new Replica.Drop(replica.promised(), Optional.empty(), onDropping));
     }
-  }
-
-  /** Quarantines a readable replica, unless it follows a higher epoch or its log has grown. */
-  void quarantineConflicting(ChunkId chunk, Epoch epoch, EpochRuns log) {
-    tell(chunk, new Replica.Drop(epoch, true, Optional.of(log), onDropping));
   }
 
   private void handleDropping(Replica.Dropping dropping) {

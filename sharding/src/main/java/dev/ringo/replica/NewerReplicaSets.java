@@ -11,9 +11,9 @@ import java.util.function.Function;
 
 /**
  * Replica sets on other nodes that were newer than those of the local replicas when last compared.
- * A replica that missed such a set was absent. Usually, its owner catches it up, or merges its
- * divergent log and drops it. After a split, the log with the newer set may be the one that is
- * dropped, so a set counts only while a node still reports it. Thread-safe.
+ * A replica that missed such a set was absent. Usually, its owner catches it up or drops it. After
+ * a storage fault, the log with the newer set may be the one that is dropped, so a set counts only
+ * while a node still reports it. Thread-safe.
  */
 public final class NewerReplicaSets {
 

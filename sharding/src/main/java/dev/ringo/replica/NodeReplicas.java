@@ -34,9 +34,6 @@ final class NodeReplicas extends ConcurrentSkipListMap<ChunkId, PublishedReplica
   /** The keys are the damaged replicas, and those that were repaired since the last query. */
   private final transient Map<ChunkId, Boolean> damaged = new ConcurrentHashMap<>();
 
-  /** See {@link LocalReplicaInventory#losing}. */
-  final transient Map<ChunkId, LosingReplica> losing = new ConcurrentHashMap<>();
-
   /** The names for which two replicas have had one number, because a table was created twice. */
   private final transient Set<DomainName> ambiguous = ConcurrentHashMap.newKeySet();
 

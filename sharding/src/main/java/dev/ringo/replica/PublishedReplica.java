@@ -91,13 +91,6 @@ public record PublishedReplica(
     return !info.isTable() && promised.isFinal() && !isClosed;
   }
 
-  /** Whether an absent replica may come back with more entries. */
-  public boolean mayBeIncomplete() {
-    boolean wasSealedBefore = isSealed() && seal < replicaSetAt.forced().index();
-    return hasUnresolvedTail()
-        || (!info.isTable() && hadForcedRecovery() && !wasSealedBefore && stored().isOnDisk());
-  }
-
   /**
    * Returns a span that contains the timestamps of a domain's entries in this replica, without I/O;
    * empty if it is not known. See {@link StoredLog#times}.

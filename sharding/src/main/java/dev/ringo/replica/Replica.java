@@ -116,17 +116,10 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   /**
    * Permanently stops this replica, unless it follows a higher epoch.
    *
-   * @param keepsFiles whether to quarantine files with values. The command is then ignored if the
-   *     replica has entries beyond {@code ownerLog}
-   * @param ownerLog empty if the entries that the owner lacks were merged, or are not needed
+   * @param ownerLog the entries beyond it are quarantined; empty if no entry is needed
    */
-  public record Drop(
-      Epoch epoch, boolean keepsFiles, Optional<EpochRuns> ownerLog, ActorRef<Dropping> replyTo)
-      implements Command {
-    public Drop(Epoch epoch, boolean keepsFiles, ActorRef<Dropping> replyTo) {
-      this(epoch, keepsFiles, Optional.empty(), replyTo);
-    }
-  }
+  public record Drop(Epoch epoch, Optional<EpochRuns> ownerLog, ActorRef<Dropping> replyTo)
+      implements Command {}
 
   /** The replica is stopping, and its files have to be erased or quarantined after that. */
   public record Dropping(ChunkInfo chunk, ReplicaId replica, Epoch promised, boolean keepsFiles) {}

@@ -30,7 +30,6 @@ import dev.ringo.replica.Replica.Reload;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Protocol;
 import dev.ringo.replication.ReplicaLog.Appended;
-import dev.ringo.replication.ReplicaLog.Disposal;
 import dev.ringo.replication.ReplicaLog.Event;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.rpc.DataTransport;
@@ -244,19 +243,17 @@ abstract class ReplicaActor<S extends StoredReplicaState>
       return Effect().none();
     }
     long storedUpTo = command.ownerLog().map(state.log().log()::commonWith).orElse(Long.MAX_VALUE);
-    if (command.keepsFiles() && storedUpTo < state.log().log().last()) {
-      // The log has changed since its values were saved.
-      return Effect().none();
-    }
-    boolean keepsFiles =
-        command.keepsFiles() && node.store().onDisk() && state.entries().entries() > 0;
-    Disposal disposal = state.log().disposal(storedUpTo);
-    if (disposal == Disposal.MERGE_FIRST && state.entries().entries() > 0) {
-      // The node's next report then tells the owner.
-      state.log().restoreCommitted(state.log().everCommitted());
-      publish(state);
-      return Effect().none();
-    } else if (disposal == Disposal.DELETE && !mayDiscard(state, storedUpTo, command)) {
+    boolean hasDiverged =
+        state.log().hasCommittedAfter(storedUpTo) && state.entries().entries() > 0;
+    if (hasDiverged) {
+      context
+          .getLog()
+          .error(
+              "Replica {} of {} has committed entries that the other replicas lack. {}",
+              chunk,
+              state.log().info().domain(),
+              node.store().onDisk() ? "Import them with 'ringo salvage'" : "They are lost");
+    } else if (!mayDiscard(state, storedUpTo, command)) {
       return Effect().none();
     }
     state.release();
@@ -267,7 +264,7 @@ abstract class ReplicaActor<S extends StoredReplicaState>
                 state.log().info(),
                 state.log().self(),
                 state.log().promised(),
-                keepsFiles || disposal == Disposal.QUARANTINE));
+                hasDiverged && node.store().onDisk()));
     return Effect().stop();
   }
 

@@ -63,10 +63,7 @@ public final class ReplicaBounds {
       replyTo.tell(
           query.answer(
               local.ofDomain(query.domain()),
-              replica ->
-                  replica.isClosed() && !replica.mayBeIncomplete()
-                      ? replica.times()
-                      : Optional.empty()));
+              replica -> replica.isClosed() ? replica.times() : Optional.empty()));
     }
   }
 
@@ -105,7 +102,7 @@ public final class ReplicaBounds {
           replica.info().id(),
           replica.log().lastPosition(),
           !replica.isSealed()
-              && !replica.mayBeIncomplete()
+              && !replica.hasUnresolvedTail()
               && replica.entries().damageCount() == 0
               && replica.replicaSetAt().position().index() <= replica.log().last()
               && replica.replicas().contains(replica.replica()),

@@ -122,38 +122,6 @@ record ReplicaClaims(
     }
   }
 
-  /**
-   * Removes a replica with a divergent log of a table. If it was created separately, its values are
-   * saved first; otherwise an operator has given them up. The catalog decides between tables with
-   * different parameters.
-   */
-  void quarantineConflicting(ReplicaHost.QuarantineReplica.Conflict conflict) {
-    ChunkId chunk = conflict.served().id();
-    PublishedReplica localReplica = node.published().get(chunk);
-    if (localReplica == null
-        || !localReplica.info().equals(conflict.served())
-        || !localReplica.replica().equals(conflict.replica())) {
-      return;
-    }
-    LosingReplica losing = new LosingReplica(conflict.replica(), conflict.epoch());
-    if (conflict.superseded()) {
-      retire(new ReplicaHost.RetireReplica(chunk, losing, localReplica.log()));
-    } else {
-      node.published().losing.put(chunk, losing);
-    }
-  }
-
-  void retire(ReplicaHost.RetireReplica command) {
-    PublishedReplica localReplica = node.published().get(command.chunk());
-    if (localReplica != null && localReplica.replica().equals(command.losing().replica())) {
-      String message =
-          "The table {} was created or recovered without this node: retiring the local replica of"
-              + " {}, whose writes cannot be merged";
-      context.getLog().warn(message, localReplica.info().domain(), command.chunk());
-      replicas.quarantineConflicting(command.chunk(), command.losing().epoch(), command.saved());
-    }
-  }
-
   /** Whether the owner expects the replica to exist already, rather than intending to create it. */
   private static boolean isExpectedToExist(Protocol.Claim claim) {
     return claim.round() > 0 || claim.replicaSet().replicas().contains(claim.replica());

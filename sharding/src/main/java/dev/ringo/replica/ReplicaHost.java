@@ -43,7 +43,6 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
           Reload,
           ForReplica,
           QuarantineReplica,
-          RetireReplica,
           PromisesDamaged,
           Step {}
 
@@ -73,12 +72,8 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
       ReplicaId replica, ChunkId chunk, Epoch epoch, Optional<Remaining> remaining)
       implements Command {
 
-    /**
-     * The owner's log, and the replicas that have all its committed entries.
-     *
-     * @param merged whether the dropped replica's other entries were merged
-     */
-    public record Remaining(EpochRuns log, List<ReplicaId> holders, boolean merged) {}
+    /** The owner's log, and the replicas that have all its committed entries. */
+    public record Remaining(EpochRuns log, List<ReplicaId> holders) {}
 
     public DropReplica(ReplicaId replica, ChunkId chunk, Epoch epoch) {
       this(replica, chunk, epoch, Optional.empty());
@@ -149,33 +144,8 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
   /** Forwards a command to the current replica of a chunk, if there is one. */
   public record ForReplica(ChunkId chunk, Replica.Command command) implements Command {}
 
-  /**
-   * Quarantines the files of a replica that may be abandoned.
-   *
-   * @param conflict empty for an unreadable replica
-   */
-  public record QuarantineReplica(ChunkId chunk, Optional<Conflict> conflict) implements Command {
-
-    /**
-     * A replica with another log of a table than the one that the owner of an epoch serves.
-     *
-     * @param superseded whether the served log continued without the replica, rather than being
-     *     created separately
-     */
-    public record Conflict(ReplicaId replica, ChunkInfo served, Epoch epoch, boolean superseded) {}
-
-    public QuarantineReplica(ChunkId chunk) {
-      this(chunk, Optional.empty());
-    }
-  }
-
-  /**
-   * Quarantines a losing replica, or drops it in memory. For local senders only.
-   *
-   * @param saved the log whose values are no longer needed; a replica with more entries stays
-   */
-  public record RetireReplica(ChunkId chunk, LosingReplica losing, EpochRuns saved)
-      implements Command {}
+  /** Quarantines the files of an unreadable replica that may be abandoned. */
+  public record QuarantineReplica(ChunkId chunk) implements Command {}
 
   /** Asks whether all replicas that existed at startup are loaded. */
   public record AreAllLoaded(ActorRef<Boolean> replyTo) implements Command {}
@@ -278,8 +248,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
         .onMessage(Reload.class, handler(message -> replicas.reload(message.chunk())))
         .onMessage(
             ForReplica.class, handler(message -> replicas.tell(message.chunk(), message.command())))
-        .onMessage(QuarantineReplica.class, handler(this::quarantine))
-        .onMessage(RetireReplica.class, handler(claims::retire))
+        .onMessage(QuarantineReplica.class, handler(it -> replicas.quarantine(it.chunk())))
         .onMessage(PromisesDamaged.class, handler(damaged -> promiseStore.rewrite()))
         .onMessage(Step.class, handler(message -> message.step().run()))
         .build();
@@ -291,12 +260,6 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
       replicas.advance();
       return this;
     };
-  }
-
-  private void quarantine(QuarantineReplica command) {
-    command
-        .conflict()
-        .ifPresentOrElse(claims::quarantineConflicting, () -> replicas.quarantine(command.chunk()));
   }
 
   private void onLedgerReply(PromiseLedger.LedgerReply reply) {

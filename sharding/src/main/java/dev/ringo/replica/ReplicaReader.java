@@ -339,7 +339,7 @@ public final class ReplicaReader {
           found.next(),
           upTo,
           isTable ? 0 : read.replica().isPresent() ? read.chunks() : replica.chunks(),
-          replica.mayBeIncomplete() || isOfPrefix(read, replica));
+          replica.hasUnresolvedTail() || isOfPrefix(read, replica));
     } catch (DamagedEntryException e) {
       return ReadReply.failed(read.request(), ReadStatus.DAMAGED);
     }

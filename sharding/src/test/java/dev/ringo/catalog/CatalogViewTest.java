@@ -112,20 +112,4 @@ final class CatalogViewTest {
     assertThat(new DomainName("x\0#0").deletions()).isZero();
     assertThat(new DomainName("\0#1").baseName().latin1()).isEqualTo("\0#1");
   }
-
-  @Test
-  void aHigherRankSupersedesATableWhateverItsParameters() {
-    CatalogView catalog = new CatalogView();
-    for (long rank : new long[] {1, 2, Short.MAX_VALUE}) {
-      ChunkInfo loser = ChunkInfo.ofTable(NAME, 0, 0, 1, rank - 1);
-      ChunkInfo winner = ChunkInfo.ofTable(NAME, 0, ChunkInfo.ALL, 1024, rank);
-      catalog.learn(CatalogEntry.of(loser, 1));
-      catalog.learn(CatalogEntry.of(winner, 1024));
-      assertThat(catalog.isSuperseded(loser)).isTrue();
-      assertThat(catalog.isSuperseded(winner)).isFalse();
-      assertThat(catalog.chunks())
-          .hasSize(1024)
-          .doesNotContain(ChunkInfo.ofTable(NAME, 1, ChunkInfo.ALL, 1024, rank - 1).id());
-    }
-  }
 }

@@ -15,10 +15,8 @@ import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.client.internal.LocalCluster;
-import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.MembershipVote.Decided;
 import dev.ringo.membership.Roster;
-import dev.ringo.membership.StoreHistory;
 import dev.ringo.membership.StoreId;
 import dev.ringo.ring.NodeId;
 import java.io.IOException;
@@ -194,31 +192,6 @@ final class NewProcessTest {
           new NodeRegistry.Exchanged(List.of(), true, uid, roster));
     }
     Awaitility.await().atMost(LIMIT).until(() -> !view.known().unmerged().isEmpty());
-  }
-
-  @Test
-  void aStoreThatSendsItsStampAndCrashesBeforeItRepliesIsNotAwaited() {
-    ActorSystem<Void> survivor =
-        start(0, "127.0.0.1", Map.of("ringo.failure-detection.detect-process-exit", "on"));
-    ClusterView view = ClusterView.get(survivor);
-    // Without a view, it never replies.
-    ActorSystem<Void> silent = start(1, "127.0.0.2");
-    UniqueAddress process = addressOf(silent);
-    StoreId store = stores.get(1);
-    Awaitility.await().atMost(LIMIT).until(() -> view.known().find(store).isPresent());
-    List<KnownNode> stamped = List.of(view.known().stamp(store, StoreHistory.NONE.run(), 1));
-    view.tell(
-        stores.get(0).node(),
-        NodeRegistry.NAME,
-        new NodeRegistry.Exchange(stamped, process.longUid(), survivor.ignoreRef()));
-    Awaitility.await().atMost(LIMIT).until(() -> view.known().all().containsAll(stamped));
-
-    silent.terminate();
-
-    Awaitility.await("its departure to count")
-        .atMost(LIMIT)
-        .until(() -> view.known().find(store).orElseThrow().history().outlived() == 1);
-    Awaitility.await().atMost(LIMIT).until(() -> view.lastNodes().isEmpty());
   }
 
   @Test

@@ -93,7 +93,7 @@ final class BlobTransferTest {
         BlobTransfer.create(
             ask -> owners.ref().tell(ask),
             nodes,
-            new BlobTransfer.Task(DOMAIN, 0, value, SELF, Optional.empty(), true, deadline),
+            new BlobTransfer.Task(DOMAIN, 0, value, SELF, deadline),
             outcome -> end.ref().tell(outcome)));
   }
 

@@ -10,20 +10,15 @@ import dev.ringo.entity.ChunkOwner.Reconcile;
 import dev.ringo.format.Frame;
 import dev.ringo.replica.IdentitiesRequest;
 import dev.ringo.replica.Replica;
-import dev.ringo.replica.ReplicaReader.Fetch;
-import dev.ringo.replica.ReplicaReader.Fetched;
 import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replica.TableReadRequest;
 import dev.ringo.replica.TableValue;
 import dev.ringo.replica.TableValues;
 import dev.ringo.replication.Appender.Origin;
-import dev.ringo.replication.Batch;
 import dev.ringo.replication.Epoch;
-import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.Protocol.ClaimRefused;
 import dev.ringo.replication.PutStatus;
-import dev.ringo.replication.ReplicaId;
 import dev.ringo.storage.log.StoredLog.Identity;
 import java.util.List;
 import java.util.Optional;
@@ -35,8 +30,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Late replies that an owner receives from replicas. */
 @Tag("system")
@@ -47,29 +40,15 @@ final class LateRepliesTest extends OwnerWithFakeReplicas {
     startOwner(INFO, "60 s", "2 s");
   }
 
-  /** Reports a returned replica repeatedly, until its owner asks for its entries. */
-  private Fetch callUntilFetched(ReplicaId replica, int epoch) {
-    return Awaitility.await()
+  /** Reports a superfluous replica repeatedly, until an owner serves and drops it. */
+  private void awaitServing() {
+    Awaitility.await()
         .atMost(AWAIT_TIMEOUT)
         .until(
             () -> {
-              call(replica, epoch);
-              return fetches.poll(100, TimeUnit.MILLISECONDS);
-            },
-            fetch -> fetch != null && fetch.replica().equals(replica));
-  }
-
-  private void call(ReplicaId replica, int epoch) {
-    EpochRuns log = log(1, 1, epoch, epoch, epoch);
-    owner.tell(
-        new Reconcile(
-            INFO.id(), replica, epoch(epoch), log, new LogPosition(epoch(epoch), 3), false));
-  }
-
-  /** Returns the replica's entries after the first two. */
-  private static void answerPage(Fetch ask, int epoch, String name) {
-    Batch batch = new Batch(epoch(epoch), 3, 3, Batch.Kind.DATA, frames(name, 3));
-    ask.replyTo().tell(new Fetched(ask.request(), List.of(batch)));
+              owner.tell(new Reconcile(INFO.id(), A, epoch(3), LogPosition.ORIGIN, false));
+              return done.contains("dropped A");
+            });
   }
 
   /**
@@ -85,36 +64,12 @@ final class LateRepliesTest extends OwnerWithFakeReplicas {
     kit.createTestProbe().expectTerminated(child, AWAIT_TIMEOUT);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aLatePageIsNotMistakenForOneOfAnotherReplica(boolean isOwnedAgain) {
-    Fetch ofA = callUntilFetched(A, 3);
-    if (isOwnedAgain) {
-      loseOwnership();
-    }
-    Fetch ofB = callUntilFetched(B, 4);
-
-    answerPage(ofA, 3, "a");
-    answerPage(ofB, 4, "b");
-    Awaitility.await()
-        .atMost(AWAIT_TIMEOUT)
-        .until(
-            () -> {
-              call(B, 4);
-              return done.contains("dropped B");
-            });
-
-    // The owner drops the replica again each time it calls.
-    assertThat(done.stream().distinct()).containsExactly("b0", "b1", "b2", "dropped B");
-    assertThat(done).filteredOn(key -> !key.startsWith("dropped")).hasSize(3);
-  }
-
   /** The replica follows a claimant that never completed its claim. */
   @Test
   void anOwnerSurvivesACloseRequestFromAReplicaThatRejectsIt() {
-    callUntilFetched(A, 3);
+    awaitServing();
     LogPosition forced = new LogPosition(epoch(9), 3);
-    owner.tell(new Reconcile(INFO.id(), B, epoch(9), log(1, 1, 9), forced, true));
+    owner.tell(new Reconcile(INFO.id(), B, epoch(9), forced, true));
     TestProbe<PutReply> replies = kit.createTestProbe(PutReply.class);
     owner.tell(new PutBatch(1, INFO.id(), false, Origin.WRITER, frames("k", 1), replies.ref()));
     assertThat(replies.receiveMessage(AWAIT_TIMEOUT).statuses()).containsExactly(PutStatus.STORED);
@@ -161,7 +116,7 @@ final class LateRepliesTest extends OwnerWithFakeReplicas {
   /** Akka falsely reports the termination of a returned node's actors, until that node is Up. */
   @Test
   void aReplicaIsWatchedAgainAfterASpuriousTermination() {
-    callUntilFetched(A, 3);
+    awaitServing();
     TestProbe<Replica.Append> reportedAsEnded = kit.createTestProbe();
     reportedAsEnded.stop();
     replica = reportedAsEnded.ref();
@@ -252,11 +207,5 @@ final class LateRepliesTest extends OwnerWithFakeReplicas {
     assertThat(replies.receiveMessage(AWAIT_TIMEOUT).statuses())
         .containsExactly(TableStatus.STORED);
     assertThat(done).containsExactly("k0");
-
-    // B has entries that a recovery gave up, and another part of the cluster created A.
-    owner.tell(new Reconcile(TABLE.id(), B, epoch(3), log(1, 3), LogPosition.ORIGIN, false));
-    owner.tell(new Reconcile(TABLE.id(), A, epoch(3), log(3, 3), LogPosition.ORIGIN, false));
-    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> done.size() > 2);
-    assertThat(done).containsExactly("k0", "quarantined B", "quarantined A");
   }
 }

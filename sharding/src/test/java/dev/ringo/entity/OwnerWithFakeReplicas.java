@@ -25,7 +25,6 @@ import dev.ringo.replica.OwnerMessage;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.ReplicaReader;
-import dev.ringo.replica.ReplicaReader.Fetch;
 import dev.ringo.replica.TableReadRequest;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Capacity;
@@ -75,7 +74,6 @@ abstract class OwnerWithFakeReplicas {
 
   static final ReplicaId B = new ReplicaId(NODE, 1, 3);
 
-  final BlockingQueue<Fetch> fetches = new LinkedBlockingQueue<>();
   final BlockingQueue<IdentitiesRequest> identifies = new LinkedBlockingQueue<>();
   final BlockingQueue<TableReadRequest> reads = new LinkedBlockingQueue<>();
   final BlockingQueue<Claim> claims = new LinkedBlockingQueue<>();
@@ -207,8 +205,6 @@ abstract class OwnerWithFakeReplicas {
                   claimAnswers.accept(() -> ask.replyTo().tell(reply));
                 } else if (message instanceof ReplicaHost.DropReplica drop) {
                   done.add("dropped " + nameOf(drop.replica()));
-                } else if (message instanceof ReplicaHost.QuarantineReplica deferred) {
-                  done.add("quarantined " + nameOf(deferred.conflict().orElseThrow().replica()));
                 }
                 return Behaviors.same();
               });
@@ -237,9 +233,7 @@ abstract class OwnerWithFakeReplicas {
   private Behavior<ReplicaReader.Command> reader() {
     return Behaviors.receiveMessage(
         message -> {
-          if (message instanceof Fetch fetch) {
-            fetches.add(fetch);
-          } else if (message instanceof IdentitiesRequest identify && identifiesImmediately) {
+          if (message instanceof IdentitiesRequest identify && identifiesImmediately) {
             answer(identify, List.of());
           } else if (message instanceof IdentitiesRequest identify) {
             identifies.add(identify);

@@ -41,7 +41,6 @@ final class ClusterHealthTest {
         List.of(),
         DISK,
         Map.of(),
-        OutdatedReplicas.NONE,
         AbsentChunks.NONE,
         AbsentChunks.NONE,
         Outage.NONE,
@@ -66,7 +65,6 @@ final class ClusterHealthTest {
         List.of(),
         disk,
         Map.of(),
-        OutdatedReplicas.NONE,
         AbsentChunks.NONE,
         AbsentChunks.NONE,
         Outage.NONE,
@@ -96,7 +94,6 @@ final class ClusterHealthTest {
         List.of(),
         DISK,
         Map.of(),
-        OutdatedReplicas.NONE,
         AbsentChunks.NONE,
         AbsentChunks.NONE,
         Outage.NONE,
@@ -183,7 +180,6 @@ final class ClusterHealthTest {
             List.of(),
             DISK,
             Map.of(),
-            OutdatedReplicas.NONE,
             AbsentChunks.NONE,
             AbsentChunks.NONE,
             Outage.NONE,
@@ -209,7 +205,6 @@ final class ClusterHealthTest {
             List.of(missing),
             DISK,
             Map.of(),
-            OutdatedReplicas.NONE,
             AbsentChunks.NONE,
             AbsentChunks.NONE,
             Outage.NONE,
@@ -243,7 +238,6 @@ final class ClusterHealthTest {
             List.of(new MissingNode("b", Instant.EPOCH), new MissingNode(first, Instant.EPOCH)),
             DISK,
             Map.of(),
-            OutdatedReplicas.NONE,
             AbsentChunks.NONE,
             AbsentChunks.NONE,
             Outage.NONE,
@@ -295,7 +289,6 @@ final class ClusterHealthTest {
             List.of(),
             DISK,
             Map.of(),
-            OutdatedReplicas.NONE,
             AbsentChunks.NONE,
             AbsentChunks.NONE,
             Outage.NONE,
@@ -338,18 +331,9 @@ final class ClusterHealthTest {
   private static ClusterHealth since(Map<State, Instant> one, Map<State, Instant> other) {
     return ClusterHealth.of(
         List.of(
+            member(0, true, Optional.of(of(1, 1, 1, 0).with(one, Outage.NONE, Optional.empty()))),
             member(
-                0,
-                true,
-                Optional.of(
-                    of(1, 1, 1, 0)
-                        .with(one, OutdatedReplicas.NONE, Outage.NONE, Optional.empty()))),
-            member(
-                1,
-                true,
-                Optional.of(
-                    of(1, 0, 0, 0)
-                        .with(other, OutdatedReplicas.NONE, Outage.NONE, Optional.empty())))),
+                1, true, Optional.of(of(1, 0, 0, 0).with(other, Outage.NONE, Optional.empty())))),
         List.of(new MissingNode("b", Instant.EPOCH.plusSeconds(7))));
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ringo.replication.Epoch;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class ActivationQueueTest {
@@ -29,7 +30,7 @@ final class ActivationQueueTest {
   @Test
   void aFullBufferDropsRequestsButNoErasure() {
     for (int i = 0; i < 2 * ActivationQueue.MAX_MESSAGES; i++) {
-      queue.buffer(FIRST, new Replica.Drop(new Epoch(i, 1), false, null));
+      queue.buffer(FIRST, new Replica.Drop(new Epoch(i, 1), Optional.empty(), null));
     }
     queue.buffer(FIRST, Replica.Erased.UNKNOWN);
     assertThat(queue.takeMessages(FIRST))

@@ -2,20 +2,14 @@ package dev.ringo.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.client.internal.LocalCluster;
-import dev.ringo.client.internal.UnmergedNodes;
-import dev.ringo.cluster.ClusterView;
 import dev.ringo.ring.ChunkId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class StoreHealthTest extends ReplicaOnDisk {
@@ -39,19 +33,6 @@ final class StoreHealthTest extends ReplicaOnDisk {
     Files.move(away, data, StandardCopyOption.ATOMIC_MOVE);
     Awaitility.await().atMost(LIMIT).until(() -> health.unread(published::containsKey).isEmpty());
     assertThat(valuesOf("k")).containsExactly("v");
-  }
-
-  /** Otherwise a get would say "not found" of a value that only this replica has. */
-  @Test
-  @Tag("system")
-  void aReplicaThatCannotBeReadMayHaveValuesToMerge() {
-    try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
-      UnmergedNodes nodes = new UnmergedNodes(ClusterView.get(cluster.system(0)));
-      Callable<List<String>> withMore = () -> LocalCluster.await(nodes.of(CHUNK.domain(), LIMIT));
-      Awaitility.await().atMost(LIMIT).until(withMore, List::isEmpty);
-      StoreHealth.get(cluster.system(0)).unread(CHUNK.id(), true);
-      Awaitility.await().atMost(LIMIT).until(withMore, names -> names.size() == 1);
-    }
   }
 
   /** Only other replicas still have the entry, which operators have to learn. */

@@ -9,7 +9,6 @@ import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.replica.ReplicaHost.DropReplica;
-import dev.ringo.replica.ReplicaHost.QuarantineReplica;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
@@ -133,11 +132,9 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
     assertThat(valueIn("c")).isEqualTo("after the snapshot");
   }
 
-  private void quarantine(ReplicaId replicaId, ChunkInfo served, Epoch epoch) {
-    host.tell(
-        new QuarantineReplica(
-            PARTITION.id(),
-            Optional.of(new QuarantineReplica.Conflict(replicaId, served, epoch, true))));
+  private void quarantine(ReplicaId replicaId, Epoch epoch) {
+    DropReplica.Remaining other = new DropReplica.Remaining(EpochRuns.EMPTY, List.of());
+    host.tell(new DropReplica(replicaId, PARTITION.id(), epoch, Optional.of(other)));
   }
 
   @Test
@@ -145,11 +142,11 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
     append(EPOCH, 0, entry("a", "of the other part"));
     ReplicaId next = new ReplicaId(NODE, 1, 2);
     Epoch later = EPOCH.next(1);
-    quarantine(next, PARTITION, later);
-    quarantine(REPLICA, PARTITION, new Epoch(1, 1));
+    quarantine(next, later);
+    quarantine(REPLICA, new Epoch(1, 1));
     assertThat(claim(REPLICA, EPOCH).reply()).isInstanceOf(Granted.class);
 
-    quarantine(REPLICA, PARTITION, later);
+    quarantine(REPLICA, later);
     Awaitility.await()
         .atMost(LIMIT)
         .until(
@@ -166,19 +163,9 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
   }
 
   @Test
-  void aLosingReplicaStaysIfItHasGrownSinceItsValuesWereSaved() {
-    append(EPOCH, 0, entry("a", "saved"));
-    EpochRuns saved = published.get(PARTITION.id()).log();
-    append(EPOCH, 1, entry("b", "not saved"));
-    host.tell(
-        new ReplicaHost.RetireReplica(PARTITION.id(), new LosingReplica(REPLICA, EPOCH), saved));
-    assertThat(claim(REPLICA, EPOCH).reply()).isInstanceOf(Granted.class);
-  }
-
-  @Test
   void aReplicaThatRefusedQuarantineIsErasedWhenDropped() {
     append(EPOCH, 0, entry("a", "1"));
-    quarantine(REPLICA, PARTITION, new Epoch(1, 1));
+    quarantine(REPLICA, new Epoch(1, 1));
     host.tell(new DropReplica(REPLICA, PARTITION.id(), EPOCH));
     Awaitility.await().atMost(LIMIT).until(() -> published.get(PARTITION.id()) == null);
     assertThat(claim(new ReplicaId(NODE, 1, 2), EPOCH.next(1)).reply()).isInstanceOf(Granted.class);

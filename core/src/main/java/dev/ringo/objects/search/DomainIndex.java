@@ -22,11 +22,8 @@ import java.util.stream.IntStream;
 /**
  * The key indexes of all chunks of a domain, as one. Stages fail as those of the {@link Transport}
  * do, or with an {@link EntryGoneException}. Thread-safe.
- *
- * @param mayRepeatLocked whether a merge of divergent logs may have repeated a version after a
- *     change of its lock
  */
-public record DomainIndex(Transport transport, boolean mayRepeatLocked) {
+public record DomainIndex(Transport transport) {
 
   /** Runs {@link IndexSearch#run} on indexes that cover all chunks, and merges their answers. */
   public interface Transport {
@@ -204,8 +201,7 @@ public record DomainIndex(Transport transport, boolean mayRepeatLocked) {
                 head -> Match.OVERHEAD + head.frames().length + EntryHead.omittedBytes(head.scan()))
             .sum();
     Map<Long, Match> whole = new HashMap<>();
-    DomainIndex sized =
-        new DomainIndex((searches, any) -> transport.search(searches, bytes), mayRepeatLocked);
+    DomainIndex sized = new DomainIndex((searches, any) -> transport.search(searches, bytes));
     return sized
         .forEach(
             searchFor(key, partial, KeySearch.Detail.ENTRY),

@@ -68,7 +68,7 @@ public final class KeyHistory {
    */
   public boolean rulesOut(Predicate<EntrySummary> current) {
     List<Match> entries = recent.list();
-    for (int i = 0; i < entries.size() && !index.mayRepeatLocked(); i++) {
+    for (int i = 0; i < entries.size(); i++) {
       EntrySummary entry = entries.get(i).summary();
       if (entry.role() == Role.LOCK) {
         return false;
@@ -77,7 +77,7 @@ public final class KeyHistory {
         return !current.test(entry);
       }
     }
-    return recent.next() == 0 && !index.mayRepeatLocked();
+    return recent.next() == 0;
   }
 
   /** Returns the newest live version, which may be a delete marker. */
@@ -137,10 +137,7 @@ public final class KeyHistory {
     Set<Long> seen = new HashSet<>();
     Predicate<Match> isLast =
         it ->
-            isWanted.test(it)
-                && seen.add(it.summary().subject())
-                && seen.size() == subjects.length
-                && !index.mayRepeatLocked();
+            isWanted.test(it) && seen.add(it.summary().subject()) && seen.size() == subjects.length;
     return related(subjects, 1, isLast)
         .thenCompose(related -> liveAmong(related.stream().filter(isWanted).toList(), related));
   }
@@ -254,9 +251,7 @@ public final class KeyHistory {
                                   && search.max() < size
                                   && search.filter() instanceof EntryFilter.Versions;
                           KeySearch rest = search.resumeAt(page.next(), size);
-                          return (isMassRemoval && !index.mayRepeatLocked()
-                                  ? skipEnded(rest)
-                                  : completedFuture(rest))
+                          return (isMassRemoval ? skipEnded(rest) : completedFuture(rest))
                               .thenCompose(next -> live(next, max, found));
                         }));
   }
@@ -294,9 +289,7 @@ public final class KeyHistory {
     }
 
     long from =
-        index.mayRepeatLocked()
-            ? 1
-            : Math.min(creations.get(0).position(), creations.get(creations.size() - 1).position());
+        Math.min(creations.get(0).position(), creations.get(creations.size() - 1).position());
     return related(subjectsOf(creations), from, any -> false)
         .thenCompose(related -> liveAmong(creations, related));
   }

@@ -78,7 +78,7 @@ final class KeyHistoryTest {
 
   private final List<SortedIndex> indexes =
       List.of(new SortedIndex(), new SortedIndex(), new SortedIndex());
-  private final DomainIndex domain = new DomainIndex(this::search, false);
+  private final DomainIndex domain = new DomainIndex(this::search);
   private int maxReplyBytes = Integer.MAX_VALUE;
   private int appended;
   private int entriesRead;

@@ -10,7 +10,6 @@ import dev.ringo.monitoring.LoadReport;
 import dev.ringo.monitoring.NodeHealth;
 import dev.ringo.monitoring.NodeHealth.CatchUpProgress;
 import dev.ringo.monitoring.Outage;
-import dev.ringo.monitoring.OutdatedReplicas;
 import dev.ringo.monitoring.RebuildProgress;
 import dev.ringo.replica.StoreHealth.Report;
 import dev.ringo.replication.ChunkInfo;
@@ -114,7 +113,6 @@ final class StatusTest {
             List.of(),
             new Report(Optional.empty(), 1, 2, 5, 0, 0, 0),
             Map.of(),
-            OutdatedReplicas.NONE,
             AbsentChunks.NONE,
             AbsentChunks.NONE,
             Outage.NONE,

@@ -472,11 +472,6 @@ public final class StoredLog implements LocalLog {
     return scan(LogScan.ONE_ENTRY).entryAt((int) entryIndex - 1);
   }
 
-  /** Whether there is an entry with a key and an id up to an index. */
-  public boolean holds(byte[] key, EntryId id, long upTo) {
-    return candidates(key, upTo).anyMatch(frame -> frame.id().equals(id));
-  }
-
   /** Whether there is an entry with a key, even if keys are not indexed. */
   public boolean holds(byte[] key, long upTo) {
     return candidates(key, upTo)

@@ -278,13 +278,10 @@ final class StoredLogTest {
   @Test
   void aLookupFailsWhileEntriesAreLost() {
     StoredLog log = withGap(false);
-    EntryId second = new EntryId(2L << 32);
-    assertThatThrownBy(() -> log.holds(bytes("b"), second, 4))
-        .isInstanceOf(DamagedEntryException.class);
-    assertThatThrownBy(() -> log.holds(bytes("x"), second, 4))
-        .isInstanceOf(DamagedEntryException.class);
+    assertThatThrownBy(() -> log.holds(bytes("b"), 4)).isInstanceOf(DamagedEntryException.class);
+    assertThatThrownBy(() -> log.holds(bytes("x"), 4)).isInstanceOf(DamagedEntryException.class);
     StoredLog withoutMetadata = withGap(true);
-    assertThat(withoutMetadata.holds(bytes("x"), second, 4)).isFalse();
+    assertThat(withoutMetadata.holds(bytes("x"), 4)).isFalse();
   }
 
   @Test

@@ -43,8 +43,8 @@ record Backup(
    * @param recoveries see {@link NodeLosses#recoveries}
    * @param lost the identities of the parts that vanished from the cluster without a deletion
    */
-  record History(String run, String recoveries, Set<String> forgotten, Set<String> lost) {
-    static final History NONE = new History("", "", Set.of(), Set.of());
+  record History(String run, String recoveries, Set<String> lost) {
+    static final History NONE = new History("", "", Set.of());
   }
 
   Backup(Generation generation, List<Part> parts) {
@@ -241,7 +241,6 @@ record Backup(
             "erasures", generation.start().digest(),
             "run", history.run(),
             "recoveries", history.recoveries(),
-            "forgotten", history.forgotten().stream().sorted().toList(),
             "lost", history.lost().stream().sorted().toList());
     new BackupManifest(generation.begin(), erased, incomplete, origin, datasets).writeTo(out);
   }
@@ -257,7 +256,6 @@ record Backup(
           new History(
               Reply.text(origin, "run"),
               Reply.text(origin, "recoveries"),
-              Reply.texts(origin, "forgotten"),
               Reply.texts(origin, "lost")),
           manifest.erased(),
           manifest.incomplete(),

@@ -106,11 +106,8 @@ final class BackupRun {
     Generation fresh = new Generation(cluster, start);
     Backup base = named.map(Archive.Named::backup).orElse(new Backup(fresh, List.of()));
     ReusablePieces reusable =
-        named.isPresent()
-                && (ownership == Claims.Ownership.FOREIGN
-                    || lossesBefore.hasReunitedSince(base.history())
-                    || listing.hasDivergedSince(base))
-            ? reusableAfterDivergence(base, isOwn, fresh)
+        named.isPresent() && ownership == Claims.Ownership.FOREIGN
+            ? reusableAfterTakeover(base, isOwn, fresh)
             : reusable(named, isOwn, fresh);
     Generation generation = reusable.generation();
     String time = archive.timeAfterLast(start.time());
@@ -138,8 +135,7 @@ final class BackupRun {
     Backup backup =
         new Backup(
             generation,
-            new Backup.History(
-                archive.nextRun(generation, time), losses.recoveries(), losses.forgotten(), lost),
+            new Backup.History(archive.nextRun(generation, time), losses.recoveries(), lost),
             ledger.seconds(),
             List.copyOf(incomplete.keySet()),
             List.copyOf(parts.values()));
@@ -191,10 +187,9 @@ final class BackupRun {
   }
 
   /** Starts a new generation, or resumes the one that an interrupted backup has started. */
-  private ReusablePieces reusableAfterDivergence(
+  private ReusablePieces reusableAfterTakeover(
       Backup base, Predicate<Backup> isOwn, Generation fresh) throws IOException {
-    notices.accept(
-        "after a takeover or the return of nodes, entries may differ: making a full backup");
+    notices.accept("after a takeover, entries may differ: making a full backup");
     Predicate<Backup> isNewer = it -> it.generation().begin().isAfter(base.generation().begin());
     return reusable(Optional.empty(), isOwn.and(isNewer), fresh);
   }

@@ -93,19 +93,6 @@ final class Listing {
     return datasets.values();
   }
 
-  /** Whether a log of one of a backup's domains has been replaced by another one since. */
-  boolean hasDivergedSince(Backup backup) {
-    return backup.parts().stream()
-        .anyMatch(
-            part ->
-                divergencesOf(datasets.getOrDefault(part.identity(), Map.of()))
-                    > divergencesOf(part.options()));
-  }
-
-  private static long divergencesOf(Map<?, ?> dataset) {
-    return dataset.get("divergences") instanceof Number count ? count.longValue() : 0;
-  }
-
   /** Returns the paths of the markers of {@link PendingTargets}. */
   Set<String> markers() {
     return markers;

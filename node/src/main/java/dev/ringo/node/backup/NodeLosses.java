@@ -7,18 +7,15 @@ import dev.ringo.node.cli.remote.Reply;
 import dev.ringo.node.cli.remote.Retries;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * What the health of a cluster says about lost nodes and their consequences.
  *
  * @param hasAllNodes whether no node is unreachable or missing
  * @param recoveries changes whenever tables may have lost acknowledged writes; empty if never
- * @param forgotten the forgotten nodes that have not returned
  * @param removalPaused why nothing may be removed now; empty if it may
  */
-record NodeLosses(
-    boolean hasAllNodes, String recoveries, Set<String> forgotten, String removalPaused) {
+record NodeLosses(boolean hasAllNodes, String recoveries, String removalPaused) {
 
   static NodeLosses of(GatewayClient gateway) {
     try {
@@ -27,17 +24,10 @@ record NodeLosses(
           List.of().equals(health.get("unreachable"))
               && List.of().equals(health.get("missing_nodes")),
           Reply.text(health, "forget_version"),
-          Reply.texts(health, "forgotten_nodes"),
           Reply.text(health, "removal_paused"));
     } catch (CommandFailure e) {
-      return new NodeLosses(false, "unknown", Set.of(), "the health is unknown: " + e.getMessage());
+      return new NodeLosses(false, "unknown", "the health is unknown: " + e.getMessage());
     }
-  }
-
-  /** Whether a forgotten node has returned since a backup. Its logs may replace any chunk's. */
-  boolean hasReunitedSince(Backup.History backup) {
-    return !forgotten.containsAll(backup.forgotten())
-        || (forgotten.equals(backup.forgotten()) && !recoveries.equals(backup.recoveries()));
   }
 
   /** Returns the losses of a period, given those at its end. */
@@ -45,7 +35,6 @@ record NodeLosses(
     return new NodeLosses(
         hasAllNodes && end.hasAllNodes,
         recoveries.equals(end.recoveries) ? recoveries : recoveries + " to " + end.recoveries,
-        forgotten,
         removalPaused.isEmpty() ? end.removalPaused : removalPaused);
   }
 }

@@ -415,17 +415,6 @@ final class BackupCommandsTest {
   }
 
   @Test
-  void sealedChunksAreReadAgainAfterALogWasReplaced() throws IOException {
-    threeChunks("");
-    backup(3);
-    threeChunks(",\"divergences\":1");
-    entries("1:1&to=2", "2:1", "b", "x");
-    assertThat(tryBackup().err()).contains("making a full backup");
-    assertThat(keys()).isEqualTo("abxc");
-    backup(0);
-  }
-
-  @Test
   void aNewTargetIsMarkedInTheClusterBeforeItGetsEntries() {
     entries("0:1", "0:4", "a", "b");
     gateway.on("GET /mon/table/ringo.backups", 500, "{\"message\":\"broken\"}");
@@ -443,20 +432,6 @@ final class BackupCommandsTest {
     gateway.on("DELETE /mon/data/" + marker, 200, "{}");
     backup(2, "--full");
     assertThat(gateway.requests()).contains("DELETE /mon/data/" + marker);
-  }
-
-  @Test
-  void sealedChunksAreReadAgainAfterAForgottenNodeHasReturned() throws IOException {
-    threeChunks("");
-    backup(3);
-    String health = "{\"forget_version\":\"1\",\"forgotten_nodes\":[%s]}";
-    gateway.on("GET /mon/ring/health", 200, health.formatted("\"n\""));
-    backup(0);
-    gateway.on("GET /mon/ring/health", 200, health.formatted(""));
-    entries("1:1&to=2", "2:1", "b", "x");
-    assertThat(tryBackup().err()).contains("making a full backup");
-    assertThat(keys()).isEqualTo("abxc");
-    backup(0);
   }
 
   @Test

@@ -20,11 +20,6 @@ import java.util.stream.IntStream;
 
 sealed interface ChunkRead {
 
-  /** Marks the result of reading a chunk as incomplete, unless it reports a later chunk. */
-  default ChunkRead incompleteIfLast(long chunk) {
-    return this;
-  }
-
   /** One chunk's result for a get or key search. */
   sealed interface Result extends ChunkRead {
 
@@ -43,11 +38,6 @@ sealed interface ChunkRead {
    */
   record Values(List<Value> values, long next, long upTo, long chunks, boolean mayBeIncomplete)
       implements Result {
-
-    @Override
-    public ChunkRead incompleteIfLast(long chunk) {
-      return new Values(values, next, upTo, chunks, mayBeIncomplete || chunks == chunk + 1);
-    }
 
     ChunkHits<Value> hits(long chunk) {
       return new ChunkHits<>(chunk, values, next, 0);
@@ -73,11 +63,6 @@ sealed interface ChunkRead {
 
   record Keys(KeyPage page, long chunks, boolean mayBeIncomplete) implements Result {
 
-    @Override
-    public ChunkRead incompleteIfLast(long chunk) {
-      return new Keys(page, chunks, mayBeIncomplete || chunks == chunk + 1);
-    }
-
     /** Returns the first keys of both pages, at most {@code max}. */
     Keys merge(Keys other, int max) {
       return new Keys(
@@ -93,11 +78,6 @@ sealed interface ChunkRead {
     static Searched nothing(List<KeySearch> searches, long chunks, boolean mayBeIncomplete) {
       return new Searched(
           Collections.nCopies(searches.size(), Matches.NONE), chunks, mayBeIncomplete);
-    }
-
-    @Override
-    public ChunkRead incompleteIfLast(long chunk) {
-      return new Searched(results, chunks, mayBeIncomplete || chunks == chunk + 1);
     }
 
     /** Merges the results of the searches that both have answered. */
@@ -120,13 +100,7 @@ sealed interface ChunkRead {
    */
   record Scanned(
       List<ScanResult.Entry> entries, long next, long upTo, long chunks, boolean mayBeIncomplete)
-      implements ChunkRead {
-
-    @Override
-    public ChunkRead incompleteIfLast(long chunk) {
-      return new Scanned(entries, next, upTo, chunks, mayBeIncomplete || chunks == chunk + 1);
-    }
-  }
+      implements ChunkRead {}
 
   /** The result of a scan of a chunk that has expired. */
   record Expired() implements ChunkRead {}

@@ -101,22 +101,13 @@ final class ChunkReads {
     return isEnough ? ChunkRead.of(request, reply) : Optional.empty();
   }
 
-  /**
-   * Reads one chunk, from this node's replica or another one. The newest known chunk is incomplete
-   * while {@linkplain ClusterView#lastNodes absent nodes} may have continued the domain.
-   */
+  /** Reads one chunk, from this node's replica or another one. */
   CompletionStage<ChunkRead> read(ReadRequest request, boolean isSealed, ReplyBudget budget) {
     count.increment();
     if (isSealed) {
       return readClosed(request, budget).thenCompose(found -> read(request, true, found, budget));
     }
-    boolean wasEndUnknown = !view.lastNodes().isEmpty();
-    return read(request, false, Optional.empty(), budget)
-        .thenApply(
-            outcome ->
-                wasEndUnknown || !view.lastNodes().isEmpty()
-                    ? outcome.incompleteIfLast(request.number())
-                    : outcome);
+    return read(request, false, Optional.empty(), budget);
   }
 
   private CompletionStage<ChunkRead> read(

@@ -129,10 +129,8 @@ final class ClusterClient extends StatusClient implements Extension {
     ChunkReads reads = new ChunkReads(system, chunks);
     SealedReads sealed =
         new SealedReads(new NodeLookups(system, chunks), reads, system.executionContext());
-    CompletenessCheck completeness = new CompletenessCheck(view);
-    RejoinCheck rejoins = new RejoinCheck(view, catalog);
-    gets = new Gets(chunks, reads, sealed, completeness, rejoins, this);
-    scans = new Scans(chunks, reads, view, completeness, rejoins);
+    gets = new Gets(chunks, reads, sealed, this);
+    scans = new Scans(chunks, reads, view);
     valueReader = new BlobReader(system, BlobNodes.of(view));
     tables = TableClient.get(system);
     erasures = new Erasures(this);

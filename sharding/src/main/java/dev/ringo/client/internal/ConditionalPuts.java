@@ -161,7 +161,7 @@ record ConditionalPuts(ClusterClient client) {
       List<String> missing = missingBefore.isEmpty() ? client.view.missing() : missingBefore;
       if (read.page().mayBeIncomplete(Mode.ALL) && !missing.isEmpty()) {
         // A get can ignore the unacknowledged entries that such a node may bring back.
-        return completedFuture(failed(UnmergedNodes.MAY_BE_INCOMPLETE.withMissing(missing)));
+        return completedFuture(failed(Failure.MAY_HAVE_VALUES.withMissing(missing)));
       } else if (!client.view.reachesMajorityOfKnownNodes()) {
         return completedFuture(failed(NO_MAJORITY.withMissing(missing)));
       }

@@ -36,7 +36,7 @@ record DomainEnds(ClusterView view, Catalog catalog, Duration timeout) {
             .filter(entry -> !entry.table())
             .map(entry -> entry.firstChunk().at(entry.chunks() - 1))
             .toList();
-    if (newest.isEmpty() || !catalog.isStoredLocally() || !view.lastNodes().isEmpty()) {
+    if (newest.isEmpty() || !catalog.isStoredLocally()) {
       return completedFuture(Map.of());
     }
     return catalog
@@ -91,9 +91,7 @@ record DomainEnds(ClusterView view, Catalog catalog, Duration timeout) {
   }
 
   private CompletionStage<Map.Entry<DomainName, DomainEnd>> withPolicy(ChunkInfo chunk, long end) {
-    ScanCursor next =
-        new CursorGenerations(catalog.policy(chunk.domain()))
-            .toCursor(new ScanCursor(chunk.number(), end));
+    ScanCursor next = new ScanCursor(chunk.number(), end);
     return catalog
         .timeFor(chunk.domain(), timeout)
         .thenApply(now -> new PolicyResult.Found(catalog.policy(chunk.domain()), now))

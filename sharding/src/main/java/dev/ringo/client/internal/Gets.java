@@ -8,7 +8,6 @@ import dev.ringo.client.KeysResult;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult;
-import dev.ringo.client.internal.CompletenessCheck.Checked;
 import dev.ringo.lookup.ChunkRange;
 import dev.ringo.lookup.UnresolvedTails;
 import dev.ringo.lookup.ValuePage;
@@ -27,19 +26,12 @@ import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * Reads a key's values, or a page of keys, from a whole domain: the open chunk through its owner,
  * and the sealed chunks through {@link SealedReads}. No step iterates over the chunks.
  */
-record Gets(
-    KnownChunks chunks,
-    ChunkReads reads,
-    SealedReads sealed,
-    CompletenessCheck completeness,
-    RejoinCheck rejoins,
-    ClusterClient client) {
+record Gets(KnownChunks chunks, ChunkReads reads, SealedReads sealed, ClusterClient client) {
 
   /**
    * Size limit of an initial reply, and the memory that a get reserves before it has hits, in
@@ -91,13 +83,12 @@ record Gets(
             Gets::pageOf,
             ValuePage::followedBy);
     long from = chunks.isUnindexed(domain) ? end - 1 : 0;
-    Supplier<CompletionStage<ValuePage<Value>>> search =
-        () ->
-            (mode == Mode.NEWEST
-                    ? newest(template, budget)
-                    : readFrom(from, end, template, parts, budget))
-                .thenCompose(page -> fill(page, template, mode, budget));
-    return checked(template, budget, search, page -> page.mayBeIncomplete(mode))
+    CompletionStage<ValuePage<Value>> search =
+        (mode == Mode.NEWEST
+                ? newest(template, budget)
+                : readFrom(from, end, template, parts, budget))
+            .thenCompose(page -> fill(page, template, mode, budget));
+    return checked(template, search, page -> page.mayBeIncomplete(mode))
         .thenApply(page -> answer(page, template, mode))
         .exceptionally(thrown -> new ValuesResult.Failed<>(failureOf(thrown)));
   }
@@ -125,16 +116,14 @@ record Gets(
             (open, read) ->
                 new Probe(pageOf(open, read), open.number(), ((ChunkRead.Values) read).upTo()),
             (earlier, later) -> later.with(earlier.page().followedBy(later.page())));
-    Supplier<CompletionStage<Probe>> search =
-        () ->
-            readFrom(0, chunks.of(domain), template, parts, budget)
-                .thenCompose(
-                    found ->
-                        fill(found.page(), template, Mode.FIRST, budget).thenApply(found::with));
-    return checked(template, budget, search, found -> found.page().isAbsenceUncertain())
+    CompletionStage<Probe> search =
+        readFrom(0, chunks.of(domain), template, parts, budget)
+            .thenCompose(
+                found -> fill(found.page(), template, Mode.FIRST, budget).thenApply(found::with));
+    return checked(template, search, found -> found.page().isAbsenceUncertain())
         .thenApply(
             found -> {
-              Optional<Failure> uncertain = found.ifIncomplete(UnmergedNodes.MAY_BE_INCOMPLETE);
+              Optional<Failure> uncertain = found.ifIncomplete(Failure.MAY_HAVE_VALUES);
               if (uncertain.isPresent()) {
                 throw new ReadException(uncertain.get());
               }
@@ -211,8 +200,7 @@ record Gets(
     ValuePage<Value> unread = ValuePage.unread(remaining, UnresolvedTails.NONE);
     return checked(
             template,
-            budget,
-            () -> fill(unread, template, Mode.ALL, budget),
+            fill(unread, template, Mode.ALL, budget),
             page -> incomplete.isEmpty() && page.mayBeIncomplete(Mode.ALL))
         .thenApply(page -> all(page, template, incomplete))
         .exceptionally(thrown -> new ValuesResult.Failed<>(failureOf(thrown)));
@@ -252,7 +240,7 @@ record Gets(
       return all(page, template, Optional.empty());
     }
     Optional<Failure> uncertain =
-        page.ifIncomplete(values.isEmpty() ? UnmergedNodes.MAY_BE_INCOMPLETE : VALUE_IS_UNCERTAIN);
+        page.ifIncomplete(values.isEmpty() ? Failure.MAY_HAVE_VALUES : VALUE_IS_UNCERTAIN);
     return uncertain.isPresent()
         ? new ValuesResult.Failed<>(uncertain.get())
         : new ValuesResult.Found<>(values.subList(0, Math.min(1, values.size())), Optional.empty());
@@ -292,10 +280,7 @@ record Gets(
             (request, read) -> keysOfDomain(read),
             (earlier, later) -> earlier.merge(later, max));
     return checked(
-            template,
-            budget,
-            () -> readFrom(0, end, template, parts, budget),
-            ChunkRead.Keys::mayBeIncomplete)
+            template, readFrom(0, end, template, parts, budget), ChunkRead.Keys::mayBeIncomplete)
         .thenApply(
             found ->
                 found
@@ -328,12 +313,11 @@ record Gets(
             range -> sealed.search(template, range, budget),
             (request, read) -> (ChunkRead.Searched) read,
             (earlier, later) -> earlier.merge(later, searches));
-    Supplier<CompletionStage<ChunkRead.Searched>> search =
-        () ->
-            last < end - 1
-                ? sealed.search(template, ChunkRange.sealed(first, last), budget)
-                : readFrom(Math.min(first, end - 1), end, template, parts, budget);
-    return checked(template, budget, search, ChunkRead.Searched::mayBeIncomplete)
+    CompletionStage<ChunkRead.Searched> search =
+        last < end - 1
+            ? sealed.search(template, ChunkRange.sealed(first, last), budget)
+            : readFrom(Math.min(first, end - 1), end, template, parts, budget);
+    return checked(template, search, ChunkRead.Searched::mayBeIncomplete)
         .thenApply(
             found ->
                 found
@@ -351,24 +335,25 @@ record Gets(
     return (ChunkRead.Keys) read;
   }
 
-  /** Runs a search, and checks that it is complete unless the caller accepts less. */
-  private <T> CompletionStage<Checked<T>> checked(
-      ReadRequest request,
-      ReplyBudget budget,
-      Supplier<CompletionStage<T>> search,
-      Predicate<T> mayBeIncomplete) {
-    GetOptions options = request.options();
-    if (options.allowsPartial() || options.read() == GetOptions.Read.ANY) {
-      return search.get().thenApply(result -> new Checked<>(result, List.of()));
+  /** The result of a search and, if it may be incomplete, the names of the missing nodes. */
+  private record Checked<T>(T result, Optional<List<String>> missing) {
+    Optional<Failure> ifIncomplete(Failure failure) {
+      return missing.map(failure::withMissing);
     }
-    long deadline = budget.deadlineNanos();
-    return rejoins
-        .awaitMerge(request.domain(), deadline)
-        .thenCompose(
-            unmerged ->
-                unmerged.isEmpty()
-                    ? completeness.read(request.domain(), deadline, search, mayBeIncomplete)
-                    : search.get().thenApply(result -> new Checked<>(result, unmerged)));
+  }
+
+  /** Checks that a search is complete, unless the caller accepts less. */
+  private <T> CompletionStage<Checked<T>> checked(
+      ReadRequest request, CompletionStage<T> search, Predicate<T> mayBeIncomplete) {
+    GetOptions options = request.options();
+    boolean acceptsLess = options.allowsPartial() || options.read() == GetOptions.Read.ANY;
+    return search.thenApply(
+        result ->
+            new Checked<>(
+                result,
+                acceptsLess || !mayBeIncomplete.test(result)
+                    ? Optional.empty()
+                    : Optional.of(client.view.missing())));
   }
 
   /** Returns the failure that ended a search. Other exceptions are passed on to the caller. */

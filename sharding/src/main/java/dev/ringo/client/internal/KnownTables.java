@@ -36,16 +36,11 @@ final class KnownTables {
   }
 
   Optional<Partitions> known(DomainName visibleName) {
-    return Optional.ofNullable(known.get(catalog.current(visibleName)))
-        .filter(cached -> !catalog.isSuperseded(cached.first()));
+    return Optional.ofNullable(known.get(catalog.current(visibleName)));
   }
 
-  /** Like {@link #partitionsOf}, but first checks whether the table was deleted or superseded. */
+  /** Like {@link #partitionsOf}, but first checks whether the table was deleted. */
   CompletionStage<Partitions> newest(DomainName visibleName, Duration timeout) {
-    if (!catalog.isStoredLocally() && view.known().forgetVersion() != 0) {
-      // A scan with the partitions of a superseded table could miss some of the winner's.
-      known.remove(catalog.current(visibleName));
-    }
     return (catalog.isStoredLocally()
             ? CompletableFuture.completedFuture(visibleName)
             : catalog.resolveName(visibleName))
@@ -56,7 +51,7 @@ final class KnownTables {
   CompletionStage<Partitions> partitionsOf(DomainName visibleName, Duration timeout) {
     DomainName table = catalog.current(visibleName);
     Partitions cached = known.get(table);
-    if (cached != null && !catalog.isSuperseded(cached.first())) {
+    if (cached != null) {
       return CompletableFuture.completedFuture(cached);
     }
     Optional<CatalogEntry> listed = catalog.find(table);
@@ -113,29 +108,6 @@ final class KnownTables {
               }
               return found.info().orElseThrow(() -> new ReadException(Failure.NO_SUCH_DOMAIN));
             });
-  }
-
-  /** Throws a {@link ReadException} if this member knows that a table was superseded. */
-  void requireNotSuperseded(Partitions table) {
-    if (catalog.isSuperseded(table.first())) {
-      throw superseded();
-    }
-  }
-
-  /** Like {@link #requireNotSuperseded}, but asks the owner of the first partition. */
-  CompletionStage<Void> confirmNotSuperseded(Partitions table, Duration timeout) {
-    return infoOf(table.chunks().get(0), System.nanoTime() + timeout.toNanos())
-        .thenAccept(
-            served -> {
-              if (served.creation() != table.first().creation()) {
-                known.remove(table.table(), table);
-                throw superseded();
-              }
-            });
-  }
-
-  private ReadException superseded() {
-    return failed(Reason.INVALID, "another table has taken this name: watch from the start");
   }
 
   /** Whether a partition's reply means that its table was deleted. */

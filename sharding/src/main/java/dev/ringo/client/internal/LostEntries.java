@@ -27,8 +27,7 @@ record LostEntries(StatusClient client, KnownChunks chunks) {
   CompletionStage<Optional<ScanCursor>> positionAfter(
       DomainName domain, ScanCursor from, Duration timeout) {
     ScanCursor position = chunks.live(domain, from);
-    long index = CursorGenerations.toPosition(position).index();
-    CursorGenerations generations = new CursorGenerations(chunks.policy(domain));
+    long index = position.index();
     ChunkId chunk = ChunkId.of(position.chunk(), domain);
     return client
         .replicasOf(chunk, timeout)
@@ -43,8 +42,7 @@ record LostEntries(StatusClient client, KnownChunks chunks) {
             (damaged, health) ->
                 damaged.isEmpty() || damaged.contains(false) || !health.missingNodes().isEmpty()
                     ? Optional.empty()
-                    : Optional.of(
-                        generations.toCursor(new ScanCursor(position.chunk(), index + 1))));
+                    : Optional.of(new ScanCursor(position.chunk(), index + 1)));
   }
 
   private static List<ReplicaId> newestReplicaSet(ChunkReplicas found) {

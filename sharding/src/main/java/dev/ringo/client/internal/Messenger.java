@@ -28,11 +28,6 @@ public interface Messenger {
 
   List<String> missing();
 
-  /** See {@link dev.ringo.cluster.ClusterView#lastNodes}. */
-  default List<String> lastNodes() {
-    return List.of();
-  }
-
   /** Whether a domain or table is known to be deleted. If not, starts a background refresh. */
   boolean isDeleted(DomainName internalName);
 

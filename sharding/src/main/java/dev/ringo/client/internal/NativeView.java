@@ -359,10 +359,7 @@ record NativeView(ClusterClient client, DomainName domain, GetOptions options) {
         || isPlain(page.entries().stream().map(ScanResult.Entry::value).toList())) {
       return completedFuture(raw);
     }
-    ScanCursor end =
-        CursorGenerations.toPositions(page.more().orElse(scan))
-            .end()
-            .orElseGet(() -> CursorGenerations.toPositions(page.later()).from());
+    ScanCursor end = page.more().orElse(scan).end().orElse(page.later().from());
     Map<byte[], List<ScanResult.Entry>> byKey =
         page.entries().stream()
             .filter(entry -> kindOf(entry.value()).hasContent())

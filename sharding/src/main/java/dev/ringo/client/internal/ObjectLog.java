@@ -20,7 +20,6 @@ import dev.ringo.format.Digests;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.file.MetadataCodec;
-import dev.ringo.membership.KnownNodes;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.EntryKind;
@@ -139,11 +138,7 @@ public final class ObjectLog {
    */
   public DomainIndex index(DomainName domain) {
     long deadline = deadline();
-    KnownNodes nodes = client.view.known();
-    return new DomainIndex(
-        (searches, maxBytes) -> search(domain, searches, maxBytes, deadline),
-        client.catalog.policy(domain).hasObjectLock()
-            && (nodes.forgetVersion() != 0 || nodes.rollbackVersion() != 0));
+    return new DomainIndex((searches, maxBytes) -> search(domain, searches, maxBytes, deadline));
   }
 
   private CompletionStage<List<Matches>> search(

@@ -206,14 +206,13 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
       return new ChunkRead.Failed(UNSORTED);
     }
     if (isDamaged && read.selection().kind() == Selection.Kind.ALL) {
-      CursorGenerations generations = new CursorGenerations(chunks.policy(read.domain()));
       ScanCursor position = new ScanCursor(read.number(), read.from());
       ScanCursor resumeAt = new ScanCursor(read.number(), read.from() + 1);
       return new ChunkRead.Failed(
           new Failure(
               Reason.DAMAGED,
               "no reachable replica can read the entry at %s: resume from %s to skip it"
-                  .formatted(generations.toCursor(position), generations.toCursor(resumeAt))));
+                  .formatted(position, resumeAt)));
     }
     return new ChunkRead.Failed(
         isWithoutReplicas

@@ -40,12 +40,6 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
       new Failure(
           Reason.UNAVAILABLE, "the put was sent to a chunk that has lost most of its replicas");
 
-  private static final Failure END_UNKNOWN =
-      new Failure(
-          Reason.UNAVAILABLE,
-          "a node may have accepted puts after the others stopped: start it, or run 'ringo forget'"
-              + " if it is lost");
-
   private static final Failure KEYS_UNKNOWN =
       new Failure(
           Reason.UNAVAILABLE,
@@ -153,10 +147,7 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
 
   @Override
   protected Optional<Failure> timeoutCause() {
-    List<String> last = messenger().lastNodes();
-    if (!last.isEmpty()) {
-      return Optional.of(END_UNKNOWN.withMissing(last));
-    } else if (areKeysUnknown) {
+    if (areKeysUnknown) {
       return Optional.of(KEYS_UNKNOWN);
     }
     return isWithoutReplicas ? Optional.of(Failure.NO_REPLICA) : Optional.empty();

@@ -248,8 +248,6 @@ final class Puts {
                 chunks.of(domain) - 1,
                 value,
                 view.self().orElseThrow().id(),
-                Optional.empty(),
-                true,
                 put.deadlineNanos()),
             outcome -> {
               if (outcome.equals(Optional.of(PutStatus.STORED))) {

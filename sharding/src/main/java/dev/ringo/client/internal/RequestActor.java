@@ -195,11 +195,6 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
   }
 
   @Override
-  public List<String> lastNodes() {
-    return view.lastNodes();
-  }
-
-  @Override
   public boolean isDeleted(DomainName internalName) {
     return catalog.isDeletedOrRefresh(internalName);
   }

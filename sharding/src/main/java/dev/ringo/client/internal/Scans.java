@@ -32,18 +32,7 @@ import java.util.function.Supplier;
  * <p>Unless its options allow it, a scan does not pass a gap: it fails at entries that expired
  * before it read them, and at the end of a chunk of which missing nodes may have more.
  */
-record Scans(
-    KnownChunks chunks,
-    ChunkReads reads,
-    ClusterView view,
-    CompletenessCheck completeness,
-    RejoinCheck rejoins) {
-
-  private static final Failure UNMERGED =
-      new Failure(
-          Reason.UNAVAILABLE,
-          "nodes that have just rejoined may have more entries: try again, or allow a partial"
-              + " result");
+record Scans(KnownChunks chunks, ChunkReads reads, ClusterView view) {
 
   private record ScanContext(
       DomainName domain, Scan scan, int max, GetOptions options, ReplyBudget budget) {
@@ -60,12 +49,9 @@ record Scans(
 
     Page page(List<ScanResult.Entry> entries, ScanCursor next, Optional<ScanCursor> scanEnd) {
       Optional<DomainName> internalName = Optional.of(domain);
-      // Index 1 is a barrier, and a cursor before it cannot carry a generation.
-      ScanCursor resumeAt =
-          scanEnd.isPresent() ? new ScanCursor(next.chunk(), Math.max(2, next.index())) : next;
       return new Page(
           entries,
-          new Scan(resumeAt, Optional.empty(), internalName, scan.atStart()),
+          new Scan(next, Optional.empty(), internalName, scan.atStart()),
           scanEnd.map(end -> new Scan(next, Optional.of(end), internalName, scan.atStart())));
     }
   }
@@ -73,38 +59,14 @@ record Scans(
   /** Returns the next page, with at most {@code max} entries. */
   CompletionStage<ScanResult> page(
       DomainName domain, Scan scan, int max, GetOptions options, ReplyBudget budget) {
-    if (options.allowsPartial() || options.read() == GetOptions.Read.ANY) {
-      return readPage(domain, scan, max, options, budget);
-    }
-    return rejoins
-        .awaitMerge(domain, budget.deadlineNanos())
-        .thenCompose(
-            unmerged ->
-                unmerged.isEmpty()
-                    ? readPage(domain, scan, max, options, budget)
-                    : completedFuture(new ScanFailed(UNMERGED.withMissing(unmerged))));
-  }
-
-  private CompletionStage<ScanResult> readPage(
-      DomainName domain, Scan scan, int max, GetOptions options, ReplyBudget budget) {
-    CursorGenerations generations = new CursorGenerations(chunks.policy(domain));
-    Optional<Failure> outdated = generations.check(scan.from());
-    if (outdated.isPresent()) {
-      return completedFuture(new ScanFailed(outdated.get()));
-    }
-    Scan positions = CursorGenerations.toPositions(scan);
-    ScanContext context = new ScanContext(domain, positions, max, options, budget);
-    return positions
-        .end()
+    ScanContext context = new ScanContext(domain, scan, max, options, budget);
+    return scan.end()
         .map(end -> seekAndRead(context, end))
-        .orElseGet(() -> readToEndOf(context, chunks.of(domain) - 1))
-        .thenApply(result -> generations.toCursors(result, scan.from()));
+        .orElseGet(() -> readToEndOf(context, chunks.of(domain) - 1));
   }
 
   /** Finds the end of the domain first, in this chunk or a later one. */
   private CompletionStage<ScanResult> readToEndOf(ScanContext context, long chunk) {
-    // A last node may return with any number of chunks while the scan runs.
-    long afterTail = view.lastNodes().isEmpty() ? chunk + 1 : Integer.MAX_VALUE;
     return reads
         .read(context.of(chunk, Long.MAX_VALUE, 0), false, context.budget())
         .thenCompose(
@@ -123,7 +85,7 @@ record Scans(
               return seekAndRead(
                   context,
                   last.mayBeIncomplete()
-                      ? new ScanCursor(afterTail, 1)
+                      ? new ScanCursor(chunk + 1, 1)
                       : new ScanCursor(chunk, last.upTo() + 1));
             });
   }
@@ -189,28 +151,22 @@ record Scans(
     boolean isLast = from.chunk() == end.chunk();
     boolean isSealed = from.chunk() < chunks.of(context.domain()) - 1;
     ReadRequest request = context.of(from.chunk(), from.index(), isLast ? end.index() - 1 : 0);
-    return completeness
-        .read(
-            context.domain(),
-            context.budget().deadlineNanos(),
-            () -> reads.read(request, isSealed, context.budget()),
-            outcome -> endsAtDoubtfulTail(outcome) && !context.options().allowsPartial())
+    return reads
+        .read(request, isSealed, context.budget())
         .thenCompose(
-            checked -> {
-              if (checked.result() instanceof Scanned scanned) {
+            outcome -> {
+              if (outcome instanceof Scanned scanned) {
                 return completedFuture(
-                    checked.nodes().isEmpty()
-                        ? page(context, scanned, end)
-                        : stopAtTail(context, scanned.entries(), end, checked.nodes()));
+                    scanned.mayBeIncomplete()
+                            && scanned.next() == 0
+                            && !context.options().allowsPartial()
+                        ? stopAtTail(context, scanned.entries(), end, view.missing())
+                        : page(context, scanned, end));
               }
-              return checked.result() instanceof Failed failed
+              return outcome instanceof Failed failed
                   ? completedFuture(new ScanFailed(failed.failure()))
                   : ifExpired.get();
             });
-  }
-
-  private static boolean endsAtDoubtfulTail(ChunkRead outcome) {
-    return outcome instanceof Scanned scanned && scanned.mayBeIncomplete() && scanned.next() == 0;
   }
 
   /** Returns the last entries before an unresolved tail, and fails once there are none. */
@@ -225,7 +181,7 @@ record Scans(
     return new ScanFailed(new Failure(Reason.INCOMPLETE, message).withMissing(nodes));
   }
 
-  private static ScanResult page(ScanContext context, Scanned scanned, ScanCursor end) {
+  private ScanResult page(ScanContext context, Scanned scanned, ScanCursor end) {
     ScanCursor from = context.scan().from();
     boolean hasMoreInChunk = scanned.next() > 0;
     boolean isConfirmed = context.options().read() == GetOptions.Read.CONFIRMED;
@@ -233,7 +189,11 @@ record Scans(
     boolean isOpen = scanned.chunks() <= from.chunk() + 1;
     boolean isLast = isOpen || from.chunk() == end.chunk();
     // A forced recovery may have shortened the chunk.
-    if (!isLast && from.index() > scanned.upTo() + 1 && isConfirmed && !scanned.mayBeIncomplete()) {
+    if (!isLast
+        && from.index() > scanned.upTo() + 1
+        && isConfirmed
+        && !scanned.mayBeIncomplete()
+        && view.forgottenNodes().isEmpty()) {
       String message = "its chunk ends at " + scanned.upTo() + ", before " + from;
       return new ScanFailed(new Failure(Reason.INVALID, message));
     }

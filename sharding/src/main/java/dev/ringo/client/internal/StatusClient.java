@@ -147,7 +147,6 @@ abstract class StatusClient extends AbstractRingoClient {
         catalog.removalPause(),
         ClusterClock.get(system).status(),
         Stream.of(
-                catalog.conflictDomains().stream().map(RemovalStatus.Conflict::salvagedTable),
                 catalog.displaced().stream()
                     .map(name -> RemovalStatus.Conflict.displaced(name, catalog.aliasOf(name))))
             .flatMap(conflicts -> conflicts)

@@ -40,7 +40,6 @@ import dev.ringo.replica.TableWatchReply;
 import dev.ringo.replica.TableWatchRequest;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ReplicaId;
-import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.log.LocalLog;
@@ -114,13 +113,7 @@ final class TableClient implements Extension {
     Function<DomainName, TableCreation> creation =
         internalName ->
             new TableCreation(
-                requests,
-                catalog,
-                internalName,
-                partitionCount,
-                replicationFactor,
-                rankOf(name),
-                deadline);
+                requests, catalog, internalName, partitionCount, replicationFactor, deadline);
     return requests.admit(
         requests.checkNew(name),
         TableNotCreated::new,
@@ -128,15 +121,6 @@ final class TableClient implements Extension {
             catalog
                 .resolveName(name, options.timeout())
                 .thenCompose(internalName -> creation.apply(catalog.current(name)).begin()));
-  }
-
-  /**
-   * Ranks a new table above any that forgotten nodes may have under its name. Built-in tables have
-   * fixed parameters, so the survey decides between them.
-   */
-  private long rankOf(DomainName name) {
-    boolean isBuiltIn = BuiltInTables.ALL.contains(name) || name.equals(BuiltInTables.TOKENS);
-    return isBuiltIn ? 0 : view.known().lastForgottenAt();
   }
 
   /** Returns the default number of partitions, which lets each node own one. */

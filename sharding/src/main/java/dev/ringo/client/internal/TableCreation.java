@@ -28,8 +28,6 @@ import java.util.stream.IntStream;
  * <pre>
  *   partitions 1 and up ──> partition 0: the table exists
  * </pre>
- *
- * @param rank see {@link ChunkInfo#ofTable(DomainName, int, int, int, long)}
  */
 record TableCreation(
     RequestSender requests,
@@ -37,7 +35,6 @@ record TableCreation(
     DomainName name,
     int partitions,
     int replicas,
-    long rank,
     long deadlineNanos) {
 
   private static final int PARALLELISM = 16;
@@ -120,7 +117,7 @@ record TableCreation(
   }
 
   private ChunkInfo info(int partition) {
-    return ChunkInfo.ofTable(name, partition, ChunkInfo.nreplOf(replicas), partitions, rank);
+    return ChunkInfo.ofTable(name, partition, ChunkInfo.nreplOf(replicas), partitions);
   }
 
   private boolean isOurs(Found found) {

@@ -217,7 +217,6 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
             CompletableFuture.delayedExecutor(
                 delayMillis, TimeUnit.MILLISECONDS, client.executor()))
         .thenCompose(asked -> asked)
-        .thenCompose(reply -> confirmTable(partition, step, reply).thenApply(any -> reply))
         .thenApply(
             reply ->
                 Pair.create(
@@ -225,20 +224,7 @@ record TableWatchStream(Partitions partitions, TableClient client, Duration time
                     new PartitionReply(partition, step.from(), reply)));
   }
 
-  /**
-   * All tables of a name share the id of partition 0. A reply that does not continue from a known
-   * position may therefore come from a table with other partitions, which this watch would miss.
-   */
-  private CompletionStage<Void> confirmTable(
-      int partition, Step step, Optional<TableWatchReply> reply) {
-    boolean isFromNow = step.from().equals(WatchPosition.NOW);
-    return partition == 0 && reply.filter(it -> isFromNow || it.isReset()).isPresent()
-        ? client.tables().confirmNotSuperseded(partitions, timeout)
-        : CompletableFuture.completedFuture(null);
-  }
-
   private Step after(int partition, Step step, Optional<TableWatchReply> response) {
-    client.tables().requireNotSuperseded(partitions);
     if (response.isEmpty() && !step.longPoll()) {
       throw client
           .tables()

@@ -221,7 +221,7 @@ final class BucketCompaction {
 
   /** A replica that returns after a forced recovery is merged by the ids of the entries. */
   private boolean isCompactable(PublishedReplica replica) {
-    return replica.isClosed() && !replica.mayBeIncomplete() && !catalog.isRemoved(replica.info());
+    return replica.isClosed() && !catalog.isRemoved(replica.info());
   }
 
   private long logBytes(PublishedReplica replica) {

@@ -24,7 +24,6 @@ import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeProfile;
@@ -32,7 +31,6 @@ import dev.ringo.rpc.ControlMessage;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -107,7 +105,6 @@ public final class Compactor {
         Props.empty());
     compactor.catalog.subscribe(compactor.changedDomains::add);
     compactor.local.subscribe(compactor.changedChunks::add);
-    compactor.local.setDeadEntrySearch(compactor::deadEntriesOf);
     Semaphore wakeUps = new Semaphore(0);
     system.getWhenTerminated().thenRun(wakeUps::release);
     BackgroundTask.repeatWhenDue(
@@ -153,13 +150,6 @@ public final class Compactor {
     }
     request.replyTo().tell(new Vote(isApproved));
     return Behaviors.same();
-  }
-
-  private BitSet deadEntriesOf(PublishedReplica replica) {
-    KeyHistories histories = new KeyHistories(RingoClient.get(system), replica.info().domain());
-    return new GarbageSearch(histories, replica, RetentionPolicy.NONE, new BitSet(), false)
-        .run()
-        .indexes();
   }
 
   private Duration run() {

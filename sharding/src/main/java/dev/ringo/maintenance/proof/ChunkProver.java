@@ -77,7 +77,6 @@ final class ChunkProver {
    * @param created the domain's creation id
    * @param entries in the chunk, up to its seal; 0 if the node cannot answer now
    * @param earlierRoot the root over the earlier entries; empty for none
-   * @param mayBeIncomplete whether an abandoned replica may come back with more entries
    * @param isUnresolved whether the end of the chunk is not known yet
    * @param isTruncated whether the chunk has more values of the key
    */
@@ -88,7 +87,6 @@ final class ChunkProver {
       byte[] earlierRoot,
       List<byte[]> consistency,
       List<ProvenEntry> values,
-      boolean mayBeIncomplete,
       boolean isUnresolved,
       boolean isTruncated)
       implements ControlMessage {
@@ -97,7 +95,7 @@ final class ChunkProver {
     private static final Proven NONE = none(false);
 
     private static Proven none(boolean isUnresolved) {
-      return new Proven(0, 0, EMPTY, EMPTY, List.of(), List.of(), false, isUnresolved, false);
+      return new Proven(0, 0, EMPTY, EMPTY, List.of(), List.of(), isUnresolved, false);
     }
 
     ChunkRoot root(long chunk, String before) {
@@ -167,7 +165,6 @@ final class ChunkProver {
                     Proven.EMPTY,
                     List.of(),
                     List.of(),
-                    replica.mayBeIncomplete(),
                     replica.hasUnresolvedTail(),
                     false));
         return Behaviors.same();
@@ -235,7 +232,6 @@ final class ChunkProver {
         hasGrown ? hashes.over(0, request.earlier()) : Proven.EMPTY,
         hasGrown ? MerkleTree.consistency(hashes, request.earlier(), entries) : List.of(),
         values,
-        replica.mayBeIncomplete(),
         replica.hasUnresolvedTail(),
         isTruncated);
   }

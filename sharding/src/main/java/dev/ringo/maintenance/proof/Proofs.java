@@ -11,9 +11,7 @@ import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.internal.KeyLookups;
-import dev.ringo.client.internal.RejoinCheck;
 import dev.ringo.client.internal.RequestSender;
-import dev.ringo.client.internal.UnmergedNodes;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.format.TimeSpan;
@@ -37,7 +35,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -93,9 +90,6 @@ public final class Proofs implements Extension {
   private static final String TRUNCATED =
       "it has reached its size limit, and the key may have more values";
 
-  /** The time that nodes have to report their divergent logs. */
-  private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
-
   /**
    * Proofs, and the reasons why they may not cover all values.
    *
@@ -125,7 +119,6 @@ public final class Proofs implements Extension {
   private final Catalog catalog;
   private final ClusterView view;
   private final Provers provers;
-  private final RejoinCheck rejoins;
   private final Optional<Certificates> certificates;
   private final LongAdder searchedChunks = new LongAdder();
 
@@ -135,7 +128,6 @@ public final class Proofs implements Extension {
     catalog = Catalog.get(system);
     view = ClusterView.get(system);
     provers = new Provers(view);
-    rejoins = new RejoinCheck(view, catalog);
     certificates = Certificates.of(system.settings().config());
   }
 
@@ -151,21 +143,20 @@ public final class Proofs implements Extension {
       DomainName domain, byte[] key, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
     AtomicLong bytes = new AtomicLong();
-    return newestAfterMerge(domain, deadline)
+    return newest(domain, deadline)
         .thenCompose(
             newest ->
                 chunksThatMayHave(key, newest, deadline)
                     .mapAsync(PARALLELISM, chunk -> ofKey(newest, chunk, key, deadline))
                     .takeWhile(chunk -> bytes.addAndGet(chunk.bytes()) < MAX_BYTES, true)
                     .runWith(Sink.seq(), system)
-                    .thenCompose(chunks -> proofsIn(chunks, newest.domain(), deadline)));
+                    .thenCompose(chunks -> proofsIn(chunks)));
   }
 
   /**
    * Returns the proofs of all chunks, or fails if there are none and other nodes may have values.
    */
-  private CompletionStage<Result<ValuesProof>> proofsIn(
-      List<ChunkProof> chunks, DomainName internalName, long deadline) {
+  private CompletionStage<Result<ValuesProof>> proofsIn(List<ChunkProof> chunks) {
     List<ValuesProof> proofs = chunks.stream().flatMap(chunk -> chunk.proof().stream()).toList();
     List<String> gaps = new ArrayList<>();
     if (chunks.stream().anyMatch(chunk -> chunk.reply().isTruncated())
@@ -175,35 +166,13 @@ public final class Proofs implements Extension {
       }
       gaps.add(TRUNCATED);
     }
-    if (view.lastNodes().isEmpty()
-        && chunks.stream().noneMatch(chunk -> chunk.reply().mayBeIncomplete())) {
-      return CompletableFuture.completedFuture(new Result<>(proofs, gaps));
+    if (chunks.stream().anyMatch(chunk -> chunk.reply().isUnresolved())) {
+      if (proofs.isEmpty()) {
+        throw new ReadException(Failure.MAY_HAVE_VALUES.withMissing(view.missing()));
+      }
+      gaps.add(gapOf(view.missing()));
     }
-    return new UnmergedNodes(view)
-        .of(internalName, remaining(deadline).plusMillis(1))
-        .thenApply(
-            nodes -> {
-              if (!nodes.isEmpty() || chunks.stream().anyMatch(it -> it.reply().isUnresolved())) {
-                if (proofs.isEmpty()) {
-                  throw new ReadException(UnmergedNodes.MAY_BE_INCOMPLETE.withMissing(nodes));
-                }
-                gaps.add(gapOf(nodes));
-              }
-              return new Result<>(proofs, gaps);
-            });
-  }
-
-  /** Returns the end of the log, or fails while a node that has returned has unmerged values. */
-  private CompletionStage<LogEnd> newestAfterMerge(DomainName domain, long deadline) {
-    return rejoins
-        .awaitMerge(catalog.current(domain), deadline)
-        .thenCompose(
-            unmerged -> {
-              if (!unmerged.isEmpty()) {
-                throw new ReadException(UnmergedNodes.MAY_BE_INCOMPLETE.withMissing(unmerged));
-              }
-              return newest(domain, deadline);
-            });
+    return CompletableFuture.completedFuture(new Result<>(proofs, gaps));
   }
 
   private static String gapOf(List<String> nodes) {
@@ -214,27 +183,20 @@ public final class Proofs implements Extension {
   /** Returns the reasons why a proof of a whole domain may not cover all acknowledged values. */
   public CompletionStage<List<String>> gapsOf(DomainName domain, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
-    return newestAfterMerge(domain, deadline)
-        .thenCompose(
-            newest ->
-                new UnmergedNodes(view)
-                    .of(newest.domain(), Collections.min(List.of(timeout, REPORT_TIMEOUT)))
-                    .thenCompose(nodes -> gapsOf(newest, nodes, deadline)));
+    return newest(domain, deadline).thenCompose(newest -> gapsOf(newest, view.missing(), deadline));
   }
 
   private CompletionStage<List<String>> gapsOf(LogEnd newest, List<String> nodes, long deadline) {
     if (nodes.isEmpty()) {
       return CompletableFuture.completedFuture(List.of());
-    } else if (!view.lastNodes().isEmpty()) {
-      return CompletableFuture.completedFuture(List.of(gapOf(nodes)));
     }
-    // The search for any key includes a recovered chunk, if there is one.
+    // The search for any key includes an unresolved chunk, if there is one.
     byte[] key = new byte[1];
     return chunksThatMayHave(key, newest, deadline)
         .mapAsync(PARALLELISM, chunk -> prove(newest, chunk, 0, key, deadline))
-        .filter(Proven::mayBeIncomplete)
+        .filter(Proven::isUnresolved)
         .take(1)
-        .map(recovered -> gapOf(nodes))
+        .map(unresolved -> gapOf(nodes))
         .runWith(Sink.seq(), system);
   }
 
@@ -266,7 +228,7 @@ public final class Proofs implements Extension {
   /** Returns the current state of a domain, from which a later proof can start. */
   public CompletionStage<GrowthProof> now(DomainName domain, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
-    return newestAfterMerge(domain, deadline)
+    return newest(domain, deadline)
         .thenCompose(
             newest ->
                 prove(newest, newest.chunk(), 0, NO_KEY, deadline)
@@ -283,7 +245,7 @@ public final class Proofs implements Extension {
   public CompletionStage<GrowthProof> since(
       DomainName domain, long chunk, long entries, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
-    return newestAfterMerge(domain, deadline)
+    return newest(domain, deadline)
         .thenCompose(
             newest ->
                 chunk > newest.chunk()

@@ -39,7 +39,6 @@ import dev.ringo.entity.PutReply;
 import dev.ringo.format.Digests;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
-import dev.ringo.format.IdempotencyKey;
 import dev.ringo.format.Metadata;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replication.Appender.Origin;
@@ -403,30 +402,6 @@ final class ChunksTest {
     Stored again = (Stored) await(cluster.client(1).put(domain, bytes("k"), value(0, 10), keyed));
     assertThat(again.entry()).isEqualTo(first.entry());
     assertThat(again.chunk()).isEqualTo(first.chunk());
-  }
-
-  /** The idempotency key may be known only from the replica whose entry is merged. */
-  @Test
-  void aMergedEntryIsStoredThoughAnEarlierChunkHasItsKey() throws Exception {
-    DomainName domain = cluster.create("handed", CREATE);
-    PutOptions keyed = PUT.withIdempotencyKey("handed");
-    Stored first =
-        (Stored) await(cluster.client(0).put(domain, bytes("k"), value(0, 25_000), keyed));
-    put(1, domain, "k", value(1, 25_000));
-    put(1, domain, "k", value(2, 100));
-    Stored again =
-        (Stored) await(cluster.client(2).put(domain, bytes("k"), value(0, 25_000), keyed));
-    assertThat(again.entry()).isEqualTo(first.entry());
-    assertThat(again.chunk()).isEqualTo(first.chunk());
-    byte[] note = IdempotencyKey.of(bytes("handed")).metadataFrame();
-    byte[] frame = Frame.encode(first.entry(), 0, bytes("k"), value(3, 10));
-    byte[] entry = Arrays.copyOf(note, note.length + frame.length);
-    System.arraycopy(frame, 0, entry, note.length, frame.length);
-    TestProbe<PutReply> probe = TestProbe.create(cluster.system(0));
-    Owners.get(cluster.system(0))
-        .tell(new PutBatch(1, ChunkId.of(2, domain), false, Origin.REPLICA, entry, probe.ref()));
-    assertThat(probe.receiveMessage(AWAIT_TIMEOUT).statuses()).containsExactly(PutStatus.STORED);
-    assertThat(numbers(3, domain, "k", GET)).containsExactly(0, 1, 2, 3);
   }
 
   @Test

@@ -225,55 +225,6 @@ final class MissingNodesTest {
   }
 
   @Test
-  void nodesThatRestartWithoutTheLastOneNeitherHideNorOvertakeItsValues() throws Exception {
-    List<NodeDirectory> nodes = new ArrayList<>();
-    try (LocalCluster cluster = LocalCluster.start(0, 0, SOON)) {
-      for (int i = 0; i < 3; i++) {
-        nodes.add(NodeDirectory.create(root, NodeId.random()));
-        cluster.join(nodes.get(i));
-      }
-      cluster.create(DOMAIN.toString(), CreateOptions.within(AWAIT_TIMEOUT));
-      awaitPut(cluster.client(0), "all");
-      cluster.crash(1, 1);
-      // A put before the suspension could be stored in the tail, too.
-      Awaitility.await("the domain to continue")
-          .atMost(AWAIT_TIMEOUT)
-          .until(() -> get(cluster.client(0), "none").toString().contains("may have some"));
-      awaitPut(cluster.client(0), "alone");
-      assertThat(ClusterView.get(cluster.system(0)).isAhead()).isTrue();
-    }
-    try (LocalCluster cluster = LocalCluster.start(0, 0, SOON)) {
-      nodes.subList(1, 3).forEach(cluster::join);
-      RingoClient client = cluster.client(0);
-      GetOptions get = GetOptions.within(AWAIT_TIMEOUT);
-      Domain<String, String> domain = typed(client).withGets(get);
-      String last = nodes.get(0).node().toString();
-      assertThat(await(domain.getOne("k"))).isEqualTo(new ValueResult.Found<>("all"));
-      assertThat(await(client.getLatest(DOMAIN, bytes("k"), get))).isInstanceOf(Failed.class);
-      assertThat(((Found<String>) await(domain.get("k"))).incomplete()).isPresent();
-      assertThatThrownBy(() -> await(domain.entries().run(cluster.system(0))))
-          .hasMessageContainingAll("may have more", last);
-      assertThat(await(client.put(DOMAIN, bytes("k"), bytes("early"), PUT.withTimeout(ONE_GET))))
-          .asString()
-          .contains("ringo forget", last);
-      assertThat(await(client.health(AWAIT_TIMEOUT)).summary()).contains("newest values", last);
-
-      CompletionStage<PutResult> waiting = client.put(DOMAIN, bytes("k"), bytes("reunited"), PUT);
-      cluster.join(nodes.get(0));
-      assertThat(await(waiting)).isInstanceOf(Stored.class);
-      assertThat(((Found<String>) await(domain.get("k"))).values())
-          .containsExactly("all", "alone", "reunited");
-      Awaitility.await("the last node to have shared its fence")
-          .atMost(AWAIT_TIMEOUT)
-          .until(() -> !ClusterView.get(cluster.system(2)).isAhead());
-    }
-  }
-
-  private static void awaitPut(RingoClient client, String value) throws Exception {
-    assertThat(await(client.put(DOMAIN, bytes("k"), bytes(value), PUT))).isInstanceOf(Stored.class);
-  }
-
-  @Test
   void sealingTheChunkDoesNotMakeSuchAValueAbsent() throws Exception {
     Map<String, Object> small = new HashMap<>(SOON);
     small.put("ringo.domain.chunk-size", 20_000);

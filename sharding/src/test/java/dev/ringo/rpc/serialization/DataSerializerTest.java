@@ -262,7 +262,7 @@ final class DataSerializerTest {
         new GetTableInfo(5, chunk, ref()),
         new GetTableInfo.TableFound(5, Optional.of(PutStatus.NO_REPLICA), Optional.of(partition)),
         new PutBatch(5, chunk, true, Origin.WRITER, new byte[] {1, 2}, ref()),
-        new PutBatch(5, chunk, false, Origin.REPLICA, new byte[] {1, 2}, ref()),
+        new PutBatch(5, chunk, false, Origin.NEW, new byte[] {1, 2}, ref()),
         new PutReply(
             5, node, new PutStatus[] {PutStatus.STORED, PutStatus.FULL}, new long[] {4, 5}, 6, 7),
         new PersistedEvent(new ReplicaLog.Appended(4, List.of(batch))),
@@ -278,11 +278,8 @@ final class DataSerializerTest {
             3),
         new ReplicaHost.ClaimReplica(new Protocol.Claim(replica, epoch, info, replicas, 3), ref()),
         new ReplicaHost.DropReplica(replica, chunk, epoch),
-        new ReplicaHost.QuarantineReplica(
-            chunk,
-            Optional.of(
-                new ReplicaHost.QuarantineReplica.Conflict(replica, partition, epoch, true))),
-        new ChunkOwner.Reconcile(chunk, replica, epoch, log, log.lastPosition(), true),
+        new ReplicaHost.QuarantineReplica(chunk),
+        new ChunkOwner.Reconcile(chunk, replica, epoch, log.lastPosition(), true),
         new ReplicaHost.ListReplicas(Optional.empty(), Optional.of(chunk), ref()),
         new ReplicaList(
             List.of(

@@ -221,7 +221,7 @@ final class GoldenSamples {
         "put",
         List.of(
             Appender.Origin.WRITER,
-            Appender.Origin.REPLICA,
+            Appender.Origin.NEW,
             Appender.Origin.NEW,
             Appender.Origin.WRITER_WITH_UNUSED_KEYS,
             Appender.Origin.NEW_WITH_UNUSED_KEYS),

@@ -29,7 +29,6 @@ enum Scenario {
   EMPTY_OWNER(
       Scenario::emptyOwner, "gets while a new owner's replica is still catching up", "redirget"),
   RESTARTS(Scenario::restarts, "four nodes restarted one at a time under puts", "simcodeupdate"),
-  REUNION(Scenario::reunion, "two divergent replicas merge and fill a chunk", "resyncfull"),
   DISTANT_OWNER(
       Scenario::distantOwner, "the owner returns after all its replicas have moved", "distantsync"),
   NEW_NODES(Scenario::newNodes, "ten nodes join ten others", "ring10", "ring_newnodes"),
@@ -200,42 +199,6 @@ enum Scenario {
           }
         });
     cluster.checkEachReplica(domain, 3);
-  }
-
-  /**
-   * Loses the only complete replica twice. Each time, the other one continues with different
-   * contents.
-   */
-  private static void reunion(ScenarioCluster cluster) throws IOException {
-    // The third replica catches up so slowly that it cannot reconcile the other two before they
-    // diverge. A chunk holds 140 to 150 values.
-    cluster
-        .onDisk()
-        .with(
-            "ringo.domain.chunk-size=430KiB",
-            "ringo.replication.continue-after=1m",
-            "ringo.replication.catch-up-bytes-per-second=16KiB")
-        .start(3);
-    TestDomain domain = cluster.create("reunion", 1);
-    domain.put(100, 3_000);
-    NodeId one = cluster.awaitOwner(domain);
-    cluster.awaitFullyReplicated(domain, 2);
-    NodeId other =
-        cluster.holders(domain).stream()
-            .filter(node -> !node.equals(one))
-            .findFirst()
-            .orElseThrow();
-    cluster.node(other).kill();
-    cluster.forget(other);
-    domain.put(30, 3_000);
-    cluster.node(one).kill();
-    ProcessNode restarted = cluster.start(other);
-    cluster.forget(one);
-    domain.put(30, 3_000);
-    expect(domain.countAt(restarted) < domain.entries(), "the replicas never differed");
-    cluster.start(one);
-    expect(cluster.awaitFullyReplicated(domain, 2) > 0, "no chunk is full");
-    domain.check();
   }
 
   private static void distantOwner(ScenarioCluster cluster) throws IOException {

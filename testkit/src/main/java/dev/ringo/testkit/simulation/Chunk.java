@@ -2,7 +2,6 @@ package dev.ringo.testkit.simulation;
 
 import dev.ringo.format.EntryId;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.ReplicaSet;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
@@ -57,7 +56,7 @@ final class Chunk {
         .anyMatch(later -> later.isSuccessor() && !later.ledger.acknowledged().isEmpty());
   }
 
-  /** Whether acknowledged entries await a merge or a quarantine. Checks that they still exist. */
+  /** Whether acknowledged entries await their quarantine. Checks that they still exist. */
   boolean hasOutvotedEntries() {
     Set<EntryId> missing = ledger.outvoted();
     if (missing.isEmpty()) {
@@ -98,14 +97,6 @@ final class Chunk {
         world.nodes.stream().filter(node -> !node.isRetired()).map(Node::id).toList();
     int count = world.counts.isPresent() ? nodes.size() : world.scenario.replicas();
     targetNodes = world.pick(nodes, Math.min(count, nodes.size()));
-  }
-
-  /** Whether a store that can still return has a replica from before a forced recovery. */
-  boolean hasReplicaBefore(LogPosition recovery) {
-    return world.nodes.stream()
-        .filter(node -> !node.isRetired())
-        .map(node -> node.replicaOf(this).log())
-        .anyMatch(log -> log.exists() && log.replicaSet().forced().compareTo(recovery) < 0);
   }
 
   private Stream<SimulatedReplica> stored(Predicate<Node> nodes) {

@@ -166,18 +166,12 @@ final class ConditionalWriters {
               owner.serve(
                   service -> {
                     boolean isClosed = ownership.isClosed();
-                    // A real client infers this from the missing nodes and the health reports.
-                    boolean isUnmerged =
-                        world.chunks.get(chunk).hasReplicaBefore(ownership.replicaSetAt().forced());
                     service.read(
                         (upTo, ids) ->
                             reply.accept(
                                 () ->
                                     onRead(
-                                        plus(before, chunk, ids, isUnmerged),
-                                        chunk,
-                                        upTo,
-                                        isClosed)));
+                                        plus(before, chunk, ids, false), chunk, upTo, isClosed)));
                   });
             }
           });
@@ -218,7 +212,6 @@ final class ConditionalWriters {
                   service ->
                       service.put(
                           entry,
-                          false,
                           conditions,
                           status -> reply.accept(() -> onPut(status, chunk, read)))));
     }

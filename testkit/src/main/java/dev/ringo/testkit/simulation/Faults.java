@@ -98,8 +98,8 @@ final class Faults {
   }
 
   /**
-   * Expels a minority of nodes, which are alive and connected with each other. They learn of it
-   * some time later, and restart.
+   * Expels a minority of nodes, which are alive and connected with each other. The others forget
+   * them. They learn of it some time later, and restart.
    */
   private void expel() {
     List<Node> members = world.nodes.stream().filter(Node::isMember).toList();
@@ -124,7 +124,7 @@ final class Faults {
     }
   }
 
-  /** Takes nodes down. The others forget them, and later they come back with their stores. */
+  /** Takes nodes down. The others forget them, and later they come back with new stores. */
   private void abandon() {
     Set<Node> victims = new LinkedHashSet<>();
     for (int count = world.random.nextInt(1, 3); count > 0; count--) {
@@ -137,7 +137,7 @@ final class Faults {
       for (Node node : victims) {
         world.counters.count(Counter.ABANDONED_NODES);
         world.stopOwnersOn(node);
-        node.crash(false);
+        node.crash(true);
         node.expel();
         scheduleRecovery(world.random.nextInt(200, 1_000), () -> restart(node));
       }
@@ -156,7 +156,7 @@ final class Faults {
       return;
     }
     world.stopOwnersOn(node);
-    node.crash(!node.isDurable());
+    node.crash(true);
     scheduleRecovery(world.random.nextInt(1, 300), () -> restart(node));
   }
 

@@ -98,8 +98,7 @@ final class RecoveryOwner extends Replicators implements Takeover.Nodes {
     ReplicaLog replica = reporter.log;
     if (replica.exists() && ownership.phase() == Ownership.Phase.SERVING) {
       LogPosition forced = replica.replicaSet().forcedIn(replica.log());
-      if (ownership.mayDrop(replica.self(), replica.promised(), replica.log(), forced, () -> false)
-          || ownership.isDivergent(replica.self(), replica.log(), forced)) {
+      if (ownership.mayDrop(replica.self(), replica.promised(), forced)) {
         drop(replica.self());
       }
     }
@@ -168,11 +167,6 @@ final class RecoveryOwner extends Replicators implements Takeover.Nodes {
   @Override
   public boolean isReachable(NodeId member) {
     return true;
-  }
-
-  @Override
-  public boolean wasDeclaredLost(ReplicaId replica) {
-    return world.node(replica.node()).wasForgotten;
   }
 
   @Override

@@ -19,11 +19,11 @@ import java.util.function.BooleanSupplier;
  * A table's partition that loses most of its replicas, while messages are lost and owners restart.
  *
  * <pre>
- *   split ──> an operator forgets the majority ──> new nodes join ──> the majority returns
+ *   split ──> an operator forgets the majority ──> new nodes join
  * </pre>
  *
- * The forgotten majority keeps writing, and may return before the recovery is complete. A {@link
- * Simulation} cannot cover this, because it never allows a committed entry to be lost.
+ * The forgotten majority keeps writing, and never returns. A {@link Simulation} cannot cover this,
+ * because it never allows a committed entry to be lost.
  */
 final class RecoveryWorld {
 
@@ -103,9 +103,7 @@ final class RecoveryWorld {
     on(SPARE).forEach(node -> node.side = SURVIVORS);
     runFor(800);
 
-    on(LOST).forEach(node -> node.side = SURVIVORS);
-    runFor(300);
-    owners.remove(random.nextInt(owners.size())).stepDown();
+    owners.remove(1).stepDown();
     settle("a table gets all its replicas back");
     placement(SURVIVORS).forEach(this::checkDurable);
   }
@@ -162,7 +160,7 @@ final class RecoveryWorld {
                     .get(key.getBytes(StandardCharsets.UTF_8), Long.MAX_VALUE)
                     .filter(entry -> entry.version() == version)
                     .isPresent(),
-                "forgotten replicas overwrite nothing",
+                "a recovery keeps what the survivors have",
                 key));
   }
 

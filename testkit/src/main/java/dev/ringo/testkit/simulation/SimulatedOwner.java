@@ -227,19 +227,15 @@ final class SimulatedOwner extends Replicators {
 
   @Override
   public void drop(ReplicaId replica) {
-    drop(replica, false);
-  }
-
-  private void drop(ReplicaId replica, boolean isMerged) {
-    Optional<EpochRuns> log = isMerged ? Optional.empty() : Optional.of(ownership.log());
+    EpochRuns log = ownership.log();
     Epoch epoch = epoch();
     world.ask(node, replica, chunk, () -> "drop " + epoch, stored -> stored.drop(epoch, log));
   }
 
   /** Drops a replica that is no longer in any replica set. */
-  void reconcile(ReplicaId replica, Epoch promised, EpochRuns log, LogPosition forced) {
-    if (isServing() && service.mayDrop(replica, promised, log, forced)) {
-      drop(replica, !ownership.isContained(log, forced));
+  void reconcile(ReplicaId replica, Epoch promised, LogPosition forced) {
+    if (isServing() && ownership.mayDrop(replica, promised, forced)) {
+      drop(replica);
     }
   }
 
@@ -248,12 +244,7 @@ final class SimulatedOwner extends Replicators {
    *
    * @param from the node that sends them, or {@link Network#OUTSIDE}
    */
-  void put(
-      int from,
-      Supplier<String> description,
-      byte[] entries,
-      boolean areMerged,
-      Consumer<PutStatus> reply) {
+  void put(int from, Supplier<String> description, byte[] entries, Consumer<PutStatus> reply) {
     Consumer<PutStatus> answer =
         status ->
             world.network.send(
@@ -265,7 +256,7 @@ final class SimulatedOwner extends Replicators {
         from,
         node.index(),
         () -> "put " + description.get() + " to " + this,
-        () -> input(() -> serve(serving -> serving.put(entries, areMerged, answer))));
+        () -> input(() -> serve(serving -> serving.put(entries, answer))));
   }
 
   /** Sends a node's reply to this owner. */

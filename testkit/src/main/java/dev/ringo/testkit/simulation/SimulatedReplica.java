@@ -305,26 +305,17 @@ final class SimulatedReplica {
   }
 
   /** Removes the replica, which is no longer in any of its owner's replica sets. */
-  void drop(Epoch epoch, Optional<EpochRuns> ownerLog) {
+  void drop(Epoch epoch, EpochRuns ownerLog) {
     handle(
         () -> {
           if (!log().mayBeDroppedBy(epoch)) {
             return;
           }
-          long storedUpTo = ownerLog.map(log().log()::commonWith).orElse(Long.MAX_VALUE);
-          if (log().disposal(storedUpTo) == ReplicaLog.Disposal.MERGE_FIRST && hasData()) {
-            log().restoreCommitted(log().everCommitted());
-          } else {
-            quarantineAfter(storedUpTo);
-            incarnation++;
-            waiting.clear();
-            node.drop(chunk, log());
-          }
+          quarantineAfter(log().log().commonWith(ownerLog));
+          incarnation++;
+          waiting.clear();
+          node.drop(chunk, log());
         });
-  }
-
-  boolean hasData() {
-    return state.entries().entries() > 0;
   }
 
   void confirm(Confirm confirm, Consumer<Confirmed> reply) {

@@ -1,17 +1,11 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
-import dev.ringo.format.Frame;
 import dev.ringo.replication.Appender;
 import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.DeduplicationWindow;
-import dev.ringo.replication.DivergentLogMerge;
-import dev.ringo.replication.Epoch;
-import dev.ringo.replication.EpochRuns;
-import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.PutCondition;
 import dev.ringo.replication.PutStatus;
@@ -32,11 +26,10 @@ import java.util.function.ObjLongConsumer;
  * The puts and reads of a serving owner. Requests that it cannot handle now get no reply, and
  * clients retry them.
  */
-final class SimulatedService implements Appender.Chunk, DivergentLogMerge.Effects {
+final class SimulatedService implements Appender.Chunk {
 
   static final int MAX_UNCOMMITTED_BYTES = 1_500;
   private static final int MAX_WAITING = 100;
-  private static final int REPLY_TIMEOUT_MILLIS = 100;
   private static final DeduplicationWindow.Limits LIMITS =
       new DeduplicationWindow.Limits(100_000, 100, 600);
 
@@ -54,7 +47,6 @@ final class SimulatedService implements Appender.Chunk, DivergentLogMerge.Effect
   private long rebuilt;
   private final List<WaitingPut> puts = new ArrayList<>();
   private final List<WaitingRead> reads = new ArrayList<>();
-  private final DivergentLogMerge merge;
   private final SimulatedSuccessor successor;
 
   SimulatedService(World world, Chunk chunk, SimulatedOwner owner) {
@@ -63,8 +55,6 @@ final class SimulatedService implements Appender.Chunk, DivergentLogMerge.Effect
     this.owner = owner;
     this.ownership = owner.ownership();
     this.appender = new Appender(ownership, true, LIMITS.keySeconds(), this);
-    this.merge =
-        new DivergentLogMerge(chunk.info, ownership, appender, 0, REPLY_TIMEOUT_MILLIS, this);
     this.successor = owner.successor();
     this.oldEntries = ownership.committed();
     this.rebuilt = world.rules.deduplicationSurvivesTakeover() ? 0 : oldEntries;
@@ -119,15 +109,11 @@ final class SimulatedService implements Appender.Chunk, DivergentLogMerge.Effect
    *
    * @param reply receives the result when the entries are stored or the chunk is closed
    */
-  void put(byte[] entries, boolean areMerged, Consumer<PutStatus> reply) {
-    put(entries, areMerged, List.of(), reply);
+  void put(byte[] entries, Consumer<PutStatus> reply) {
+    put(entries, List.of(), reply);
   }
 
-  void put(
-      byte[] entries,
-      boolean areMerged,
-      List<Optional<PutCondition>> conditions,
-      Consumer<PutStatus> reply) {
+  void put(byte[] entries, List<Optional<PutCondition>> conditions, Consumer<PutStatus> reply) {
     if (!isReady() || puts.size() >= MAX_WAITING || successor.holdsPuts()) {
       return;
     }
@@ -136,8 +122,7 @@ final class SimulatedService implements Appender.Chunk, DivergentLogMerge.Effect
       return;
     }
     long before = ownership.log().last();
-    Appender.Outcome outcome =
-        appender.put(entries, areMerged ? Origin.REPLICA : Origin.WRITER, conditions);
+    Appender.Outcome outcome = appender.put(entries, Origin.WRITER, conditions);
     Set<PutStatus> statuses = Set.copyOf(Arrays.asList(outcome.statuses()));
     if (statuses.contains(PutStatus.SEALED) && ownership.isClosed()) {
       reply.accept(PutStatus.SEALED);
@@ -185,52 +170,6 @@ final class SimulatedService implements Appender.Chunk, DivergentLogMerge.Effect
   @Override
   public long now() {
     return world.timeline.now();
-  }
-
-  /** Whether a replica that a node reports may be dropped. */
-  boolean mayDrop(ReplicaId replica, Epoch promised, EpochRuns log, LogPosition forced) {
-    return merge.mayDrop(replica, promised, log, forced);
-  }
-
-  @Override
-  public boolean canDeduplicate(ReplicaId returned) {
-    return isReady();
-  }
-
-  /** Returns false, as {@link DeduplicationWindow} has all entries here. */
-  @Override
-  public boolean isStored(Frame entry) {
-    return false;
-  }
-
-  @Override
-  public boolean fetch(long request, ReplicaId replica, long from, long to) {
-    world.counters.count(Counter.PAGES_MERGED);
-    owner.read(
-        replica,
-        from,
-        to,
-        SimulatedChild.BATCH_BYTES,
-        batches -> merge.onFetched(request, batches));
-    return true;
-  }
-
-  /** Puts entries into another chunk. Chunks that are not in the world accept all entries. */
-  @Override
-  public void put(long request, long number, byte[] entries) {
-    Consumer<PutStatus> reply =
-        status -> owner.input(() -> merge.onPutReply(request, new PutStatus[] {status}));
-    if (number >= world.chunks.size()) {
-      reply.accept(PutStatus.STORED);
-    } else if (!world.chunks.get((int) number).owners.isEmpty()) {
-      SimulatedOwner next = world.pick(world.chunks.get((int) number).owners);
-      next.put(owner.node().index(), () -> "what " + chunk + " lacks", entries, true, reply);
-    }
-  }
-
-  @Override
-  public void transferBlobs(long request, long number, ReplicaId from, List<BlobRef> values) {
-    throw new IllegalStateException("the simulation has no blobs");
   }
 
   void committed(long committed) {

@@ -2,7 +2,6 @@ package dev.ringo.testkit.simulation;
 
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
-import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaSet;
@@ -186,16 +185,14 @@ public final class Simulation {
   private void reconcile(Chunk chunk, Node node, SimulatedOwner owner) {
     SimulatedReplica replica = node.replicaOf(chunk);
     if (replica.log().exists() && !replica.isUnreadable() && world.chance(20)) {
-      EpochRuns log = replica.hasData() ? replica.log().log() : EpochRuns.EMPTY;
       Epoch promised = replica.log().promised();
       ReplicaId self = replica.log().self();
-      long committed = chunk.info.isTable() ? 0 : replica.log().committed();
-      LogPosition forced = replica.log().replicaSet().protectedIn(log, committed);
+      LogPosition forced = replica.log().replicaSet().forcedIn(replica.log().log());
       world.ask(
           node,
           owner.node(),
           () -> "reconcile " + replica,
-          at -> owner.input(() -> owner.reconcile(self, promised, log, forced)));
+          at -> owner.input(() -> owner.reconcile(self, promised, forced)));
     }
   }
 
@@ -214,7 +211,7 @@ public final class Simulation {
       node.full(false);
       if (node.isExpelled() && node.isUp()) {
         world.stopOwnersOn(node);
-        node.crash(!node.isDurable());
+        node.crash(!world.hasLongPartitions);
       }
       node.restart();
     }
@@ -234,7 +231,7 @@ public final class Simulation {
   /** Returns the reason why the world is not settled yet, or an empty text. */
   private String unsettled() {
     if (world.chunks.stream().anyMatch(Chunk::hasOutvotedEntries)) {
-      return "outvoted entries are neither merged nor quarantined";
+      return "outvoted entries are not quarantined";
     }
     if (!writers.stream().allMatch(Writer::isDone)
         || !conditional.stream().allMatch(ConditionalWriters::areDone)) {

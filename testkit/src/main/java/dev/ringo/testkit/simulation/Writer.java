@@ -68,12 +68,7 @@ final class Writer {
       Supplier<String> description = () -> "writer " + number + "'s " + current;
       world
           .pick(chunk.owners)
-          .put(
-              Network.OUTSIDE,
-              description,
-              frames(current),
-              false,
-              status -> onReply(status, current));
+          .put(Network.OUTSIDE, description, frames(current), status -> onReply(status, current));
     }
     later(world.random.nextInt(50, 200), () -> put(current));
   }

@@ -40,7 +40,7 @@ final class AcceptanceIT {
     assertThat(execute("--list")).isZero();
     assertThat(printed.toString())
         .contains("replication1", "addreplica", "addowner", "redirget", "simcodeupdate")
-        .contains("resyncfull", "distantsync", "ring10", "ring_newnodes", "ring_randomkill")
+        .contains("distantsync", "ring10", "ring_newnodes", "ring_randomkill")
         .contains("replication50");
   }
 

@@ -155,10 +155,6 @@ record DomainList(
   }
 
   private static void put(Map<String, Object> line, RetentionPolicy policy) {
-    long divergences = policy.divergences().count();
-    if (divergences > 0) {
-      line.put("divergences", divergences);
-    }
     if (policy.first() > 0) {
       line.put("expired", policy.first());
       line.put("retained", policy.live(0, policy.first()).boxed().toList());

@@ -12,7 +12,6 @@ import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.IndexProgress;
 import dev.ringo.monitoring.NodeHealth;
 import dev.ringo.monitoring.Outage;
-import dev.ringo.monitoring.OutdatedReplicas;
 import dev.ringo.monitoring.RebuildProgress;
 import dev.ringo.replica.StoreHealth.Report;
 import dev.ringo.ring.NodeName;
@@ -46,7 +45,6 @@ final class LostTableTest {
             List.of(missing),
             disk,
             Map.of(),
-            OutdatedReplicas.NONE,
             AbsentChunks.NONE,
             AbsentChunks.NONE,
             Outage.NONE,

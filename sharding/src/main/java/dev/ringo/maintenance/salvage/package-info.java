@@ -1,2 +1,0 @@
-/** Saves the losing values of a table that both sides of a split cluster created. */
-package dev.ringo.maintenance.salvage;
