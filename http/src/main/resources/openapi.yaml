@@ -22,6 +22,13 @@ paths:
   /mon/tokens:
     get:
       summary: Lists tokens without their secrets, as NDJSON with an end marker
+      parameters:
+        - name: backup
+          in: query
+          description: Lists them like the entries of a table. Each `value` is a token with the hash of its secret
+          allowEmptyValue: true
+          schema: {type: string}
+        - $ref: '#/components/parameters/timeout'
       responses:
         '200':
           description: NDJSON
@@ -50,6 +57,22 @@ paths:
       responses:
         '201':
           description: The token with its secret, and `access_key_id` and `secret_access_key` if the node has a master key
+          content:
+            text/plain: {}
+        default:
+          $ref: '#/components/responses/Error'
+    put:
+      summary: Restores a token from a backup, unless its name is taken
+      parameters:
+        - $ref: '#/components/parameters/token'
+        - $ref: '#/components/parameters/timeout'
+      requestBody:
+        description: A decoded `value` of `GET /mon/tokens?backup`
+        content:
+          application/octet-stream: {}
+      responses:
+        '201':
+          description: The token was restored
           content:
             text/plain: {}
         default:

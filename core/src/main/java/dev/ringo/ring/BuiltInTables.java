@@ -22,7 +22,7 @@ public final class BuiltInTables {
 
   public static final List<DomainName> ALL = List.of(ERASURES, ROOTS, BACKUPS);
 
-  /** The access tokens, which no request may read. */
+  /** Reserved: backups store the access tokens as a table of this name. */
   public static final DomainName TOKENS = DomainName.of("ringo.tokens");
 
   private BuiltInTables() {}

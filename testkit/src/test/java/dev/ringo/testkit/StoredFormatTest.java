@@ -6,14 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.ringo.client.Codec;
-import dev.ringo.client.FetchResult.Present;
 import dev.ringo.format.Digests;
 import dev.ringo.format.file.CheckedFile;
 import dev.ringo.format.file.DirectoryFormat;
-import dev.ringo.http.auth.Token;
-import dev.ringo.http.exchange.Permission;
-import dev.ringo.http.exchange.Route;
 import dev.ringo.node.Main;
 import dev.ringo.node.server.NodeAddress;
 import dev.ringo.node.server.NodeOptions;
@@ -80,9 +75,11 @@ final class StoredFormatTest {
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private static final ObjectMapper JSON = new ObjectMapper();
+  private static final String TOKEN = "0".repeat(32);
 
   @TempDir private static Path fixture;
   private static Path keyFile;
+  private static Path tokenFile;
 
   /** Runs on the fixture's data directory. */
   private static LocalNode running;
@@ -90,6 +87,7 @@ final class StoredFormatTest {
   @BeforeAll
   static void startOnTheDataDirectory() throws IOException {
     unpack(fixture);
+    tokenFile = Files.writeString(fixture.resolve("token"), TOKEN);
     keyFile = Files.writeString(fixture.resolve("key"), "not a secret: the key of a test fixture");
     NodeDirectory directory =
         NodeDirectory.open(NodeDirectory.find(fixture.resolve("data")).orElseThrow());
@@ -102,7 +100,9 @@ final class StoredFormatTest {
                 List.of(),
                 Optional.empty(),
                 // Keeps the fixture's idempotency key from expiring.
-                List.of("ringo.domain.idempotency-period=18000d", "ringo.http.tokens=off")));
+                List.of(
+                    "ringo.domain.idempotency-period=18000d",
+                    "ringo.http.admin-token-file=" + tokenFile)));
     running.join(List.of());
     Awaitility.await()
         .atMost(TIMEOUT)
@@ -135,22 +135,9 @@ final class StoredFormatTest {
 
   @Test
   void tokensKeepTheirPermissions() throws Exception {
-    var result =
-        running
-            .client()
-            .table(Route.TOKEN_TABLE, Codec.utf8(), Codec.json(Token.class))
-            .fetch("shipper")
-            .toCompletableFuture()
-            .get();
-    Token token = ((Present<Token>) result).value();
-    assertThat(token.hash()).isNotEmpty();
-    assertThat(token.created()).isPositive();
-    assertThat(token.rights())
-        .isEqualTo(
-            Map.of(
-                Permission.READ, List.of("people"),
-                Permission.APPEND, List.of("events"),
-                Permission.WRITE, List.of("sessions")));
+    assertThat(get(running, "tokens"))
+        .contains(
+            "\"shipper\",\"read\":[\"people\"],\"append\":[\"events\"],\"write\":[\"sessions\"],\"created\":\"20");
   }
 
   @Test
@@ -262,7 +249,7 @@ final class StoredFormatTest {
   }
 
   private static void assertRefused(int format, Object... arguments) {
-    String[] words = Stream.of(arguments).map(String::valueOf).toArray(String[]::new);
+    String[] words = commandLine(arguments);
     StringWriter errors = new StringWriter();
     assertThat(Main.ringo(words).setErr(new PrintWriter(errors, true)).execute(words)).isNotZero();
     assertThat(errors.toString()).contains("has format " + format, "use the version that wrote it");
@@ -333,7 +320,9 @@ final class StoredFormatTest {
   }
 
   private static HttpRequest.Builder request(LocalNode node, String path) {
-    return HttpRequest.newBuilder(node.gateway().resolve("/mon/" + path)).timeout(TIMEOUT);
+    return HttpRequest.newBuilder(node.gateway().resolve("/mon/" + path))
+        .timeout(TIMEOUT)
+        .header("Authorization", "Bearer " + TOKEN);
   }
 
   private static HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
@@ -348,7 +337,7 @@ final class StoredFormatTest {
 
   /** Runs a command that must succeed, and returns its standard output. */
   private static String ringo(Object... arguments) {
-    String[] words = Stream.of(arguments).map(String::valueOf).toArray(String[]::new);
+    String[] words = commandLine(arguments);
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     PrintStream original = System.out;
     System.setOut(new PrintStream(output, true, UTF_8));
@@ -358,6 +347,17 @@ final class StoredFormatTest {
       System.setOut(original);
     }
     return output.toString(UTF_8);
+  }
+
+  private static String[] commandLine(Object... arguments) {
+    return Stream.of(arguments)
+        .map(String::valueOf)
+        .flatMap(
+            word ->
+                word.equals("--url")
+                    ? Stream.of("--token-file=" + tokenFile, word)
+                    : Stream.of(word))
+        .toArray(String[]::new);
   }
 
   private static void unpack(Path directory) throws IOException {

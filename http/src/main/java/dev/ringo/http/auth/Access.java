@@ -11,9 +11,6 @@ import akka.http.javadsl.model.headers.RawHeader;
 import akka.http.javadsl.model.headers.RawRequestURI;
 import akka.stream.javadsl.Flow;
 import akka.util.ByteString;
-import dev.ringo.client.FetchResult;
-import dev.ringo.client.FetchResult.NotFetched;
-import dev.ringo.client.FetchResult.Present;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.Caller;
 import dev.ringo.http.exchange.ErrorCode;
@@ -24,6 +21,8 @@ import dev.ringo.http.exchange.RequiredPermission;
 import dev.ringo.http.exchange.Route;
 import dev.ringo.http.exchange.Timeouts;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -56,15 +55,8 @@ public record Access(Tokens tokens) {
 
   private static final HttpResponse EXPIRED = unauthorized("This token has expired.");
 
-  private static final HttpResponse OFF =
-      ErrorCode.NO_SUCH_TABLE.reply("Tokens are off (ringo.http.tokens).");
-
-  private static final HttpResponse UNDECIDED =
-      ErrorCode.UNAVAILABLE.reply(
-          "This node has just started and does not know yet whether tokens are enabled.");
-  private static final HttpResponse NOT_LOADED =
-      ErrorCode.UNAVAILABLE.reply(
-          "This node has not been able to read the tokens since it started. See 'ringo status'.");
+  /** The shortest wait for the metadata log. Requests that diagnose it then use the saved image. */
+  private static final Duration MIN_WAIT = Duration.ofSeconds(1);
 
   private static HttpResponse unauthorized(String message) {
     return ErrorCode.UNAUTHORIZED.reply(message).addHeader(CHALLENGE);
@@ -77,35 +69,43 @@ public record Access(Tokens tokens) {
   /** Returns the operation for a call, or one that refuses the call. */
   public CompletionStage<Operation> admit(Call call, Function<Call, Operation> dispatch) {
     RequiredPermission named = call.route().requiredPermission(call);
-    boolean isProbe = call.route() == Route.READY;
-    // The decision needs a cluster, which may not form until an operator forgets the lost nodes.
-    boolean cannotWait = call.route().isForRecovery() && tokens.isAloneWithoutTokens();
-    if ((named.token() || isProbe) && !tokens.isDecided() && !cannotWait) {
-      Function<Timeouts, Duration> defaultTimeout = call.isGet() ? Timeouts::get : Timeouts::put;
-      return tokens
-          .awaitDecision(call.timeout(isProbe ? Timeouts::monitoring : defaultTimeout))
-          .thenCompose(
-              isDecided ->
-                  isDecided
-                      ? admit(call, dispatch)
-                      : CompletableFuture.completedFuture(refuse(call, UNDECIDED)));
+    if (!named.token() && call.route() != Route.READY) {
+      return CompletableFuture.completedFuture(dispatch.apply(call));
     }
-    if (isProbe && tokens.areEnabled()) {
-      return tokens
-          .awaitLoaded(call.timeout(Timeouts::monitoring))
-          .thenApply(areLoaded -> areLoaded ? dispatch.apply(call) : refuse(call, NOT_LOADED));
-    }
+    return confirmTokens(call)
+        .thenCompose(
+            isConfirmed ->
+                isConfirmed
+                    ? authorize(call, named, dispatch)
+                    : CompletableFuture.completedFuture(
+                        refuse(call, ErrorCode.UNAVAILABLE.reply(Tokens.UNCONFIRMED))));
+  }
+
+  private CompletionStage<Boolean> confirmTokens(Call call) {
+    return switch (call.route()) {
+      case HEALTH, NODES, METRICS -> tokens.confirm(MIN_WAIT).thenApply(any -> tokens.hasImage());
+      case READY -> tokens.confirm(call.timeout(Timeouts::monitoring));
+      default ->
+          tokens.confirm(
+              Collections.max(
+                  List.of(MIN_WAIT, call.timeout(call.isGet() ? Timeouts::get : Timeouts::put))));
+    };
+  }
+
+  private CompletionStage<Operation> authorize(
+      Call call, RequiredPermission named, Function<Call, Operation> dispatch) {
     Optional<String> systemPath = named.name().flatMap(Route::systemTablePath);
-    boolean isBackup = systemPath.filter(Call.TOKENS::equals).isPresent() && isBackup(call);
+
     boolean isAtItsPath = systemPath.filter(call.path()::startsWith).isPresent();
     // A table that has lost all its replicas cannot be used until it is deleted.
-    boolean isDeletion = call.route() == Route.TABLE && call.is(HttpMethods.DELETE);
-    if (systemPath.isPresent() && !isBackup && !isAtItsPath && !isDeletion) {
+    boolean isDeletion =
+        call.route() == Route.TABLE
+            && call.is(HttpMethods.DELETE)
+            && !systemPath.equals(Optional.of(Call.TOKENS));
+    if (systemPath.isPresent() && !isAtItsPath && !isDeletion) {
       String message =
           "'%s' is a system table: use %s.".formatted(named.name().get(), systemPath.get());
       return CompletableFuture.completedFuture(refuse(call, ErrorCode.FORBIDDEN.reply(message)));
-    } else if (isBackup && !tokens.areEnabled()) {
-      return CompletableFuture.completedFuture(refuse(call, OFF));
     }
     RequiredPermission required =
         systemPath.isPresent() ? RequiredPermission.forAll(Permission.ADMIN) : named;
@@ -118,9 +118,7 @@ public record Access(Tokens tokens) {
     }
     Matcher bearer = BEARER.matcher(call.header("Authorization").orElse(""));
     return bearer.matches()
-        ? tokens
-            .find(bearer.group(1), call.route().isForRecovery())
-            .thenApply(found -> admit(call, required, found, dispatch))
+        ? tokens.find(bearer.group(1)).thenApply(found -> admit(call, required, found, dispatch))
         : CompletableFuture.completedFuture(refuse(call, NO_TOKEN));
   }
 
@@ -145,29 +143,21 @@ public record Access(Tokens tokens) {
     }
   }
 
-  /** Whether the call backs up the tokens, or restores a token that is missing. */
-  private boolean isBackup(Call call) {
-    return call.parameters().flag("backup")
-        && (call.isGet() || call.header("If-None-Match").filter("*"::equals).isPresent());
-  }
-
   private Operation admit(
       Call call,
       RequiredPermission required,
-      FetchResult<TokenHolder> found,
+      Tokens.Lookup found,
       Function<Call, Operation> dispatch) {
-    if (found instanceof NotFetched<TokenHolder> failed) {
-      return refuse(
-          call,
-          ErrorCode.UNAVAILABLE.reply(
-              "This node does not know the token, and cannot look it up now: "
-                  + failed.failure().message()
-                  + "."));
-    } else if (!(found instanceof Present<TokenHolder> present)) {
-      return refuse(call, INVALID_TOKEN);
-    } else {
-      return admit(call, required, present.value(), dispatch);
-    }
+    return found
+        .holder()
+        .map(holder -> admit(call, required, holder, dispatch))
+        .orElseGet(
+            () ->
+                refuse(
+                    call,
+                    found.isConclusive()
+                        ? INVALID_TOKEN
+                        : ErrorCode.UNAVAILABLE.reply(Tokens.UNKNOWN)));
   }
 
   private Operation admit(

@@ -2,9 +2,6 @@ package dev.ringo.http.auth;
 
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
-import dev.ringo.client.FetchResult;
-import dev.ringo.client.FetchResult.NotFetched;
-import dev.ringo.client.FetchResult.Present;
 import dev.ringo.http.exchange.Caller;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.s3.exchange.S3Error;
@@ -57,22 +54,25 @@ public record AccessKeys(Access access) {
    * Admits a request, or fails with an S3 error.
    *
    * @param isSignedWith tests a secret access key
-   * @param timeout for a starting node to find out whether tokens are on
+   * @param timeout for this node to catch up with the metadata log
    */
   public CompletionStage<Grant> admit(
       HttpRequest request, String keyId, Predicate<String> isSignedWith, Duration timeout) {
+    return access
+        .tokens()
+        .confirm(timeout)
+        .thenCompose(
+            isConfirmed ->
+                isConfirmed
+                    ? authenticate(request, keyId, isSignedWith)
+                    : CompletableFuture.failedFuture(
+                        S3Error.SERVICE_UNAVAILABLE.exception(Tokens.UNCONFIRMED)));
+  }
+
+  private CompletionStage<Grant> authenticate(
+      HttpRequest request, String keyId, Predicate<String> isSignedWith) {
     Tokens tokens = access.tokens();
-    if (!tokens.isDecided()) {
-      return tokens
-          .awaitDecision(timeout)
-          .thenCompose(
-              isDecided ->
-                  isDecided
-                      ? admit(request, keyId, isSignedWith, timeout)
-                      : CompletableFuture.failedFuture(
-                          S3Error.SERVICE_UNAVAILABLE.exception(
-                              "This node does not know yet whether tokens are enabled.")));
-    } else if (!tokens.areEnabled()) {
+    if (!tokens.areEnabled()) {
       return CompletableFuture.completedFuture(
           new Grant(
               "-",
@@ -85,18 +85,17 @@ public record AccessKeys(Access access) {
           S3Error.INVALID_ACCESS_KEY_ID.exception(MasterKey.MISSING));
     }
     return tokens
-        .findByName(
+        .find(
             keyId,
             holder -> tokens.secretAccessKey(holder.token()).filter(isSignedWith).isPresent())
         .thenApply(found -> grant(request, holder(keyId, found)));
   }
 
-  private TokenHolder holder(String keyId, FetchResult<TokenHolder> found) {
-    if (found instanceof Present<TokenHolder> present) {
-      return present.value();
-    } else if (found instanceof NotFetched<TokenHolder> failed) {
-      throw S3Error.SERVICE_UNAVAILABLE.exception(
-          "This node cannot look up the access key now: " + failed.failure().message() + ".");
+  private TokenHolder holder(String keyId, Tokens.Lookup found) {
+    if (found.holder().isPresent()) {
+      return found.holder().get();
+    } else if (!found.isConclusive()) {
+      throw S3Error.SERVICE_UNAVAILABLE.exception(Tokens.UNKNOWN);
     }
     throw access.tokens().isKnown(keyId)
         ? S3Error.SIGNATURE_DOES_NOT_MATCH.exception(

@@ -1,6 +1,8 @@
 package dev.ringo.http.auth;
 
 import dev.ringo.format.file.Disk;
+import dev.ringo.metadata.image.Token;
+import dev.ringo.metadata.image.TokensImage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -11,15 +13,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The bootstrap admin token of a cluster that has no tokens. Each node that finds no token offers
- * one under the same name, and the table accepts one offer. An offer is persisted first and reused
- * until its outcome is known, so that a crash cannot lose the secret.
+ * The first admin token of a cluster. Each node that turns tokens on offers one, and the metadata
+ * log accepts one offer. An offer is persisted first and reused until its outcome is known, so that
+ * a crash cannot lose the secret.
  */
 final class FirstToken {
 
-  static final String NAME = "admin";
-
-  /** The file with the offered secret, until it is known whether the table accepted the offer. */
+  /** The file with the offered secret, until it is known whether the log accepted the offer. */
   private final Optional<Path> offer;
 
   private final CompletableFuture<String> created = new CompletableFuture<>();
@@ -35,25 +35,25 @@ final class FirstToken {
     this.offered = offer.filter(Files::exists).flatMap(FirstToken::read);
   }
 
-  /** Completes with the secret if the table accepted this node's offer. */
+  /** Completes with the secret if the log accepted this node's offer. */
   CompletableFuture<String> created() {
     return created;
   }
 
   synchronized String offer() {
     if (offered.isEmpty()) {
-      String secret = Secret.of(NAME);
+      String secret = Secret.of(TokensImage.FIRST_NAME);
       offer.ifPresent(path -> write(path, secret));
       offered = Optional.of(secret);
     }
     return offered.get();
   }
 
-  /** Compares the token in the table with the offer of this node. */
-  synchronized void onFound(TokenHolder admin) {
+  /** Compares the token in the log with the offer of this node. */
+  synchronized void settle(Optional<Token> admin) {
     if (offered.isPresent()) {
-      boolean isAccepted = admin.matches(Secret.hash(offered.get()));
-      offer.ifPresent(path -> settle(path, isAccepted));
+      boolean isAccepted = admin.map(Token::hash).equals(offered.map(Tokens::hash));
+      offer.ifPresent(path -> keepOrDelete(path, isAccepted));
       if (isAccepted) {
         created.complete(offered.get());
       }
@@ -65,7 +65,7 @@ final class FirstToken {
   private static Optional<String> read(Path path) {
     try {
       String line = Files.readString(path, StandardCharsets.ISO_8859_1);
-      return line.startsWith(NAME) && line.endsWith("\n")
+      return line.startsWith(TokensImage.FIRST_NAME) && line.endsWith("\n")
           ? Optional.of(line.strip())
           : Optional.empty();
     } catch (IOException e) {
@@ -81,8 +81,8 @@ final class FirstToken {
     }
   }
 
-  /** Moves the secret to its final file, or deletes it if the table accepted another offer. */
-  private static void settle(Path path, boolean isAccepted) {
+  /** Moves the secret to its final file, or deletes it if the log accepted another offer. */
+  private static void keepOrDelete(Path path, boolean isAccepted) {
     try {
       if (isAccepted) {
         Files.move(path, path.resolveSibling("admin-token"), StandardCopyOption.REPLACE_EXISTING);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.typesafe.config.Config;
 import dev.ringo.format.Digests;
+import dev.ringo.metadata.image.Token;
 import dev.ringo.rpc.tls.CertificateAuthority;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,10 +2,10 @@ package dev.ringo.http.auth;
 
 import dev.ringo.http.exchange.Caller;
 import dev.ringo.http.exchange.Permission;
+import dev.ringo.metadata.image.Token;
 import dev.ringo.monitoring.RateLimit;
 import dev.ringo.ring.DomainName;
 import java.security.MessageDigest;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -27,24 +27,20 @@ record TokenHolder(
     byte[] hash,
     RateLimit requests,
     RateLimit bytes,
-    long createdNanos,
     Map<Permission, List<NamePattern>> names)
     implements Caller {
-
-  private static final long PROPAGATION_NANOS = Duration.ofSeconds(10).toNanos();
 
   static TokenHolder of(String name, Token token) {
     Map<Permission, List<NamePattern>> names = new EnumMap<>(Permission.class);
     for (Permission permission : Permission.values()) {
       List<NamePattern> covered = new ArrayList<>();
-      token
-          .rights()
-          .forEach(
-              (granted, patterns) -> {
-                if (granted.includes(permission)) {
-                  patterns.forEach(text -> NamePattern.parse(text).ifPresent(covered::add));
-                }
-              });
+      for (Permission granted : Permission.values()) {
+        if (granted.includes(permission)) {
+          granted
+              .namesIn(token.rights())
+              .forEach(text -> NamePattern.parse(text).ifPresent(covered::add));
+        }
+      }
       names.put(permission, List.copyOf(covered));
     }
     return new TokenHolder(
@@ -53,7 +49,6 @@ record TokenHolder(
         Base64.getDecoder().decode(token.hash()),
         new RateLimit(token.requests()),
         new RateLimit(token.bytes()),
-        System.nanoTime(),
         names);
   }
 
@@ -69,12 +64,7 @@ record TokenHolder(
   }
 
   boolean isExpired() {
-    return token.expires() > 0 && Instant.now().getEpochSecond() >= token.expires();
-  }
-
-  /** Whether this node must have received the token by now, unless the token was revoked. */
-  boolean isPropagated() {
-    return System.nanoTime() - createdNanos > PROPAGATION_NANOS;
+    return token.isExpiredAt(Instant.now());
   }
 
   @Override

@@ -1,65 +1,126 @@
 package dev.ringo.http.auth;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCodes;
-import dev.ringo.client.WriteResult;
-import dev.ringo.client.WriteResult.Conflict;
-import dev.ringo.client.WriteResult.NotWritten;
-import dev.ringo.client.WriteResult.UnknownWrite;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ringo.cluster.MetadataLog;
 import dev.ringo.http.exchange.Age;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.ErrorCode;
-import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.Operation;
 import dev.ringo.http.exchange.Parameters;
 import dev.ringo.http.exchange.Permission;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.Route;
 import dev.ringo.http.exchange.Timeouts;
+import dev.ringo.http.exchange.Uploads;
+import dev.ringo.metadata.image.Token;
+import dev.ringo.metadata.image.TokensImage;
+import dev.ringo.metadata.log.ProposalOutcome;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.Collection;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 
-/** The requests that create, list and revoke tokens. */
-public record TokenRequests(Tokens tokens) {
+/** The requests that create, list, revoke, back up and restore tokens. */
+public record TokenRequests(Tokens tokens, Uploads uploads) {
+
+  /** The size limit of a token as JSON, which keeps its record below the limit of the log. */
+  private static final int MAX_BYTES = 32 * 1024;
+
+  private static final Pattern HASH = Pattern.compile("[A-Za-z0-9+/]{43}=");
+
+  private static final HttpResponse NO_MAJORITY =
+      ErrorCode.UNAVAILABLE.reply(
+          "Tokens cannot be listed or changed: " + MetadataLog.NO_MAJORITY + ".");
 
   public Operation of(Call call) {
+    boolean isBackup = call.parameters().flag("backup");
     if (!tokens.areEnabled()) {
-      return Operation.reply(
-          ErrorCode.INVALID.reply("Tokens are off on this node: see ringo.http.tokens."));
+      ErrorCode code = isBackup ? ErrorCode.NO_SUCH_TABLE : ErrorCode.INVALID;
+      return Operation.reply(code.reply("Tokens are off: see ringo.http.tokens."));
     }
-    return call.route() == Route.TOKENS ? Operation.reply(list()) : named(call);
+    Duration timeout = call.timeout(Timeouts::get);
+    return call.route() == Route.TOKEN
+        ? named(call, timeout)
+        : () ->
+            tokens
+                .read(timeout)
+                .thenApply(found -> found.map(all -> list(all, isBackup)).orElse(NO_MAJORITY));
   }
 
-  private Operation named(Call call) {
+  private Operation named(Call call, Duration timeout) {
     String name = call.path().substring(Call.TOKENS.length() + 1);
     if (!Tokens.isName(name)) {
       return Operation.reply(
           ErrorCode.BAD_PARAMETER.reply(
               "A token name must be 1 to 64 letters, digits, hyphens or underscores."));
+    } else if (call.is(HttpMethods.PUT)) {
+      return (Operation.OnBody)
+          () ->
+              uploads.receive(
+                  call.request(), MAX_BYTES, body -> restore(name, body.bytes(), timeout));
     }
-    Duration timeout = call.timeout(Timeouts::get);
     return call.is(HttpMethods.POST)
         ? create(name, call.parameters(), timeout)
         : () -> tokens.revoke(name, timeout).thenApply(result -> revoked(name, result));
   }
 
-  private HttpResponse list() {
-    Collection<TokenHolder> all = new TreeMap<>(tokens.all()).values();
-    return Replies.list(all.stream().map(one -> fields(one.name(), one.token())), "tokens");
+  private static HttpResponse list(TokensImage all, boolean isBackup) {
+    return Replies.list(
+        all.byName().entrySet().stream()
+            .map(
+                it ->
+                    isBackup
+                        ? tableEntry(it.getKey(), it.getValue())
+                        : fields(it.getKey(), it.getValue())),
+        "tokens");
+  }
+
+  /** A backup stores the tokens like a table. */
+  private static Map<String, Object> tableEntry(String name, Token token) {
+    return Replies.object("path", name, "version", 1, "value", Replies.jsonOf(token).toArray());
+  }
+
+  private CompletionStage<HttpResponse> restore(String name, byte[] json, Duration timeout) {
+    return parse(json)
+        .map(token -> store(name, token, fields(name, token), timeout))
+        .orElseGet(
+            () ->
+                completedFuture(
+                    ErrorCode.BAD_PARAMETER.reply("The body must be a token from a backup.")));
+  }
+
+  private static Optional<Token> parse(byte[] json) {
+    try {
+      return Optional.ofNullable(
+              new ObjectMapper()
+                  .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+                  .readValue(json, Token.class))
+          .filter(token -> HASH.matcher(token.hash()).matches());
+    } catch (IOException e) {
+      return Optional.empty();
+    }
   }
 
   private static Map<String, Object> fields(String name, Token token) {
     Map<String, Object> fields = Replies.object("name", name);
-    token.rights().forEach((permission, names) -> fields.put(permission.word(), names));
+    for (Permission permission : Permission.values()) {
+      List<String> names = permission.namesIn(token.rights());
+      if (!names.isEmpty()) {
+        fields.put(permission.word(), names);
+      }
+    }
     fields.put("created", Instant.ofEpochSecond(token.created()).toString());
     if (token.expires() > 0) {
       fields.put("expires", Instant.ofEpochSecond(token.expires()).toString());
@@ -74,15 +135,12 @@ public record TokenRequests(Tokens tokens) {
   }
 
   private Operation create(String name, Parameters parameters, Duration timeout) {
-    Map<Permission, List<String>> permissions = new EnumMap<>(Permission.class);
-    for (Permission permission : Permission.values()) {
-      parameters
-          .read(
-              permission.word(),
-              TokenRequests::names,
-              "a comma-separated list of percent-encoded names")
-          .ifPresent(names -> permissions.put(permission, names));
-    }
+    Token.Rights rights =
+        new Token.Rights(
+            granted(parameters, Permission.READ),
+            granted(parameters, Permission.APPEND),
+            granted(parameters, Permission.WRITE),
+            granted(parameters, Permission.ADMIN));
     long now = Instant.now().getEpochSecond();
     long age =
         parameters.read("expires", Age::parse, Age.FORMAT).map(Duration::toSeconds).orElse(0L);
@@ -93,14 +151,21 @@ public record TokenRequests(Tokens tokens) {
     }
     String secret = Secret.of(name);
     Token token =
-        new Token(Tokens.hash(secret), permissions, now, age == 0 ? 0 : now + age, requests, bytes);
-    return tokens.all().size() >= Tokens.MAX_TOKENS
-        ? Operation.reply(
-            ErrorCode.FULL.reply("There are " + Tokens.MAX_TOKENS + " tokens: revoke some first."))
-        : () ->
-            tokens
-                .create(name, token, timeout)
-                .thenApply(result -> created(name, token, secret, result));
+        new Token(Tokens.hash(secret), rights, now, age == 0 ? 0 : now + age, requests, bytes);
+    if (Replies.jsonOf(token).size() > MAX_BYTES) {
+      return Operation.reply(
+          ErrorCode.BAD_PARAMETER.reply("The token has too many names: use prefixes."));
+    }
+    return () -> store(name, token, withSecrets(name, token, secret), timeout);
+  }
+
+  private static List<String> granted(Parameters parameters, Permission permission) {
+    return parameters
+        .read(
+            permission.word(),
+            TokenRequests::names,
+            "a comma-separated list of percent-encoded names")
+        .orElse(List.of());
   }
 
   private static long number(Parameters parameters, String name) {
@@ -120,36 +185,51 @@ public record TokenRequests(Tokens tokens) {
         : Optional.empty();
   }
 
-  private HttpResponse created(String name, Token token, String secret, WriteResult result) {
-    if (result instanceof Conflict) {
-      return ErrorCode.TOKEN_EXISTS.reply(
-          "A token named '" + name + "' already exists. Revoke it or choose another name.");
-    }
+  private Map<String, Object> withSecrets(String name, Token token, String secret) {
     Map<String, Object> fields = new LinkedHashMap<>(Map.of("token", secret));
     fields.putAll(fields(name, token));
     tokens
         .secretAccessKey(token)
         .ifPresent(
             key -> fields.putAll(Replies.object("access_key_id", name, "secret_access_key", key)));
-    return failure(name, result)
-        .orElseGet(() -> Replies.json(StatusCodes.CREATED, fields).addHeader(Replies.NO_STORE));
+    return fields;
   }
 
-  private static HttpResponse revoked(String name, Optional<WriteResult> result) {
-    return result
-        .map(done -> failure(name, done).orElseGet(() -> Replies.ok(Map.of("revoked", name))))
-        .orElseGet(() -> ErrorCode.NO_SUCH_TOKEN.reply("There is no token '" + name + "'."));
+  private CompletionStage<HttpResponse> store(
+      String name, Token token, Map<String, Object> reply, Duration timeout) {
+    return tokens
+        .create(name, token, timeout)
+        .thenApply(
+            outcome ->
+                switch (outcome) {
+                  case APPLIED ->
+                      Replies.json(StatusCodes.CREATED, reply).addHeader(Replies.NO_STORE);
+                  case REJECTED -> rejected(name);
+                  case UNAVAILABLE -> Replies.notStored(NO_MAJORITY);
+                  case UNKNOWN -> unknown(name);
+                });
   }
 
-  private static Optional<HttpResponse> failure(String name, WriteResult result) {
-    if (result instanceof NotWritten not) {
-      return Optional.of(Failures.coded(not.failure()));
-    }
-    return result instanceof UnknownWrite
-        ? Optional.of(
-            Replies.unknown(
-                ErrorCode.OUTCOME_UNKNOWN.reply(
-                    "The outcome is unknown: look for '" + name + "' in the list.")))
-        : Optional.empty();
+  private HttpResponse rejected(String name) {
+    return tokens.image().isFullFor(name)
+        ? ErrorCode.FULL.reply(
+            "There are " + TokensImage.MAX_TOKENS + " tokens: revoke some first.")
+        : ErrorCode.TOKEN_EXISTS.reply(
+            "A token named '" + name + "' already exists. Revoke it or choose another name.");
+  }
+
+  private static HttpResponse revoked(String name, ProposalOutcome outcome) {
+    return switch (outcome) {
+      case APPLIED -> Replies.ok(Map.of("revoked", name));
+      case REJECTED -> ErrorCode.NO_SUCH_TOKEN.reply("There is no token '" + name + "'.");
+      case UNAVAILABLE -> Replies.notStored(NO_MAJORITY);
+      case UNKNOWN -> unknown(name);
+    };
+  }
+
+  private static HttpResponse unknown(String name) {
+    return Replies.unknown(
+        ErrorCode.OUTCOME_UNKNOWN.reply(
+            "The outcome is unknown: look for '" + name + "' in the list."));
   }
 }

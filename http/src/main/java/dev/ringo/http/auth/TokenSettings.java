@@ -10,15 +10,13 @@ import java.util.regex.Pattern;
 /**
  * The settings of tokens.
  *
- * @param isOn whether requests need a token
- * @param followsOthers whether requests also need a token once another node has tokens on
+ * @param isOn whether this node turns tokens on for its cluster
  * @param adminSecret the secret in {@code ringo.http.admin-token-file}
  * @param masterKey the text in {@code ringo.http.s3.master-key-file}
  * @param directory the node's directory, for the first token of a new cluster
  */
 public record TokenSettings(
     boolean isOn,
-    boolean followsOthers,
     Optional<String> adminSecret,
     Optional<String> masterKey,
     Optional<Path> directory) {
@@ -47,8 +45,7 @@ public record TokenSettings(
         config.getBoolean("ringo.store.on-disk")
             ? Optional.of(Path.of(config.getString("ringo.journal.directory")))
             : Optional.empty();
-    return new TokenSettings(
-        isOn, !isOn && mode.equals("auto"), secret, MasterKey.configured(config), directory);
+    return new TokenSettings(isOn, secret, MasterKey.configured(config), directory);
   }
 
   private static String read(String file) {

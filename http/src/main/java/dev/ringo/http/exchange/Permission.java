@@ -1,30 +1,37 @@
 package dev.ringo.http.exchange;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.ringo.metadata.image.Token;
+import java.util.List;
 import java.util.Locale;
 
 /** A permission on domains and tables. */
 public enum Permission {
-  @JsonProperty("READ")
   READ,
 
   /** Permission to add values to domains. */
-  @JsonProperty("APPEND")
   APPEND,
 
   /** Permission to append, and to set and delete keys of tables. */
-  @JsonProperty("WRITE")
   WRITE,
 
   /**
    * All permissions, including creating domains and tables. If granted for all names, also cluster
    * administration.
    */
-  @JsonProperty("ADMIN")
   ADMIN;
 
   public boolean includes(Permission other) {
     return this == other || this == ADMIN || (this == WRITE && other == APPEND);
+  }
+
+  /** Returns the names for which exactly this permission was granted. */
+  public List<String> namesIn(Token.Rights rights) {
+    return switch (this) {
+      case READ -> rights.read();
+      case APPEND -> rights.append();
+      case WRITE -> rights.write();
+      case ADMIN -> rights.admin();
+    };
   }
 
   public String word() {

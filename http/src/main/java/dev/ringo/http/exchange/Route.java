@@ -50,7 +50,7 @@ public enum Route {
   RESET_DOMAINS("/mon/domains/reset", GET, HEAD, POST),
   ERASURES("/mon/erasures", GET, HEAD),
   TOKENS("/mon/tokens", GET, HEAD),
-  TOKEN("/mon/tokens/<name>", POST, DELETE),
+  TOKEN("/mon/tokens/<name>", POST, PUT, DELETE),
   MEMBERS("/cluster/members", GET, HEAD),
   MEMBER("/cluster/members/<address>", GET, HEAD, PUT, DELETE),
   SHARDS("/cluster/shards/<name>", GET, HEAD),
@@ -63,13 +63,10 @@ public enum Route {
   /** All other paths. Requests for them get an error, whatever their method is. */
   UNKNOWN("other");
 
-  /** The table of tokens. */
-  public static final DomainName TOKEN_TABLE = BuiltInTables.TOKENS;
-
   /** The system tables, and the paths that give access to them. */
   private static final Map<DomainName, String> SYSTEM_TABLES =
       Map.of(
-          TOKEN_TABLE,
+          BuiltInTables.TOKENS,
           Call.TOKENS,
           BuiltInTables.ERASURES,
           Call.ERASURES,

@@ -8,6 +8,7 @@ import akka.stream.javadsl.Flow;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.client.RingoClient;
+import dev.ringo.http.auth.Tokens;
 import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.HostNames;
 import dev.ringo.http.management.Metrics;
@@ -63,7 +64,8 @@ public final class Gateway {
         ConfigFactory.parseMap(Map.of("ringo.http.host", host, "ringo.http.port", port))
             .withFallback(system.settings().config());
     Optional<Supplier<SSLEngine>> tls = Certificates.of(config).map(own -> own::forClients);
-    return bind(system, client, GatewaySettings.of(config), tls).thenApply(Gateway::address);
+    return bind(system, client, Tokens.get(system), GatewaySettings.of(config), tls)
+        .thenApply(Gateway::address);
   }
 
   /**
@@ -74,6 +76,7 @@ public final class Gateway {
   static CompletionStage<Gateway> bind(
       ActorSystem<?> system,
       RingoClient client,
+      Tokens tokens,
       GatewaySettings settings,
       Optional<Supplier<SSLEngine>> tls) {
     Connections connections = new Connections();
@@ -82,6 +85,7 @@ public final class Gateway {
         handler(
             system,
             client,
+            tokens,
             settings,
             settings.hostNames(Certificates.of(system.settings().config())),
             connections::count,
@@ -130,6 +134,7 @@ public final class Gateway {
   static RequestHandler handler(
       ActorSystem<?> system,
       RingoClient client,
+      Tokens tokens,
       GatewaySettings settings,
       HostNames names,
       IntSupplier connections,
@@ -144,7 +149,8 @@ public final class Gateway {
             settings.heartbeatInterval(),
             SystemMaterializer.get(system).materializer(),
             stopping),
-        new Metrics(client, settings.budgets(), LoadMeter.get(system).totals(), connections));
+        new Metrics(client, settings.budgets(), LoadMeter.get(system).totals(), connections),
+        tokens);
   }
 
   /**

@@ -68,7 +68,7 @@ final class RequestHandler {
   private final Monitoring monitoring;
   private final ClusterManagement management;
 
-  RequestHandler(GatewayContext context, Metrics metrics) {
+  RequestHandler(GatewayContext context, Metrics metrics, Tokens known) {
     this.context = context;
     this.system = Adapter.toTyped(context.materializer().system());
     this.uploads = new Uploads(context);
@@ -78,9 +78,9 @@ final class RequestHandler {
     this.replicaCounts = new ReplicaCountRequests(context.client());
     this.erasures = new ErasureRequests(context.client());
     this.proofs = new ProofRequests(system, context.budgets().replies());
-    Tokens known = Tokens.get(system);
+
     this.access = new Access(known);
-    this.tokens = new TokenRequests(known);
+    this.tokens = new TokenRequests(known, uploads);
     this.management = new ClusterManagement(context);
     this.metrics = metrics;
     this.monitoring =

@@ -1,7 +1,6 @@
 package dev.ringo.http.management;
 
 import dev.ringo.cluster.MissingNode;
-import dev.ringo.http.exchange.Route;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.DomainName;
@@ -56,9 +55,7 @@ final class RemovalSafety {
               .map(DomainName::toString)
               .collect(Collectors.joining(", ", "tables that may lose their last writes: ", "")));
     }
-    if (tables.contains(Route.TOKEN_TABLE)) {
-      risks.add("a recently revoked token may be valid again, and a new one may be lost");
-    }
+
     if (tables.contains(BuiltInTables.ERASURES)) {
       risks.add("a recent erasure may have to be repeated");
     }
@@ -74,6 +71,7 @@ final class RemovalSafety {
     }
     if (2 * health.unreachable().size() >= health.nodes()) {
       risks.add("this node reaches no majority, so the cluster splits if the others still run");
+      risks.add("a recently revoked token may be valid again, and a new one may be lost");
     }
     return risks;
   }

@@ -2,11 +2,11 @@ package dev.ringo.http.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.metadata.image.Token;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,8 +21,7 @@ final class FirstTokenTest {
     assertThat(secret).startsWith("admin.");
 
     FirstToken restarted = new FirstToken(Optional.of(directory));
-    restarted.onFound(
-        TokenHolder.of("admin", new Token(Tokens.hash(secret), Map.of(), 0, 0, 0, 0)));
+    restarted.settle(Optional.of(new Token(Tokens.hash(secret), Token.Rights.ALL, 0, 0, 0, 0)));
     Path file = directory.resolve("admin-token");
     assertThat(file).hasContent(secret);
     assertThat(Files.getPosixFilePermissions(file))

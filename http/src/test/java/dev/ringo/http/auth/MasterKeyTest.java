@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.ringo.metadata.image.Token;
 import dev.ringo.rpc.tls.CertificateAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class MasterKeyTest {
 
-  private static final Token TOKEN = new Token("hash", Map.of(), 0, 0, 0, 0);
+  private static final Token TOKEN = new Token("hash", Token.Rights.ALL, 0, 0, 0, 0);
   private static final String FILE = "ringo.http.s3.master-key-file";
 
   @TempDir private Path directory;

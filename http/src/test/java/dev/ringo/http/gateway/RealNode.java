@@ -92,7 +92,10 @@ final class RealNode implements AutoCloseable {
     beforeGateway.accept(system);
     GatewaySettings settings = GatewaySettings.of(system.settings().config());
     budgets = settings.budgets();
-    gateway = Gateway.bind(system, client, settings, Optional.empty()).toCompletableFuture().join();
+    gateway =
+        Gateway.bind(system, client, Tokens.get(system), settings, Optional.empty())
+            .toCompletableFuture()
+            .join();
   }
 
   /**

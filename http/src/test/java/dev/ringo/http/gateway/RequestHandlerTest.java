@@ -6,6 +6,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.headers.RawRequestURI;
 import com.typesafe.config.ConfigFactory;
+import dev.ringo.http.auth.Tokens;
 import dev.ringo.http.exchange.HostNames;
 import dev.ringo.http.exchange.PercentEncoding;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +26,7 @@ final class RequestHandlerTest {
       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~!$&'()*+,;=:@";
 
   private static final ActorTestKit TEST_KIT =
-      ActorTestKit.create("requests", ConfigFactory.parseString("ringo.http.tokens = off"));
+      ActorTestKit.create("requests", ConfigFactory.empty());
 
   private final FakeRingo ringo = new FakeRingo();
   private final RequestHandler handler = handler();
@@ -38,7 +39,13 @@ final class RequestHandlerTest {
   private RequestHandler handler() {
     GatewaySettings settings = GatewaySettings.of(TEST_KIT.system().settings().config());
     return Gateway.handler(
-        TEST_KIT.system(), ringo, settings, HostNames.ANY, () -> 0, new CompletableFuture<>());
+        TEST_KIT.system(),
+        ringo,
+        Tokens.get(RealNode.shared().system),
+        settings,
+        HostNames.ANY,
+        () -> 0,
+        new CompletableFuture<>());
   }
 
   private int get(String target) {

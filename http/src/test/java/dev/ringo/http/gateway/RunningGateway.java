@@ -7,6 +7,7 @@ import akka.actor.CoordinatedShutdown;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.ringo.http.auth.Tokens;
 import dev.ringo.http.exchange.Budgets;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -27,14 +28,16 @@ final class RunningGateway implements AutoCloseable {
   private RunningGateway(String overrides, Optional<Supplier<SSLEngine>> tls) {
     Config config =
         ConfigFactory.parseString(overrides)
-            .withFallback(ConfigFactory.parseString("ringo.http { port = 0, tokens = off }"))
+            .withFallback(ConfigFactory.parseString("ringo.http.port = 0"))
             .withFallback(ConfigFactory.load());
     this.testKit = ActorTestKit.create("gateway", config.resolve());
     GatewaySettings settings = GatewaySettings.of(testKit.system().settings().config());
     ringo.limits = settings.values();
     this.budgets = settings.budgets();
     this.gateway =
-        Gateway.bind(testKit.system(), ringo, settings, tls).toCompletableFuture().join();
+        Gateway.bind(testKit.system(), ringo, Tokens.get(RealNode.shared().system), settings, tls)
+            .toCompletableFuture()
+            .join();
   }
 
   static RunningGateway start() {

@@ -1,22 +1,21 @@
 package dev.ringo.http.gateway;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import akka.actor.InternalActorRef;
-import akka.actor.typed.ActorSystem;
-import dev.ringo.client.Codec;
-import dev.ringo.client.SizeResult;
-import dev.ringo.client.Table;
-import dev.ringo.client.TableOptions;
 import dev.ringo.cluster.Membership;
-import dev.ringo.http.exchange.Route;
+import dev.ringo.cluster.MetadataLog;
+import dev.ringo.format.Digests;
+import dev.ringo.metadata.image.Token;
+import dev.ringo.metadata.image.TokenRecord;
 import dev.ringo.ring.NodeId;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,33 +24,26 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 final class TokensOfOthersTest {
 
-  private InternalActorRef catalog;
-
-  /** The test creates the table of tokens, as another node with tokens on would do. */
+  /** The test turns tokens on, as another node would do. */
   @Timeout(55)
   @Test
   void aNodeInAutoModeRequiresTokensOnceAnotherOneDoes() {
-    try (RealNode node =
-            new RealNode("ringo.http.timeout.put = 100 ms", system -> {}, this::suspendCatalog);
+    try (RealNode node = RealNode.start();
         Wire follower = node.connect()) {
-      assertThat(node.send("GET", "/mon/data?timeout=100", "").status()).isEqualTo(503);
-      assertThat(node.send("POST", "/mon/data/d/k", "v").status()).isEqualTo(503);
-      assertThat(node.send("GET", "/ready?timeout=100", "").status()).isEqualTo(503);
-      assertThat(node.send("GET", "/alive", "").status()).isEqualTo(200);
-      catalog.resume(null);
+
       assertThat(node.send("GET", "/ready?timeout=60000", "").status()).isEqualTo(200);
       assertThat(node.send("GET", "/mon/data", "").status()).isEqualTo(200);
       assertThat(node.send("POST", "/mon/data/d?create", "").status()).isEqualTo(200);
       follower.head("GET", "/mon/data/d?follow");
       assertThat(follower.readHead().status()).isEqualTo(200);
-      node.client()
-          .table(Route.TOKEN_TABLE, Codec.utf8(), Codec.utf8())
-          .create(TableOptions.within(Duration.ofMinutes(1)).withPartitions(1).onAllNodes())
-          .toCompletableFuture()
-          .join();
+      String hash =
+          Base64.getEncoder().encodeToString(Digests.sha256().digest("admin.x".getBytes(UTF_8)));
+      Token first = new Token(hash, Token.Rights.ALL, 0, 0, 0, 0);
+      MetadataLog.get(node.system)
+          .propose(new TokenRecord.EnableTokens(Optional.of(first)), Duration.ofMinutes(1));
       node.eventually(() -> assertThat(node.send("GET", "/mon/data", "").status()).isEqualTo(401));
 
-      String admin = "Authorization: Bearer " + node.firstToken();
+      String admin = "Authorization: Bearer admin.x";
       assertThat(node.send("GET", "/mon/data", "", admin).status()).isEqualTo(200);
       assertThat(node.send("POST", "/mon/data/d/secret?timeout=60000", "v", admin).status())
           .isEqualTo(200);
@@ -65,21 +57,26 @@ final class TokensOfOthersTest {
     }
   }
 
-  private void suspendCatalog(ActorSystem<?> system) {
-    catalog =
-        (InternalActorRef)
-            system
-                .classicSystem()
-                .actorSelection("/system/ringo-catalog-replicator")
-                .resolveOne(Duration.ofMinutes(1))
-                .toCompletableFuture()
-                .join();
-    catalog.suspend();
+  @Test
+  void aNodeThatHasNeverReachedItsClusterServesNobody() {
+    try (RealNode node = RealNode.waiting("ringo.http.timeout { get = 1 s, put = 1 s }")) {
+      for (String path :
+          List.of(
+              "/mon/data/d/k",
+              "/cluster/members",
+              "/metrics",
+              "/ready",
+              "/mon/ring/nodes",
+              "/mon/ring/health")) {
+        assertThat(node.send("GET", path + "?timeout=500", "").status()).as(path).isEqualTo(503);
+      }
+      assertThat(node.send("POST", "/mon/ring/forget", "").status()).isEqualTo(503);
+      assertThat(node.send("GET", "/alive", "").status()).isEqualTo(200);
+    }
   }
 
-  /** The list of tables is not on disk: a node rebuilds it from its replicas, after its start. */
   @Test
-  void aNodeThatStartsAloneKnowsFromItsOwnReplicaThatTokensAreOn(@TempDir Path directory) {
+  void tokensStayOnAndNoSecondFirstTokenIsCreated(@TempDir Path directory) {
     String onDisk =
         """
         akka.cluster.roles = ["%s"]
@@ -89,43 +86,14 @@ final class TokensOfOthersTest {
             .formatted(
                 String.join("\",\"", Membership.roles(NodeId.random(), "localhost")), directory);
     try (RealNode node = RealNode.with(onDisk + "ringo.http.tokens = on")) {
-      node.firstToken();
+      String admin = "Authorization: Bearer " + node.firstToken();
+      assertThat(node.send("DELETE", "/mon/tokens/admin", "", admin).status()).isEqualTo(200);
     }
-    String lateHost =
-        """
-        akka.actor.deployment."/ringo-replicas".dispatcher = late
-        late { executor = thread-pool-executor, thread-pool-executor.fixed-pool-size = 1 }
-        """;
-    CompletableFuture<Void> hostStarts = new CompletableFuture<>();
-    Consumer<ActorSystem<?>> holdHost =
-        system -> system.classicSystem().dispatchers().lookup("late").execute(hostStarts::join);
-    try (RealNode node = new RealNode(onDisk + lateHost, holdHost, system -> {})) {
-      Reply early = node.send("GET", "/mon/data?timeout=500", "");
-      hostStarts.complete(null);
-      assertThat(early.text()).contains("whether tokens are enabled");
-      assertThat(node.send("GET", "/mon/data", "").status()).isEqualTo(401);
-    }
-  }
-
-  /** Simulates an administrator deleting the table after a majority of its replicas are lost. */
-  @Test
-  void tokensStayEnabledWhenTheirTableIsRecreated() {
-    try (RealNode node = RealNode.start()) {
-      Table<String, String> table =
-          node.client().table(Route.TOKEN_TABLE, Codec.utf8(), Codec.utf8());
-      TableOptions options =
-          TableOptions.within(Duration.ofMinutes(1)).withPartitions(1).onAllNodes();
-      table.create(options).toCompletableFuture().join();
-      node.client()
-          .deleteTable(Route.TOKEN_TABLE, Duration.ofMinutes(1))
-          .toCompletableFuture()
-          .join();
-      assertThat(node.send("GET", "/mon/data", "").status()).isEqualTo(401);
-      node.eventually(
-          () ->
-              assertThat(table.size().toCompletableFuture().join())
-                  .isEqualTo(new SizeResult.Size(1)));
-      assertThat(node.send("GET", "/mon/data", "").status()).isEqualTo(401);
+    for (String mode : List.of("off", "on")) {
+      try (RealNode node = RealNode.with(onDisk + "ringo.http.tokens = " + mode)) {
+        assertThat(node.send("GET", "/mon/data", "").status()).as(mode).isEqualTo(401);
+        assertThat(MetadataLog.get(node.system).image().tokens().byName()).isEmpty();
+      }
     }
   }
 }

@@ -1,12 +1,9 @@
 package dev.ringo.http.gateway;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import akka.actor.ActorCell;
-import akka.actor.ActorRef;
-import akka.actor.ActorRefWithCell;
-import akka.actor.InternalActorRef;
 import akka.http.javadsl.model.HttpEntity;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
@@ -18,6 +15,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.http.auth.Access;
 import dev.ringo.http.auth.Tokens;
@@ -30,12 +28,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
@@ -147,40 +144,6 @@ final class TokensTest {
         .contains("admin POST /mon/data/audited/...?restore", "admin DELETE /mon/data/audited/...");
   }
 
-  /** A suspension reaches the children of an actor a moment later. */
-  private static boolean isSuspendedWithChildren(ActorRef actor) {
-    ActorCell cell = (ActorCell) ((ActorRefWithCell) actor).underlying();
-    return cell.mailbox().isSuspended()
-        && StreamSupport.stream(cell.getChildren().spliterator(), false)
-            .allMatch(TokensTest::isSuspendedWithChildren);
-  }
-
-  @Test
-  void aRequestWaitsForAStalledTableAsLongAsItsTimeoutSays() {
-    create("stalled", "read=a");
-    InternalActorRef owners =
-        (InternalActorRef)
-            node.system
-                .classicSystem()
-                .actorSelection("/system/sharding")
-                .resolveOne(Duration.ofSeconds(60))
-                .toCompletableFuture()
-                .join();
-    owners.suspend();
-    node.eventually(() -> assertThat(isSuspendedWithChildren(owners)).isTrue());
-    CompletableFuture<Integer> patient =
-        CompletableFuture.supplyAsync(
-            () -> asAdmin("POST", "/mon/tokens/patient?timeout=60000").status(),
-            task -> new Thread(task).start());
-    try {
-      assertThat(asAdmin("POST", "/mon/tokens/late?timeout=100").status()).isIn(408, 504);
-      assertThat(asAdmin("DELETE", "/mon/tokens/stalled?timeout=100").status()).isIn(408, 504);
-    } finally {
-      owners.resume(null);
-    }
-    assertThat(patient.join()).isEqualTo(201);
-  }
-
   @Test
   void anInvalidTokenIsNotCreated() {
     for (String wrong :
@@ -225,7 +188,7 @@ final class TokensTest {
   }
 
   @Test
-  void theTableOfTokensIsOutOfReach() {
+  void theNameOfTheTokensInBackupsIsReserved() {
     for (String target :
         new String[] {
           "/mon/table/ringo.tokens", "/mon/table/ringo%2Etokens/admin", "/mon/data/ringo.tokens"
@@ -241,7 +204,7 @@ final class TokensTest {
     String table = "/mon/table/ringo.backups";
     String some = create("some", "admin=ringo*");
     assertThat(send(some, "GET", table, "").status()).isEqualTo(403);
-    assertThat(send(some, "DELETE", "/mon/table/ringo.tokens", "").text())
+    assertThat(send(some, "DELETE", "/mon/table/ringo.roots", "").text())
         .contains("does not have the permission");
     assertThat(asAdmin("GET", table).text()).contains("no-such-table");
     assertThat(asAdmin("POST", table + "?create").text()).contains("partitions");
@@ -251,13 +214,34 @@ final class TokensTest {
   @Test
   void onlyAnAdministratorOfAllBacksTokensUp() {
     String limited = create("limited", "admin=one");
-    String table = "/mon/table/ringo.tokens";
-    node.eventually(
-        () -> assertThat(asAdmin("GET", table + "?backup").text()).contains("\"limited\""));
-    assertThat(send(limited, "GET", table + "?backup", "").status()).isEqualTo(403);
-    for (String method : new String[] {"PUT", "DELETE"}) {
-      assertThat(asAdmin(method, table + "/limited?backup").status()).as(method).isEqualTo(403);
+    assertThat(asAdmin("GET", "/mon/tokens?backup").text())
+        .contains("\"limited\"")
+        .doesNotContain(limited);
+    assertThat(send(limited, "GET", "/mon/tokens?backup", "").status()).isEqualTo(403);
+    assertThat(send(limited, "PUT", "/mon/tokens/other", "").status()).isEqualTo(403);
+  }
+
+  @Test
+  void aRevokedTokenIsRefusedAtOnceAndWorksAgainAfterARestore() throws IOException {
+    String secret = create("saved", "read=a");
+    String line =
+        asAdmin("GET", "/mon/tokens?backup")
+            .text()
+            .lines()
+            .filter(it -> it.contains("\"saved\""))
+            .findAny()
+            .orElseThrow();
+    String json = new String(new ObjectMapper().readTree(line).get("value").binaryValue(), UTF_8);
+    assertThat(json).contains("\"rights\":{\"read\":[\"a\"]").doesNotContain(secret.substring(6));
+    assertThat(send(admin, "PUT", "/mon/tokens/saved", json).status()).isEqualTo(409);
+    assertThat(asAdmin("DELETE", "/mon/tokens/saved").status()).isEqualTo(200);
+    assertThat(send(secret, "GET", "/mon/data", "").status()).isEqualTo(401);
+    for (String wrong :
+        List.of("", "null", "{}", json.replace("=", "!"), json.replace("\"a\"", "null"))) {
+      assertThat(send(admin, "PUT", "/mon/tokens/saved", wrong).status()).as(wrong).isEqualTo(400);
     }
+    assertThat(send(admin, "PUT", "/mon/tokens/saved", json).status()).isEqualTo(201);
+    assertThat(send(secret, "GET", "/mon/data", "").status()).isEqualTo(200);
   }
 
   @Test

@@ -3,11 +3,11 @@ package dev.ringo.http.management;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.cluster.MissingNode;
-import dev.ringo.http.exchange.Route;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.IndexProgress;
 import dev.ringo.monitoring.Outage;
 import dev.ringo.monitoring.RebuildProgress;
+import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
 import java.time.Instant;
@@ -93,7 +93,7 @@ final class RemovalSafetyTest {
     assertThat(down()).contains("a majority of their replicas are lost: 3");
     outage =
         new Outage(
-            List.of(Route.TOKEN_TABLE),
+            List.of(DomainName.of("prices")),
             List.of(),
             List.of(),
             true,
@@ -101,8 +101,7 @@ final class RemovalSafetyTest {
             List.of(),
             List.of(),
             List.of());
-    assertThat(down())
-        .contains("last writes: ringo.tokens", "revoked token", "only on the missing nodes");
+    assertThat(down()).contains("last writes: prices", "only on the missing nodes");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.ringo.node.backup;
 
 import dev.ringo.format.EntryId;
+import dev.ringo.http.exchange.Call;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.backup.Backup.Piece;
 import dev.ringo.node.backup.Listing.Expiry;
@@ -44,7 +45,7 @@ import java.util.stream.IntStream;
 /** Transfers domains and tables to an archive, reusing the objects that it already has. */
 final class Archiver {
 
-  /** The table of tokens. A gateway returns it only for a backup. */
+  /** The name under which a backup stores the tokens, like a table. */
   static final String TOKENS = "ringo.tokens";
 
   /** Size in bytes at which an object is full. */
@@ -324,7 +325,7 @@ final class Archiver {
   }
 
   private void completeTable(Part part) throws IOException {
-    String path = Paths.TABLES + part.path() + (part.path().equals(TOKENS) ? "?backup" : "");
+    String path = part.path().equals(TOKENS) ? Call.TOKENS + "?backup" : Paths.TABLES + part.path();
     try {
       replacePieces(part, snapshot(part, retries(), () -> new TableEntries(gateway, path)));
     } catch (CommandFailure e) {

@@ -252,13 +252,11 @@ public final class RestoreCommand implements Callable<Integer> {
         return;
       }
       long entries =
-          part.isTable()
-              ? new TableRestore(gateway, archive, part, Paths.TABLES + path)
-                  .run(
-                      key ->
-                          !path.equals(Archiver.TOKENS)
-                              || tokens.contains(new String(key, StandardCharsets.UTF_8)))
-              : new DomainRestore(gateway, archive, erased, part, path).run();
+          path.equals(Archiver.TOKENS)
+              ? TokenRestore.run(gateway, archive, part, tokens)
+              : part.isTable()
+                  ? new TableRestore(gateway, archive, part, Paths.TABLES + path).run()
+                  : new DomainRestore(gateway, archive, erased, part, path).run();
       json.report(
           "restored: %s, %d entries".formatted(path, entries),
           Json.object("restored", path, "entries", entries));

@@ -9,27 +9,20 @@ import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.cli.remote.Connections;
 import dev.ringo.node.cli.remote.GatewayClient;
-import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.node.cli.remote.Request;
 import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.agrona.collections.LongHashSet;
 
 /** Restores a table from a backup. All entries that the table has must be in the backup. */
 record TableRestore(GatewayClient gateway, Archive archive, Part part, String path) {
 
-  /** Whether this is the table of tokens, which may have other tokens already. */
-  private boolean isTokenTable() {
-    return path.equals(Paths.TABLES + Archiver.TOKENS);
-  }
-
-  /** Restores the selected keys, and returns the number of entries that were missing. */
-  long run(Predicate<byte[]> selected) throws IOException {
+  /** Restores the table, and returns the number of entries that were missing. */
+  long run() throws IOException {
     Retries retries = new Retries();
-    boolean isNew = isTokenTable() || retries.retry(this::create);
+    boolean isNew = retries.retry(this::create);
     LongHashSet existing = isNew ? new LongHashSet() : present();
     long[] missing = new long[1];
     try (BackupEntries entries = new BackupEntries(archive, part.pieces(), 0);
@@ -37,9 +30,11 @@ record TableRestore(GatewayClient gateway, Archive archive, Part part, String pa
             new Connections<>(isNewKey -> missing[0] += isNewKey ? 1 : 0)) {
       for (Optional<Entry> next = entries.next(); next.isPresent(); next = entries.next()) {
         byte[] value = next.get().value().readAllBytes();
-        if (selected.test(next.get().key()) && !existing.contains(hash(next.get().key(), value))) {
+        if (!existing.contains(hash(next.get().key(), value))) {
           String key = PercentEncoding.encode(next.get().key());
-          connections.send(() -> retries.inParallel().retry(() -> put(key, value)));
+          connections.send(
+              () ->
+                  retries.inParallel().retry(() -> putIfAbsent(gateway, path + "/" + key, value)));
         }
       }
       connections.awaitAll();
@@ -93,11 +88,8 @@ record TableRestore(GatewayClient gateway, Archive archive, Part part, String pa
   }
 
   /** Sets a key, unless it has a value, which is newer. Returns whether it had none. */
-  private boolean put(String key, byte[] value) {
-    Request request =
-        gateway
-            .request("PUT", path + "/" + key + (isTokenTable() ? "?backup" : ""))
-            .with("If-None-Match", "*");
+  static boolean putIfAbsent(GatewayClient gateway, String target, byte[] value) {
+    Request request = gateway.request("PUT", target).with("If-None-Match", "*");
     try {
       request.set(() -> request.send(value));
       return true;

@@ -1,18 +1,19 @@
 package dev.ringo.node.backup;
 
+import dev.ringo.http.exchange.Call;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.bulk.Entry;
 import dev.ringo.node.bulk.TableEntries;
 import dev.ringo.node.cli.remote.GatewayClient;
-import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The effect that a restore would have on the tokens of a cluster. */
+/** Restores the tokens that a cluster lacks. */
 final class TokenRestore {
 
   private TokenRestore() {}
@@ -29,8 +30,26 @@ final class TokenRestore {
     }
   }
 
+  /** Restores the selected tokens unless their names are taken, and returns their number. */
+  static long run(GatewayClient gateway, Archive archive, Part part, Collection<String> selected)
+      throws IOException {
+    long restored = 0;
+    try (BackupEntries entries = new BackupEntries(archive, part.pieces(), 0)) {
+      for (Optional<Entry> next = entries.next(); next.isPresent(); next = entries.next()) {
+        String name = new String(next.get().key(), StandardCharsets.UTF_8);
+        byte[] token = next.get().value().readAllBytes();
+        if (selected.contains(name)
+            && new Retries()
+                .retry(() -> TableRestore.putIfAbsent(gateway, Call.TOKENS + "/" + name, token))) {
+          restored++;
+        }
+      }
+    }
+    return restored;
+  }
+
   private static Set<String> tokensOf(GatewayClient gateway) throws IOException {
-    String path = Paths.TABLES + Archiver.TOKENS + "?backup";
+    String path = Call.TOKENS + "?backup";
     try (TableEntries entries = new TableEntries(gateway, path)) {
       return names(entries::next);
     }

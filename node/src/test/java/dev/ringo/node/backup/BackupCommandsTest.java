@@ -399,7 +399,7 @@ final class BackupCommandsTest {
   @CsvSource({
     "erasures, ringo.erasures",
     "table/ringo.backups, ringo.backups",
-    "table/ringo.tokens?backup, ringo.tokens",
+    "tokens?backup, ringo.tokens",
     "retention/d, the retention policy of d"
   })
   void domainsAreSavedWhileMetadataIsUnavailable(String path, String named) throws IOException {
@@ -436,7 +436,7 @@ final class BackupCommandsTest {
 
   @Test
   void aTokenWithoutAllPermissionsMakesNoBackup() {
-    gateway.on("GET /mon/table/ringo.tokens?backup", 403, "{\"code\":\"forbidden\"}");
+    gateway.on("GET /mon/tokens?backup", 403, "{\"code\":\"forbidden\"}");
     assertThat(tryBackup().code()).isEqualTo(ExitCode.FAILED);
     assertThat(directory.resolve("backups")).doesNotExist();
   }

@@ -36,7 +36,7 @@ final class FakeCluster {
     gateway
         .on("GET /alive", 200, "\"alive\"")
         .on("GET /mon/ring/health", 200, "{\"unreachable\":[],\"missing_nodes\":[]}")
-        .on("GET /mon/table/ringo.tokens?backup", 404, noTable)
+        .on("GET /mon/tokens?backup", 404, noTable)
         .on("GET " + TABLE, 404, noTable)
         .on(RECORD, this::record)
         .on("PUT " + TABLE + "/tokens." + ID, put -> store("tokens." + ID, put))

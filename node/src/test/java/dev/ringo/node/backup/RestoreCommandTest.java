@@ -380,7 +380,7 @@ final class RestoreCommandTest {
     StringBuilder list = new StringBuilder();
     String line = "{\"path\":\"%s\",\"value\":\"%s\",\"version\":1}\n";
     tokens.forEach((name, value) -> list.append(line.formatted(name, value)));
-    gateway.on("GET /mon/table/ringo.tokens?backup", 200, list + "{\"end\":true}\n");
+    gateway.on("GET /mon/tokens?backup", 200, list + "{\"end\":true}\n");
     table.clear();
     table.putAll(tokens);
   }
@@ -388,7 +388,7 @@ final class RestoreCommandTest {
   @Test
   void tokensComeBackOnlyByName() {
     for (String name : new String[] {"admin", "shipper"}) {
-      gateway.on("PUT /mon/table/ringo.tokens/" + name + "?backup", put -> set(name, put));
+      gateway.on("PUT /mon/tokens/" + name, put -> set(name, put));
     }
     tokens(Map.of("admin", "MQ==", "shipper", "Mg=="));
     assertThat(run("backup", "--full").code()).isZero();

@@ -1,10 +1,11 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.metadata.image.ClusterRecord;
-
 import dev.ringo.membership.StoreId;
+import dev.ringo.metadata.image.ClusterRecord;
 import dev.ringo.metadata.image.Incarnation;
 import dev.ringo.metadata.image.MetadataRecord;
+import dev.ringo.metadata.image.Token;
+import dev.ringo.metadata.image.TokenRecord;
 import dev.ringo.metadata.image.VoterId;
 import dev.ringo.metadata.log.MetadataReplica;
 import dev.ringo.metadata.log.MetadataSnapshot;
@@ -18,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -43,6 +45,8 @@ final class MetadataLedger {
   /** A callback cannot throw, so it leaves its finding for the next check. */
   private final List<String> violations = new ArrayList<>();
 
+  private int offers;
+
   private History historyOf(Incarnation incarnation) {
     return histories.computeIfAbsent(incarnation, any -> new History());
   }
@@ -66,6 +70,12 @@ final class MetadataLedger {
               }
               return outcome;
             });
+  }
+
+  /** Offers a first token that no other member has, as each node with tokens on does. */
+  void enableTokens(MetadataReplica replica) {
+    Token offer = new Token("offer " + ++offers, Token.Rights.ALL, 0, 0, 0, 0);
+    replica.propose(new TokenRecord.EnableTokens(Optional.of(offer)), TIMEOUT);
   }
 
   CompletionStage<Boolean> sync(MetadataReplica replica) {
@@ -133,7 +143,17 @@ final class MetadataLedger {
           "an incarnation has one history",
           node);
       Violation.unless(before == null || succeeds(now, before), "a copy only grows", node);
+      Violation.unless(
+          before == null || keepsFirstToken(now, before),
+          "an incarnation has one first token",
+          node);
     }
+  }
+
+  private static boolean keepsFirstToken(MetadataSnapshot now, MetadataSnapshot before) {
+    return !now.incarnation().equals(before.incarnation())
+        || !before.image().tokens().areEnabled()
+        || now.image().tokens().equals(before.image().tokens());
   }
 
   private static boolean succeeds(MetadataSnapshot now, MetadataSnapshot before) {

@@ -1,10 +1,8 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.metadata.image.ClusterRecord;
-
 import dev.ringo.membership.StoreId;
+import dev.ringo.metadata.image.ClusterRecord;
 import dev.ringo.metadata.image.Incarnation;
-import dev.ringo.metadata.image.MetadataRecord;
 import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.metadata.log.MetadataReplica;
 import java.time.Duration;
@@ -92,6 +90,9 @@ final class MetadataScenario {
     for (int fault = 0; fault < FAULTS; fault++) {
       any().run(world.ledger::propose);
       any().run(world.ledger::sync);
+      if (fault % 10 == 0) {
+        any().run(world.ledger::enableTokens);
+      }
       world.runFor(random.nextInt(20));
       injectFault(any());
       any().run(world.ledger::propose);

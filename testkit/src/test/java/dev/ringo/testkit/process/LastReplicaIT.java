@@ -93,7 +93,7 @@ final class LastReplicaIT {
   /** Uses each built-in table, and returns a token to revoke. */
   private String fill() throws IOException {
     harness.awaitHealthy(LIMIT);
-    // Unlike the token of the harness, this one exists only in the table.
+    // Unlike the token of the harness, this one exists only in the metadata log.
     token = ringo("token", "create", "operator", "--admin", "*").strip();
     ringo("create", "letters");
     for (String key : List.of("first", "private", "mistake", "last")) {
@@ -112,7 +112,7 @@ final class LastReplicaIT {
   private void forgetAfterRestart(List<ProcessNode> lost) {
     NodeSpec same = spec.withId(target.id());
     CompletableFuture<ProcessNode> start = CompletableFuture.supplyAsync(() -> harness.start(same));
-    awaitStatus("unavailable tables: prices", "ringo.erasures", "ringo.tokens", "ringo forget");
+    awaitStatus("unavailable tables: prices", "ringo.erasures", "ringo forget");
     await("GET", "/ready", "", 503);
     await("GET", PRICE, "", 503);
     assertThat(ringo("forget", name(lost.get(0)), name(lost.get(1))))

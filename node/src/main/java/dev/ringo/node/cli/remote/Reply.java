@@ -69,7 +69,7 @@ public final class Reply {
               "there is no such table: list tables with 'ringo table ls', or create one with"
                   + " 'ringo table create'");
       case "no-such-key" -> CommandFailure.notFound("the key has no values");
-      case "version-conflict", "key-exists" -> CommandFailure.conflict(message);
+      case "version-conflict", "key-exists", "token-exists" -> CommandFailure.conflict(message);
       case "bad-parameter" -> CommandFailure.usage(message);
       // The gateway has looked for an intact replica until its timeout.
       case "damaged" -> CommandFailure.failed(message);

@@ -1,0 +1,34 @@
+package dev.ringo.metadata.image;
+
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * An access token, without its secret. Times are in seconds since 1970. Backups store it as JSON,
+ * under these field names.
+ *
+ * @param hash the SHA-256 of the secret, in base64
+ * @param expires 0 for never
+ * @param requests maximum requests per second on each node, 0 for no limit
+ * @param bytes maximum bytes per second on each node, 0 for no limit
+ */
+public record Token(
+    String hash, Rights rights, long created, long expires, long requests, long bytes) {
+
+  /** The percent-encoded names that each permission applies to. A prefix ends with {@code *}. */
+  public record Rights(
+      List<String> read, List<String> append, List<String> write, List<String> admin) {
+    public static final Rights ALL = new Rights(List.of(), List.of(), List.of(), List.of("*"));
+
+    public Rights {
+      read = List.copyOf(read);
+      append = List.copyOf(append);
+      write = List.copyOf(write);
+      admin = List.copyOf(admin);
+    }
+  }
+
+  public boolean isExpiredAt(Instant time) {
+    return expires > 0 && time.getEpochSecond() >= expires;
+  }
+}
