@@ -100,7 +100,7 @@ public class ReplicaLog {
   private EpochRuns log = EpochRuns.EMPTY;
   private long committed;
 
-  /** The highest commit index in the events. It trails the owner's, so reads do not use it. */
+  /** The highest commit index in the events. It trails the owner's. */
   private long persistedCommitted;
 
   private long ownerCommitIndex;
@@ -130,6 +130,7 @@ public class ReplicaLog {
     promised = snapshot.promised();
     log = snapshot.log();
     committed = snapshot.committed();
+    persistedCommitted = committed;
     end = snapshot.end();
     closed = snapshot.closed();
     replicaSet.addAll(snapshot.replicaSet());
@@ -195,17 +196,14 @@ public class ReplicaLog {
   }
 
   /**
-   * Returns the event that persists the commit index of an append without entries; empty unless a
-   * replica lags, so that a single rolled-back directory could hide the commit from an election.
+   * Returns the event that persists the commit index of an append without new entries, which an
+   * owner sends when writes pause. Without it, a replica that restarts alone could not serve the
+   * last entries, and a single rolled-back directory could hide their commit from an election.
    */
   public Optional<Event> commitEvent(Append append) {
     long index = committedBy(append);
     boolean isNeeded =
-        append.batches().isEmpty()
-            && follows(append)
-            && log.holds(append.end())
-            && !end.isSealed()
-            && index > Math.max(everCommitted(), append.heldByAll());
+        follows(append) && log.holds(append.end()) && !end.isSealed() && index > persistedCommitted;
     return isNeeded ? Optional.of(new Appended(log.last(), List.of(), index)) : Optional.empty();
   }
 

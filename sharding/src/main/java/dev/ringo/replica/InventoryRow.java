@@ -69,7 +69,7 @@ record InventoryRow(
         replica.replicaSetAt(),
         replica.promised(),
         replica.log(),
-        replica.committed(),
+        replica.everCommitted(),
         replica.seal(),
         replica.isClosed(),
         replica.stored().summarize(fingerprint.dataBytes()));

@@ -26,6 +26,8 @@ import java.util.Optional;
  * @param isClosed whether the seal is committed and the next chunk exists, so that the replica may
  *     answer without an owner
  * @param started when the replica started, in epoch seconds
+ * @param everCommitted like {@code committed}, but includes what the replica knew before its
+ *     restart
  */
 public record PublishedReplica(
     ReplicaId replica,
@@ -38,7 +40,36 @@ public record PublishedReplica(
     long seal,
     boolean isClosed,
     long started,
-    LocalLog entries) {
+    LocalLog entries,
+    long everCommitted) {
+
+  /** Creates the state of a replica that has never known a higher commit index. */
+  public PublishedReplica(
+      ReplicaId replica,
+      ChunkInfo info,
+      ReplicaSetAt replicaSetAt,
+      Epoch promised,
+      EpochRuns log,
+      long committed,
+      long ownersCommitted,
+      long seal,
+      boolean isClosed,
+      long started,
+      LocalLog entries) {
+    this(
+        replica,
+        info,
+        replicaSetAt,
+        promised,
+        log,
+        committed,
+        ownersCommitted,
+        seal,
+        isClosed,
+        started,
+        entries,
+        committed);
+  }
 
   /** Returns the minimum number of chunks in the domain. A closed chunk has a successor. */
   public long chunks() {

@@ -109,6 +109,7 @@ public abstract class StoredReplicaState {
         log.end().seal(),
         log.isClosed(),
         started,
-        entries());
+        entries(),
+        log.everCommitted());
   }
 }

@@ -185,7 +185,8 @@ public abstract class ReplicaOnDisk {
   /** Reports the commit index to a replica whose log ends at an index. */
   public void tellCommitted(Epoch epoch, long last, long committed) {
     TestProbe<AppendReply> replies = testKit.createTestProbe();
-    Append append = new Append(epoch, new LogPosition(EPOCH, last), List.of(), committed);
+    Append append =
+        new Append(epoch, new LogPosition(EPOCH, last), List.of(), committed, committed);
     claim(REPLICA, epoch).replica().tell(new Replica.Append(append, replies.ref()));
     assertThat(replies.receiveMessage(LIMIT).reply()).isInstanceOf(Accepted.class);
   }

@@ -173,12 +173,13 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
   }
 
   @Test
-  void aCommitThatAnotherReplicaMissedIsRememberedAfterARestart() {
-    append(EPOCH, 0, entry("a", "1"), entry("a", "2"));
-    tellCommitted(EPOCH, 2, 2);
+  void theLastCommitIsRememberedAfterARestart() {
+    append(EPOCH, 0, entry("a", "1"), entry("a", "2"), entry("a", "in doubt"));
+    tellCommitted(EPOCH, 3, 2);
     restart();
 
     assertThat(((Granted) claim(REPLICA, new Epoch(4, 7)).reply()).committed()).isEqualTo(2);
+    assertThat(published.get(CHUNK.id()).everCommitted()).isEqualTo(2);
   }
 
   @Test
