@@ -1,5 +1,6 @@
 package dev.ringo.client;
 
+import dev.ringo.cluster.MetadataLog;
 import java.util.List;
 
 /**
@@ -23,6 +24,13 @@ public record Failure(Reason reason, String message) {
 
   public static final Failure NAME_LOOKUP_TIMEOUT =
       new Failure(Reason.UNAVAILABLE, "timed out looking up the domain or table: try again");
+
+  /**
+   * The failure of a request that a member {@linkplain RingoClient#isInMinority in a minority}
+   * cannot serve.
+   */
+  public static final Failure NO_MAJORITY =
+      new Failure(Reason.UNAVAILABLE, MetadataLog.NO_MAJORITY);
 
   private static final int MAX_NAMES = 5;
 

@@ -87,6 +87,14 @@ public record GetOptions(
     return new GetOptions(read, timeout, times, skipsExpired, allowsPartial, true);
   }
 
+  /**
+   * Whether the result may lack the newest entries: with {@link Read#ANY} or {@link
+   * #allowingPartial}.
+   */
+  public boolean allowsStale() {
+    return allowsPartial || read == Read.ANY;
+  }
+
   /** Returns options without the bounds of {@link #since} and {@link #until}. */
   public GetOptions atAnyTime() {
     return new GetOptions(read, timeout, TimeSpan.ALWAYS, skipsExpired, allowsPartial, isRaw);

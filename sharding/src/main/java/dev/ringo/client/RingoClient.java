@@ -53,10 +53,12 @@ public interface RingoClient {
   CompletionStage<Boolean> isReady(Duration timeout);
 
   /**
-   * Whether this node has restarted and waits for more of its last members. Until it has joined
-   * them, it can only report its health and forget lost nodes.
+   * Whether this member cannot reach a majority of its cluster. A node then reads only the
+   * committed values in its own replicas, and the newest ones only if the options {@linkplain
+   * GetOptions#allowsStale allow stale results}. All other requests, and reads that find nothing,
+   * fail at once with {@link Failure#NO_MAJORITY}.
    */
-  default boolean isWaitingForMajority() {
+  default boolean isInMinority() {
     return false;
   }
 

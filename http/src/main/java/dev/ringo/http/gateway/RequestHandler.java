@@ -143,7 +143,7 @@ final class RequestHandler {
   }
 
   private Optional<HttpResponse> notJoined(Call call) {
-    return context.client().isWaitingForMajority() && !call.route().isForRecovery()
+    return context.client().isInMinority() && !call.route().isForRecovery()
         ? Optional.of(call.isGet() ? NOT_JOINED : Replies.notStored(NOT_JOINED))
         : Optional.empty();
   }

@@ -103,7 +103,7 @@ final class S3RequestHandler {
     CompletionStage<HttpResponse> authenticate(RequestHead head) {
       id = RequestId.of(head::header);
       method = head.method();
-      if (context.client().isWaitingForMajority()) {
+      if (context.client().isInMinority()) {
         throw S3Error.SERVICE_UNAVAILABLE.exception(
             "This node is waiting for a majority of its cluster.");
       }

@@ -21,6 +21,7 @@ import dev.ringo.cluster.ClusterClock;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.ForgetNode;
 import dev.ringo.cluster.Membership;
+import dev.ringo.cluster.MetadataLog;
 import dev.ringo.cluster.MissingNode;
 import dev.ringo.cluster.VotedDowning;
 import dev.ringo.entity.HandOver;
@@ -69,11 +70,13 @@ abstract class StatusClient extends AbstractRingoClient {
   final ActorSystem<?> system;
   final ClusterView view;
   final Catalog catalog;
+  private final MetadataLog metadata;
 
   StatusClient(ActorSystem<?> system) {
     this.system = system;
     this.view = ClusterView.get(system);
     this.catalog = Catalog.get(system);
+    this.metadata = MetadataLog.get(system);
   }
 
   /** Asks the actor of this name on every node, or on every reachable one. */
@@ -363,8 +366,8 @@ abstract class StatusClient extends AbstractRingoClient {
   }
 
   @Override
-  public final boolean isWaitingForMajority() {
-    return view.isWaitingForMajority();
+  public final boolean isInMinority() {
+    return metadata.isInMinority();
   }
 
   private CompletionStage<ClusterHealth> ownHealth(Duration timeout) {
