@@ -59,6 +59,7 @@
                 <includes>
                   <include>dev.ringo:ringo-core</include>
                   <include>com.typesafe:config</include>
+                  <include>org.pcollections:pcollections</include>
                   <include>com.fasterxml.jackson.core:jackson-core</include>
                   <include>com.fasterxml.jackson.jr:jackson-jr-objects</include>
                   <include>com.google.crypto.tink:tink</include>
@@ -90,6 +91,10 @@
                 <relocation>
                   <pattern>com.typesafe.config</pattern>
                   <shadedPattern>ringoreader.config</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.pcollections</pattern>
+                  <shadedPattern>ringoreader.pcollections</shadedPattern>
                 </relocation>
                 <!-- Spark has its own versions of these two. -->
                 <relocation>

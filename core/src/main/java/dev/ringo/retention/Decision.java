@@ -26,11 +26,6 @@ public enum Decision {
   /** A domain that was to be deleted only if empty has values, or is about to get one. */
   NOT_EMPTY,
 
-  /**
-   * An erasure from before the domain was a bucket may be pending, and would ignore object lock.
-   */
-  EARLIER_ERASURE,
-
   /** The change needs a reply from every node. */
   NODES_MISSING,
 

@@ -30,9 +30,6 @@ public record PolicyChange(String rule, long value) {
   /** The rules for which 0 means unlimited. */
   static final List<String> LIMITS = List.of(KEEP, KEEP_SIZE);
 
-  /** Records an erasure in a domain that is not a bucket, before it is committed. */
-  public static final PolicyChange ERASURE = new PolicyChange("erasure", 1);
-
   /**
    * Enables S3's object lock, for good. Any version may then be locked, so nothing expires, and the
    * domain can be deleted only when it is empty.
@@ -111,7 +108,6 @@ public record PolicyChange(String rule, long value) {
         || rule.startsWith(BUCKET_TAGS)
         || equals(MARK_BUCKET)
         || rule.startsWith(CHUNK)
-        || equals(ERASURE)
         || rule.equals(OBJECT_LOCK.rule())
         || isHighWaterMark()
         || rule.startsWith(NEWEST);
@@ -119,7 +115,7 @@ public record PolicyChange(String rule, long value) {
 
   /** Whether the rule keeps its highest value, and setting a lower one is no error. */
   boolean isHighWaterMark() {
-    return rule.startsWith(WriteFence.PREFIX) || rule.startsWith(NativeErasures.UP_TO);
+    return rule.startsWith(WriteFence.PREFIX);
   }
 
   /** Records the end of an expiring chunk's log: a hash of chunk and epoch, and the index. */

@@ -423,8 +423,6 @@ public record RetentionPolicy(@JsonProperty("registers") SortedMap<String, Regis
     }
     if (combinesExpiryWithObjectLock(changes)) {
       return Decision.OBJECT_LOCK;
-    } else if (getsObjectLockBy(changes) && value(PolicyChange.ERASURE.rule()) > 0) {
-      return Decision.EARLIER_ERASURE;
     }
     boolean addsHold =
         changes.stream()

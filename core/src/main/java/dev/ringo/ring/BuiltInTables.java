@@ -5,9 +5,6 @@ import java.util.List;
 /** The names of the tables that Ringo creates on all nodes when it first writes to them. */
 public final class BuiltInTables {
 
-  /** The erasures, by the hashes of their keys. */
-  public static final DomainName ERASURES = DomainName.of("ringo.erasures");
-
   /** The roots of the hash trees of closed chunks. */
   public static final DomainName ROOTS = DomainName.of("ringo.roots");
 
@@ -20,7 +17,7 @@ public final class BuiltInTables {
   /** Starts the names of the empty domains that stand for targets missing from {@link #BACKUPS}. */
   public static final String PENDING_BACKUP_PREFIX = BACKUPS + "-pending.";
 
-  public static final List<DomainName> ALL = List.of(ERASURES, ROOTS, BACKUPS);
+  public static final List<DomainName> ALL = List.of(ROOTS, BACKUPS);
 
   /** Reserved: backups store the access tokens as a table of this name. */
   public static final DomainName TOKENS = DomainName.of("ringo.tokens");

@@ -20,9 +20,7 @@ import dev.ringo.objects.UploadState;
 import dev.ringo.objects.UploadedPart;
 import dev.ringo.objects.VersionId;
 import dev.ringo.objects.WriteOptions;
-import dev.ringo.retention.NativeErasures;
 import java.nio.ByteBuffer;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -143,32 +141,14 @@ public final class MultipartUploads {
                 .thenApply(now -> now.select(etags))
                 .thenCompose(any -> index.require(key, upload.id()));
     return store
-        .buckets()
-        .forWrite(bucket)
-        .thenAccept(now -> checkNotErased(now, key, parts))
-        .thenCompose(
-            checked ->
-                store.put(
-                    bucket,
-                    key,
-                    Content.of(PartList.of(parts).encode()),
-                    manifest.applyTo(upload.start().metadata()),
-                    options,
-                    Optional.of(check)))
+        .put(
+            bucket,
+            key,
+            Content.of(PartList.of(parts).encode()),
+            manifest.applyTo(upload.start().metadata()),
+            options,
+            Optional.of(check))
         .thenApply(version -> new Completed(version, manifest));
-  }
-
-  /** A pending erasure could otherwise remove parts and leave their manifest. */
-  private static void checkNotErased(Bucket current, String key, List<UploadedPart> parts) {
-    long upTo = new NativeErasures(current.policy()).upTo(key.getBytes(UTF_8));
-    for (UploadedPart part : parts) {
-      if (part.entry().id().seconds() <= upTo) {
-        throw new ObjectException(
-            ObjectException.Reason.INVALID_PART,
-            "an erasure from before the domain was a bucket may cover part %s: upload it again after %s"
-                .formatted(part.number(), Instant.ofEpochSecond(upTo + 1)));
-      }
-    }
   }
 
   /**

@@ -24,6 +24,7 @@ import dev.ringo.maintenance.proof.RootRecorder;
 import dev.ringo.maintenance.repair.RepairService;
 import dev.ringo.maintenance.retention.ExpiryHook;
 import dev.ringo.monitoring.HealthHost;
+import dev.ringo.replica.ErasedKeys;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.ReplicaBounds;
 import dev.ringo.replica.ReplicaHost;
@@ -53,6 +54,7 @@ public final class RingoStore {
     Config ringo = system.settings().config().getConfig("ringo");
     checkFrameSize(system.settings().config());
     long maxBytes = new ConfigSection(ringo, "ringo").bytesOrShare("memory.max-bytes");
+    ErasedKeys.start(system);
     ActorRef<ReplicaHost.Command> host = LocalReplicaInventory.get(system).start(system, maxBytes);
     ExpiryHook.get(system).install(replica -> new PartExpiry(system, replica));
     RepairService.start(system, host);

@@ -3,91 +3,80 @@ package dev.ringo.replica;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.MetadataLog;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.ErasedEntry;
 import dev.ringo.format.Frame;
-import dev.ringo.format.file.CheckedFile;
 import dev.ringo.format.file.Erasure;
-import dev.ringo.format.file.ErasureList;
+import dev.ringo.format.file.ErasureFile;
 import dev.ringo.journal.FileJournal;
+import dev.ringo.metadata.image.ErasureRecord;
+import dev.ringo.metadata.image.ErasuresImage;
+import dev.ringo.metadata.image.MetadataDelta;
+import dev.ringo.metadata.image.MetadataRecord;
 import dev.ringo.objects.search.IndexedEntry;
-import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BinaryOperator;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The erasures that this node knows. Its replicas store only a placeholder for an erased entry,
- * whichever node sends it. Keys are known by their hashes alone. The file {@code erased} lists the
- * erasures that are complete in all replicas of the node, and {@code erased-pending} the others.
- * Thread-safe.
+ * whichever node sends it. Keys are known by their hashes alone. It follows the local metadata
+ * image, but never drops an erasure, even if a recovery of the log does. Thread-safe.
  */
-public final class ErasedKeys extends ErasureList implements Extension {
+public final class ErasedKeys implements Extension {
 
   private static final Logger LOG = LoggerFactory.getLogger(ErasedKeys.class);
 
   private static final ExtensionId<ErasedKeys> ID = new OnePerSystem<>(ErasedKeys::new);
-  private static final String PENDING_FILE = "erased-pending";
-
-  /** The node's directory; empty if the node stores its replicas in memory. */
-  private final Optional<Path> node;
 
   /**
-   * Versions cannot identify these: two sides of a network partition may have used the same ones.
+   * All known erasures.
+   *
+   * @param logged those of the metadata image
+   * @param unlogged those that the log has lost, or that its local copy has yet to fetch again
    */
+  private record Known(ErasuresImage logged, ErasuresImage unlogged) {
+    boolean covers(Erasure erasure) {
+      return logged.covers(erasure) || unlogged.covers(erasure);
+    }
+  }
+
+  /** Empty if the node stores its replicas in memory. */
+  private final Optional<ErasureFile> file;
+
+  private final AtomicBoolean isFollowing = new AtomicBoolean();
   private final Set<Erasure> unfinished = new HashSet<>();
-
-  /** The complete erasures, by their ids. */
-  private final Map<String, Erasure> finished = new ConcurrentHashMap<>();
-
-  /** The copy that outlives the actor system of a node without a disk. */
-  private final Optional<Map<String, Erasure>> memory;
-
-  private final List<Consumer<DomainName>> listeners = new CopyOnWriteArrayList<>();
-
   private final LongAdder searchedReplicas = new LongAdder();
-
+  private volatile Known known = new Known(ErasuresImage.EMPTY, ErasuresImage.EMPTY);
   private volatile long generation;
 
   private ErasedKeys(ActorSystem<?> system) {
     boolean isOnDisk = system.settings().config().getBoolean("ringo.store.on-disk");
-    node = isOnDisk ? Optional.of(FileJournal.directory(system)) : Optional.empty();
-    memory = isOnDisk ? Optional.empty() : Optional.of(NodeMemory.get(system).erasures());
-    for (Erasure erasure : node.map(it -> tryLoad(it.resolve(FILE))).orElse(List.of())) {
-      finished.put(erasure.id(), erasure);
-      unfinished.remove(erasure);
-    }
-    node.ifPresent(directory -> tryLoad(directory.resolve(PENDING_FILE)));
-    memory.ifPresent(known -> List.copyOf(known.values()).forEach(this::add));
+    file =
+        isOnDisk ? Optional.of(new ErasureFile(FileJournal.directory(system))) : Optional.empty();
+
+    file.ifPresent(this::load);
   }
 
-  private List<Erasure> tryLoad(Path file) {
+  private void load(ErasureFile finished) {
     try {
-      return load(file);
+      finished.read(erasure -> known = new Known(known.logged, known.unlogged.with(erasure)));
     } catch (IOException e) {
-      LOG.warn("Repeating all erasures: {}", e.toString());
-      return List.of();
+      LOG.warn("Repeating erasures: {}", e.toString());
     }
   }
 
@@ -95,21 +84,64 @@ public final class ErasedKeys extends ErasureList implements Extension {
     return ID.apply(system);
   }
 
-  @Override
-  public synchronized boolean add(Erasure erasure) {
-    boolean isNew = super.add(erasure);
-    if (isNew) {
-      unfinished.add(erasure);
-      memory.ifPresent(known -> known.put(erasure.id(), erasure));
-      generation++;
-      listeners.forEach(listener -> listener.accept(erasure.domain()));
+  /** Returns the erasures of a cluster member, which follow its metadata log from now on. */
+  public static ErasedKeys start(ActorSystem<?> system) {
+    ErasedKeys erased = get(system);
+    if (!erased.isFollowing.getAndSet(true)) {
+      boolean hasReplicas = ClusterView.get(system).self().isPresent();
+      MetadataLog.get(system).subscribe(delta -> erased.apply(delta, hasReplicas));
     }
-    return isNew;
+    return erased;
   }
 
-  /** Adds a listener that receives the domain of each new or extended erasure. Must not block. */
-  public void onNewErasure(Consumer<DomainName> listener) {
-    listeners.add(listener);
+  /** Follows a change of the image. Only a snapshot takes time for each known erasure. */
+  synchronized void apply(MetadataDelta delta, boolean hasReplicas) {
+    Known before = known;
+    ErasuresImage logged = delta.after().erasures();
+    ErasuresImage unlogged = before.unlogged;
+    if (delta.records().isEmpty()) {
+      unlogged =
+          ErasuresImage.EMPTY.withAll(
+              Stream.concat(before.logged.all(), unlogged.all())
+                  .filter(it -> !logged.covers(it))
+                  .toList());
+    }
+    known = new Known(logged, unlogged);
+    Stream<Erasure> added = delta.records().map(ErasedKeys::erasuresIn).orElseGet(logged::all);
+    if (hasReplicas && unfinished.addAll(added.filter(it -> !before.covers(it)).toList())) {
+      generation++;
+    }
+  }
+
+  private static Stream<Erasure> erasuresIn(List<MetadataRecord> records) {
+    return records.stream()
+        .flatMap(
+            it -> it instanceof ErasureRecord added ? added.erasures().stream() : Stream.empty());
+  }
+
+  /** Returns the erasures that this node applies although the metadata image lacks them. */
+  public synchronized List<Erasure> unlogged() {
+    List<Erasure> lost = known.unlogged.all().filter(it -> !known.logged.covers(it)).toList();
+    if (lost.isEmpty()) {
+      known = new Known(known.logged, ErasuresImage.EMPTY);
+    }
+    return lost;
+  }
+
+  /** Whether any erasure of a domain is known. */
+  public boolean has(DomainName domain) {
+    Known now = known;
+    return now.logged.has(domain) || now.unlogged.has(domain);
+  }
+
+  /** See {@link ErasuresImage#upTo}. */
+  public long upTo(ChunkInfo chunk, Frame entry) {
+    Known now = known;
+    return Math.max(now.logged.upTo(chunk, entry), now.unlogged.upTo(chunk, entry));
+  }
+
+  public boolean isErased(ChunkInfo chunk, Frame entry) {
+    return entry.id().seconds() <= upTo(chunk, entry);
   }
 
   public void countSearchedReplica() {
@@ -131,36 +163,13 @@ public final class ErasedKeys extends ErasureList implements Extension {
     return new HashSet<>(unfinished);
   }
 
-  /** Whether all replicas of this node have erased the key with a hash, up to an epoch second. */
-  public boolean isFinished(String keyHash, long upTo) {
-    Erasure erasure = finished.get(keyHash);
-    return erasure != null && erasure.upTo() >= upTo;
-  }
-
-  /** Durably records the unfinished erasures, because their table may be lost or replaced. */
-  public void saveUnfinished() throws IOException {
-    save(PENDING_FILE, unfinished());
-  }
-
   /** Durably records that erasures are complete on this node. One thread at a time. */
   public void markFinished(Set<Erasure> completed) throws IOException {
-    Map<String, Erasure> all = new HashMap<>(finished);
-    BinaryOperator<Erasure> later = BinaryOperator.maxBy(Comparator.comparingLong(Erasure::upTo));
-    completed.forEach(erasure -> all.merge(erasure.id(), erasure, later));
-    save(FILE, all.values());
-    synchronized (this) {
-      for (Erasure erasure : completed) {
-        if (unfinished.remove(erasure)) {
-          finished.merge(erasure.id(), erasure, later);
-        }
-      }
+    if (file.isPresent()) {
+      file.get().append(completed);
     }
-  }
-
-  private void save(String name, Collection<Erasure> erasures) throws IOException {
-    if (node.isPresent()) {
-      String lines = erasures.stream().map(Erasure::line).collect(Collectors.joining());
-      CheckedFile.replace(node.get().resolve(name), lines);
+    synchronized (this) {
+      unfinished.removeAll(completed);
     }
   }
 

@@ -200,8 +200,9 @@ final class ChunkTransferTest extends ReplicaOnDisk {
   }
 
   private void erase(String key) {
-    ErasedKeys.get(testKit.system())
-        .add(new Erasure(CHUNK.domain(), Erasure.hash(CHUNK.creation(), utf8(key)), 2_000, 1));
+    LocalErasures.add(
+        testKit.system(),
+        new Erasure(CHUNK.domain(), Erasure.hash(CHUNK.creation(), utf8(key)), 2_000, 1));
     TestProbe<Done> done = testKit.createTestProbe();
     host.tell(new ReplicaHost.ForReplica(CHUNK.id(), new Replica.AwaitAppends(done.ref())));
     done.receiveMessage(LIMIT);

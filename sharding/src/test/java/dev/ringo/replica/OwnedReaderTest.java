@@ -157,7 +157,7 @@ final class OwnedReaderTest {
       log.add(new Batch(EPOCH, index, 1, Batch.Kind.DATA, frame), index - 1);
     }
     String key = Erasure.hash(INFO.creation(), new byte[] {1});
-    ErasedKeys.get(testKit.system()).add(new Erasure(INFO.domain(), key, 2, 1));
+    LocalErasures.add(testKit.system(), new Erasure(INFO.domain(), key, 2, 1));
     commit(3);
     OwnedReader.start(testKit.system(), published::get, owned, disk::add);
     ask(1).run();

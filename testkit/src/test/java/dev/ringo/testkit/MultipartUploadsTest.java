@@ -439,28 +439,16 @@ final class MultipartUploadsTest {
   }
 
   @Test
-  void noObjectIsMadeOfPartsThatAPendingErasureCovers() {
+  void anErasureFromBeforeTheBucketCoversNoLaterPart() {
     DomainName erased = DomainName.of("erased");
-    DomainName pending = DomainName.of("pending");
+
     RingoClient client = cluster.client(0);
     await(client.create(erased, CreateOptions.within(TIMEOUT)));
-    await(client.create(pending, CreateOptions.within(TIMEOUT)));
+
     EntryId future = EntryId.at(Instant.now().getEpochSecond() + 200);
     FailedResult.orThrow(
         await(client.put(erased, KEY_BYTES, KEY_BYTES, PutOptions.within(TIMEOUT).withId(future))));
     FailedResult.orThrow(await(client.erase(erased, KEY_BYTES, TIMEOUT)));
-    // The other domain gets all that the erasure wrote before its commit.
-    List<PolicyChange> marks =
-        Catalog.get(cluster.system(0)).policy(erased).registers().entrySet().stream()
-            .map(rule -> new PolicyChange(rule.getKey(), rule.getValue().value()))
-            .toList();
-    FailedResult.orThrow(await(client.changePolicy(pending, marks, TIMEOUT)));
-
-    bucket = await(store(0).buckets().find(pending));
-    assertThatThrownBy(() -> upload(KEY_BYTES)).hasMessageContaining("may cover part 1");
-    assertThat(current(KEY)).isEmpty();
-    Upload other = begin("other");
-    await(complete(0, other, putParts(other, KEY_BYTES)));
 
     bucket = await(store(0).buckets().find(erased));
     upload(KEY_BYTES);

@@ -298,7 +298,7 @@ final class ObjectLocksTest {
   }
 
   @Test
-  void onlyAnErasureFromBeforeTheBucketRulesOutObjectLock() {
+  void aDomainCanGetObjectLockAfterAnErasure() {
     for (boolean isBucket : List.of(true, false)) {
       name = DomainName.of(UUID.randomUUID().toString());
       await(client().create(name, CreateOptions.within(TIMEOUT)));
@@ -309,8 +309,8 @@ final class ObjectLocksTest {
       }
       assertThat(await(client().erase(name, KEY, TIMEOUT))).isInstanceOf(EraseResult.Erased.class);
 
-      assertThat(succeeds(store(0).locks().configure(bucket, Optional.empty())))
-          .isEqualTo(isBucket);
+      assertThat(succeeds(store(0).locks().configure(bucket, Optional.empty()))).isTrue();
+      assertThat(exists(put(HELD))).isTrue();
     }
   }
 

@@ -3,8 +3,9 @@ package dev.ringo.reader;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.format.file.EntryReader;
-import dev.ringo.format.file.ErasureList;
+import dev.ringo.format.file.ErasureFile;
 import dev.ringo.format.file.StoredBlob;
+import dev.ringo.metadata.image.ErasuresImage;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.ReplicaLog;
@@ -38,7 +39,7 @@ final class ChunkEntries implements EntryStreams.Source {
   private final DomainName domain;
   private final Consumer<String> missing;
   private final List<Path> directories;
-  private final ErasureList erased = new ErasureList();
+  private ErasuresImage erased = ErasuresImage.EMPTY;
 
   /** Replicas that have not been opened yet. */
   private final List<Path> unread;
@@ -67,7 +68,7 @@ final class ChunkEntries implements EntryStreams.Source {
     this.directories = files.replicasOf(domain, part.number());
     this.unread = new ArrayList<>(directories);
     for (Path node : files.nodes()) {
-      erased.loadFrom(node);
+      new ErasureFile(node).read(erasure -> erased = erased.with(erasure));
     }
     best = findBest();
     info = open.stream().flatMap(file -> file.info().stream()).findFirst();

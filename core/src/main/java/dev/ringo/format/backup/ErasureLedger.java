@@ -22,7 +22,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -45,8 +44,6 @@ public record ErasureLedger(
 
   /** Stands for every cluster id in a scope. */
   public static final String ALL_CLUSTERS = "*";
-
-  private static final Pattern ALIAS = Pattern.compile(".+~\\d+");
 
   /**
    * A domain in a backup.
@@ -150,26 +147,11 @@ public record ErasureLedger(
   }
 
   /**
-   * Like {@link #isErased}, but ignores another domain that lost its name when a deletion was
-   * revoked. That one has not replaced the older domain, whose values may be locked. Also ignores a
-   * version that was erased under another id, as several entries can match that id.
+   * Like {@link #isErased}, but ignores a version that was erased under another id, as several
+   * entries can match that id.
    */
   public boolean isCertainlyErased(Source source, byte[] key, EntryId entry) {
-    return isErased(
-        source,
-        key,
-        entry,
-        other -> wasDisplaced(other) ? Stream.empty() : erasuresOf(other, key, entry));
-  }
-
-  private boolean wasDisplaced(String creation) {
-    return creations.entrySet().stream()
-        .anyMatch(path -> path.getValue().contains(creation) && isAlias(path.getKey()));
-  }
-
-  /** Whether a path has the form {@code NAME~1} of a domain that lost its name. */
-  public static boolean isAlias(String path) {
-    return ALIAS.matcher(path).matches();
+    return isErased(source, key, entry, other -> erasuresOf(other, key, entry));
   }
 
   /** Like {@link #isErased}, but only for erasures in the domain with this creation id. */

@@ -7,18 +7,26 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * An erasure of all entries of a key whose ids are not newer than {@code upTo}, or of one entry.
  *
  * @param id the {@link #hash} of the key, or the result of {@link #idOf} for one entry
  * @param upTo seconds since 1970
- * @param version a number that increases with each erasure in the cluster
+ * @param timeMillis when the erasure was requested, in milliseconds since 1970
  */
-public record Erasure(DomainName domain, String id, long upTo, long version) {
+public record Erasure(DomainName domain, String id, long upTo, long timeMillis) {
 
   private static final int HASH_BYTES = 16;
   private static final char SEPARATOR = '-';
+  private static final Pattern ID = Pattern.compile("\\p{XDigit}{32}(-\\p{XDigit}{1,16})?");
+
+  public Erasure {
+    if (!ID.matcher(id).matches()) {
+      throw new IllegalArgumentException("not the id of an erasure: " + id);
+    }
+  }
 
   /**
    * Returns the hash that stands for a key.
@@ -57,19 +65,5 @@ public record Erasure(DomainName domain, String id, long upTo, long version) {
 
   public String keyHash() {
     return isOfOneEntry() ? id.substring(0, id.indexOf(SEPARATOR)) : id;
-  }
-
-  static Erasure parse(String line) {
-    String[] parts = line.split(" ", -1);
-    return new Erasure(
-        DomainName.of(HexFormat.of().parseHex(parts[3])),
-        parts[2],
-        Long.parseLong(parts[1]),
-        Long.parseLong(parts[0]));
-  }
-
-  public String line() {
-    String name = HexFormat.of().formatHex(domain.bytes());
-    return version + " " + upTo + " " + id + " " + name + "\n";
   }
 }

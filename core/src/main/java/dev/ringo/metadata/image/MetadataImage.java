@@ -3,15 +3,19 @@ package dev.ringo.metadata.image;
 /**
  * The cluster's metadata at one offset of the log, after Kafka's class of the same name. Immutable.
  */
-public record MetadataImage(ClusterImage cluster, TokensImage tokens) {
+public record MetadataImage(ClusterImage cluster, TokensImage tokens, ErasuresImage erasures) {
   public static final MetadataImage EMPTY =
-      new MetadataImage(ClusterImage.EMPTY, TokensImage.EMPTY);
+      new MetadataImage(ClusterImage.EMPTY, TokensImage.EMPTY, ErasuresImage.EMPTY);
 
   public MetadataImage with(ClusterImage changed) {
-    return new MetadataImage(changed, tokens);
+    return new MetadataImage(changed, tokens, erasures);
   }
 
   public MetadataImage with(TokensImage changed) {
-    return new MetadataImage(cluster, changed);
+    return new MetadataImage(cluster, changed, erasures);
+  }
+
+  public MetadataImage with(ErasuresImage changed) {
+    return new MetadataImage(cluster, tokens, changed);
   }
 }

@@ -36,7 +36,6 @@ public record Call(
   public static final String VERSIONS = "/mon/versions";
   public static final String TABLES = "/mon/table";
   public static final String TOKENS = "/mon/tokens";
-  public static final String ERASURES = "/mon/erasures";
   public static final String RETENTION = "/mon/retention";
   public static final String REPLICA_COUNT = "/mon/replicas";
   public static final String PROOFS = "/mon/proofs";

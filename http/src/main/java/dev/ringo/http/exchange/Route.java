@@ -68,8 +68,6 @@ public enum Route {
       Map.of(
           BuiltInTables.TOKENS,
           Call.TOKENS,
-          BuiltInTables.ERASURES,
-          Call.ERASURES,
           BuiltInTables.ROOTS,
           Call.PROOFS,
           BuiltInTables.BACKUPS,

@@ -2,7 +2,6 @@ package dev.ringo.http.management;
 
 import dev.ringo.cluster.MissingNode;
 import dev.ringo.monitoring.ClusterHealth;
-import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.DomainName;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,9 +55,6 @@ final class RemovalSafety {
               .collect(Collectors.joining(", ", "tables that may lose their last writes: ", "")));
     }
 
-    if (tables.contains(BuiltInTables.ERASURES)) {
-      risks.add("a recent erasure may have to be repeated");
-    }
     if (!health.outage().ahead().isEmpty()) {
       risks.add("the newest values are lost if only the missing nodes have them");
     }

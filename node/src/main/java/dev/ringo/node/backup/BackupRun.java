@@ -401,7 +401,7 @@ final class BackupRun {
 
   private Optional<ClusterErasures> readErasures() throws IOException {
     return withBuiltIn(
-        "cannot read ringo.erasures, so the target may lack recent erasures",
+        "cannot read the erasures, so the target may lack recent erasures",
         () -> ClusterErasures.read(gateway));
   }
 

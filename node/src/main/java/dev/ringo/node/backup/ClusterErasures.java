@@ -52,10 +52,7 @@ record ClusterErasures(List<Map<?, ?>> lines, Map<?, ?> trailer) {
     if (!paths.isEmpty()) {
       new Retries()
           .retry(() -> gateway.get(Paths.DOMAINS).list("domains")).stream()
-              .filter(
-                  domain ->
-                      paths.contains(Reply.text(domain, "path"))
-                          || ErasureLedger.isAlias(Reply.text(domain, "path")))
+              .filter(domain -> paths.contains(Reply.text(domain, "path")))
               .forEach(ledger::addDomain);
     }
     return ledger;

@@ -397,7 +397,7 @@ final class BackupCommandsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "erasures, ringo.erasures",
+    "erasures, the erasures",
     "table/ringo.backups, ringo.backups",
     "tokens?backup, ringo.tokens",
     "retention/d, the retention policy of d"

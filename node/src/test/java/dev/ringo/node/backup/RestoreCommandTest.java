@@ -525,17 +525,6 @@ final class RestoreCommandTest {
 
   /** The new values are not later than the erasure, as if its clock had been ahead. */
   @Test
-  void anErasureInADisplacedDomainDoesNotSilentlyHideTheValuesOfTheOlderOne() {
-    cluster.list(domain("d").replace("\"c1", "\"c2") + "{\"end\":true}\n");
-    erase(0xc2, "old");
-    assertThat(run("backup", "--full").code()).isZero();
-    cluster.list(domain("d") + domain("d~1").replace("\"c1", "\"c2") + "{\"end\":true}\n");
-    String at = "--at=2026-12-21T00:00:00Z";
-    assertThat(run("restore", "d", at).err()).contains("--other-erasures");
-    assertThat(run("restore", "d", at, "--other-erasures=ignore").out()).contains("d, 1 entries");
-  }
-
-  @Test
   void anErasureHidesNothingInALaterDomainOfTheSameName() {
     erase(0xc1, "old");
     assertThat(run("backup", "--full").code()).isZero();

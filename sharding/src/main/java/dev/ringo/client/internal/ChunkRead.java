@@ -7,6 +7,7 @@ import dev.ringo.client.ScanResult;
 import dev.ringo.client.Value;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryScan;
+import dev.ringo.format.Frame;
 import dev.ringo.lookup.ChunkHits;
 import dev.ringo.objects.search.KeySearch;
 import dev.ringo.objects.search.Matches;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 sealed interface ChunkRead {
@@ -132,13 +134,16 @@ sealed interface ChunkRead {
     };
   }
 
-  /** Decodes a reply and checks its CRCs; empty if the reply was corrupted in transit. */
-  static Optional<ChunkRead> of(ReadRequest read, ReadReply reply) {
+  /**
+   * Decodes a reply and checks its CRCs; empty if the reply was corrupted in transit, or has an
+   * erased entry because its node lags behind the metadata log.
+   */
+  static Optional<ChunkRead> of(ReadRequest read, ReadReply reply, Predicate<Frame> isErased) {
     try {
       return Optional.of(
           switch (read.selection().kind()) {
-            case KEY, NEWEST -> decodeValues(read, reply);
-            case ALL -> decodeEntries(read, reply);
+            case KEY, NEWEST -> decodeValues(read, reply, isErased);
+            case ALL -> decodeEntries(read, reply, isErased);
             case SEARCHES ->
                 new Searched(
                     Matches.fromFrame(reply.frames().get(0)),
@@ -151,17 +156,18 @@ sealed interface ChunkRead {
     }
   }
 
-  /** Decodes a key's entries; throws {@link DamagedEntryException} if a CRC does not match. */
-  static List<Value> valuesOf(ReadRequest read, List<byte[]> entries) {
+  /** Decodes a key's entries; throws {@link DamagedEntryException} if one is corrupt or erased. */
+  static List<Value> valuesOf(ReadRequest read, List<byte[]> entries, Predicate<Frame> isErased) {
     List<Value> values = new ArrayList<>(entries.size());
     for (byte[] bytes : entries) {
-      values.add(valueOf(read, scanOf(bytes)));
+      values.add(valueOf(read, scanOf(bytes, isErased)));
     }
     return values;
   }
 
-  private static ChunkRead decodeValues(ReadRequest read, ReadReply reply) {
-    List<Value> values = valuesOf(read, reply.frames());
+  private static ChunkRead decodeValues(
+      ReadRequest read, ReadReply reply, Predicate<Frame> isErased) {
+    List<Value> values = valuesOf(read, reply.frames(), isErased);
     return new Values(values, reply.next(), reply.upTo(), reply.chunks(), reply.mayBeIncomplete());
   }
 
@@ -169,13 +175,14 @@ sealed interface ChunkRead {
    * Decodes a reply with one item for each index; the item of an entry that was filtered out is
    * empty.
    */
-  private static ChunkRead decodeEntries(ReadRequest read, ReadReply reply) {
+  private static ChunkRead decodeEntries(
+      ReadRequest read, ReadReply reply, Predicate<Frame> isErased) {
     List<ScanResult.Entry> entries = new ArrayList<>();
     long index = read.from();
     for (byte[] bytes : reply.frames()) {
       index++;
       if (bytes.length > 0) {
-        EntryScan scan = scanOf(bytes);
+        EntryScan scan = scanOf(bytes, isErased);
         entries.add(
             new ScanResult.Entry(
                 scan.frame().key(), valueOf(read, scan), new ScanCursor(read.number(), index)));
@@ -185,9 +192,12 @@ sealed interface ChunkRead {
         entries, reply.next(), reply.upTo(), reply.chunks(), reply.mayBeIncomplete());
   }
 
-  private static EntryScan scanOf(byte[] bytes) {
+  private static EntryScan scanOf(byte[] bytes, Predicate<Frame> isErased) {
     EntryScan scan = new EntryScan(bytes, 0);
     scan.next();
+    if (isErased.test(scan.frame())) {
+      throw new DamagedEntryException(0, "it is erased");
+    }
     return scan;
   }
 

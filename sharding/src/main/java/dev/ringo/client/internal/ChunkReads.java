@@ -3,6 +3,7 @@ package dev.ringo.client.internal;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import dev.ringo.client.GetOptions;
+import dev.ringo.client.Value;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.replica.ErasedKeys;
 import dev.ringo.replica.LocalReplicaInventory;
@@ -11,6 +12,7 @@ import dev.ringo.replica.ReplicaReader;
 import dev.ringo.replica.ReplicaReader.ReadReply;
 import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.ring.ChunkId;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -98,7 +100,7 @@ final class ChunkReads {
     boolean isEnough =
         reply.status() == ReadStatus.OK
             && (!reply.frames().isEmpty() || reply.next() == 0 || !request.allowsOversized());
-    return isEnough ? ChunkRead.of(request, reply) : Optional.empty();
+    return isEnough ? decode(request, reply) : Optional.empty();
   }
 
   /** Reads one chunk, from this node's replica or another one. */
@@ -188,8 +190,15 @@ final class ChunkReads {
                                 request, reply.equals(SealedGetBatcher.UNRESPONSIVE), budget)));
   }
 
-  private static Optional<ChunkRead> decode(ReadRequest request, ReadReply reply) {
-    return reply.status() == ReadStatus.OK ? ChunkRead.of(request, reply) : Optional.empty();
+  /** See {@link ChunkRead#valuesOf}. */
+  List<Value> valuesOf(ReadRequest request, List<byte[]> entries) {
+    return ChunkRead.valuesOf(request, entries, chunks.erasedIn(request.domain()));
+  }
+
+  private Optional<ChunkRead> decode(ReadRequest request, ReadReply reply) {
+    return reply.status() == ReadStatus.OK
+        ? ChunkRead.of(request, reply, chunks.erasedIn(request.domain()))
+        : Optional.empty();
   }
 
   private CompletionStage<ChunkRead> askClosedReplicas(

@@ -52,6 +52,7 @@ import dev.ringo.objects.search.KeySearch;
 import dev.ringo.objects.search.Matches;
 import dev.ringo.replica.BlobNodes;
 import dev.ringo.replica.BlobReader;
+import dev.ringo.replica.ErasedKeys;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.RetentionPolicy;
@@ -120,7 +121,9 @@ final class ClusterClient extends StatusClient implements Extension {
     maxReplyBytes = ringo.getBytes("client.max-reply-bytes");
     ValueLimits limits = ValueLimits.from(ringo);
     maxBytesPerGet = limits.inline() + 2 * Frame.MAX_KEY_BYTES + Metadata.MAX_FRAME_BYTES;
-    chunks = new KnownChunks(catalog::find, catalog::policyOrRefresh);
+    chunks =
+        new KnownChunks(
+            catalog::find, catalog::policyOrRefresh, ErasedKeys.start(system)::isErased);
     byName = new RequestsByName(catalog, chunks);
     requests = RequestSender.get(system);
     gate = new PolicyGate(catalog, view, requests);

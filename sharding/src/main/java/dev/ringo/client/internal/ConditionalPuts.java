@@ -167,7 +167,8 @@ record ConditionalPuts(ClusterClient client) {
       }
       last = last.onCondition(new PutCondition(read.chunk(), read.index(), true));
       return new Erasures(client)
-          .find(Erasure.hash(domain.creation(), key), deadline)
+          .read(remaining(deadline))
+          .thenApply(all -> all.find(domain.domain(), Erasure.hash(domain.creation(), key)))
           .thenCompose(
               erasure -> {
                 // The erasure that freed the key may not have reached the owner yet.

@@ -1,8 +1,10 @@
 package dev.ringo.client.internal;
 
-import akka.stream.javadsl.Sink;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import akka.Done;
 import akka.stream.javadsl.Source;
-import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.client.EraseResult;
 import dev.ringo.client.EraseResult.Erased;
@@ -10,7 +12,6 @@ import dev.ringo.client.EraseResult.NotErased;
 import dev.ringo.client.ErasureReport;
 import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure;
-import dev.ringo.client.FetchResult.Present;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.NodeReport;
 import dev.ringo.client.PolicyResult;
@@ -18,20 +19,19 @@ import dev.ringo.client.ReadException;
 import dev.ringo.client.Scan;
 import dev.ringo.client.ScanCursor;
 import dev.ringo.client.ScanResult;
-import dev.ringo.client.TableItem;
-import dev.ringo.client.UpdateResult;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.cluster.ClusterClock;
+import dev.ringo.cluster.MetadataLog;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.file.Erasure;
-import dev.ringo.maintenance.erasure.ErasedKey;
 import dev.ringo.maintenance.erasure.Eraser;
+import dev.ringo.metadata.image.ErasureRecord;
+import dev.ringo.metadata.image.ErasuresImage;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
-import dev.ringo.retention.NativeErasures;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.BuiltInTables;
@@ -39,41 +39,48 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Commits erasures of keys and versions, and reports their progress on the nodes. */
 record Erasures(StatusClient client) {
 
-  private static final int COMMIT_PARALLELISM = 16;
-
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
   private static final int PAGE_SIZE = 1000;
 
-  /** The number of erasures in one request for progress, about 40 bytes each. */
-  private static final int PROGRESS_PAGE_SIZE = 10_000;
+  /** A node that misses the keys has to hash those in its index instead. */
+  private static final Duration PREPARE_TIMEOUT = Duration.ofMillis(250);
 
-  private static final Failure NEW_BUCKET =
-      new Failure(Failure.Reason.BUSY, "the domain became a bucket during the erasure: try again");
+  private static final Failure CHANGED =
+      new Failure(Failure.Reason.BUSY, "the domain changed during the erasure: try again");
 
   private static final Failure UNINDEXED =
       new Failure(
           Failure.Reason.INVALID, "a noindex domain cannot find a version: erase the whole key");
 
-  /** A key, or only one version of it. */
-  private record Target(byte[] key, Optional<EntryId> version) {
-    String id(long creation) {
-      return Erasure.idOf(creation, key, version);
+  /**
+   * A key, or only one version of it.
+   *
+   * @param newestSecond the highest epoch second in the ids to erase
+   */
+  record Target(byte[] key, Optional<EntryId> version, long newestSecond) {
+    Target upTo(long second) {
+      return new Target(key, version, second);
+    }
+
+    String id(ChunkInfo chunk) {
+      return Erasure.idOf(chunk.creation(), key, version);
     }
   }
 
@@ -95,12 +102,10 @@ record Erasures(StatusClient client) {
   /** Erases a key, and waits until all reachable nodes are done, or until the timeout. */
   CompletionStage<EraseResult> erase(DomainName domain, byte[] key, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
-    Target target = new Target(key, Optional.empty());
-    return client
-        .changePolicy(domain, List.of(), remaining(deadline))
+    Target target = new Target(key, Optional.empty(), 0);
+    return checkLocks(domain, key, List.of(), deadline)
         .thenCompose(
-            policy -> {
-              checkLocks((PolicyResult.Found) FailedResult.orThrow(policy), key);
+            allowed -> {
               Duration half = remaining(deadline).dividedBy(2);
               Count count = new Count(domain, key, deadline - half.toNanos(), deadline);
               return countValues(
@@ -123,10 +128,8 @@ record Erasures(StatusClient client) {
   CompletionStage<EraseResult> eraseVersion(
       DomainName domain, byte[] key, EntryId version, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
-    Target target = new Target(key, Optional.of(version));
-    return client
-        .changePolicy(domain, List.of(), timeout)
-        .thenAccept(policy -> checkLocks((PolicyResult.Found) FailedResult.orThrow(policy), key))
+    Target target = new Target(key, Optional.of(version), version.seconds());
+    return checkLocks(domain, key, List.of(), deadline)
         .thenCompose(allowed -> client.newestChunk(domain, remaining(deadline)))
         .thenCompose(
             newest ->
@@ -153,20 +156,36 @@ record Erasures(StatusClient client) {
         .thenApply(result -> (ValuesResult.Found<Value>) FailedResult.orThrow(result))
         .thenCompose(
             found ->
-                found.values().stream().noneMatch(Erasures::hasContent)
-                    ? find(target.id(newest.creation()), deadline)
+                found.values().stream().anyMatch(Erasures::hasContent)
+                    ? completedFuture(1)
+                    : read(remaining(deadline))
                         .thenApply(
-                            it -> it.map(any -> 0).orElseThrow(() -> new ReadException(missing)))
-                    : CompletableFuture.completedFuture(1));
+                            all ->
+                                all.find(newest.domain(), target.id(newest))
+                                    .map(any -> 0)
+                                    .orElseThrow(() -> new ReadException(missing))));
   }
 
   private static boolean hasContent(Value value) {
     return Attributes.of(value.metadata()).kind().hasContent();
   }
 
+  /** Fails if the policy forbids the erasure of a key, after it has applied some changes. */
+  private CompletionStage<PolicyResult.Found> checkLocks(
+      DomainName domain, byte[] key, List<PolicyChange> changes, long deadline) {
+    return client
+        .changePolicy(domain, changes, remaining(deadline))
+        .thenApply(
+            result -> {
+              PolicyResult.Found found = (PolicyResult.Found) FailedResult.orThrow(result);
+              checkLocks(found, key);
+              return found;
+            });
+  }
+
   private void checkLocks(PolicyResult.Found found, byte[] key) {
     Decision allowed = found.policy().checkRemoval(Optional.of(key), found.now());
-    if (allowed == Decision.UNAVAILABLE || !client.view.reachesMajorityOfKnownNodes()) {
+    if (allowed == Decision.UNAVAILABLE || log().image().cluster().isRecoveryUnconfirmed()) {
       throw new ReadException(
           Refusals.ofPause(client.catalog).orElse(Refusals.of(Decision.UNAVAILABLE)));
     } else if (allowed != Decision.DONE) {
@@ -176,8 +195,11 @@ record Erasures(StatusClient client) {
 
   private CompletionStage<EraseResult> commitAndAwait(
       ChunkInfo newest, Target target, Existing found, long deadline) {
-    return commitAll(newest, target, found, deadline)
-        .thenCompose(erasure -> await(erasure, deadline))
+    return commit(newest, target.upTo(found.newestSecond()), deadline)
+        .thenCompose(
+            erasure ->
+                await(erasure, deadline)
+                    .thenCombine(log().awaitLeases(), (report, expired) -> report))
         .thenCompose(
             report ->
                 mayHaveBackups()
@@ -207,34 +229,24 @@ record Erasures(StatusClient client) {
     return entry.domain().toString().startsWith(BuiltInTables.BACKUPS.toString());
   }
 
-  /**
-   * Returns the committed erasure with an id, which the nodes may not have applied yet. Fails with
-   * a {@link ReadException}.
-   */
-  CompletionStage<Optional<ErasedKey>> find(String id, long deadline) {
-    Catalog catalog = client.catalog;
-    DomainName table = catalog.current(BuiltInTables.ERASURES);
-    // Asking for a table that does not exist takes a reply from every node.
-    CompletionStage<Boolean> mayExist =
-        catalog.find(table).isPresent() || !catalog.isStoredLocally()
-            ? CompletableFuture.completedFuture(true)
-            : catalog
-                .refresh(table)
-                .thenApply(hasQuorum -> !hasQuorum || catalog.find(table).isPresent());
-    return mayExist.thenCompose(
-        may -> may ? fetch(id, deadline) : CompletableFuture.completedFuture(Optional.empty()));
+  private MetadataLog log() {
+    return MetadataLog.get(client.system);
   }
 
-  private CompletionStage<Optional<ErasedKey>> fetch(String id, long deadline) {
-    return Eraser.table(client)
-        .withGets(GetOptions.within(remaining(deadline)))
-        .fetch(id)
+  /**
+   * Returns all erasures that were committed before the call, or fails with a {@link
+   * ReadException}.
+   */
+  CompletionStage<ErasuresImage> read(Duration timeout) {
+    return log()
+        .sync(timeout)
         .thenApply(
-            found ->
-                !FailedResult.isNoSuchDomain(found)
-                        && FailedResult.orThrow(found) instanceof Present<ErasedKey> erasure
-                    ? Optional.of(erasure.value())
-                    : Optional.empty());
+            isCurrent -> {
+              if (!isCurrent) {
+                throw new ReadException(Refusals.of(Decision.UNAVAILABLE));
+              }
+              return log().image().erasures();
+            });
   }
 
   static Duration remaining(long deadlineNanos) {
@@ -333,167 +345,108 @@ record Erasures(StatusClient client) {
     };
   }
 
-  /**
-   * Commits the erasure for each creation id of the domain, because both sides of a network
-   * partition may have created it. Returns the last erasure, which each node completes last.
-   */
-  private CompletionStage<TableItem<String, ErasedKey>> commitAll(
-      ChunkInfo newest, Target target, Existing values, long deadline) {
-    return Eraser.table(client)
-        .create(Eraser.options(remaining(deadline)))
-        .thenApply(FailedResult::orThrow)
-        .thenCompose(created -> mark(newest.domain(), target, values, deadline))
-        .thenCompose(marked -> checkObjectLocks(newest.domain(), target, marked, deadline))
+  /** Commits the erasure of a target. Counting may have taken long, so the policy is read again. */
+  private CompletionStage<Erasure> commit(ChunkInfo chunk, Target target, long deadline) {
+    RetentionPolicy policy = client.catalog.policy(chunk.domain());
+    boolean isBucket = policy.marksBucket() || policy.hasObjectLock();
+    String keyHash = Erasure.hash(chunk.creation(), target.key());
+    return checkLocks(
+            chunk.domain(),
+            target.key(),
+            isBucket ? List.of(Bucket.ALLOW_REMOVALS) : List.of(),
+            deadline)
         .thenCompose(
-            upTo ->
-                commitUploads(newest, target, deadline)
-                    .thenCompose(done -> commitEach(newest, target, upTo, deadline)));
-  }
-
-  /**
-   * Records the erasure in the policy, and then reads that. So either it learns that the domain has
-   * become a bucket, or the bucket's uploads find its {@link NativeErasures#intent}.
-   *
-   * @return the epoch second of that intent
-   */
-  private CompletionStage<Long> mark(
-      DomainName internalName, Target target, Existing values, long deadline) {
-    long now = now();
-    long upTo = Math.max(now, values.newestSecond());
-    List<PolicyChange> marks = new ArrayList<>();
-    if (isBucket(internalName)) {
-      marks.add(Bucket.ALLOW_REMOVALS);
-    } else {
-      marks.add(PolicyChange.ERASURE);
-      if (target.version().isEmpty()) {
-        marks.add(NativeErasures.intent(target.key(), upTo, now));
-      }
-    }
-    return client
-        .changePolicy(internalName, marks, remaining(deadline))
-        // Counting may take long, and a lock or a hold may have been set meanwhile.
-        .thenAccept(
-            policy -> checkLocks((PolicyResult.Found) FailedResult.orThrow(policy), target.key()))
-        .thenCompose(allowed -> client.catalog.resolveName(internalName, remaining(deadline)))
-        .thenApply(ReadException::nameOrThrow)
-        .thenApply(read -> upTo);
-  }
-
-  /** Erases what multipart uploads have stored for the target, while a retry can still find it. */
-  private CompletionStage<?> commitUploads(ChunkInfo newest, Target target, long deadline) {
-    Bucket bucket = new Bucket(newest.domain(), client.catalog.policy(newest.domain()));
-    if (!bucket.policy().marksBucket()) {
-      return CompletableFuture.completedFuture(null);
-    }
-    UploadRemains remains =
-        new UploadRemains(ObjectLog.of(client.system, remaining(deadline).dividedBy(2)), bucket);
-    return Source.completionStage(
-            target
-                .version()
-                .map(id -> remains.ofVersion(target.key(), id))
-                .orElseGet(() -> remains.ofKey(target.key())))
-        .mapConcat(all -> all)
-        .mapAsync(
-            COMMIT_PARALLELISM,
-            found ->
-                commitEach(
-                    newest,
-                    new Target(found.key(), found.version()),
-                    () -> Math.max(now(), found.newestSecond()),
-                    deadline))
-        .run(client.system);
-  }
-
-  private boolean isBucket(DomainName internalName) {
-    RetentionPolicy policy = client.catalog.policy(internalName);
-    return policy.marksBucket() || policy.hasObjectLock();
-  }
-
-  /** Returns the source of the epoch second up to which the target may be erased. */
-  private CompletionStage<LongSupplier> checkObjectLocks(
-      DomainName internalName, Target target, long markedSecond, long deadline) {
-    // Also for a version, because a retry of its put may have left a later copy of its blob.
-    LongSupplier latest = () -> Math.max(now(), markedSecond);
-    boolean isBucket = isBucket(internalName);
-    LockedErasure erasure = new LockedErasure(client, internalName, target.key(), deadline);
-    if (target.version().isPresent() && isBucket) {
-      // Even without object lock: it may be enabled before the commit, and erasing a null version
-      // would uncover the one that it replaced.
-      return erasure.removeVersion(target.version().get()).thenApply(removed -> latest);
-    } else if (isBucket) {
-      return erasure.removeKey().thenApply(fenced -> () -> fenced);
-    }
-    return CompletableFuture.completedFuture(
-        () -> {
-          if (isBucket(internalName)) {
-            throw new ReadException(NEW_BUCKET);
-          }
-          return target.version().isPresent() ? latest.getAsLong() : markedSecond;
-        });
-  }
-
-  private CompletionStage<TableItem<String, ErasedKey>> commitEach(
-      ChunkInfo newest, Target target, LongSupplier upTo, long deadline) {
-    return prepare(newest, target)
-        .thenCompose(
-            creations -> {
-              DomainName domain = newest.domain();
-              CompletionStage<TableItem<String, ErasedKey>> last =
-                  CompletableFuture.completedFuture(null);
-              for (long other : creations) {
-                if (other != newest.creation()) {
-                  last = last.thenCompose(before -> commit(domain, other, target, upTo, deadline));
-                }
-              }
-              return last.thenCompose(
-                  before -> commit(domain, newest.creation(), target, upTo, deadline));
-            });
-  }
-
-  /** Announces the key to the reachable nodes, and returns the domain's creation ids on them. */
-  private CompletionStage<List<Long>> prepare(ChunkInfo newest, Target target) {
-    List<CompletionStage<List<Long>>> replies = new ArrayList<>();
-    for (NodeId node : client.view.membership().reachable()) {
-      replies.add(prepare(node, newest, target));
-    }
-    return RequestSender.all(replies)
-        .thenApply(all -> all.stream().flatMap(List::stream).distinct().toList());
-  }
-
-  private CompletionStage<List<Long>> prepare(NodeId node, ChunkInfo newest, Target target) {
-    Long entry = target.version().map(EntryId::value).orElse(null);
-    return client
-        .view
-        .<Eraser.Prepare, Eraser.Prepared>ask(
-            node,
-            Eraser.NAME,
-            replyTo ->
-                new Eraser.Prepare(
-                    newest.domain(), newest.creation(), target.key(), entry, replyTo),
-            REPLY_TIMEOUT)
-        .thenApply(reply -> reply.map(Eraser.Prepared::creations).orElse(List.of()));
-  }
-
-  private CompletionStage<TableItem<String, ErasedKey>> commit(
-      DomainName internalName, long creation, Target target, LongSupplier upTo, long deadline) {
-    long now = now();
-    String domain = internalName.latin1();
-    ErasedKey fresh = new ErasedKey(domain, upTo.getAsLong(), now);
-    String id = target.id(creation);
-    return Eraser.table(client)
-        .withWriteTimeout(remaining(deadline))
-        .update(id, fresh, fresh::merge)
+            allowed ->
+                Source.completionStage(
+                        isBucket
+                            ? removeObjects(chunk.domain(), target, deadline)
+                            : completedFuture(List.of(untilNow(target))))
+                    .mapConcat(targets -> targets)
+                    .grouped(ErasureRecord.MAX_ERASURES)
+                    .mapAsync(1, targets -> prepare(chunk, targets))
+                    .map(
+                        erasures ->
+                            new ErasureRecord.Erase(
+                                chunk.domain(), keyHash, isBucket, allowed.now(), erasures))
+                    .mapAsync(1, record -> propose(record, target.key(), deadline))
+                    .run(client.system))
         .thenApply(
-            updated -> {
-              UpdateResult.Updated<ErasedKey> committed =
-                  (UpdateResult.Updated<ErasedKey>) FailedResult.orThrow(updated);
-              return new TableItem<>(id, committed.version(), committed.value());
-            });
+            done -> log().image().erasures().find(chunk.domain(), target.id(chunk)).orElseThrow());
   }
 
-  private CompletionStage<ErasureReport> await(
-      TableItem<String, ErasedKey> erasure, long deadline) {
-    return progressOf(List.of(erasure))
+  /** Also for a version, because a retry of its put may have left a later copy of its blob. */
+  private Target untilNow(Target target) {
+    return target.upTo(Math.max(now(), target.newestSecond()));
+  }
+
+  /**
+   * Removes the target's versions from a bucket, and returns all that has to be erased. The target
+   * is last, because a retry finds the remains of its multipart uploads through it.
+   */
+  private CompletionStage<List<Target>> removeObjects(
+      DomainName domain, Target target, long deadline) {
+    LockedErasure locked = new LockedErasure(client, domain, target.key(), deadline);
+    // Even without object lock: it may be enabled before the commit, and erasing a null version
+    // would uncover the one that it replaced.
+    CompletionStage<Target> removal =
+        target.version().isPresent()
+            ? locked.removeVersion(target.version().get()).thenApply(removed -> untilNow(target))
+            : locked.removeKey().thenApply(target::upTo);
+    return removal.thenCompose(
+        removed ->
+            remainsOf(domain, target, deadline)
+                .thenApply(
+                    remains ->
+                        Stream.concat(remains.stream().map(this::untilNow), Stream.of(removed))
+                            .toList()));
+  }
+
+  private CompletionStage<List<Target>> remainsOf(DomainName domain, Target target, long deadline) {
+    UploadRemains remains =
+        new UploadRemains(
+            ObjectLog.of(client.system, remaining(deadline).dividedBy(2)),
+            new Bucket(domain, client.catalog.policy(domain)));
+    return target
+        .version()
+        .map(id -> remains.ofVersion(target.key(), id))
+        .orElseGet(() -> remains.ofKey(target.key()));
+  }
+
+  /** Announces the keys of targets to the reachable nodes, and returns their erasures. */
+  private CompletionStage<List<Erasure>> prepare(ChunkInfo chunk, List<Target> targets) {
+    long millis = ClusterClock.get(client.system).now().toEpochMilli();
+    Map<String, byte[]> keys = new HashMap<>();
+    List<Erasure> erasures = new ArrayList<>();
+    for (Target target : targets) {
+      keys.put(target.id(chunk), target.key());
+      erasures.add(new Erasure(chunk.domain(), target.id(chunk), target.newestSecond(), millis));
+    }
+    List<CompletionStage<Optional<Done>>> replies = new ArrayList<>();
+    for (NodeId node : client.view.membership().reachable()) {
+      replies.add(
+          client.view.ask(node, Eraser.NAME, to -> new Eraser.Prepare(keys, to), PREPARE_TIMEOUT));
+    }
+    return RequestSender.all(replies).thenApply(any -> erasures);
+  }
+
+  private CompletionStage<Done> propose(ErasureRecord.Erase record, byte[] key, long deadline) {
+    return log()
+        .propose(record, remaining(deadline))
+        .thenCompose(
+            outcome ->
+                switch (outcome) {
+                  case APPLIED -> completedFuture(Done.done());
+                  case REJECTED ->
+                      checkLocks(record.domain(), key, List.of(), deadline)
+                          .thenCompose(allowed -> failedFuture(new ReadException(CHANGED)));
+                  case UNAVAILABLE -> throw new ReadException(Refusals.of(Decision.UNAVAILABLE));
+                  case UNKNOWN -> throw new ReadException(Refusals.of(Decision.UNKNOWN));
+                });
+  }
+
+  private CompletionStage<ErasureReport> await(Erasure erasure, long deadline) {
+    return client
+        .erasureProgress(Optional.of(erasure.id()), REPLY_TIMEOUT)
         .thenCompose(
             reports -> {
               ErasureReport report = report(erasure, reports);
@@ -514,13 +467,12 @@ record Erasures(StatusClient client) {
         && client.view.membership().reachable().contains(node.node().id());
   }
 
-  private ErasureReport report(
-      TableItem<String, ErasedKey> erasure, List<NodeReport<Eraser.Progress>> reports) {
+  private ErasureReport report(Erasure erasure, List<NodeReport<Eraser.Progress>> reports) {
     return new ErasureReport(
-        erasure.key(),
-        new DomainName(erasure.value().domain()),
-        Instant.ofEpochSecond(erasure.value().time()),
-        Instant.ofEpochSecond(erasure.value().upTo()),
+        erasure.id(),
+        erasure.domain(),
+        Instant.ofEpochMilli(erasure.timeMillis()).truncatedTo(ChronoUnit.SECONDS),
+        Instant.ofEpochSecond(erasure.upTo()),
         nodesWhere(reports, node -> isDone(erasure, node)),
         nodesWhere(reports, node -> !isDone(erasure, node)),
         Stream.concat(
@@ -533,9 +485,8 @@ record Erasures(StatusClient client) {
             .toList());
   }
 
-  private static boolean isDone(
-      TableItem<String, ErasedKey> erasure, NodeReport<Eraser.Progress> node) {
-    return node.report().orElseThrow().finished().contains(erasure.key());
+  private static boolean isDone(Erasure erasure, NodeReport<Eraser.Progress> node) {
+    return node.report().orElseThrow().hasFinished(erasure);
   }
 
   private static List<String> nodesWhere(
@@ -548,40 +499,16 @@ record Erasures(StatusClient client) {
 
   /** Returns all erasures, the newest first, or fails with a {@link ReadException}. */
   CompletionStage<List<ErasureReport>> list(Duration timeout) {
-    return Eraser.table(client)
-        .withGets(GetOptions.within(timeout))
-        .entries()
-        .runWith(Sink.seq(), client.system)
-        .thenCompose(this::reports)
-        .exceptionally(
-            failed -> {
-              Failure failure = ReadException.failureOf(failed);
-              if (failure.reason() == Failure.Reason.NO_SUCH_DOMAIN) {
-                // The first erasure creates the table.
-                return List.of();
-              }
-              throw new ReadException(failure);
-            });
+    return read(timeout).thenCompose(this::reports);
   }
 
-  private CompletionStage<List<ErasureReport>> reports(List<TableItem<String, ErasedKey>> all) {
-    Comparator<TableItem<String, ErasedKey>> byVersion =
-        Comparator.comparingLong(TableItem::version);
-    return Source.from(all.stream().sorted(byVersion.reversed()).toList())
-        .grouped(PROGRESS_PAGE_SIZE)
-        .mapAsync(
-            1,
-            page ->
-                progressOf(page)
-                    .thenApply(nodes -> page.stream().map(one -> report(one, nodes)).toList()))
-        .mapConcat(page -> page)
-        .runWith(Sink.seq(), client.system);
-  }
-
-  private CompletionStage<List<NodeReport<Eraser.Progress>>> progressOf(
-      List<TableItem<String, ErasedKey>> erasures) {
-    return client.erasureProgress(
-        erasures.stream().collect(Collectors.toMap(TableItem::key, it -> it.value().upTo())),
-        REPLY_TIMEOUT);
+  private CompletionStage<List<ErasureReport>> reports(ErasuresImage erasures) {
+    Comparator<Erasure> byTime = Comparator.comparingLong(Erasure::timeMillis);
+    return client
+        .erasureProgress(Optional.empty(), REPLY_TIMEOUT)
+        .thenApplyAsync(
+            nodes ->
+                erasures.all().sorted(byTime.reversed()).map(one -> report(one, nodes)).toList(),
+            client.system.executionContext());
   }
 }

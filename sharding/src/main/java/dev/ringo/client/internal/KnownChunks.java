@@ -4,13 +4,16 @@ import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.ScanCursor;
+import dev.ringo.format.Frame;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * A lower bound on each domain's chunk count, from the catalog and from owners' replies.
@@ -26,6 +29,7 @@ final class KnownChunks {
 
   private final Function<DomainName, Optional<CatalogEntry>> catalog;
   private final Function<DomainName, RetentionPolicy> policies;
+  private final BiPredicate<ChunkInfo, Frame> isErased;
   private final Map<DomainName, Long> reported = new ConcurrentHashMap<>();
 
   /**
@@ -34,9 +38,11 @@ final class KnownChunks {
    */
   KnownChunks(
       Function<DomainName, Optional<CatalogEntry>> catalog,
-      Function<DomainName, RetentionPolicy> policies) {
+      Function<DomainName, RetentionPolicy> policies,
+      BiPredicate<ChunkInfo, Frame> isErased) {
     this.catalog = catalog;
     this.policies = policies;
+    this.isErased = isErased;
   }
 
   /** Returns the known number of chunks, at least 1. */
@@ -61,6 +67,12 @@ final class KnownChunks {
 
   boolean isExpired(DomainName domain, long chunk) {
     return policies.apply(domain).isExpired(chunk);
+  }
+
+  /** Returns a test for the entries of a domain that this member knows to be erased. */
+  Predicate<Frame> erasedIn(DomainName domain) {
+    Optional<ChunkInfo> first = catalog.apply(domain).map(CatalogEntry::firstChunk);
+    return entry -> first.isPresent() && isErased.test(first.get(), entry);
   }
 
   RetentionPolicy policy(DomainName domain) {

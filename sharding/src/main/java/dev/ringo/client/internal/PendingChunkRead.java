@@ -165,7 +165,7 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
     }
     boolean isTooLarge = reply.frames().isEmpty() && reply.next() > 0;
     if (!isTooLarge || !read.allowsOversized() || read.maxBytes() >= ReplyBudget.MAX_ENTRY_BYTES) {
-      return ChunkRead.of(read, reply);
+      return ChunkRead.of(read, reply, chunks.erasedIn(read.domain()));
     }
     int bytes = read.maxBytes() < budget.max() ? budget.max() : ReplyBudget.MAX_ENTRY_BYTES;
     if (!budget.growTo(bytes)) {

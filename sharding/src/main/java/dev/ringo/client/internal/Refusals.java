@@ -35,11 +35,7 @@ final class Refusals {
           new Failure(
               Reason.LOCKED,
               "a bucket with object lock cannot have keep or keep-size, and can be deleted only through S3, when it is empty");
-      case EARLIER_ERASURE ->
-          new Failure(
-              Reason.INVALID,
-              "a domain that had an erasure before it was a bucket cannot get object lock:"
-                  + " copy its objects to a new bucket");
+
       case NODES_MISSING ->
           new Failure(
               Reason.UNAVAILABLE, "all nodes must be reachable: start or forget the missing ones");

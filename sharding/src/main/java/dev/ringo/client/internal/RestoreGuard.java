@@ -4,13 +4,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.Done;
 import akka.actor.typed.ActorSystem;
-import akka.stream.javadsl.Source;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure;
-import dev.ringo.client.FetchResult;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.Scan;
@@ -21,9 +19,6 @@ import dev.ringo.format.Arrival;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.TimeSpan;
-import dev.ringo.format.file.Erasure;
-import dev.ringo.maintenance.erasure.ErasedKey;
-import dev.ringo.maintenance.erasure.Eraser;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.time.Instant;
@@ -144,31 +139,11 @@ final class RestoreGuard {
     }
     return ClusterClient.get(system)
         .newestChunk(domain.baseName(), TIMEOUT)
-        .thenCompose(
-            chunk ->
-                Source.from(entries)
-                    .mapAsync(1, entry -> requireNotErased(chunk.creation(), entry))
-                    .run(system));
-  }
-
-  private CompletionStage<Done> requireNotErased(long creation, Frame entry) {
-    String hash = Erasure.hash(creation, entry.key());
-    return requireNotErasedBy(hash, entry)
-        .thenCompose(done -> requireNotErasedBy(Erasure.idOf(hash, entry.id()), entry));
-  }
-
-  private CompletionStage<Done> requireNotErasedBy(String erasureId, Frame entry) {
-    return Eraser.table(ClusterClient.get(system))
-        .withGets(GetOptions.within(TIMEOUT))
-        .fetch(erasureId)
-        .thenApply(
-            result -> {
-              if (result instanceof FetchResult.Present<ErasedKey> erased
-                  && entry.id().seconds() <= erased.value().upTo()) {
+        .thenCombine(
+            new Erasures(ClusterClient.get(system)).read(TIMEOUT),
+            (chunk, erasures) -> {
+              if (entries.stream().anyMatch(entry -> erasures.isErased(chunk, entry))) {
                 throw new ReadException(ERASED);
-              } else if (result instanceof FetchResult.NotFetched<ErasedKey> failed
-                  && failed.failure().reason() != Failure.Reason.NO_SUCH_DOMAIN) {
-                throw new ReadException(failed.failure());
               }
               return Done.done();
             });

@@ -60,8 +60,7 @@ record SealedReads(NodeLookups nodes, ChunkReads reads, Executor executor) {
             live -> new LookupRequest.Values(selection.key(), selection.times(), search),
             result ->
                 ((LookupReply.Hits) result)
-                    .decode(
-                        part -> ChunkRead.valuesOf(template.ofChunk(part.chunk()), part.entries())),
+                    .decode(part -> reads.valuesOf(template.ofChunk(part.chunk()), part.entries())),
             budget.deadlineNanos())
         .thenCompose(
             replies ->

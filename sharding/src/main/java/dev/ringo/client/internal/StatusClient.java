@@ -173,11 +173,11 @@ abstract class StatusClient extends AbstractRingoClient {
         false, Scrubber.NAME, Scrubber.GetProgress::new, timeout);
   }
 
-  /** Asks each node for the last erasure, by its version, that its replicas have completed. */
+  /** Asks each node for its progress with all erasures, or only with the one that has an id. */
   final CompletionStage<List<NodeReport<Eraser.Progress>>> erasureProgress(
-      Map<String, Long> erasures, Duration timeout) {
+      Optional<String> only, Duration timeout) {
     return this.<Eraser.GetProgress, Eraser.Progress>askAll(
-        true, Eraser.NAME, replyTo -> new Eraser.GetProgress(replyTo, erasures), timeout);
+        true, Eraser.NAME, replyTo -> new Eraser.GetProgress(replyTo, only.orElse(null)), timeout);
   }
 
   @Override

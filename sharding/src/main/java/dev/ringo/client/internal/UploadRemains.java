@@ -2,6 +2,7 @@ package dev.ringo.client.internal;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.ringo.client.internal.Erasures.Target;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.objects.Attributes;
@@ -20,16 +21,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Finds the entries of multipart uploads that an erasure in a bucket has to include. */
 record UploadRemains(ObjectLog log, Bucket bucket) {
 
-  /**
-   * A further erasure.
-   *
-   * @param version empty for the whole key
-   * @param newestSecond the highest epoch second in the ids that it covers
-   */
-  record Found(byte[] key, Optional<EntryId> version, long newestSecond) {}
-
   /** The erasure of a key covers its parts, but the index key also has its name and metadata. */
-  CompletionStage<List<Found>> ofKey(byte[] key) {
+  CompletionStage<List<Target>> ofKey(byte[] key) {
     byte[] indexKey = Upload.indexKey(key);
     if (indexKey.length > Frame.MAX_KEY_BYTES) {
       return completedFuture(List.of());
@@ -45,11 +38,11 @@ record UploadRemains(ObjectLog log, Bucket bucket) {
             (done, failure) ->
                 failure == null && newest.get() == 0 && bucket.policy().first() == 0
                     ? List.of()
-                    : List.of(new Found(indexKey, Optional.empty(), newest.get())));
+                    : List.of(new Target(indexKey, Optional.empty(), newest.get())));
   }
 
   /** If a version is a manifest, removes it, and returns the start and the parts of its upload. */
-  CompletionStage<List<Found>> ofVersion(byte[] key, EntryId version) {
+  CompletionStage<List<Target>> ofVersion(byte[] key, EntryId version) {
     return log.find(bucket.name(), key, version)
         .thenCompose(
             found ->
@@ -60,8 +53,8 @@ record UploadRemains(ObjectLog log, Bucket bucket) {
                     .orElse(completedFuture(List.of())));
   }
 
-  private CompletionStage<List<Found>> ofManifest(byte[] key, ObjectEntry manifest) {
-    List<Found> found = new ArrayList<>();
+  private CompletionStage<List<Target>> ofManifest(byte[] key, ObjectEntry manifest) {
+    List<Target> found = new ArrayList<>();
     // If the erasure is interrupted, the object must not stay listed without some of its parts.
     return log.decide(
             bucket.name(),
@@ -74,7 +67,7 @@ record UploadRemains(ObjectLog log, Bucket bucket) {
   }
 
   private CompletionStage<Void> collect(
-      byte[] key, EntryKind kind, ObjectEntry manifest, List<Found> found) {
+      byte[] key, EntryKind kind, ObjectEntry manifest, List<Target> found) {
     return log.forEachOfUpload(
         bucket.name(),
         key,
@@ -82,7 +75,7 @@ record UploadRemains(ObjectLog log, Bucket bucket) {
         head -> {
           ObjectEntry entry = head.entry();
           if (entry.kind() == kind) {
-            found.add(new Found(key, Optional.of(entry.id()), entry.id().seconds()));
+            found.add(new Target(key, Optional.of(entry.id()), entry.id().seconds()));
           }
         });
   }

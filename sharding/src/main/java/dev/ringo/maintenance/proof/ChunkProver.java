@@ -8,6 +8,7 @@ import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
+import dev.ringo.cluster.MetadataLog;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.proof.ChunkRoot;
 import dev.ringo.proof.MerkleTree;
@@ -61,6 +62,7 @@ final class ChunkProver {
    * @param isClosed whether only a closed replica may answer
    * @param earlier the earlier log size for a consistency proof; 0 for none
    * @param key the key whose values are to be proven; empty for none
+   * @param metadataOffset the offset of the metadata log whose erasures the node must know
    */
   record Prove(
       ChunkId chunk,
@@ -68,6 +70,7 @@ final class ChunkProver {
       boolean isClosed,
       long earlier,
       byte[] key,
+      long metadataOffset,
       ActorRef<Proven> replyTo)
       implements ControlMessage {}
 
@@ -108,6 +111,7 @@ final class ChunkProver {
   private final ActorRef<Prove> self;
   private final LocalReplicaInventory replicas;
   private final ErasedKeys erased;
+  private final MetadataLog metadata;
 
   /** Maximum bytes of proven entries in a reply, which must fit into one message. */
   private final long maxBytes;
@@ -119,6 +123,7 @@ final class ChunkProver {
     self = context.getSelf();
     replicas = LocalReplicaInventory.get(context.getSystem());
     erased = ErasedKeys.get(context.getSystem());
+    metadata = MetadataLog.get(context.getSystem());
     Config config = context.getSystem().settings().config();
     maxBytes = config.getBytes("akka.remote.artery.advanced.maximum-frame-size") - MESSAGE_OVERHEAD;
   }
@@ -139,6 +144,7 @@ final class ChunkProver {
             .replicaOf(request.chunk())
             .filter(replica -> !replica.info().isTable() && mayAnswer(replica, request))
             .filter(replica -> replica.committed() >= request.minCommitted())
+            .filter(replica -> metadata.offset() >= request.metadataOffset())
             // Until its damage is repaired, each attempt would read the whole replica in vain.
             .filter(replica -> !replica.stored().isDamaged());
     if (found.isEmpty()) {

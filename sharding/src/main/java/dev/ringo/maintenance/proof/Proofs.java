@@ -13,6 +13,7 @@ import dev.ringo.client.ReadException;
 import dev.ringo.client.internal.KeyLookups;
 import dev.ringo.client.internal.RequestSender;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.MetadataLog;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.maintenance.proof.ChunkProver.Prove;
@@ -381,8 +382,9 @@ public final class Proofs implements Extension {
     ChunkId chunk = ChunkId.of(number, newest.domain());
     boolean isClosed = number < newest.chunk();
     long committed = isClosed ? 0 : newest.index();
+    long offset = key.length == 0 ? 0 : MetadataLog.get(system).offset();
     return provers
-        .ask(chunk, to -> new Prove(chunk, committed, isClosed, earlier, key, to), deadline)
+        .ask(chunk, to -> new Prove(chunk, committed, isClosed, earlier, key, offset, to), deadline)
         .thenCompose(
             proven ->
                 proven.isPresent()

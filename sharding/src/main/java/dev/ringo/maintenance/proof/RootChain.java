@@ -146,7 +146,7 @@ final class RootChain {
   }
 
   private Function<ActorRef<Proven>, Prove> rootRequest(long number) {
-    return replyTo -> new Prove(ChunkId.of(number, domain), 0, true, 0, new byte[0], replyTo);
+    return replyTo -> new Prove(ChunkId.of(number, domain), 0, true, 0, new byte[0], 0, replyTo);
   }
 
   /** Returns the first of the consecutive live chunks that end with a chunk. */

@@ -8,7 +8,6 @@ import akka.actor.setup.Setup;
 import akka.cluster.ddata.DurableStore.DurableDataEnvelope;
 import akka.persistence.PersistentRepr;
 import akka.persistence.SelectedSnapshot;
-import dev.ringo.format.file.Erasure;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ReplicaLog.Appended;
@@ -104,7 +103,6 @@ public final class NodeMemory extends Setup implements Extension {
 
   private final Map<String, Events> events = new ConcurrentHashMap<>();
   private final Map<String, SelectedSnapshot> snapshots = new ConcurrentHashMap<>();
-  private final Map<String, Erasure> erasures = new ConcurrentHashMap<>();
   private final Promises promises = new Promises();
   private final Map<String, DurableDataEnvelope> catalog = new ConcurrentHashMap<>();
 
@@ -156,12 +154,5 @@ public final class NodeMemory extends Setup implements Extension {
   /** Returns this store's reservations and epoch grants, which are not thread-safe. */
   public Promises promises() {
     return promises;
-  }
-
-  /**
-   * Returns the erasures that the node knows, by key hash. They may be in no table after a merge.
-   */
-  public Map<String, Erasure> erasures() {
-    return erasures;
   }
 }

@@ -10,7 +10,6 @@ import akka.actor.InternalActorRef;
 import akka.stream.javadsl.Sink;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.client.CreateOptions;
-import dev.ringo.client.DeleteResult;
 import dev.ringo.client.EraseResult;
 import dev.ringo.client.EraseResult.Erased;
 import dev.ringo.client.ErasureReport;
@@ -23,18 +22,19 @@ import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.MetadataLog;
 import dev.ringo.format.EntryId;
-import dev.ringo.format.file.CheckedFile;
 import dev.ringo.format.file.Erasure;
+import dev.ringo.format.file.ErasureFile;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.maintenance.erasure.Eraser;
+import dev.ringo.metadata.image.ErasureRecord;
+import dev.ringo.metadata.log.ProposalOutcome;
 import dev.ringo.replica.ErasedKeys;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
 import dev.ringo.replica.PublishedReplica;
-import dev.ringo.replica.Replica;
 import dev.ringo.replica.StoreHealth;
-import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -49,7 +49,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,6 +79,12 @@ final class ErasedValuesTest {
     assertThat(((Found<Value>) result).values()).as(options.toString()).isEmpty();
   }
 
+  private static void commit(LocalCluster cluster, String id, long upTo) throws Exception {
+    ErasureRecord record = new ErasureRecord.Reinstate(List.of(new Erasure(NAME, id, upTo, 1)));
+    assertThat(await(MetadataLog.get(cluster.system(0)).propose(record, AWAIT_TIMEOUT)))
+        .isEqualTo(ProposalOutcome.APPLIED);
+  }
+
   /** The replica keeps erased values until its node has erased them on the disk. */
   @Test
   void erasedValuesThatAReplicaStillHasAreNotReadInAnyWay() throws Exception {
@@ -90,12 +95,13 @@ final class ErasedValuesTest {
           .isInstanceOf(Stored.class);
       long creation = Catalog.get(cluster.system(0)).find(NAME).orElseThrow().creation();
       long later = Instant.now().plus(AWAIT_TIMEOUT).getEpochSecond();
-      ErasedKeys.get(cluster.system(0))
-          .add(new Erasure(NAME, Erasure.hash(creation, bytes("k")), later, 1));
+      synchronized (LocalReplicaInventory.get(cluster.system(0)).rewriteLock()) {
+        commit(cluster, Erasure.hash(creation, bytes("k")), later);
 
-      assertNoValue(client, CONFIRMED);
-      assertNoValue(client, CONFIRMED.since(Instant.EPOCH.plusSeconds(1)));
-      assertNoValue(client, CONFIRMED.withRead(GetOptions.Read.ANY));
+        assertNoValue(client, CONFIRMED);
+        assertNoValue(client, CONFIRMED.since(Instant.EPOCH.plusSeconds(1)));
+        assertNoValue(client, CONFIRMED.withRead(GetOptions.Read.ANY));
+      }
     }
   }
 
@@ -170,8 +176,7 @@ final class ErasedValuesTest {
       assertThat(replica.stored().entries()).isOne();
 
       long later = Instant.now().plus(AWAIT_TIMEOUT).getEpochSecond();
-      ErasedKeys.get(cluster.system(0))
-          .add(new Erasure(NAME, Erasure.hash(replica.info().creation(), bytes("k")), later, 1));
+      commit(cluster, Erasure.hash(replica.info().creation(), bytes("k")), later);
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
           .until(
@@ -281,9 +286,11 @@ final class ErasedValuesTest {
       // The node crashes before it has carried out an erasure.
       long creation = Catalog.get(cluster.system(1)).find(NAME).orElseThrow().creation();
       String id = Erasure.idOf(creation, key, Optional.of(ids[3]));
-      cluster.crash(1);
-      CheckedFile.replace(
-          node.path().resolve("erased-pending"), new Erasure(NAME, id, ids[3].seconds(), 9).line());
+      synchronized (local.rewriteLock()) {
+        commit(cluster, id, ids[3].seconds());
+        cluster.crash(1);
+      }
+      assertThat(filesIn(node.path())).contains("secret-3");
       cluster.join(node);
       assertVersions(cluster, ids[0], ids[2]);
       awaitGone(node, "secret-3");
@@ -322,7 +329,7 @@ final class ErasedValuesTest {
     }
   }
 
-  /** A changed digit of a time would erase later values, too, and that of a version no key. */
+  /** A changed digit of a time would erase later values, too. */
   @Test
   void aNodeWithADamagedErasureListRepeatsTheErasures(@TempDir Path root) throws Exception {
     NodeDirectory node = NodeDirectory.create(root, NodeId.random());
@@ -334,7 +341,7 @@ final class ErasedValuesTest {
       cluster.crash(1);
       Path list = node.path().resolve("erased");
       String intact = Files.readString(list);
-      String damaged = intact.replaceFirst("^\\d+ \\d", "9 9");
+      String damaged = intact.replaceFirst("^(\\w+ \\d+) \\d", "$1 9");
       Files.writeString(list, damaged);
       cluster.join(node);
       assertThat(await(client.put(NAME, bytes("k"), bytes("v"), PutOptions.within(AWAIT_TIMEOUT))))
@@ -359,17 +366,6 @@ final class ErasedValuesTest {
       await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT)));
       await(client.put(NAME, bytes("k"), bytes("old"), options.withId(ahead)));
       assertThat(await(client.erase(NAME, bytes("k"), AWAIT_TIMEOUT))).isInstanceOf(Erased.class);
-      // Neither the erasure nor the creation waits for a node that seems unreachable.
-      for (int member = 0; member < 3; member++) {
-        ErasedKeys erased = ErasedKeys.get(cluster.system(member));
-        Catalog catalog = Catalog.get(cluster.system(member));
-        Awaitility.await("every node to know the domain and the erasure")
-            .atMost(AWAIT_TIMEOUT)
-            .until(
-                () ->
-                    catalog.find(NAME).isPresent()
-                        && erased.all().anyMatch(it -> it.upTo() >= ahead.seconds()));
-      }
       PutResult other = await(client.put(NAME, bytes("j"), bytes("v"), options));
 
       cluster.crash(cluster.indexOf(((Stored) other).owner().id()));
@@ -379,40 +375,9 @@ final class ErasedValuesTest {
     }
   }
 
-  /** Versions restart in the new table, while the nodes have already completed higher ones. */
+  /** As after the log was destroyed and rebuilt. */
   @Test
-  void aKeyIsErasedEvenAfterTheTableOfErasuresWasLost(@TempDir Path root) throws Exception {
-    NodeDirectory node = NodeDirectory.create(root, NodeId.random());
-    try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
-      cluster.join(node);
-      RingoClient client = cluster.client(0);
-      await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
-      for (String key : new String[] {"a", "b", "c"}) {
-        assertThat(await(client.erase(NAME, bytes(key), AWAIT_TIMEOUT))).isInstanceOf(Erased.class);
-      }
-      assertThat(await(client.deleteTable(BuiltInTables.ERASURES, AWAIT_TIMEOUT)))
-          .isInstanceOf(DeleteResult.Deleted.class);
-      assertThat(
-              await(
-                  client.put(NAME, bytes("k"), bytes("secret"), PutOptions.within(AWAIT_TIMEOUT))))
-          .isInstanceOf(Stored.class);
-      assertThat(await(client.erase(NAME, bytes("k"), AWAIT_TIMEOUT))).isInstanceOf(Erased.class);
-      Path data = node.path().resolve(Replica.persistenceIdOf(ChunkId.of(0, NAME)).id());
-      assertThat(Files.readString(data.resolve("data"), StandardCharsets.ISO_8859_1))
-          .doesNotContain("secret");
-      Awaitility.await()
-          .atMost(AWAIT_TIMEOUT)
-          .untilAsserted(
-              () ->
-                  assertThat(await(client.erasures(AWAIT_TIMEOUT)))
-                      .hasSize(4)
-                      .allMatch(report -> report.working().isEmpty()));
-    }
-  }
-
-  /** The node was on one side of a network partition, whose erasure table is no longer served. */
-  @Test
-  void erasuresFromBothSidesOfAPartitionApplyOnAllNodes(@TempDir Path root) throws Exception {
+  void anErasureThatTheLogHasLostAppliesOnAllNodes(@TempDir Path root) throws Exception {
     NodeDirectory node = NodeDirectory.create(root, NodeId.random());
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       RingoClient client = cluster.client(0);
@@ -423,11 +388,8 @@ final class ErasedValuesTest {
         await(client.put(NAME, bytes("k"), bytes("v" + second), options));
       }
       Path list = node.path().resolve("erased");
-      String name = HexFormat.of().formatHex(NAME.bytes());
-      CheckedFile.replace(list, "9 100 " + Erasure.hash(creation, bytes("k")) + " " + name + "\n");
-      CheckedFile.replace(
-          node.path().resolve("erased-pending"),
-          "10 100 " + Erasure.hash(creation, bytes("unfinished")) + " " + name + "\n");
+      new ErasureFile(node.path())
+          .append(List.of(new Erasure(NAME, Erasure.hash(creation, bytes("k")), 100, 9)));
       cluster.join(node);
 
       ErasureReport report =
@@ -439,7 +401,7 @@ final class ErasedValuesTest {
           .untilAsserted(
               () ->
                   assertThat(await(client.erasures(AWAIT_TIMEOUT)))
-                      .hasSize(3)
+                      .hasSize(2)
                       .allMatch(erasure -> erasure.done().size() == 2));
       assertThat(((Found<Value>) await(client.get(NAME, bytes("k"), CONFIRMED))).values())
           .extracting(Value::bytes)
@@ -477,14 +439,11 @@ final class ErasedValuesTest {
         client.erase(NAME, bytes("k"), AWAIT_TIMEOUT);
       }
       Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> Files.notExists(timedOut.file()));
-      // A later erasure completes although the first does not: versions cannot express that.
+      // A later erasure completes although the first does not.
       await(client.erase(other, bytes("k"), AWAIT_TIMEOUT));
       assertThat(await(client.erasures(AWAIT_TIMEOUT)))
           .extracting(report -> report.done().size())
           .containsExactly(1, 0);
-      assertThat(node.path().resolve("erased-pending"))
-          .content()
-          .contains(HexFormat.of().formatHex(NAME.bytes()));
 
       Files.delete(orphan);
       Awaitility.await()

@@ -15,9 +15,9 @@ import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.Domain;
 import dev.ringo.client.DomainEntry;
-import dev.ringo.client.EraseResult.Erased;
-import dev.ringo.client.EraseResult.NotErased;
+import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.FetchResult;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult;
@@ -26,12 +26,15 @@ import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.ScanCursor;
+import dev.ringo.client.Table;
+import dev.ringo.client.TableOptions;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValueResult;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.client.ValuesResult.Failed;
 import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.MetadataLog;
 import dev.ringo.cluster.MissingNode;
 import dev.ringo.maintenance.proof.Proofs;
 import dev.ringo.replica.LocalReplicaInventory;
@@ -39,11 +42,11 @@ import dev.ringo.replica.NodeDirectory;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.ReplicaReader;
 import dev.ringo.replication.ReplicaSet;
-import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
+import dev.ringo.ring.Ring;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,6 +58,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Order;
@@ -266,25 +270,43 @@ final class MissingNodesTest {
 
   @Test
   void aTableContinuesFromItsLastReplicaOnlyOnceAllLostNodesAreForgotten() throws Exception {
-    try (LocalCluster cluster = LocalCluster.start(3, 0, SOON)) {
+    try (LocalCluster cluster = LocalCluster.start(5, 0, SOON)) {
+      Ring ring = ClusterView.get(cluster.system(0)).membership().ring();
+      Function<DomainName, List<Integer>> holdersOf =
+          it ->
+              ring.placement(ChunkId.of(0, it), 3).stream().map(cluster::indexOf).sorted().toList();
+      // Only the last member can crash together with another.
+      DomainName prices =
+          IntStream.range(0, 1000)
+              .mapToObj(i -> DomainName.of("prices" + i))
+              .filter(it -> holdersOf.apply(it).contains(4))
+              .findFirst()
+              .orElseThrow();
+      List<Integer> holders = holdersOf.apply(prices);
       RingoClient client = cluster.client(0);
-      await(client.create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT)));
-      assertThat(await(client.erase(DOMAIN, bytes("k"), AWAIT_TIMEOUT))).isInstanceOf(Erased.class);
+      Table<String, String> table =
+          client.table(prices, Codec.utf8(), Codec.utf8()).withWriteTimeout(AWAIT_TIMEOUT);
+      FailedResult.orThrow(
+          await(table.create(TableOptions.within(AWAIT_TIMEOUT).withPartitions(1))));
+      FailedResult.orThrow(await(table.put("k", "v")));
+      MetadataLog log = MetadataLog.get(cluster.system(0));
+      Awaitility.await()
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> log.status().filter(it -> it.voters().voters().size() == 5).isPresent());
+
       // Otherwise the table could move off the nodes while they shut down.
-      cluster.suspend(1, ReplicaHost.NAME);
-      cluster.suspend(2, ReplicaHost.NAME);
-      cluster.crash(1, 1);
-      cluster.join();
-      cluster.join();
-      assertThat(
-              await(client.put(DOMAIN, bytes("k"), bytes("v"), PutOptions.within(AWAIT_TIMEOUT))))
-          .isInstanceOf(Stored.class);
+      cluster.suspend(holders.get(1), ReplicaHost.NAME);
+      cluster.suspend(holders.get(2), ReplicaHost.NAME);
+      cluster.crash(holders.get(1), 1);
+      Awaitility.await()
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> await(client.health(AWAIT_TIMEOUT)).forgettable().size() == 2);
       List<String> lost = new ArrayList<>(await(client.health(AWAIT_TIMEOUT)).forgettable());
       assertThat(lost).hasSize(2);
       // If one crash is noticed first, the table drops that replica and no longer waits for it.
       ReplicaSet replicas =
-          LocalReplicaInventory.get(cluster.system(0))
-              .replicaOf(ChunkId.of(0, BuiltInTables.ERASURES))
+          LocalReplicaInventory.get(cluster.system(holders.get(0)))
+              .replicaOf(ChunkId.of(0, prices))
               .orElseThrow()
               .replicas();
       lost.sort(
@@ -293,21 +315,16 @@ final class MissingNodesTest {
                   replicas.members().stream()
                       .anyMatch(it -> it.node().equals(NodeName.parse(name).id()))));
       assertThat(await(client.forget(lost.get(0), AWAIT_TIMEOUT))).isTrue();
-      assertThat(await(client.erase(DOMAIN, bytes("k"), ONE_GET))).isInstanceOf(NotErased.class);
-      assertThat(await(client.health(AWAIT_TIMEOUT)).outage().tables())
-          .contains(BuiltInTables.ERASURES);
+      assertThat(await(table.withGets(GetOptions.within(ONE_GET)).fetch("k")))
+          .isInstanceOf(FailedResult.class);
+      assertThat(await(client.health(AWAIT_TIMEOUT)).outage().tables()).contains(prices);
 
       assertThat(await(client.forget(lost.get(1), AWAIT_TIMEOUT))).isTrue();
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
           .untilAsserted(
-              () ->
-                  assertThat(await(client.erasures(AWAIT_TIMEOUT)))
-                      .singleElement()
-                      .satisfies(report -> assertThat(report.done()).hasSize(3)));
-      assertThat(await(client.erase(DOMAIN, bytes("k"), AWAIT_TIMEOUT)))
-          .isInstanceOfSatisfying(
-              Erased.class, erased -> assertThat(erased.report().done()).hasSize(3));
+              () -> assertThat(await(table.fetch("k"))).isInstanceOf(FetchResult.Present.class));
+      FailedResult.orThrow(await(table.put("k", "w")));
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
           .until(() -> await(client.health(AWAIT_TIMEOUT)).unavailable() == 0);

@@ -27,7 +27,8 @@ final class PendingChunkReadTest {
     ReadRequest read =
         new ReadRequest(DomainName.of("D"), 2, wanted, 7, 9, 10, 1_000, false, options);
     KnownChunks chunks =
-        new KnownChunks(domain -> Optional.empty(), domain -> RetentionPolicy.NONE);
+        new KnownChunks(
+            domain -> Optional.empty(), domain -> RetentionPolicy.NONE, (chunk, entry) -> false);
     ReplyBudget budget = new ReplyBudget(new AtomicLong(), 0, 0, Duration.ZERO);
     PendingChunkRead pending = PendingChunkRead.ofOwner(read, chunks, budget);
     assertThat(pending.outcomeOf(ReadReply.failed(1, ReadStatus.DAMAGED))).isEmpty();
@@ -42,7 +43,8 @@ final class PendingChunkReadTest {
     DomainName name = DomainName.of("D");
     ReadRequest read = new ReadRequest(name, 0, Selection.ALL, 1, 9, 10, 1_000, false, options);
     KnownChunks chunks =
-        new KnownChunks(domain -> Optional.empty(), domain -> RetentionPolicy.NONE);
+        new KnownChunks(
+            domain -> Optional.empty(), domain -> RetentionPolicy.NONE, (chunk, entry) -> false);
     ReplyBudget budget = new ReplyBudget(new AtomicLong(), 0, 0, Duration.ZERO);
     RecordingMessenger messenger = new RecordingMessenger(Duration.ofSeconds(1), NodeId.random());
     messenger.deleted.add(name);
@@ -61,7 +63,8 @@ final class PendingChunkReadTest {
     ReadRequest read =
         new ReadRequest(DomainName.of("D"), 0, Selection.ALL, 1, 9, 10, 1_000, false, options);
     KnownChunks chunks =
-        new KnownChunks(domain -> Optional.empty(), domain -> RetentionPolicy.NONE);
+        new KnownChunks(
+            domain -> Optional.empty(), domain -> RetentionPolicy.NONE, (chunk, entry) -> false);
     ReplyBudget budget = new ReplyBudget(new AtomicLong(), 0, 0, Duration.ZERO);
     RecordingMessenger messenger =
         new RecordingMessenger(Duration.ZERO, NodeId.random(), NodeId.random(), NodeId.random());

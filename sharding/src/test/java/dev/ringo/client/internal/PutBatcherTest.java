@@ -30,7 +30,8 @@ final class PutBatcherTest {
 
   private final RecordingMessenger messenger = new RecordingMessenger(Duration.ZERO);
   private final KnownChunks chunks =
-      new KnownChunks(domain -> Optional.empty(), domain -> RetentionPolicy.NONE);
+      new KnownChunks(
+          domain -> Optional.empty(), domain -> RetentionPolicy.NONE, (chunk, entry) -> false);
   private PutBatcher batcher =
       new PutBatcher(
           new PutBatcher.Key(DOMAIN, false, false, false, Optional.empty()), chunks, messenger);

@@ -112,7 +112,7 @@ final class LastReplicaIT {
   private void forgetAfterRestart(List<ProcessNode> lost) {
     NodeSpec same = spec.withId(target.id());
     CompletableFuture<ProcessNode> start = CompletableFuture.supplyAsync(() -> harness.start(same));
-    awaitStatus("unavailable tables: prices", "ringo.erasures", "ringo forget");
+    awaitStatus("unavailable tables: prices", "ringo forget");
     await("GET", "/ready", "", 503);
     await("GET", PRICE, "", 503);
     assertThat(ringo("forget", name(lost.get(0)), name(lost.get(1))))

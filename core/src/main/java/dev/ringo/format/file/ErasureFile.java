@@ -1,0 +1,94 @@
+package dev.ringo.format.file;
+
+import dev.ringo.ring.DomainName;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.function.Consumer;
+import java.util.zip.CRC32;
+
+/**
+ * A node's file {@code erased}, with a line for each erasure that is complete in all its replicas.
+ * Not thread-safe.
+ */
+public final class ErasureFile {
+
+  private final Path file;
+
+  /** The length of the intact lines, in bytes. */
+  private long end;
+
+  public ErasureFile(Path nodeDirectory) {
+    file = nodeDirectory.resolve("erased");
+  }
+
+  /**
+   * Passes on the erasures, if the file exists. An interrupted append is ignored.
+   *
+   * @throws IOException at the first damaged line
+   */
+  public void read(Consumer<Erasure> consumer) throws IOException {
+    end = 0;
+    if (Files.notExists(file)) {
+      return;
+    }
+    long size = Files.size(file);
+    try (BufferedReader lines = Files.newBufferedReader(file, StandardCharsets.ISO_8859_1)) {
+      for (String line = lines.readLine();
+          line != null && end + line.length() < size;
+          line = lines.readLine()) {
+        if (!line.equals(withCrc(line.substring(line.indexOf(' ') + 1)))) {
+          throw new IOException(file + " is damaged at byte " + end);
+        }
+        consumer.accept(parse(line));
+        end += line.length() + 1;
+      }
+    }
+  }
+
+  /** Durably adds erasures after the intact lines that {@link #read} has found. */
+  public void append(Collection<Erasure> erasures) throws IOException {
+    try (FileChannel channel =
+        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      Writer out =
+          Channels.newWriter(channel.truncate(end).position(end), StandardCharsets.ISO_8859_1);
+      for (Erasure erasure : erasures) {
+        out.write(lineOf(erasure) + "\n");
+      }
+      out.flush();
+      channel.force(false);
+      if (end == 0) {
+        Disk.forceDirectory(file.toAbsolutePath().getParent());
+      }
+      end = channel.position();
+    }
+  }
+
+  private static String lineOf(Erasure erasure) {
+    String name = HexFormat.of().formatHex(erasure.domain().bytes());
+    return withCrc(erasure.timeMillis() + " " + erasure.upTo() + " " + erasure.id() + " " + name);
+  }
+
+  private static Erasure parse(String line) {
+    String[] fields = line.split(" ", -1);
+    return new Erasure(
+        DomainName.of(HexFormat.of().parseHex(fields[4])),
+        fields[3],
+        Long.parseLong(fields[2]),
+        Long.parseLong(fields[1]));
+  }
+
+  private static String withCrc(String text) {
+    CRC32 crc = new CRC32();
+    crc.update(text.getBytes(StandardCharsets.ISO_8859_1));
+    return HexFormat.of().toHexDigits((int) crc.getValue()) + " " + text;
+  }
+}
