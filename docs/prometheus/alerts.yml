@@ -9,6 +9,27 @@ groups:
         annotations:
           summary: Some domains or tables cannot be read or written.
           runbook: docs/run/most-nodes-lost.md
+      - alert: RingoNoLeader
+        expr: ringo_metadata_has_leader == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The node at {{ $labels.instance }} reaches no majority, and rejects writes.
+          runbook: docs/run/most-nodes-lost.md
+      - alert: RingoVoterMissing
+        expr: max(ringo_metadata_voters - ringo_metadata_voters_up) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value }} voters of the metadata log are down and have not been replaced.'
+          runbook: docs/run/replace-a-machine.md
+      - alert: RingoMetadataLag
+        expr: ringo_metadata_lag_entries > 100
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The node at {{ $labels.instance }} lags behind the metadata log.
+          runbook: docs/run/monitor.md
       - alert: RingoNodeFull
         expr: max(ringo_cluster_nodes_full) > 0
         for: 1m

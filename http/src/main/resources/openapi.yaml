@@ -583,7 +583,9 @@ paths:
       description: >-
         `index` has `indexed`, `pending`, `entries` and `bytes`, summed over the nodes. `rebuild` has `replicas_left`,
         `bytes_left`, `bytes_per_second` and, while there is progress, `seconds_left`. While replica counts change, its
-        `count_changes` lists `domain`, `replicas` and `chunks_left`.
+        `count_changes` lists `domain`, `replicas` and `chunks_left`. `metadata` has the `offset` of the metadata log,
+        and either `leader`, `voters` and `voters_up`, or the `problem`. Its `copies` list `node`, `role` (`leader`,
+        `voter` or `observer`) and, for a reachable node, `lag` in entries.
       parameters:
         - $ref: '#/components/parameters/timeout'
       responses:

@@ -55,6 +55,7 @@ test('each state says what is wrong, since when, where, what works, and what to 
   await state(page, 'unavailable');
   assert.match(await row(page, 'What to do'), /ringo forget ringo-.* ringo-.*most nodes lost$/);
   await page.locator('.nodes [data-state=bad]').nth(1).waitFor();
+  await page.getByText(/no leader; .*ringo forget/).waitFor();
   await isAccessible(page, 'no majority');
   await image(page, 'console-no-majority');
 

@@ -13,6 +13,7 @@ test('a healthy cluster is shown with its nodes, domains and load', async (t) =>
   const nodes = page.locator('.nodes tbody tr');
   // A node reports its load only after the first interval.
   await nodes.filter({ hasText: 'per second' }).nth(2).waitFor();
+  await nodes.getByText(/^leader, lag \d/).waitFor();
   assert.deepEqual((await nodes.locator('button').allTextContents()).sort(), cluster.nodes.map((node) => node.id.slice(0, 8)).sort());
   for (const row of await nodes.allTextContents()) assert.match(row, /up.* left, forecast after an hour.* of .*per second0\.1\.0$/);
   const events = page.locator('.domains tr', { hasText: 'events' });

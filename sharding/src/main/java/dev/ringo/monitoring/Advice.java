@@ -93,6 +93,15 @@ public record Advice(String works, String todo, String command, String page) {
     return end < 0 ? "" : "/" + node.name().substring("ringo-".length(), end);
   }
 
+  static Advice restoreMajority(ClusterHealth health) {
+    return new Advice(
+        "Nothing can be written through this node. It returns the values that it holds.",
+        "Restart the missing nodes, or repair the network. Continue without a majority only if its"
+            + " disks are permanently lost: this command shows what would be lost.",
+        ("./ringo forget " + String.join(" ", health.forgettable())).strip(),
+        MOST_LOST);
+  }
+
   static Advice restartOrForget(ClusterHealth health) {
     long working = health.chunks() - health.unavailable();
     String works =

@@ -61,7 +61,8 @@ public record ClusterHealth(
     Outage outage,
     IndexProgress index,
     RebuildProgress rebuild,
-    Optional<CertificateExpiry> certificate) {
+    Optional<CertificateExpiry> certificate,
+    MetadataHealth metadata) {
 
   /** The states, from good to bad. */
   public enum State {
@@ -111,7 +112,7 @@ public record ClusterHealth(
 
   /** Combines the members' reports with the nodes that the calling member considers missing. */
   public static ClusterHealth of(List<MemberReport> members, List<MissingNode> missingLocally) {
-    return of(members, missingLocally, List::of);
+    return of(members, missingLocally, List::of, MetadataHealth.UNKNOWN);
   }
 
   /**
@@ -120,7 +121,8 @@ public record ClusterHealth(
   public static ClusterHealth of(
       List<MemberReport> members,
       List<MissingNode> missingLocally,
-      Supplier<List<CatalogEntry>> catalog) {
+      Supplier<List<CatalogEntry>> catalog,
+      MetadataHealth metadata) {
     List<NodeHealth> reports = members.stream().flatMap(m -> m.health().stream()).toList();
     List<MissingNode> missingNodes = missingNodes(members, reports, missingLocally);
     // A node that stops without a handover is off the ring, but still represents its chunks.
@@ -173,7 +175,8 @@ public record ClusterHealth(
         RebuildProgress.sum(reports.stream().map(NodeHealth::rebuild).toList()),
         reports.stream()
             .flatMap(report -> report.certificate().stream())
-            .min(Comparator.comparing(CertificateExpiry::time)));
+            .min(Comparator.comparing(CertificateExpiry::time)),
+        metadata);
   }
 
   /** Returns the names that {@code ringo forget} accepts. */

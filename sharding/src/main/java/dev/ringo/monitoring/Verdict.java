@@ -69,7 +69,12 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
   private static Verdict worst(ClusterHealth health) {
     boolean isAll = health.unavailable() == health.chunks();
     State lost = isAll ? State.UNAVAILABLE : State.SOME_UNAVAILABLE;
-    if (health.nodes() == 0 && !health.missingNodes().isEmpty()) {
+    if (health.metadata().isInMinority()) {
+      return new Verdict(
+          State.UNAVAILABLE,
+          Advice.restoreMajority(health),
+          "The metadata log has no leader: this node reaches no majority of the voters.");
+    } else if (health.nodes() == 0 && !health.missingNodes().isEmpty()) {
       return new Verdict(
           State.UNAVAILABLE,
           Advice.restartOrForget(health),

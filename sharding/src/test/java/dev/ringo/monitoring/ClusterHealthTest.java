@@ -130,6 +130,21 @@ final class ClusterHealthTest {
   }
 
   @Test
+  void aMinorityIsUnavailableEvenIfItHasAllReplicas() {
+    ClusterHealth health =
+        ClusterHealth.of(
+            List.of(member(0, true, Optional.of(of(1, 1, 0, 0)))),
+            List.of(),
+            List::of,
+            new MetadataHealth(true, 7, 0, List.of()));
+    says(
+        health,
+        State.UNAVAILABLE,
+        "The metadata log has no leader: this node reaches no majority of the voters.");
+    assertThat(health.advice().orElseThrow().command()).isEqualTo("./ringo forget");
+  }
+
+  @Test
   void movesAreReportedWithTheirBacklog() {
     ClusterHealth health = health(catchingUp(30, 3_000), catchingUp(1, 40));
     says(

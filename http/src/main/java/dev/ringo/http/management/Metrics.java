@@ -10,8 +10,10 @@ import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.LoadTotals;
+import dev.ringo.monitoring.MetadataHealth;
 import dev.ringo.monitoring.RebuildProgress;
 import dev.ringo.replica.ReplicaHost.NodeStats;
+import dev.ringo.ring.NodeName;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
@@ -114,6 +116,27 @@ public final class Metrics {
           health -> health.rebuild().bytesPerSecond(),
           gauge("ringo_cluster_rebuild_remaining_seconds", "Time left, NaN without progress"),
           health -> secondsLeft(health.rebuild()));
+
+  private final Map<Gauge, ToDoubleFunction<MetadataHealth>> metadataGauges =
+      Map.of(
+          gauge("ringo_metadata_has_leader", "1 if this node knows a leader of the metadata log"),
+              log -> log.leader().isPresent() ? 1 : 0,
+          gauge("ringo_metadata_voters", "Voters of the metadata log, 0 without a leader"),
+              MetadataHealth::voters,
+          gauge("ringo_metadata_voters_up", "Voters that the leader hears from"),
+              MetadataHealth::votersUp,
+          gauge("ringo_metadata_offset", "Last committed offset of the metadata log"),
+              MetadataHealth::offset);
+
+  /** NaN without a leader. */
+  private final Map<Gauge, ToDoubleFunction<MetadataHealth.Copy>> copyGauges =
+      Map.of(
+          gauge("ringo_metadata_is_leader", "1 if this node leads the metadata log"),
+              copy -> copy.role() == MetadataHealth.Role.LEADER ? 1 : 0,
+          gauge("ringo_metadata_is_voter", "1 if this node votes in the metadata log"),
+              copy -> copy.role() == MetadataHealth.Role.OBSERVER ? 0 : 1,
+          gauge("ringo_metadata_lag_entries", "Entries of the metadata log that this node lacks"),
+              copy -> copy.lag().isPresent() ? (double) copy.lag().getAsLong() : Double.NaN);
 
   private final Gauge certificateRemaining =
       gauge(
@@ -251,6 +274,7 @@ public final class Metrics {
             client.thisNode(timeout),
             (health, node) -> {
               set(health, node.flatMap(NodeStatus::stats));
+              setMetadata(health.metadata(), node.map(NodeStatus::node));
               return text(ExpositionFormats.init().findWriter(call.header("Accept").orElse("")));
             });
   }
@@ -274,6 +298,14 @@ public final class Metrics {
     progressGauges.forEach((gauge, value) -> gauge.set(value.applyAsDouble(health)));
     node.ifPresent(
         stats -> nodeGauges.forEach((gauge, value) -> gauge.set(value.applyAsDouble(stats))));
+  }
+
+  private void setMetadata(MetadataHealth log, Optional<NodeName> self) {
+    Optional<MetadataHealth.Copy> own =
+        log.copies().stream().filter(it -> self.equals(Optional.of(it.node()))).findAny();
+    metadataGauges.forEach((gauge, value) -> gauge.set(value.applyAsDouble(log)));
+    copyGauges.forEach(
+        (gauge, value) -> gauge.set(own.map(value::applyAsDouble).orElse(Double.NaN)));
   }
 
   private HttpResponse text(ExpositionFormatWriter writer) {

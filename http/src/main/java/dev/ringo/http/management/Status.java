@@ -15,6 +15,7 @@ import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.ClusterHealth.Moving;
 import dev.ringo.monitoring.LoadReport;
 import dev.ringo.monitoring.LoadSpan;
+import dev.ringo.monitoring.MetadataHealth;
 import dev.ringo.monitoring.RebuildProgress;
 import dev.ringo.replica.DiskForecast;
 import dev.ringo.replica.ReplicaHost.NodeStats;
@@ -211,6 +212,7 @@ public record Status(RingoClient client, boolean isInsecure) {
             .map(Status::moving)
             .toList());
     reply.putAll(new RemovalReplies(client).healthFields(caller));
+    reply.put("metadata", metadata(health.metadata()));
     reply.put("index", health.index());
     reply.put("rebuild", rebuild(health.rebuild(), caller));
     health.certificate().ifPresent(first -> reply.put("certificate", certificate(first)));
@@ -222,6 +224,32 @@ public record Status(RingoClient client, boolean isInsecure) {
     health.since().ifPresent(since -> reply.put("since", seconds(since)));
     health.advice().ifPresent(advice -> reply.put("advice", advice));
     return reply;
+  }
+
+  private static Map<String, Object> metadata(MetadataHealth log) {
+    Map<String, Object> fields = Replies.object("offset", log.offset());
+    log.leader()
+        .ifPresent(
+            leader ->
+                fields.putAll(
+                    Replies.object(
+                        "leader",
+                        leader.toString(),
+                        "voters",
+                        log.voters(),
+                        "voters_up",
+                        log.votersUp())));
+    log.problem().ifPresent(problem -> fields.put("problem", problem));
+    fields.put("copies", log.copies().stream().map(Status::copy).toList());
+    return fields;
+  }
+
+  private static Map<String, Object> copy(MetadataHealth.Copy copy) {
+    Map<String, Object> fields =
+        Replies.object(
+            "node", copy.node().toString(), "role", copy.role().name().toLowerCase(Locale.ROOT));
+    copy.lag().ifPresent(lag -> fields.put("lag", lag));
+    return fields;
   }
 
   private static Map<String, Object> certificate(CertificateExpiry first) {

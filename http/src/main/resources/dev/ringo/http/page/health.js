@@ -10,7 +10,7 @@ const HEADLINES = {
   'certificate expired': 'The certificate of a node has expired.',
   'read-only': 'All data can be read, but some nodes reject writes.',
   'some domains unavailable': 'Some domains cannot be read or written.',
-  unavailable: 'No domain can be read or written.',
+  unavailable: 'Nothing can be written, and reads are limited.',
 };
 
 const ago = (text) => `${time(new Date(text))}, ${span((Date.now() - new Date(text)) / 1000)} ago`;

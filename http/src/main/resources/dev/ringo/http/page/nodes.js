@@ -1,4 +1,4 @@
-// The node table (state, disk, memory, requests, version) and the replicas that are catching up.
+// The node table (state, disk, memory, requests, metadata log, version) and the replicas that are catching up.
 
 import { bytes, counted, hostOf, nameOf, nodeName, short, span, time } from './format.js';
 import { Bar, useMore } from './components.js';
@@ -49,7 +49,17 @@ function requests(node, load) {
   return `${rate(report.puts)} puts, ${rate(report.gets)} gets per second`;
 }
 
-const Row = ({ node, load, onChoose }) => html`
+function roleOf(node, log) {
+  const copy = log?.copies.find((one) => one.node === node.node);
+  if (!copy) return '–';
+  return copy.lag === undefined ? copy.role : `${copy.role}, lag ${short(copy.lag)}`;
+}
+
+const Quorum = ({ log }) => log && html`
+  <p><b>Metadata log:</b> ${log.leader
+    ? `${log.voters_up} of ${counted(log.voters, 'voter')} up, led by ${nodeName(log.leader)}` : `no leader; ${log.problem}`}.</p>`;
+
+const Row = ({ node, load, log, onChoose }) => html`
   <tr data-state=${node.state[0]}>
     <th scope="row">
       <button type="button" class="link" title=${`Show the domains on ${node.node}`} onClick=${() => onChoose(node.node)}>${nodeName(node.node)}</button>
@@ -59,6 +69,7 @@ const Row = ({ node, load, onChoose }) => html`
     <td data-title="Disk"><${Disk} node=${node} /></td>
     <td data-title="Memory"><${Memory} node=${node} /></td>
     <td data-title="Requests">${requests(node, load)}</td>
+    <td data-title="Metadata log">${roleOf(node, log)}</td>
     <td data-title="Version">${node.version || '–'}</td>
   </tr>`;
 
@@ -84,10 +95,11 @@ export function Nodes({ nodes, health, load, onChoose }) {
     <section aria-labelledby="nodes">
       <h2 id="nodes">Nodes <small>${reachable === rows.length ? rows.length : `${reachable} of ${rows.length} reachable`}</small></h2>
       <table class="nodes">
-        <thead><tr>${['Node', 'State', 'Disk', 'Replica memory', 'Requests', 'Version'].map((title) => html`<th scope="col">${title}</th>`)}</tr></thead>
-        <tbody>${shown.map((node) => html`<${Row} key=${node.node} ...${{ node, load, onChoose }} />`)}</tbody>
+        <thead><tr>${['Node', 'State', 'Disk', 'Replica memory', 'Requests', 'Metadata log', 'Version'].map((title) => html`<th scope="col">${title}</th>`)}</tr></thead>
+        <tbody>${shown.map((node) => html`<${Row} key=${node.node} log=${health?.metadata} ...${{ node, load, onChoose }} />`)}</tbody>
       </table>
       ${more}
+      <${Quorum} log=${health?.metadata} />
       ${health && html`<${Moving} health=${health} />`}
     </section>`;
 }

@@ -131,6 +131,7 @@ final class StatusTest {
                 + "','domain':'a/b','path':'a%2Fb','chunk':3,'node':'"
                 + A
                 + "','entries':40,'behind':60}],"
+                + "'metadata':{'offset':0,'problem':'an election is running: wait a few seconds','copies':[]},"
                 + "'index':{'indexed':7,'pending':2,'entries':900,'bytes':4096},"
                 + "'rebuild':{'replicas_left':3,'bytes_left':1000,'bytes_per_second':40,'seconds_left':25}}");
     assertThat(gateway.get("/metrics").text())

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ringo.cluster.MissingNode;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.IndexProgress;
+import dev.ringo.monitoring.MetadataHealth;
 import dev.ringo.monitoring.Outage;
 import dev.ringo.monitoring.RebuildProgress;
 import dev.ringo.ring.DomainName;
@@ -55,7 +56,8 @@ final class RemovalSafetyTest {
         outage,
         IndexProgress.NONE,
         RebuildProgress.NONE,
-        Optional.empty());
+        Optional.empty(),
+        MetadataHealth.UNKNOWN);
   }
 
   private String down() {

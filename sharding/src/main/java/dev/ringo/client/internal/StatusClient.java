@@ -33,6 +33,7 @@ import dev.ringo.monitoring.HealthHost;
 import dev.ringo.monitoring.LoadHost;
 import dev.ringo.monitoring.LoadReport;
 import dev.ringo.monitoring.LoadSpan;
+import dev.ringo.monitoring.MetadataHealth;
 import dev.ringo.monitoring.NodeHealth;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.ReplicaHost.ReplicaList;
@@ -362,7 +363,8 @@ abstract class StatusClient extends AbstractRingoClient {
                 ClusterHealth.of(
                     reports.stream().map(report -> toMemberReport(membership, report)).toList(),
                     view.missingNodes(),
-                    () -> catalog.page(Optional.empty(), Integer.MAX_VALUE)));
+                    () -> catalog.page(Optional.empty(), Integer.MAX_VALUE),
+                    MetadataHealth.of(MetadataLog.get(system))));
   }
 
   @Override
@@ -375,7 +377,13 @@ abstract class StatusClient extends AbstractRingoClient {
     return view.<HealthHost.GetHealth, NodeHealth>askLocal(
             HealthHost.NAME, replyTo -> new HealthHost.GetHealth(true, replyTo), timeout)
         .thenApply(health -> new ClusterHealth.MemberReport(self, false, true, true, health))
-        .thenApply(report -> ClusterHealth.of(List.of(report), view.missingNodes()));
+        .thenApply(
+            report ->
+                ClusterHealth.of(
+                    List.of(report),
+                    view.missingNodes(),
+                    List::of,
+                    MetadataHealth.of(MetadataLog.get(system))));
   }
 
   private static ClusterHealth.MemberReport toMemberReport(

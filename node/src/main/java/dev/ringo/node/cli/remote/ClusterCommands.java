@@ -54,6 +54,9 @@ public final class ClusterCommands {
       printAdvice(health);
       printRemoval(health);
       printNodes(gateway.get(Paths.NODES).rows(), missing(health));
+      if (health.get("metadata") instanceof Map<?, ?> log) {
+        printMetadata(log);
+      }
       if (health.get("rebuild") instanceof Map<?, ?> rebuild) {
         ProgressLines.countChanges(rebuild).forEach(System.out::println);
         ProgressLines.rebuild(rebuild).ifPresent(System.out::println);
@@ -81,6 +84,19 @@ public final class ClusterCommands {
       System.out.println("impact: " + advice.get("works"));
       System.out.println("action: " + advice.get("todo"));
       System.out.println("    " + advice.get("command"));
+    }
+  }
+
+  private static void printMetadata(Map<?, ?> log) {
+    System.out.println(
+        log.containsKey("leader")
+            ? "metadata log: %s of %s voters up, offset %s"
+                .formatted(log.get("voters_up"), log.get("voters"), log.get("offset"))
+            : "metadata log: no leader; " + log.get("problem"));
+    for (Object listed : Reply.list(log.get("copies"))) {
+      Map<?, ?> copy = Reply.map(listed);
+      String lag = copy.containsKey("lag") ? "lag " + copy.get("lag") : "unreachable";
+      System.out.printf("    %-8s  %s  %s%n", copy.get("role"), copy.get("node"), lag);
     }
   }
 

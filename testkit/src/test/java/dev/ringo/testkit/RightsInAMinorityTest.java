@@ -1,0 +1,98 @@
+package dev.ringo.testkit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.http.auth.Tokens;
+import dev.ringo.node.Main;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tokens and the report on the metadata log, while a cluster shrinks to its last node. */
+@Tag("system")
+final class RightsInAMinorityTest {
+  private static final ConditionFactory EVENTUALLY =
+      Awaitility.await().atMost(Duration.ofMinutes(2)).pollInterval(Duration.ofMillis(300));
+
+  @AutoClose private final RingoCluster cluster = RingoCluster.startOnDisk(2);
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  @TempDir private Path directory;
+  private String admin;
+
+  @Test
+  void theLastNodeServesOnlyValidTokens() throws Exception {
+    cluster.add("ringo.http.tokens=on");
+    admin = Tokens.get(cluster.system(2)).first().toCompletableFuture().get(1, TimeUnit.MINUTES);
+    EVENTUALLY.untilAsserted(
+        () ->
+            assertThat(ringo("status"))
+                .contains("3 of 3 voters up")
+                .containsPattern(" leader .* lag 0\\s+voter .* lag 0\\s+voter .* lag 0"));
+    assertThat(send(1, "GET", "/metrics", admin).body())
+        .contains("metadata_voters 3.0", "metadata_is_voter 1.0", "metadata_has_leader 1.0");
+    String revoked = ringo("token", "create", "reader", "--read=*").strip();
+    assertThat(send(2, "GET", "/mon/data", revoked).statusCode()).isEqualTo(200);
+    assertThat(send(0, "DELETE", "/mon/tokens/reader", admin).statusCode()).isEqualTo(200);
+    assertThat(send(1, "GET", "/mon/data", revoked).statusCode()).isEqualTo(401);
+
+    cluster.crash(2);
+    EVENTUALLY.untilAsserted(
+        () -> assertThat(ringo("status")).contains("2 of 3 voters up", "  unreachable"));
+    cluster.crash(0);
+    EVENTUALLY.untilAsserted(
+        () ->
+            assertThat(ringo("status"))
+                .startsWith("unavailable: The metadata log has no leader")
+                .containsPattern("no leader; .*ringo forget"));
+    assertThat(send(1, "GET", "/metrics", admin).body()).contains("metadata_has_leader 0.0");
+    assertThat(send(1, "GET", "/mon/ring/health", "").statusCode()).isEqualTo(401);
+    assertThat(send(1, "GET", "/mon/ring/health", revoked).body())
+        .contains("does not know the token");
+    assertThat(send(1, "GET", "/mon/tokens?backup", admin).statusCode()).isEqualTo(503);
+  }
+
+  private HttpResponse<String> send(int node, String method, String path, String token)
+      throws Exception {
+    return http.send(
+        HttpRequest.newBuilder(cluster.node(node).gateway().resolve(path))
+            .header("Authorization", "Bearer " + token)
+            .method(method, HttpRequest.BodyPublishers.noBody())
+            .build(),
+        HttpResponse.BodyHandlers.ofString());
+  }
+
+  /** Returns the output of a command that the administrator sends to the surviving node. */
+  private String ringo(String... command) throws IOException {
+    Path token = Files.writeString(directory.resolve("token"), admin);
+    String[] words =
+        Stream.concat(
+                Stream.of(command),
+                Stream.of("--url=" + cluster.node(1).gateway(), "--token-file=" + token))
+            .toArray(String[]::new);
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    PrintStream original = System.out;
+    System.setOut(new PrintStream(output, true, UTF_8));
+    try {
+      Main.ringo(words).execute(words);
+    } finally {
+      System.setOut(original);
+    }
+    return output.toString(UTF_8);
+  }
+}
