@@ -66,7 +66,7 @@ public final class Buckets {
    */
   public CompletionStage<Boolean> create(DomainName name, List<PolicyChange> rules) {
     List<PolicyChange> unknownToForgotten =
-        new ForgetMark(view.known().forgetVersion()).set(0, clock.now());
+        new ForgetMark(view.image().forgottenStores().size()).set(0, clock.now());
     PolicyChange[] policy =
         Stream.of(Bucket.creation(clock.now()), unknownToForgotten, rules)
             .flatMap(List::stream)

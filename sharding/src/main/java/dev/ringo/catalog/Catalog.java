@@ -2,7 +2,6 @@ package dev.ringo.catalog;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import akka.NotUsed;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
@@ -14,14 +13,12 @@ import akka.cluster.ddata.ReplicatedData;
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import akka.cluster.ddata.typed.javadsl.Replicator.WriteConsistency;
 import akka.cluster.ddata.typed.javadsl.Replicator.WriteMajority;
-import akka.stream.javadsl.Source;
 import com.typesafe.config.Config;
 import dev.ringo.cluster.ClockStatus;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.extension.PermanentActor;
-import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.StoreId;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
@@ -104,7 +101,7 @@ public final class Catalog extends CatalogView implements Extension {
         data ->
             PermanentActor.start(
                 system, CatalogHost.create(this, data.replicator()), NAME, Props.empty()));
-    shared.ifPresentOrElse(this::findStoredBuckets, () -> followRevokedDeletions(system));
+    shared.ifPresent(this::findStoredBuckets);
   }
 
   private void reportBuckets() {
@@ -133,19 +130,6 @@ public final class Catalog extends CatalogView implements Extension {
                 nodes.buckets().assume();
               }
             });
-  }
-
-  /**
-   * Resolves reused names again while a forgotten node is back. It may have revoked a deletion, and
-   * a client member's requests to the successor would not fail.
-   */
-  private void followRevokedDeletions(ActorSystem<?> system) {
-    Source.tick(POLICY_REFRESH_INTERVAL, POLICY_REFRESH_INTERVAL, NotUsed.getInstance())
-        .filter(
-            tick -> nodes.known().in(KnownNode.State.MEMBER).anyMatch(it -> it.forgottenAt() > 0))
-        .mapConcat(tick -> deletedNames())
-        .mapAsync(1, this::resolveName)
-        .run(system);
   }
 
   public static Catalog get(ActorSystem<?> system) {

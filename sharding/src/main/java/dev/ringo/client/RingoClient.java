@@ -251,13 +251,15 @@ public interface RingoClient {
   void leave();
 
   /**
-   * Makes the cluster continue without a missing node, even if a majority of the members is
-   * missing. If the node returns, it joins again with its data.
+   * Makes the cluster continue without missing nodes, and refuse their data directories forever.
+   * Without a majority, all missing nodes must be named, and it takes until 12 seconds after its
+   * loss. Fails with a {@link ReadException} that says what prevents it.
    *
-   * @param node the name of one of the missing nodes of {@link #health}
-   * @return false if no node with that name is missing
+   * @param nodes names from {@link ClusterHealth#forgettable}. None, if all nodes are running but
+   *     most voters have lost their votes
+   * @return false if one of them is not missing; nothing is changed then
    */
-  CompletionStage<Boolean> forget(String node, Duration timeout);
+  CompletionStage<Boolean> forget(List<String> nodes, Duration timeout);
 
   /** Returns whether this node is leaving, and the replicas that it must still hand over. */
   LeaveStatus leaveStatus();

@@ -1,6 +1,7 @@
 package dev.ringo.cluster;
 
 import akka.cluster.UniqueAddress;
+import dev.ringo.membership.StoreId;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
 import java.util.HashMap;
@@ -53,6 +54,10 @@ final class Absences {
     return present.containsKey(store)
         ? Duration.ZERO
         : Duration.ofNanos(System.nanoTime() - absent.getOrDefault(store, neverSeen).sinceNanos());
+  }
+
+  boolean wasSeen(StoreId store) {
+    return absent.containsKey(new Store(store.node(), store.store()));
   }
 
   boolean isDead(NodeId node, long id) {

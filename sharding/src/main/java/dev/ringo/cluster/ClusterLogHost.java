@@ -1,88 +1,158 @@
 package dev.ringo.cluster;
 
-import dev.ringo.metadata.log.LogHost;
-import dev.ringo.metadata.log.MetadataReplica;
-import dev.ringo.metadata.log.LogSettings;
-import java.util.concurrent.TimeUnit;
-import java.util.List;
-import java.util.Collection;
-import java.util.Set;
-import com.typesafe.config.Config;
-import java.util.Optional;
-import java.security.SecureRandom;
-import dev.ringo.metadata.storage.LogStorage;
-import akka.actor.typed.ActorSystem;
-import java.nio.file.Path;
-import dev.ringo.metadata.image.StoreLocation;
-import java.util.stream.Stream;
-import dev.ringo.metadata.image.Incarnation;
-import java.util.ArrayList;
-import dev.ringo.metadata.image.MetadataRecord;
-import java.util.LinkedHashSet;
 import akka.actor.Address;
-
+import akka.actor.typed.ActorSystem;
 import akka.cluster.Cluster;
 import akka.cluster.Member;
+import com.typesafe.config.Config;
+import dev.ringo.metadata.image.Incarnation;
+import dev.ringo.metadata.image.MetadataRecord;
+import dev.ringo.metadata.image.StoreLocation;
+import dev.ringo.metadata.log.LogHost;
+import dev.ringo.metadata.log.LogSettings;
+import dev.ringo.metadata.log.MetadataReplica;
+import dev.ringo.metadata.storage.LogStorage;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
-/** Connects a {@link MetadataReplica} to Akka's remoting, and to the node's disk or memory. Not thread-safe. */
+/**
+ * Connects a {@link MetadataReplica} to Akka's remoting, and to the node's disk or memory. Not
+ * thread-safe.
+ */
 final class ClusterLogHost implements LogHost {
- private final Cluster cluster;
- private final Optional<LogFiles> files;
- private final LogMemory memory;
- private final SecureRandom random = new SecureRandom();
- 
- private final Set<String> configuredSeeds = new LinkedHashSet<>(); private Optional<List<MetadataRecord>> applied = Optional.empty();
+  private final Cluster cluster;
+  private final Optional<LogFiles> files;
+  private final LogMemory memory;
+  private final SecureRandom random = new SecureRandom();
 
- ClusterLogHost(ActorSystem<?> system) {
-  Config config = system.settings().config();
-  cluster = Cluster.get(system);
-  memory = system.settings().setup().get(LogMemory.class).orElseGet(LogMemory::new);
-  files = Members.storeOf(cluster.selfMember()).filter(any -> config.getBoolean("ringo.store.on-disk")).map(any -> new LogFiles(Path.of(config.getString("ringo.journal.directory"))));
-  addSeeds(config.getStringList("akka.cluster.seed-nodes").stream().map(akka.actor.AddressFromURIString::parse).toList());
- }
+  private final Set<String> configuredSeeds = new LinkedHashSet<>();
+  private Optional<List<MetadataRecord>> applied = Optional.empty();
 
- /** Opens the replica, as after a crash. Throws an {@link UncheckedIOException}. */
- MetadataReplica open() {
-  files.ifPresent(LogFiles::closeFiles); onSnapshot();
-  Member self = cluster.selfMember();
-  String address = Members.hostPort(self.address());
-  StoreLocation location = new StoreLocation(address, Members.uidOf(self), Membership.hostOf(self.getRoles()).orElse(""), NodeProfiles.zoneOf(self), files.isEmpty());
-  return Members.storeOf(self).map(store -> MetadataReplica.ofStore(this, LogSettings.DEFAULT, store, location)).orElseGet(() -> MetadataReplica.ofClient(this, LogSettings.DEFAULT, address));
- }
+  ClusterLogHost(ActorSystem<?> system) {
+    Config config = system.settings().config();
+    cluster = Cluster.get(system);
+    memory = system.settings().setup().get(LogMemory.class).orElseGet(LogMemory::new);
+    files =
+        Members.storeOf(cluster.selfMember())
+            .filter(any -> config.getBoolean("ringo.store.on-disk"))
+            .map(any -> new LogFiles(Path.of(config.getString("ringo.journal.directory"))));
+    addSeeds(
+        config.getStringList("akka.cluster.seed-nodes").stream()
+            .map(akka.actor.AddressFromURIString::parse)
+            .toList());
+  }
 
- void close() { files.ifPresent(LogFiles::close); }
+  /** Opens the replica, as after a crash. Throws an {@link UncheckedIOException}. */
+  MetadataReplica open() {
+    files.ifPresent(LogFiles::closeFiles);
+    onSnapshot();
+    Member self = cluster.selfMember();
+    String address = Members.hostPort(self.address());
+    StoreLocation location =
+        new StoreLocation(
+            address,
+            Members.uidOf(self),
+            Membership.hostOf(self.getRoles()).orElse(""),
+            NodeProfiles.zoneOf(self),
+            files.isEmpty());
+    return Members.storeOf(self)
+        .map(store -> MetadataReplica.ofStore(this, LogSettings.DEFAULT, store, location))
+        .orElseGet(() -> MetadataReplica.ofClient(this, LogSettings.DEFAULT, address));
+  }
 
- void addSeeds(List<Address> seeds) { seeds.stream().map(Members::hostPort).forEach(configuredSeeds::add); }
+  void close() {
+    files.ifPresent(LogFiles::close);
+  }
 
- /** Whether the node's directory has ever had a log. */
- boolean belongsToCluster() { return files.flatMap(LogFiles::clusterId).isPresent(); }
+  void addSeeds(List<Address> seeds) {
+    seeds.stream().map(Members::hostPort).forEach(configuredSeeds::add);
+  }
 
- void saveClusterId(Incarnation incarnation) { files.ifPresent(it -> it.saveClusterId(incarnation.clusterId())); }
+  /** Whether the node's directory has ever had a log. */
+  boolean belongsToCluster() {
+    return files.flatMap(LogFiles::clusterId).isPresent();
+  }
 
- /** Returns the records that were applied since the last call; empty if a snapshot was. */ Optional<List<MetadataRecord>> takeApplied() { Optional<List<MetadataRecord>> records = applied; applied = Optional.of(new ArrayList<>()); return records; }
+  void saveClusterId(Incarnation incarnation) {
+    files.ifPresent(it -> it.saveClusterId(incarnation.clusterId()));
+  }
 
- @Override public long nowMillis() { return TimeUnit.NANOSECONDS.toMillis(System.nanoTime()); }
+  /** Returns the records that were applied since the last call; empty if a snapshot was. */
+  Optional<List<MetadataRecord>> takeApplied() {
+    Optional<List<MetadataRecord>> records = applied;
+    applied = Optional.of(new ArrayList<>());
+    return records;
+  }
 
- @Override public long random() { return random.nextLong(); }
+  @Override
+  public long nowMillis() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+  }
 
- @Override public Collection<String> seeds() { return Stream.concat(configuredSeeds.stream(), Members.of(cluster).map(it -> Members.hostPort(it.address()))).toList(); }
+  @Override
+  public long random() {
+    return random.nextLong();
+  }
 
- /** Never from a client member, which may have outlived all stores in memory. */
- @Override public boolean mayAdopt(String address, Incarnation incarnation) {
-  return files.flatMap(LogFiles::clusterId).map(incarnation.clusterId()::equals).orElseGet(() ->
-    Members.of(cluster).filter(it -> Members.hostPort(it.address()).equals(address)).findAny().map(it -> it.hasRole(Membership.STORE_ROLE)).orElse(configuredSeeds.contains(address)));
- }
+  @Override
+  public Collection<String> seeds() {
+    return Stream.concat(
+            configuredSeeds.stream(), Members.of(cluster).map(it -> Members.hostPort(it.address())))
+        .toList();
+  }
 
- /** Unlike a reference, a selection also reaches the successor of a process that was downed. */
- @Override public void send(String address, byte[] message) {
-  cluster.system().actorSelection(akka.actor.RootActorPath.apply(Members.addressOf(cluster, address), "/").child("system").child(LogActor.NAME)).tell(message, akka.actor.ActorRef.noSender());
- }
+  /** Never from a client member, which may have outlived all stores in memory. */
+  @Override
+  public boolean mayAdopt(String address, Incarnation incarnation) {
+    return files
+        .flatMap(LogFiles::clusterId)
+        .map(incarnation.clusterId()::equals)
+        .orElseGet(
+            () ->
+                Members.of(cluster)
+                    .filter(it -> Members.hostPort(it.address()).equals(address))
+                    .findAny()
+                    .map(it -> it.hasRole(Membership.STORE_ROLE))
+                    .orElse(configuredSeeds.contains(address)));
+  }
 
- @Override public void onApplied(long offset, MetadataRecord record) { applied.ifPresent(records -> records.add(record)); }
+  /** Unlike a reference, a selection also reaches the successor of a process that was downed. */
+  @Override
+  public void send(String address, byte[] message) {
+    cluster
+        .system()
+        .actorSelection(
+            akka.actor.RootActorPath.apply(Members.addressOf(cluster, address), "/")
+                .child("system")
+                .child(LogActor.NAME))
+        .tell(message, akka.actor.ActorRef.noSender());
+  }
 
-@Override public void onSnapshot() { applied = Optional.empty(); }
+  @Override
+  public void onApplied(long offset, MetadataRecord record) {
+    applied.ifPresent(records -> records.add(record));
+  }
 
- @Override public LogStorage committedStorage() { return files.map(LogFiles::committed).orElse(memory.committed); }
+  @Override
+  public void onSnapshot() {
+    applied = Optional.empty();
+  }
 
- @Override public LogStorage voterStorage() { return files.map(LogFiles::votes).orElse(memory.votes); }
+  @Override
+  public LogStorage committedStorage() {
+    return files.map(LogFiles::committed).orElse(memory.committed);
+  }
+
+  @Override
+  public LogStorage voterStorage() {
+    return files.map(LogFiles::votes).orElse(memory.votes);
+  }
 }

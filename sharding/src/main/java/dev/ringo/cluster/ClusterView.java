@@ -11,31 +11,21 @@ import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.ClusterEvent.ClusterDomainEvent;
-import akka.cluster.ClusterEvent.MemberEvent;
-import akka.cluster.ClusterEvent.MemberRemoved;
 import akka.cluster.Member;
-import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
-import dev.ringo.cluster.NodeRegistry.Exchange;
-import dev.ringo.cluster.NodeRegistry.Exchanged;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.extension.PermanentActor;
-import dev.ringo.membership.KnownNode;
-import dev.ringo.membership.KnownNode.State;
-import dev.ringo.membership.KnownNodes;
-import dev.ringo.membership.Roster;
 import dev.ringo.membership.StoreId;
+import dev.ringo.metadata.image.ClusterImage;
+import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
 import dev.ringo.ring.NodeProfile;
 import dev.ringo.ring.Ring;
 import dev.ringo.rpc.ControlMessage;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -49,12 +39,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The current membership, and references to the actors of other nodes. */
 public final class ClusterView implements Extension {
@@ -78,17 +64,6 @@ public final class ClusterView implements Extension {
   /** Announces that a store is leaving and must receive no new replicas. */
   record Leaving(long store) implements ControlMessage {}
 
-  /** Announces that other nodes have all replicas of a leaving store. */
-  record HandedOver(long store) implements ControlMessage {}
-
-  /** Asks another member which of the given addresses it has seen. */
-  record GetSeen(List<String> members, ActorRef<Seen> replyTo) implements ControlMessage {}
-
-  record Seen(List<String> members) implements ControlMessage {}
-
-  /** A request to stop reporting a missing node that an operator has forgotten. */
-  record Forget(String node) implements ControlMessage {}
-
   private final Cluster cluster;
   private final ActorRefResolver resolver;
   private final int tokensPerNode;
@@ -99,9 +74,6 @@ public final class ClusterView implements Extension {
   /** The stores that are about to leave. */
   private final Set<Long> leaving = ConcurrentHashMap.newKeySet();
 
-  /** The leaving stores whose handover is complete. Only the listener uses it. */
-  private final Set<Long> handedOver = new HashSet<>();
-
   private volatile boolean isSelfLeaving;
 
   /** The time when a new node was last seen. */
@@ -111,24 +83,15 @@ public final class ClusterView implements Extension {
   private final ActorRef<Object> listener;
   private final BucketPresence buckets;
   private final Absences absences = new Absences();
-  private final UnseenMembers unseen = new UnseenMembers();
-  private final Map<String, Long> missingSince = new ConcurrentHashMap<>();
-  private final Logger log = LoggerFactory.getLogger(ClusterView.class);
+  private final MissingNodes missing;
+  private final MetadataLog log;
   private final ProcessExits exits;
-  private final NodeRegistry registry;
+
   private final boolean isInMemory;
 
-  /** The processes that the registry gossips with. Only the listener uses it. */
-  private Set<UniqueAddress> peers = Set.of();
-
-  /** The addresses of running nodes, while this node waits for enough of them to form a cluster. */
-  private volatile Optional<List<String>> waitingWith = Optional.empty();
-
-  /** The forgotten nodes of which only the address was known. */
-  private final Set<String> forgottenUnidentified = ConcurrentHashMap.newKeySet();
-
   private ClusterView(ActorSystem<?> system) {
-    MetadataLog.get(system); this.cluster = Cluster.get(system);
+    this.log = MetadataLog.get(system);
+    this.cluster = Cluster.get(system);
     this.resolver = ActorRefResolver.get(system);
     this.system = system;
     this.tokensPerNode = system.settings().config().getInt("ringo.ring.tokens");
@@ -136,7 +99,10 @@ public final class ClusterView implements Extension {
     this.profiles = new NodeProfiles(cluster.selfMember().uniqueAddress().longUid());
     this.membership =
         Membership.of(
-            cluster.state(), leaving, nodes -> Ring.ofProfiles(profilesOf(nodes), tokensPerNode));
+            cluster.state(),
+            image(),
+            leaving,
+            nodes -> Ring.ofProfiles(profilesOf(nodes), tokensPerNode));
     this.buckets =
         new BucketPresence(
             cluster.selfMember().uniqueAddress().longUid(),
@@ -144,12 +110,14 @@ public final class ClusterView implements Extension {
     this.exits = ProcessExits.get(system);
     this.isInMemory =
         self().isPresent() && !system.settings().config().getBoolean("ringo.store.on-disk");
-    this.registry =
-        new NodeRegistry(
-            system,
-            StoreMembers.voterOf(cluster.selfMember()).filter(store -> !isInMemory),
-            () -> localActor(NAME).tell(Refresh.INSTANCE));
+    this.missing = new MissingNodes(Members.storeOf(cluster.selfMember()));
     this.listener = PermanentActor.start(system, listener(), NAME, Props.empty());
+    log.subscribe(
+        delta -> {
+          if (delta.changesMembers()) {
+            listener.tell(delta);
+          }
+        });
   }
 
   public static ClusterView get(ActorSystem<?> system) {
@@ -171,8 +139,7 @@ public final class ClusterView implements Extension {
                           if (profiles.record(state)) {
                             timers.startSingleTimer(Refresh.INSTANCE, REFRESH_SOON);
                           }
-                        } else if (!handleUnseen(event)
-                            && !buckets.handle(event, context.getSelf())) {
+                        } else if (!buckets.handle(event, context.getSelf())) {
                           timers.startSingleTimer(
                               Refresh.INSTANCE, event == Refresh.INSTANCE ? REFRESH : REFRESH_SOON);
                           onChange(event);
@@ -182,47 +149,19 @@ public final class ClusterView implements Extension {
                 }));
   }
 
-  /**
-   * Handles messages about unseen members; returns false for other events. These messages must not
-   * cause a refresh, which asks all members again.
-   */
-  private boolean handleUnseen(Object event) {
-    if (event instanceof GetSeen ask) {
-      ask.replyTo().tell(new Seen(unseen.seenOf(ask.members())));
-      return true;
-    } else if (event instanceof Seen seen) {
-      unseen.seenByAnother(seen.members());
-      return true;
-    }
-    return false;
-  }
-
   private void onChange(Object event) {
     if (event instanceof Leaving other) {
       leaving.add(other.store());
-    } else if (event instanceof HandedOver other) {
-      handedOver.add(other.store());
-    } else if (event instanceof Forget lost) {
-      markForgotten(lost.node());
-    } else if (event instanceof MemberEvent change && hasHandedOver(change)) {
-      StoreId store = StoreMembers.voterOf(change.member()).orElseThrow();
-      registry.update(known -> known.mark(node -> node.store().equals(store), State.RETIRED));
     } else if (isSelfLeaving) {
       announceLeaving();
     }
     refresh();
   }
 
-  /** Whether a store leaves the Akka cluster after a complete handover. */
-  private boolean hasHandedOver(MemberEvent event) {
-    MemberStatus status =
-        event instanceof MemberRemoved removed ? removed.previousStatus() : event.member().status();
-    return (status.equals(MemberStatus.leaving()) || status.equals(MemberStatus.exiting()))
-        && Membership.storeOf(event.member().getRoles()).filter(handedOver::contains).isPresent();
-  }
-
   private void refresh() {
-    Membership now = Membership.of(cluster.state(), leaving, this::ringOf);
+    LogState metadata = log.state();
+    Membership now =
+        Membership.of(cluster.state(), metadata.snapshot().cluster(), leaving, this::ringOf);
     if (!membership.addresses().values().containsAll(now.addresses().values())) {
       joinedNanos = System.nanoTime();
     }
@@ -231,12 +170,10 @@ public final class ClusterView implements Extension {
     membership = now;
     absences.update(membership, exits::isProvenDead);
     leaving.retainAll(sameProcesses);
-    handedOver.retainAll(sameProcesses);
-    unseen.update(
-        now.addresses().values().stream().map(member -> hostPort(member.address())).toList());
-    updateRegistry(now);
-    askForUnseen();
-    updateMissing();
+    // A node that is shutting down no longer sees any members.
+    if (!cluster.isTerminated()) {
+      missing.update(now, metadata);
+    }
     repeatAnnouncement();
   }
 
@@ -290,256 +227,58 @@ public final class ClusterView implements Extension {
     return profiles;
   }
 
-  /** Whether this member is up, and is not a second process on a copy of a node's directory. */
-  private boolean isUp(Membership now) {
-    Member member = cluster.selfMember();
-    return member.status().equals(MemberStatus.up())
-        && !cluster.isTerminated()
-        && (self().isEmpty() || now.addresses().containsValue(member.uniqueAddress()));
-  }
-
-  /** See {@link KnownNodes#awaitedAfterRollback}. */
-  public List<KnownNode> awaitedAfterRollback(Stream<StoreId> stores) {
-    KnownNodes known = known();
-    return known.rollbackVersion() == 0
-        ? List.of()
-        : known.awaitedAfterRollback(stores.toList(), membership::contains);
-  }
-
-  private void updateRegistry(Membership now) {
-    Predicate<StoreId> hasLostMemory =
-        store -> isInMemory && absences.isDead(store.node(), store.store());
-    registry.update(known -> new NodeTracker(now).track(known, this::isSelf, hasLostMemory));
-    registry.get().addressesOf(State.FORGOTTEN, State.RETIRED).forEach(unseen::forget);
-    // Once this member is up, all others know of it, and include it in their surveys.
-    Set<UniqueAddress> reachable =
-        isUp(now)
-            ? otherRegistries(now).map(now.addresses()::get).collect(Collectors.toSet())
-            : Set.of();
-    if (!reachable.equals(peers)) {
-      peers = reachable;
-      Map<UniqueAddress, ActorRef<Object>> actors = new HashMap<>();
-      reachable.forEach(peer -> actors.put(peer, actorAt(peer.address(), NodeRegistry.NAME)));
-      registry.setPeers(actors);
-    }
-  }
-
-  private Stream<NodeId> otherRegistries(Membership now) {
-    return now.reachable().stream().filter(node -> !isSelf(node));
-  }
-
-  private boolean isSelf(NodeId node) {
-    return Membership.nodeOf(cluster.selfMember().getRoles()).filter(node::equals).isPresent();
-  }
-
-  static String hostPort(Address address) {
-    return address.getHost().orElse("") + ":" + address.getPort().orElse(0);
-  }
-
-  private void askForUnseen() {
-    List<String> missing = unseen.missing();
-    if (!missing.isEmpty()) {
-      GetSeen request = new GetSeen(missing, listener.narrow());
-      membership.addresses().keySet().forEach(node -> tell(node, NAME, request));
-    }
-  }
-
   /** Sends a message to all members, including client members. */
   private void tellAll(ControlMessage message) {
     cluster.state().getMembers().forEach(member -> actorAt(member.address(), NAME).tell(message));
   }
 
-  /** Expects the members, as {@code HOST:PORT}, that this node knew before its start. */
-  public void expect(List<String> others) {
-    unseen.expect(others);
-    listener.tell(Refresh.INSTANCE);
+  /** Returns the stores in this member's metadata image. */
+  public ClusterImage image() {
+    return log.image().cluster();
   }
 
-  /**
-   * Whether enough nodes are absent that a domain may have all its replicas on them, and be unknown
-   * to the others.
-   */
-  public boolean mayBeMissingDomains(int replicas) {
-    return unseen.missing().size() >= replicas;
-  }
-
-  /** Returns the nodes that cannot be reached and did not leave gracefully. */
+  /** Returns the nodes that cannot be reached and did not leave gracefully, sorted by name. */
   public List<MissingNode> missingNodes() {
-    Instant now = Instant.now();
-    return missingSince.entrySet().stream()
-        .map(
-            node ->
-                new MissingNode(
-                    node.getKey(),
-                    now.minusNanos(System.nanoTime() - node.getValue())
-                        .truncatedTo(ChronoUnit.SECONDS)))
-        .sorted(Comparator.comparing(MissingNode::name))
-        .toList();
+    return missing.all();
   }
 
-  /**
-   * Declares a node lost, on all members. Completes when the reachable stores have saved that or
-   * timed out, and fails if this node cannot save it.
-   *
-   * @param node its name, or its address if nothing else is known
-   * @param stores stores of the node that replica sets refer to, which may be unknown otherwise
-   */
-  public CompletionStage<Void> forget(String node, List<StoreId> stores, Duration timeout) {
-    List<KnownNode> unknown =
-        stores.stream()
-            .filter(store -> registry.get().find(store).isEmpty())
-            .map(store -> KnownNode.joined(store, node, ""))
-            .toList();
-    registry.update(known -> known.merge(unknown));
-    markForgotten(node);
-    tellAll(new Forget(node));
-    listener.tell(Refresh.INSTANCE);
-    Function<ActorRef<Exchanged>, Exchange> save = registry::exchange;
-    CompletionStage<Optional<Exchanged>> local = askLocal(NodeRegistry.NAME, save, timeout);
-    for (NodeId other : otherRegistries(membership).toList()) {
-      local = local.thenCombine(ask(other, NodeRegistry.NAME, save, timeout), (own, theirs) -> own);
-    }
-    return local.thenAccept(
-        reply -> {
-          if (reply.filter(Exchanged::saved).isEmpty()) {
-            throw new IllegalStateException(
-                node + " is forgotten, but this node has not saved that yet: check its disk");
-          }
-        });
+  /** Returns the names of the {@link #missingNodes}. */
+  public List<String> missing() {
+    return missing.names();
   }
 
-  /** See {@link NodeRegistry#markSplit}. */
-  void markSplit(Roster one, Roster other) {
-    registry.markSplit(one, other);
-  }
-
-  private void markForgotten(String name) {
-    if (unidentified().contains(name)) {
-      forgottenUnidentified.add(name);
-      unseen.forget(name);
-    }
-    Predicate<KnownNode> isLost =
-        node ->
-            (node.name().equals(name) || node.address().equals(name))
-                && !membership.reaches(node.store());
-    registry.update(known -> known.mark(isLost, State.FORGOTTEN));
-  }
-
-  /** Whether an operator has declared a store lost, and it is not a member. */
   public boolean isForgotten(NodeId node, long store) {
-    StoreId voter = new StoreId(node, store);
-    return !membership.contains(voter)
-        && registry.get().find(voter).filter(it -> it.state() == State.FORGOTTEN).isPresent();
+    return image().isForgotten(new StoreId(node, store));
   }
 
   /** Returns the absent stores that may return with their replicas. */
   public Set<StoreId> awaitedStores() {
-    return known()
-        .in(State.MEMBER)
-        .map(KnownNode::store)
+    return image().stores().stream()
+        .filter(it -> it.state() != StoreRegistration.State.LOST)
+        .map(StoreRegistration::store)
         .filter(store -> !membership.contains(store))
         .filter(store -> !isInMemory || !isDead(store.node(), store.store()))
         .collect(Collectors.toSet());
   }
 
-  /** Returns the names of the forgotten nodes that have not returned. */
+  public boolean mayBeMissingDomains(int replicas) {
+    return awaitedStores().stream().filter(it -> !absences.wasSeen(it)).count() >= replicas;
+  }
+
   public List<String> forgottenNodes() {
-    return registry.get().in(State.FORGOTTEN).map(KnownNode::name).distinct().sorted().toList();
+    return image().forgottenStores().stream().map(it -> it.name().toString()).toList();
   }
 
-  /** Returns the addresses of forgotten nodes, as {@code HOST:PORT}, unless they are in use. */
-  public Set<String> forgottenAddresses() {
-    Set<String> addresses = new HashSet<>(forgottenUnidentified);
-    registry.get().in(State.MEMBER).forEach(node -> addresses.remove(node.address()));
-    addresses.addAll(registry.get().addressesOf(State.FORGOTTEN));
-    addresses.remove("");
-    return addresses;
-  }
-
-  /** Returns all stores that this member remembers, including former ones. */
-  public KnownNodes known() {
-    return registry.get();
-  }
-
-  /** Returns the nodes that belong to the cluster, whether they are running or not. */
   public Set<NodeId> knownNodes() {
-    return known().in(State.MEMBER).map(node -> node.store().node()).collect(Collectors.toSet());
+    return image().stores().stream().map(it -> it.store().node()).collect(Collectors.toSet());
   }
 
-  /**
-   * Whether more than half of the {@link #knownNodes} are reachable members. At most one side of a
-   * network partition has such a majority, unless an operator forgets the other side.
-   */
   public boolean reachesMajorityOfKnownNodes() {
-    return known().hasMajority(membership::reaches, unidentified().size());
+    return !log.isInMinority();
   }
 
-  /** Returns the addresses of missing nodes whose records are lost, as with a damaged file. */
-  private List<String> unidentified() {
-    return unseen.missing().stream()
-        .filter(address -> known().all().stream().noneMatch(it -> it.address().equals(address)))
-        .toList();
-  }
-
-  /**
-   * Records that this node has restarted, and waits for more of its last members.
-   *
-   * @param running the addresses of those that are running, as {@code HOST:PORT}
-   */
-  public void waitForMajority(List<String> running) {
-    waitingWith = Optional.of(running);
-    listener.tell(Refresh.INSTANCE);
-  }
-
-  /** Ends {@link #waitForMajority}: the node has joined, and can serve requests. */
-  public void endWaitForMajority() {
-    waitingWith = Optional.empty();
-  }
-
-  /** Whether this node serves only the requests that an operator needs to forget lost nodes. */
   public boolean isWaitingForMajority() {
-    return waitingWith.isPresent();
-  }
-
-  private void updateMissing() {
-    List<String> missing = missing();
-    missing.stream()
-        // A node that is shutting down no longer sees any members.
-        .filter(node -> !cluster.isTerminated())
-        .filter(node -> missingSince.putIfAbsent(node, System.nanoTime()) == null)
-        .forEach(node -> log.warn("{} is missing", node));
-    List.copyOf(missingSince.keySet()).stream()
-        .filter(node -> !missing.contains(node))
-        .forEach(
-            node -> {
-              missingSince.remove(node);
-              boolean isForgotten =
-                  known().in(State.FORGOTTEN).map(KnownNode::name).anyMatch(node::equals);
-              log.info(isForgotten ? "{} was forgotten" : "{} is no longer missing", node);
-            });
-  }
-
-  public List<String> missing() {
-    Membership now = membership;
-    Stream<NodeName> unreachable =
-        now.addresses().keySet().stream()
-            .filter(node -> !now.reachable().contains(node))
-            .map(this::nameOf);
-    List<String> running = waitingWith.orElse(List.of());
-    // A node that has not joined yet cannot tell who is missing.
-    boolean canTell = self().isEmpty() || !now.stores().isEmpty() || isWaitingForMajority();
-    Stream<String> absent =
-        new NodeTracker(now)
-            .missing(known(), missingSince::containsKey)
-            .filter(node -> canTell)
-            .filter(node -> !isSelf(node.store().node()) && !running.contains(node.address()))
-            .map(KnownNode::name);
-    return Stream.of(unreachable.map(NodeName::toString), absent, unidentified().stream())
-        .flatMap(names -> names)
-        .filter(name -> !running.contains(name))
-        .distinct()
-        .sorted()
-        .toList();
+    return log.isInMinority() && self().isPresent() && membership.stores().isEmpty();
   }
 
   /** Announces that this node is leaving. Repeated for members that join meanwhile. */
@@ -552,12 +291,6 @@ public final class ClusterView implements Extension {
   public void leave() {
     isSelfLeaving = true;
     listener.tell(Refresh.INSTANCE);
-  }
-
-  /** Announces that this node's handover is complete. Otherwise it is missing after it has left. */
-  public void announceHandedOver() {
-    Membership.storeOf(cluster.selfMember().getRoles())
-        .ifPresent(store -> tellAll(new HandedOver(store)));
   }
 
   /** Whether replicas are kept in memory, so that they are lost when their node stops. */

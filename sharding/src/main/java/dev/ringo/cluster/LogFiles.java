@@ -1,93 +1,141 @@
 package dev.ringo.cluster;
 
+import dev.ringo.format.file.Disk;
+import dev.ringo.journal.JournalException;
 import dev.ringo.journal.JournalLock;
-import java.util.Optional;
+import dev.ringo.metadata.image.MetadataImage;
+import dev.ringo.metadata.log.MetadataSnapshot;
 import dev.ringo.metadata.storage.FileLogStorage;
 import dev.ringo.metadata.storage.LogStorage;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
-import org.slf4j.Logger;
-import java.nio.file.Files;
-import java.nio.charset.StandardCharsets;
-import dev.ringo.metadata.image.MetadataImage;
-import dev.ringo.journal.JournalException;
-import java.util.Map;
-import org.slf4j.LoggerFactory;
-import java.util.HashMap;
-import dev.ringo.metadata.log.MetadataSnapshot;
 import java.io.IOException;
-import dev.ringo.format.file.Disk;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The files of the metadata log in a node's directory, as in {@code docs/disk-format.md}. Not thread-safe. */
+/**
+ * The files of the metadata log in a node's directory, as in {@code docs/disk-format.md}. Not
+ * thread-safe.
+ */
 public final class LogFiles {
- /** The name of the log's directory. */
- public static final String DIRECTORY = "metadata";
+  /** The name of the log's directory. */
+  public static final String DIRECTORY = "metadata";
 
- private static final Logger LOG = LoggerFactory.getLogger(MetadataLog.class);
- private static final String COMMITTED = "committed";
- private static final String VOTES = "votes";
+  private static final Logger LOG = LoggerFactory.getLogger(MetadataLog.class);
+  private static final String COMMITTED = "committed";
+  private static final String VOTES = "votes";
 
- /** Beside the replicas, so that a node that has lost its log neither starts another nor takes a foreign one. */
- private static final String CLUSTER_ID = "cluster-id";
+  /**
+   * Beside the replicas, so that a node that has lost its log neither starts another nor takes a
+   * foreign one.
+   */
+  private static final String CLUSTER_ID = "cluster-id";
 
- private final Path node;
- private final JournalLock lock;
- private final Map<String, FileLogStorage> open = new HashMap<>();
- private Optional<String> clusterId;
+  private final Path node;
+  private final JournalLock lock;
+  private final Map<String, FileLogStorage> open = new HashMap<>();
+  private Optional<String> clusterId;
 
- /** Locks the log of a node directory. Throws a {@link JournalException} if that fails. */
- LogFiles(Path node) {
-  this.node = node;
-  if (!Files.isDirectory(node)) { throw new JournalException("ringo.journal.directory: " + node + " is not a directory", null); }
-try {
-   clusterId = Files.exists(node.resolve(CLUSTER_ID)) ? Optional.of(Files.readString(node.resolve(CLUSTER_ID), StandardCharsets.ISO_8859_1).strip()) : Optional.empty();
-   Path directory = Files.createDirectories(node.resolve(DIRECTORY));
-   Disk.forceDirectory(node);
-   lock = JournalLock.tryAcquire(directory).orElseThrow(() -> new JournalException(node + " is in use by another process, or by another actor system", null));
-  } catch (IOException e) {
-   throw new JournalException("the metadata log in " + node + " cannot be opened: " + e, e);
+  /** Locks the log of a node directory. Throws a {@link JournalException} if that fails. */
+  LogFiles(Path node) {
+    this.node = node;
+    if (!Files.isDirectory(node)) {
+      throw new JournalException("ringo.journal.directory: " + node + " is not a directory", null);
+    }
+    try {
+      clusterId =
+          Files.exists(node.resolve(CLUSTER_ID))
+              ? Optional.of(
+                  Files.readString(node.resolve(CLUSTER_ID), StandardCharsets.ISO_8859_1).strip())
+              : Optional.empty();
+      Path directory = Files.createDirectories(node.resolve(DIRECTORY));
+      Disk.forceDirectory(node);
+      lock =
+          JournalLock.tryAcquire(directory)
+              .orElseThrow(
+                  () ->
+                      new JournalException(
+                          node + " is in use by another process, or by another actor system",
+                          null));
+    } catch (IOException e) {
+      throw new JournalException("the metadata log in " + node + " cannot be opened: " + e, e);
+    }
   }
- }
 
- /** Reads the newest image in a node directory, and changes nothing; empty if its log is missing or damaged. */
- public static Optional<MetadataImage> readImage(Path node) throws IOException {
-  return Optional.of(FileLogStorage.framesOf(node.resolve(DIRECTORY).resolve(COMMITTED))).filter(frames -> !frames.isEmpty()).map(frames -> MetadataSnapshot.read(frames).image());
- }
-
- /** Whether a node directory belongs to a cluster that has, or may have, further nodes. */
- public static boolean hasOtherNodes(Path node) throws IOException {
-  return readImage(node).map(it -> it.cluster().stores().size() > 1).orElse(Files.exists(node.resolve(CLUSTER_ID)));
- }
-
- /** Returns the id of the cluster that the directory belongs to; empty if it never had a log. */
- Optional<String> clusterId() { return clusterId; }
-
- void saveClusterId(String id) {
-  try {
-   if (!clusterId.equals(Optional.of(id))) {
-    Disk.replace(node.resolve(CLUSTER_ID), (id + "\n").getBytes(StandardCharsets.ISO_8859_1));
-    clusterId = Optional.of(id);
-   }
-  } catch (IOException e) { throw new UncheckedIOException(e); }
- }
-
- LogStorage committed() { return open.computeIfAbsent(COMMITTED, this::open); }
-
- LogStorage votes() { return open.computeIfAbsent(VOTES, this::open); }
-
- private FileLogStorage open(String name) {
-  try {
-   return FileLogStorage.open(node.resolve(DIRECTORY).resolve(name), kept -> LOG.error("A file of the metadata log is damaged, and is kept as {}. A majority of the" + " nodes will restore it", kept));
-  } catch (IOException e) { throw new UncheckedIOException(e); }
- }
-
- /** Closes the files. Their next use recovers them as after a crash. */
- void closeFiles() {
-  for (FileLogStorage file : open.values()) {
-   try { file.close(); } catch (IOException e) { LOG.debug("A file of the metadata log was not closed", e); }
+  /**
+   * Reads the newest image in a node directory, and changes nothing; empty if its log is missing or
+   * damaged.
+   */
+  public static Optional<MetadataImage> readImage(Path node) throws IOException {
+    return Optional.of(FileLogStorage.framesOf(node.resolve(DIRECTORY).resolve(COMMITTED)))
+        .filter(frames -> !frames.isEmpty())
+        .map(frames -> MetadataSnapshot.read(frames).image());
   }
-  open.clear();
- }
 
- void close() { closeFiles(); lock.close(); }
+  /** Whether a node directory belongs to a cluster that has, or may have, further nodes. */
+  public static boolean hasOtherNodes(Path node) throws IOException {
+    return readImage(node)
+        .map(it -> it.cluster().stores().size() > 1)
+        .orElse(Files.exists(node.resolve(CLUSTER_ID)));
+  }
+
+  /** Returns the id of the cluster that the directory belongs to; empty if it never had a log. */
+  Optional<String> clusterId() {
+    return clusterId;
+  }
+
+  void saveClusterId(String id) {
+    try {
+      if (!clusterId.equals(Optional.of(id))) {
+        Disk.replace(node.resolve(CLUSTER_ID), (id + "\n").getBytes(StandardCharsets.ISO_8859_1));
+        clusterId = Optional.of(id);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  LogStorage committed() {
+    return open.computeIfAbsent(COMMITTED, this::open);
+  }
+
+  LogStorage votes() {
+    return open.computeIfAbsent(VOTES, this::open);
+  }
+
+  private FileLogStorage open(String name) {
+    try {
+      return FileLogStorage.open(
+          node.resolve(DIRECTORY).resolve(name),
+          kept ->
+              LOG.error(
+                  "A file of the metadata log is damaged, and is kept as {}. A majority of the"
+                      + " nodes will restore it",
+                  kept));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Closes the files. Their next use recovers them as after a crash. */
+  void closeFiles() {
+    for (FileLogStorage file : open.values()) {
+      try {
+        file.close();
+      } catch (IOException e) {
+        LOG.debug("A file of the metadata log was not closed", e);
+      }
+    }
+    open.clear();
+  }
+
+  void close() {
+    closeFiles();
+    lock.close();
+  }
 }

@@ -1,16 +1,23 @@
 package dev.ringo.cluster;
 
-import java.util.Optional;
-import java.util.List;
 import dev.ringo.membership.StoreId;
 import dev.ringo.metadata.log.MetadataSnapshot;
 import dev.ringo.metadata.log.QuorumStatus;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * What a member knows of the metadata log at one time; see {@link MetadataReplica}.
  *
  * @param isNew whether the member has never had a log
  */
-record LogState(MetadataSnapshot snapshot, Optional<QuorumStatus> status, boolean isNew, boolean isInMinority, List<StoreId> heardStores, List<String> peersWithoutLog) {
- static final LogState INITIAL = new LogState(MetadataSnapshot.NONE, Optional.empty(), true, false, List.of(), List.of());
+record LogState(
+    MetadataSnapshot snapshot,
+    Optional<QuorumStatus> status,
+    boolean isNew,
+    boolean isInMinority,
+    List<StoreId> heardStores,
+    List<String> peersWithoutLog) {
+  static final LogState INITIAL =
+      new LogState(MetadataSnapshot.NONE, Optional.empty(), true, false, List.of(), List.of());
 }

@@ -1,34 +1,44 @@
 package dev.ringo.cluster;
 
-import java.util.Optional;
-import java.util.stream.Stream;
-import dev.ringo.membership.StoreId;
-import java.util.stream.StreamSupport;
-import java.util.Set;
 import akka.actor.Address;
-
 import akka.cluster.Cluster;
 import akka.cluster.Member;
+import dev.ringo.membership.StoreId;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /** Converts between the members of Akka Cluster and the terms of the metadata log. */
 final class Members {
- private Members() {}
+  private Members() {}
 
- static Stream<Member> of(Cluster cluster) { return StreamSupport.stream(cluster.state().getMembers().spliterator(), false); }
+  static Stream<Member> of(Cluster cluster) {
+    return StreamSupport.stream(cluster.state().getMembers().spliterator(), false);
+  }
 
- static Optional<StoreId> storeOf(Member member) {
-  Set<String> roles = member.getRoles();
-  return Membership.nodeOf(roles).flatMap(node -> Membership.storeOf(roles).map(store -> new StoreId(node, store)));
- }
+  static Optional<StoreId> storeOf(Member member) {
+    Set<String> roles = member.getRoles();
+    return Membership.nodeOf(roles)
+        .flatMap(node -> Membership.storeOf(roles).map(store -> new StoreId(node, store)));
+  }
 
- static long uidOf(Member member) { return member.uniqueAddress().longUid(); }
+  static long uidOf(Member member) {
+    return member.uniqueAddress().longUid();
+  }
 
- static String hostPort(Address address) { return address.getHost().orElse("") + ":" + address.getPort().orElse(0); }
+  static String hostPort(Address address) {
+    return address.getHost().orElse("") + ":" + address.getPort().orElse(0);
+  }
 
- /** Returns the address of the actor system at {@code HOST:PORT}. */
- static Address addressOf(Cluster cluster, String hostPort) {
-  int colon = hostPort.lastIndexOf(':');
-  Address self = cluster.selfAddress();
-  return new Address(self.protocol(), self.system(), hostPort.substring(0, colon), Integer.parseInt(hostPort.substring(colon + 1)));
- }
+  /** Returns the address of the actor system at {@code HOST:PORT}. */
+  static Address addressOf(Cluster cluster, String hostPort) {
+    int colon = hostPort.lastIndexOf(':');
+    Address self = cluster.selfAddress();
+    return new Address(
+        self.protocol(),
+        self.system(),
+        hostPort.substring(0, colon),
+        Integer.parseInt(hostPort.substring(colon + 1)));
+  }
 }

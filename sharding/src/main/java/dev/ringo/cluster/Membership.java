@@ -5,6 +5,7 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
 import dev.ringo.membership.StoreId;
+import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
@@ -22,8 +23,8 @@ import java.util.function.Function;
  * The storage nodes, known from the roles of the cluster's members, and their ring. Immutable.
  *
  * @param ring of members that are up and not leaving
- * @param addresses of all members that are not downed. Of two members with the same node id the
- *     older one counts, as the other may run on a copy of its directory
+ * @param addresses of all members that are not downed. A process counts once it has registered in
+ *     the metadata log
  * @param hosts host names of the nodes; empty if a node has none
  * @param stores store ids of the nodes; a store in memory gets a new id at each start
  * @param joining members that are not on the ring yet
@@ -137,11 +138,15 @@ public record Membership(
   /**
    * Returns the membership for a state of the cluster.
    *
+   * @param image the registered stores
    * @param leaving the stores that are about to leave
    * @param ring computes the ring from its members
    */
   static Membership of(
-      CurrentClusterState state, Set<Long> leaving, Function<Map<NodeId, Member>, Ring> ring) {
+      CurrentClusterState state,
+      ClusterImage image,
+      Set<Long> leaving,
+      Function<Map<NodeId, Member>, Ring> ring) {
     Map<NodeId, Member> onRing = new HashMap<>();
     Map<NodeId, UniqueAddress> addresses = new HashMap<>();
     Map<NodeId, String> hosts = new HashMap<>();
@@ -160,6 +165,10 @@ public record Membership(
         continue;
       }
       long store = storeOf(member.getRoles()).orElse(0L);
+      boolean hasUnregistered = leaving.contains(store) && image.find(node.get()).isEmpty();
+      if (image.findProcess(Members.uidOf(member)).isEmpty() && !hasUnregistered) {
+        continue;
+      }
       addresses.put(node.get(), member.uniqueAddress());
       stores.put(node.get(), store);
       String host = hostOf(member.getRoles()).orElse("");

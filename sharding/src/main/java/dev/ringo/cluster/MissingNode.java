@@ -4,7 +4,7 @@ import java.time.Instant;
 
 /**
  * A former member that cannot be reached and did not leave gracefully, identified by its {@link
- * dev.ringo.ring.NodeName} or, if no member has seen it since this node's start, its address.
+ * dev.ringo.ring.NodeName}.
  */
 public record MissingNode(String name, Instant since) {
 

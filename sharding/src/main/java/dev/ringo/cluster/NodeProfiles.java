@@ -86,9 +86,11 @@ public final class NodeProfiles {
         state.isFull());
   }
 
-  static String zoneOf(Member member) { return Membership.valueOf(member.getRoles(), ZONE_ROLE).orElse(""); }
+  static String zoneOf(Member member) {
+    return Membership.valueOf(member.getRoles(), ZONE_ROLE).orElse("");
+  }
 
-private Announcement stateOf(long process) {
+  private Announcement stateOf(long process) {
     return announced.getOrDefault(process, new Announcement(process, false, false));
   }
 

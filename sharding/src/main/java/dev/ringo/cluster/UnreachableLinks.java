@@ -2,7 +2,7 @@ package dev.ringo.cluster;
 
 import akka.cluster.Cluster;
 import akka.cluster.Reachability;
-import dev.ringo.membership.MaxClique.BrokenLink;
+import dev.ringo.metadata.membership.MaxClique.BrokenLink;
 import java.util.List;
 import scala.jdk.javaapi.CollectionConverters;
 

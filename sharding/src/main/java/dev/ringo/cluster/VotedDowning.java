@@ -8,11 +8,8 @@ import scala.Option;
 import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.DurationConverters;
 
-/** The downing provider that runs the {@link MembershipVoter}. Created by Akka. */
+/** The downing provider that runs the {@link MembershipActor}. Created by Akka. */
 public final class VotedDowning extends DowningProvider {
-
-  /** Name of the voter among the system's actors. */
-  public static final String VOTER = "cluster/core/daemon/downingProvider";
 
   private final ActorSystem system;
 
@@ -29,8 +26,8 @@ public final class VotedDowning extends DowningProvider {
   @Override
   public Option<Props> downingActorProps() {
     return Option.apply(
-        // The voter may wait for the disk.
-        Adapter.props(MembershipVoter::create)
+        // Its start reads the metadata log.
+        Adapter.props(MembershipActor::create)
             .withDispatcher("akka.actor.default-blocking-io-dispatcher"));
   }
 }

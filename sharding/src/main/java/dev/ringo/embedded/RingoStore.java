@@ -14,6 +14,7 @@ import dev.ringo.bucket.UploadCleaner;
 import dev.ringo.client.ValueLimits;
 import dev.ringo.cluster.Connectivity;
 import dev.ringo.cluster.LeaveRequests;
+import dev.ringo.cluster.MetadataLog;
 import dev.ringo.entity.HandOver;
 import dev.ringo.entity.Owners;
 import dev.ringo.extension.PermanentActor;
@@ -80,6 +81,9 @@ public final class RingoStore {
    * responds. Completes within seconds.
    */
   public static CompletionStage<Boolean> isReady(ActorSystem<?> system) {
+    if (!MetadataLog.get(system).hasJoined()) {
+      return CompletableFuture.completedFuture(false);
+    }
     ClusterShardingHealthCheck shards = new ClusterShardingHealthCheck(Adapter.toClassic(system));
     return FutureConverters.asJava(shards.apply())
         .exceptionally(notYet -> false)

@@ -10,6 +10,7 @@ import akka.cluster.typed.Cluster;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.MetadataLog;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.replica.BackgroundTask;
 import dev.ringo.replica.LocalReplicaInventory;
@@ -47,6 +48,7 @@ public final class HandOver implements Extension {
    */
   private static final Duration WATCHER_GRACE = Duration.ofSeconds(4);
 
+  private static final Duration VOTE_TIMEOUT = Duration.ofSeconds(15);
   private static final int MAX_NAMED = 5;
   private static final String PHASE = CoordinatedShutdown.PhaseBeforeServiceUnbind();
 
@@ -116,7 +118,9 @@ public final class HandOver implements Extension {
     return view.membership().ring().isEmpty();
   }
 
-  /** Waits until other nodes have all replicas and announces that, unless it must give up. */
+  /**
+   * Waits until other nodes have all replicas and unregisters this store, unless it must give up.
+   */
   private void awaitHandOver(BooleanSupplier mustGiveUp) {
     long reported = System.nanoTime();
     while (hasChunks()) {
@@ -129,7 +133,19 @@ public final class HandOver implements Extension {
       }
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
-    view.announceHandedOver();
+    unregister();
+  }
+
+  /** Hands the vote over too. If that fails, the others report this node as missing. */
+  private void unregister() {
+    MetadataLog log = MetadataLog.get(system);
+    long started = System.nanoTime();
+    while (!isLastNode()
+        && !log.isInMinority()
+        && System.nanoTime() - started < VOTE_TIMEOUT.toNanos()
+        && !log.leave().toCompletableFuture().join()) {
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+    }
   }
 
   private CompletionStage<Done> begin() {

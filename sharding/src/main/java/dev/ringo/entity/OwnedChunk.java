@@ -110,7 +110,7 @@ final class OwnedChunk extends Replicators {
     this.id = info.id();
     this.ownership = new Ownership(found.epoch(), info, found.replicaSet(), this);
     this.chunk = new ChunkContext(context, info, ownership, settings, limits);
-    this.rollbackVersion = chunk.view().known().rollbackVersion();
+    this.rollbackVersion = chunk.view().image().lastRollback();
     this.members = chunk.view().membership().addresses();
     this.placement = new ReplicaPlacement(chunk);
     this.service = info.isTable() ? new OwnedTable(chunk) : new OwnedDomain(chunk);
@@ -138,9 +138,9 @@ final class OwnedChunk extends Replicators {
         hasRolledBack |=
             chunk
                 .view()
-                .known()
+                .image()
                 .find(store)
-                .filter(it -> it.history().rolledBack() > 0)
+                .filter(it -> it.history().rolledBackAt() > 0)
                 .isPresent();
       }
     }
@@ -163,7 +163,7 @@ final class OwnedChunk extends Replicators {
 
   /** Whether the claim has to be repeated: a rolled-back replica may have granted it. */
   boolean mayHaveRolledBackGrant() {
-    return rollbackVersion != chunk.view().known().rollbackVersion();
+    return rollbackVersion != chunk.view().image().lastRollback();
   }
 
   /** Prepares for a put, and returns whether it can be served now. */

@@ -169,7 +169,7 @@ final class ReconcileScheduler {
             view.membership(),
             view.missing(),
             view.awaitedStores(),
-            view.known().forgetVersion(),
+            view.image().forgottenStores().size(),
             catalog.countsVersion(),
             catalog.countsVersion() > 0 && view.reachesMajorityOfKnownNodes(),
             mayRebalance());

@@ -4,7 +4,6 @@ import akka.actor.typed.ActorRef;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Connectivity;
-import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.StoreId;
 import dev.ringo.monitoring.RateLimit;
 import dev.ringo.replica.OwnerMessage;
@@ -157,11 +156,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
     return !info.isTable()
         && !ownership.isKnownComplete()
         && ownership.replicas().reachedByMajority(member -> isDead(member) ? 1 : 0) > 0
-        && view.known()
-            .find(store)
-            .map(KnownNode::state)
-            .filter(state -> state == KnownNode.State.MEMBER || state == KnownNode.State.DEAD)
-            .isPresent();
+        && view.image().find(store).isPresent();
   }
 
   @Override
@@ -179,12 +174,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   @Override
   public boolean mayReturn(ReplicaId replica) {
     StoreId store = new StoreId(replica.node(), replica.store());
-    // If its record is lost, a missing node is known only by its address.
-    boolean isAwaited =
-        view.known().find(store).isPresent()
-            ? view.awaitedStores().contains(store)
-            : view.mayBeMissingDomains(1);
-    return (isAwaited && !info.isTable()) || awaitsOperator(replica);
+    return (view.awaitedStores().contains(store) && !info.isTable()) || awaitsOperator(replica);
   }
 
   /** Waits longer while nodes are joining, as after a full restart. */

@@ -5,9 +5,9 @@ import akka.cluster.UniqueAddress;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
-import dev.ringo.membership.KnownNode;
-import dev.ringo.membership.KnownNodes;
 import dev.ringo.membership.StoreId;
+import dev.ringo.metadata.image.ClusterImage;
+import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.replica.OwnerMessage;
 import dev.ringo.ring.DomainName;
 import java.util.Set;
@@ -30,7 +30,7 @@ final class SplitPin {
   private final ActorRef<OwnerMessage> owner;
 
   private Membership membership;
-  private KnownNodes known;
+  private ClusterImage known;
   private Split split;
 
   /** The write of the pin for {@link #split}; false until one has succeeded. */
@@ -69,19 +69,17 @@ final class SplitPin {
   }
 
   private void refresh() {
-    if (view.membership().equals(membership) && view.known().equals(known)) {
+    if (view.membership().equals(membership) && view.image().equals(known)) {
       return;
     }
     membership = view.membership();
-    known = view.known();
+    known = view.image();
     Set<StoreId> absent =
-        known
-            .in(KnownNode.State.MEMBER, KnownNode.State.FORGOTTEN)
-            .map(KnownNode::store)
+        known.stores().stream()
+            .map(StoreRegistration::store)
             .filter(store -> !membership.contains(store))
             .collect(Collectors.toSet());
-    Split now =
-        new Split(Set.copyOf(membership.addresses().values()), absent, known.divergenceVersion());
+    Split now = new Split(Set.copyOf(membership.addresses().values()), absent, 0);
     if (!now.equals(split)) {
       split = now;
       pin = CompletableFuture.completedFuture(false);

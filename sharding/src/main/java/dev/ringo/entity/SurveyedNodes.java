@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.Stream;
 
 /** The members of the cluster, which the takeover of a chunk asks for their replicas. */
 final class SurveyedNodes implements PreparedCreation.Nodes {
@@ -49,9 +48,11 @@ final class SurveyedNodes implements PreparedCreation.Nodes {
 
   /** Whether a claim cannot let a rolled-back replica outvote an absent one. */
   boolean mayElect(ReplicaSet replicas) {
-    Stream<StoreId> stores =
-        replicas.members().stream().map(it -> new StoreId(it.node(), it.store()));
-    return view.awaitedAfterRollback(stores).isEmpty();
+    List<StoreId> stores =
+        replicas.members().stream().map(it -> new StoreId(it.node(), it.store())).toList();
+    return view.image()
+        .awaitedAfterRollback(stores::contains, view.membership()::contains)
+        .isEmpty();
   }
 
   @Override

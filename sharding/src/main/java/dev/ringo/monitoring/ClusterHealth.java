@@ -168,8 +168,7 @@ public record ClusterHealth(
         reports.stream()
             .map(NodeHealth::outage)
             .reduce(
-                new Outage(
-                    lostTables, List.of(), List.of(), false, 0, List.of(), List.of(), List.of()),
+                new Outage(lostTables, List.of(), List.of(), 0, List.of(), List.of(), List.of()),
                 Outage::plus),
         reports.stream().map(NodeHealth::index).reduce(IndexProgress.NONE, IndexProgress::plus),
         RebuildProgress.sum(reports.stream().map(NodeHealth::rebuild).toList()),

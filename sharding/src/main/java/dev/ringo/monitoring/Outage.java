@@ -2,11 +2,11 @@ package dev.ringo.monitoring;
 
 import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.StoreId;
+import dev.ringo.metadata.image.ClusterImage;
+import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
-import dev.ringo.ring.NodeName;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
@@ -21,10 +21,8 @@ import java.util.stream.Stream;
  * @param tables tables with a partition that has no reachable majority; the first 100 by name
  * @param awaited stores that unavailable chunks wait for although their nodes are not missing, such
  *     as the old store of a node that has returned with an empty disk
- * @param forgotten the names of the forgotten nodes that have not returned
- * @param hasUnseenNodes whether a node has been missing since all nodes started, so that its
- *     domains may be unknown
- * @param forgetVersion changes whenever a node is forgotten, but not when it returns; 0 before
+ * @param forgotten the names of the forgotten nodes
+ * @param forgetVersion changes whenever a node is forgotten; 0 before
  * @param ahead the names of absent nodes that alone may have the newest writes: they have been
  *     absent since another node was rolled back
  * @param rolledBack the names of the nodes that have started on a rolled-back directory
@@ -35,14 +33,13 @@ public record Outage(
     List<DomainName> tables,
     List<AwaitedStore> awaited,
     List<String> forgotten,
-    boolean hasUnseenNodes,
     long forgetVersion,
     List<String> ahead,
     List<String> rolledBack,
     List<String> criticalZones) {
 
   public static final Outage NONE =
-      new Outage(List.of(), List.of(), List.of(), false, 0, List.of(), List.of(), List.of());
+      new Outage(List.of(), List.of(), List.of(), 0, List.of(), List.of(), List.of());
 
   private static final int MAX_TABLES = 100;
 
@@ -88,27 +85,22 @@ public record Outage(
             .flatMap(store -> awaited(store, view).stream())
             .toList(),
         view.forgottenNodes(),
-        view.mayBeMissingDomains(1),
-        view.known().forgetVersion(),
-        view.awaitedAfterRollback(view.known().byStore().keySet().stream()).stream()
-            .map(KnownNode::name)
-            .toList(),
-        view.known()
-            .in(KnownNode.State.MEMBER)
-            .filter(node -> node.history().isRolledBack())
-            .map(KnownNode::name)
-            .toList(),
+        view.image().forgottenStores().size(),
+        names(view.image().awaitedAfterRollback(any -> true, view.membership()::contains).stream()),
+        names(view.image().stores().stream().filter(StoreRegistration::isRolledBack)),
         concat(criticalZones, topology.ring().criticalZones(topology.ring().nodes())));
   }
 
   /** Omits forgotten stores, and those that are listed as missing for as long as they are down. */
   private static Optional<AwaitedStore> awaited(StoreId store, ClusterView view) {
-    Optional<KnownNode> known = view.known().find(store);
-    return known.isEmpty()
-        ? Optional.of(new AwaitedStore(store, new NodeName(store.node(), "unknown").toString()))
-        : known
-            .filter(node -> node.state() == KnownNode.State.RETIRED)
-            .map(node -> new AwaitedStore(store, node.name()));
+    ClusterImage image = view.image();
+    return image.find(store).isPresent() || image.isForgotten(store)
+        ? Optional.empty()
+        : Optional.of(new AwaitedStore(store, image.nameOf(store.node()).toString()));
+  }
+
+  private static List<String> names(Stream<StoreRegistration> stores) {
+    return stores.map(it -> it.name().toString()).toList();
   }
 
   /** Returns the tables of which some partition certainly has no replica on any of the nodes. */
@@ -130,7 +122,6 @@ public record Outage(
         concat(tables, other.tables),
         concat(awaited, other.awaited),
         concat(forgotten, other.forgotten),
-        hasUnseenNodes || other.hasUnseenNodes,
         Math.max(forgetVersion, other.forgetVersion),
         concat(ahead, other.ahead),
         concat(rolledBack, other.rolledBack),

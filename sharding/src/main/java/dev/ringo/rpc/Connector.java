@@ -11,15 +11,10 @@ import akka.actor.typed.javadsl.Receive;
 import akka.cluster.ClusterEvent.MemberRemoved;
 import akka.cluster.ClusterEvent.UnreachableMember;
 import akka.cluster.Member;
-import akka.cluster.UniqueAddress;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
 import dev.ringo.rpc.Connection.Route;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -35,15 +30,9 @@ final class Connector extends AbstractBehavior<Connector.Command> {
 
   static final String NAME = "ringo-transport";
 
-  sealed interface Command permits Open, Accepted, Learn, TellFormer, GetPort, Port, MemberGone {}
+  sealed interface Command permits Open, Accepted, GetPort, Port, MemberGone {}
 
   record Open(Connection connection) implements Command {}
-
-  /** Asks a member for its port, unless it is known, in order to reach it after its removal. */
-  record Learn(UniqueAddress member) implements Command {}
-
-  /** Sends a message to a process that may have been removed from the cluster. */
-  record TellFormer(long uid, ActorRef<?> to, Object message) implements Command {}
 
   /**
    * Asks another member for its port.
@@ -52,34 +41,16 @@ final class Connector extends AbstractBehavior<Connector.Command> {
    */
   record GetPort(Address member, ActorRef<Port> replyTo) implements Command, ControlMessage {}
 
-  /**
-   * The port at which a member listens.
-   *
-   * @param uid of the member's process
-   */
-  record Port(Address member, long uid, int port, String token)
-      implements Command, ControlMessage {}
+  /** The port at which a member listens. */
+  record Port(Address member, int port, String token) implements Command, ControlMessage {}
 
   private record Accepted(Address member, Channel channel) implements Command {}
 
   private record MemberGone(Member member) implements Command {}
 
-  private static final int MAX_KNOWN = 1_000;
-
   private final Listener listener;
   private final Frames frames;
   private final Map<Route, Connection> connections;
-
-  /** The ports of present and former members, by the uids of their processes. */
-  private final Map<Long, Port> known =
-      new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Long, Port> eldest) {
-          return size() > MAX_KNOWN;
-        }
-      };
 
   private final Cluster cluster;
 
@@ -124,8 +95,6 @@ final class Connector extends AbstractBehavior<Connector.Command> {
     return newReceiveBuilder()
         .onMessage(Open.class, this::onOpen)
         .onMessage(Accepted.class, this::onAccepted)
-        .onMessage(Learn.class, this::onLearn)
-        .onMessage(TellFormer.class, this::onTellFormer)
         .onMessage(GetPort.class, this::onGetPort)
         .onMessage(Port.class, this::onPort)
         .onMessage(MemberGone.class, this::onMemberGone)
@@ -163,29 +132,6 @@ final class Connector extends AbstractBehavior<Connector.Command> {
         .tell(new GetPort(member, getContext().getSelf().narrow()));
   }
 
-  private Behavior<Command> onLearn(Learn request) {
-    if (!known.containsKey(request.member().longUid())) {
-      askForPort(request.member().address());
-    }
-    return this;
-  }
-
-  /** Opens a connection for this message alone, because former members rarely get messages. */
-  private Behavior<Command> onTellFormer(TellFormer message) {
-    Port port = known.get(message.uid());
-    if (port != null) {
-      ByteBuf frame = frames.write(message.to(), message.message()).writeTo(Unpooled.buffer());
-      String host = port.member().host().getOrElse(() -> "");
-      listener.connect(
-          host,
-          port.port(),
-          port.token(),
-          channel -> channel.writeAndFlush(frame).addListener(ChannelFutureListener.CLOSE),
-          unreachable -> frame.release());
-    }
-    return this;
-  }
-
   private boolean isMember(Address address) {
     for (Member member : cluster.state().getMembers()) {
       if (member.address().equals(address)) {
@@ -201,13 +147,13 @@ final class Connector extends AbstractBehavior<Connector.Command> {
   }
 
   private Behavior<Command> onGetPort(GetPort request) {
-    long uid = cluster.selfMember().uniqueAddress().longUid();
-    request.replyTo().tell(new Port(request.member(), uid, listener.port(), listener.token()));
+
+    request.replyTo().tell(new Port(request.member(), listener.port(), listener.token()));
     return this;
   }
 
   private Behavior<Command> onPort(Port port) {
-    known.put(port.uid(), port);
+
     for (Route route : Route.allTo(port.member())) {
       Connection connection = connections.get(route);
       if (connection != null && connection.tryStartOpening()) {

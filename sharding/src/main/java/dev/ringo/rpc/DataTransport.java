@@ -10,7 +10,6 @@ import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.AskPattern;
-import akka.cluster.UniqueAddress;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.rpc.Connection.Route;
@@ -81,21 +80,6 @@ public final class DataTransport implements Extension {
 
   public static DataTransport get(ActorSystem<?> system) {
     return ID.apply(system);
-  }
-
-  /** Asks a member for its port, so that {@link #tellFormer} reaches it after its removal. */
-  public void learn(UniqueAddress member) {
-    connector.ifPresent(actor -> actor.tell(new Connector.Learn(member)));
-  }
-
-  /**
-   * Sends a message to an actor whose process may have been removed from the cluster. Akka's
-   * remoting carries no messages between processes that removed each other.
-   *
-   * @param uid of the actor's process; a later process at its address does not get the message
-   */
-  public void tellFormer(long uid, ActorRef<?> to, Object message) {
-    connector.ifPresent(actor -> actor.tell(new Connector.TellFormer(uid, to, message)));
   }
 
   /** Sends a message to any actor, over Akka's remoting if {@link #tellDirectly} cannot send it. */

@@ -8,6 +8,7 @@ import akka.cluster.Cluster;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.client.RingoClient;
+import dev.ringo.cluster.MetadataLog;
 import dev.ringo.embedded.RingoStore;
 import dev.ringo.http.gateway.Gateway;
 import dev.ringo.node.cli.ExitCode;
@@ -53,12 +54,23 @@ public final class LocalNode {
     system = ActorSystem.create(Behaviors.empty(), "ringo", config);
   }
 
-  /** Starts the node and joins the given addresses, or forms a new cluster if there are none. */
+  /**
+   * Starts the node and joins the given addresses, or forms a new cluster if there are none. A
+   * restarted node on disk joins its last cluster, or else waits until it knows that it is in a
+   * minority.
+   */
   void join(List<Address> addresses) {
     RingoStore.start(system);
-    Cluster.get(system).joinSeedNodes(addresses.isEmpty() ? List.of(address()) : addresses);
+    MetadataLog log = MetadataLog.get(system);
+    boolean isNew = log.isNew();
+    log.addSeeds(addresses);
+    if (isNew) {
+      Cluster.get(system).joinSeedNodes(addresses.isEmpty() ? List.of(address()) : addresses);
+    }
     try {
-      Awaitility.await().atMost(TIMEOUT).until(() -> get(RingoStore.isReady(system)));
+      Awaitility.await()
+          .atMost(TIMEOUT)
+          .until(() -> log.isInMinority() || get(RingoStore.isReady(system)));
     } catch (ConditionTimeoutException e) {
       throw new IllegalStateException("node " + id() + " was not ready within " + TIMEOUT, e);
     }

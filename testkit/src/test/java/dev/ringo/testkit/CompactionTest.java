@@ -1,5 +1,8 @@
 package dev.ringo.testkit;
 
+import dev.ringo.cluster.MetadataLog;
+import dev.ringo.metadata.image.ClusterRecord;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -265,8 +268,8 @@ final class CompactionTest {
     RetentionPolicy deletedByOthers = catalog.policy(bucket.name()).conflicts().unpin();
 
     join(
-        ClusterView.get(cluster.system(0))
-            .forget("other", List.of(new StoreId(NodeId.random(), 1)), TIMEOUT));
+        MetadataLog.get(cluster.system(0))
+            .propose(new ClusterRecord.ForgetStores(List.of(new StoreId(NodeId.random(), 1))), TIMEOUT));
     join(uploads.abort("key", upload.id()));
     put(bucket, "gone", BLOB_BYTES);
 
@@ -281,7 +284,8 @@ final class CompactionTest {
     eventually(() -> assertBlobs(later, 0));
     assertBlobs(bucket, 1);
 
-    ForgetMark mark = new ForgetMark(ClusterView.get(cluster.system(0)).known().forgetVersion());
+    ForgetMark mark =
+        new ForgetMark(ClusterView.get(cluster.system(0)).image().forgottenStores().size());
     join(store.buckets().change(bucket, mark.set(1, Instant.now().minus(Duration.ofDays(11)))));
     eventually(() -> assertBlobs(bucket, 0));
     ValuesResult.Found<Value> stored =

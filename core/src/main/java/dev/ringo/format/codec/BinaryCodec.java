@@ -1,9 +1,5 @@
 package dev.ringo.format.codec;
 
-import java.util.Comparator;
-import java.time.Duration;
-import java.time.Instant;
-
 import static java.lang.invoke.MethodType.methodType;
 
 import dev.ringo.format.BlobRef;
@@ -21,13 +17,12 @@ import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import org.pcollections.PSortedMap;
-import org.pcollections.PSortedSet;
-import org.pcollections.TreePMap;
-import org.pcollections.TreePSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -35,6 +30,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.pcollections.PSortedMap;
+import org.pcollections.PSortedSet;
+import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 
 /**
  * The binary format of a type's values, in messages and on disk. A record is written as its
@@ -67,10 +66,18 @@ public final class BinaryCodec<T> {
     registerBasic(String.class, "text");
     registerBasic(OptionalInt.class, "optionalInt32");
     register(Long.class, WireWriter::int64, WireReader::int64);
-register(Integer.class, WireWriter::int32, WireReader::int32);
-registerVia(Instant.class, Time.class, it -> new Time(it.getEpochSecond(), it.getNano()), it -> Instant.ofEpochSecond(it.seconds(), it.nanos()));
-registerVia(Duration.class, Time.class, it -> new Time(it.getSeconds(), it.getNano()), it -> Duration.ofSeconds(it.seconds(), it.nanos()));
-registerVia(DomainName.class, byte[].class, DomainName::bytes, DomainName::of);
+    register(Integer.class, WireWriter::int32, WireReader::int32);
+    registerVia(
+        Instant.class,
+        Time.class,
+        it -> new Time(it.getEpochSecond(), it.getNano()),
+        it -> Instant.ofEpochSecond(it.seconds(), it.nanos()));
+    registerVia(
+        Duration.class,
+        Time.class,
+        it -> new Time(it.getSeconds(), it.getNano()),
+        it -> Duration.ofSeconds(it.seconds(), it.nanos()));
+    registerVia(DomainName.class, byte[].class, DomainName::bytes, DomainName::of);
     registerVia(
         EpochRuns.class,
         Runs.class,
@@ -93,7 +100,7 @@ registerVia(DomainName.class, byte[].class, DomainName::bytes, DomainName::of);
 
   private record Time(long seconds, int nanos) {}
 
-private record Runs(long last, List<EpochRuns.Run> runs) {}
+  private record Runs(long last, List<EpochRuns.Run> runs) {}
 
   private record Entries(Epoch epoch, long first, int count, Batch.Kind kind, byte[] bytes) {}
 
@@ -173,32 +180,47 @@ private record Runs(long last, List<EpochRuns.Run> runs) {}
     }
     BinaryCodec<Object> item = ofAny(type.getActualTypeArguments()[0]);
     if (type.getRawType() == PSortedMap.class) {
- return ofMap(item, ofAny(type.getActualTypeArguments()[1]));
-} else if (type.getRawType() == PSortedSet.class) {
- return BinaryCodec.<PSortedSet<Object>>fromFunctions(PSortedSet.class, (out, set) -> item.writeAll(out, List.copyOf(set)), in -> TreePSet.from(naturalOrder(), item.readAll(in)));
-}
-return type.getRawType() == List.class
+      return ofMap(item, ofAny(type.getActualTypeArguments()[1]));
+    } else if (type.getRawType() == PSortedSet.class) {
+      return BinaryCodec.<PSortedSet<Object>>fromFunctions(
+          PSortedSet.class,
+          (out, set) -> item.writeAll(out, List.copyOf(set)),
+          in -> TreePSet.from(naturalOrder(), item.readAll(in)));
+    }
+    return type.getRawType() == List.class
         ? BinaryCodec.<List<Object>>fromFunctions(List.class, item::writeAll, item::readAll)
         : BinaryCodec.<Optional<Object>>fromFunctions(
             Optional.class, item::writeOptional, item::readOptional);
   }
 
   /** Writes the number of entries, and then each key and its value. */
-private static BinaryCodec<PSortedMap<Object, Object>> ofMap(BinaryCodec<Object> keys, BinaryCodec<Object> values) {
- return fromFunctions(PSortedMap.class, (out, map) -> {
-   out.int32(map.size());
-   map.forEach((key, value) -> { keys.write(out, key); values.write(out, value); });
- }, in -> {
-   PSortedMap<Object, Object> map = TreePMap.empty(naturalOrder());
-   for (int count = in.length(); count > 0; count--) { map = map.plus(keys.read(in), values.read(in)); }
-   return map;
- });
-}
+  private static BinaryCodec<PSortedMap<Object, Object>> ofMap(
+      BinaryCodec<Object> keys, BinaryCodec<Object> values) {
+    return fromFunctions(
+        PSortedMap.class,
+        (out, map) -> {
+          out.int32(map.size());
+          map.forEach(
+              (key, value) -> {
+                keys.write(out, key);
+                values.write(out, value);
+              });
+        },
+        in -> {
+          PSortedMap<Object, Object> map = TreePMap.empty(naturalOrder());
+          for (int count = in.length(); count > 0; count--) {
+            map = map.plus(keys.read(in), values.read(in));
+          }
+          return map;
+        });
+  }
 
-@SuppressWarnings("unchecked")
-private static Comparator<Object> naturalOrder() { return (one, other) -> ((Comparable<Object>) one).compareTo(other); }
+  @SuppressWarnings("unchecked")
+  private static Comparator<Object> naturalOrder() {
+    return (one, other) -> ((Comparable<Object>) one).compareTo(other);
+  }
 
-private static BinaryCodec<?> create(Class<?> type) {
+  private static BinaryCodec<?> create(Class<?> type) {
     if (type.isRecord()) {
       return ofRecord(type);
     } else if (type.isEnum()) {

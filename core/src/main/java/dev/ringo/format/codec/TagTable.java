@@ -1,12 +1,11 @@
 package dev.ringo.format.codec;
 
-import java.util.stream.Stream;
-
 import dev.ringo.format.CodecTag;
 import java.lang.reflect.AnnotatedElement;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Maps the variants of an enum or a sealed interface to their {@link CodecTag}s and back.
@@ -40,12 +39,15 @@ final class TagTable<V> {
   static TagTable<Class<?>> ofSealed(Class<?> type) {
     TagTable<Class<?>> table = new TagTable<>(type);
     leavesOf(type).forEach(subtype -> table.add(subtype, subtype));
-return table; }
+    return table;
+  }
 
-/** Returns the records that implement a sealed interface, directly or through further ones. */
-static Stream<Class<?>> leavesOf(Class<?> type) {
- return type.isInterface() && type.isSealed() ? Stream.of(type.getPermittedSubclasses()).flatMap(TagTable::leavesOf) : Stream.of(type);
-}
+  /** Returns the records that implement a sealed interface, directly or through further ones. */
+  static Stream<Class<?>> leavesOf(Class<?> type) {
+    return type.isInterface() && type.isSealed()
+        ? Stream.of(type.getPermittedSubclasses()).flatMap(TagTable::leavesOf)
+        : Stream.of(type);
+  }
 
   private void add(V variant, AnnotatedElement declaration) {
     CodecTag annotation = declaration.getAnnotation(CodecTag.class);

@@ -1,86 +1,172 @@
 package dev.ringo.metadata.image;
 
-import java.util.Optional;
 import dev.ringo.membership.StoreId;
-import java.util.stream.Stream;
-import java.util.List;
+import dev.ringo.metadata.image.StoreRegistration.State;
 import dev.ringo.ring.NodeId;
+import dev.ringo.ring.NodeName;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-
-import dev.ringo.metadata.image.StoreRegistration.State;
+import java.util.stream.Stream;
 
 /**
  * The stores of the cluster and their processes. Immutable.
  *
  * @param stores in the order of their last registrations
- * @param forgotten the stores that are refused forever
+ * @param forgottenStores those that are refused forever
  * @param downed the Akka uids of the processes that must leave the Akka cluster, the latest last
  * @param version the log offset of the last change, other than a checkpoint
- * @param isRecoveryUnconfirmed whether the cluster has continued without a majority, which may have lost locks and holds, and no operator has checked those yet
+ * @param isRecoveryUnconfirmed whether the cluster has continued without a majority, which may have
+ *     lost locks and holds, and no operator has checked those yet
  */
-public record ClusterImage(List<StoreRegistration> stores, List<StoreId> forgotten, List<Long> downed, long version, boolean isRecoveryUnconfirmed) {
- static final ClusterImage EMPTY = new ClusterImage(List.of(), List.of(), List.of(), 0, false);
+public record ClusterImage(
+    List<StoreRegistration> stores,
+    List<ForgottenStore> forgottenStores,
+    List<Long> downed,
+    long version,
+    boolean isRecoveryUnconfirmed) {
+  static final ClusterImage EMPTY = new ClusterImage(List.of(), List.of(), List.of(), 0, false);
 
- /** Enough for every member to act on a downing before it is dropped. */
- private static final int MAX_DOWNED = 1000;
+  /** Enough for every member to act on a downing before it is dropped. */
+  private static final int MAX_DOWNED = 1000;
 
- public ClusterImage { stores = List.copyOf(stores); forgotten = List.copyOf(forgotten); downed = List.copyOf(downed); }
+  /** A store, and the last host of its node. */
+  public record ForgottenStore(StoreId store, String host) {
+    public NodeName name() {
+      return new NodeName(store.node(), host);
+    }
+  }
 
- public Optional<StoreRegistration> find(StoreId store) { return findAny(it -> it.store().equals(store)); }
+  public ClusterImage {
+    stores = List.copyOf(stores);
+    forgottenStores = List.copyOf(forgottenStores);
+    downed = List.copyOf(downed);
+  }
 
- public Optional<StoreRegistration> find(NodeId node) { return findAny(it -> it.store().node().equals(node)); }
+  public Optional<StoreRegistration> find(StoreId store) {
+    return findAny(it -> it.store().equals(store));
+  }
 
- /** Returns the store that has last registered with a voter id. */
- public Optional<StoreRegistration> find(VoterId voter) { return findAny(it -> it.voter().id().equals(voter)); }
+  public Optional<StoreRegistration> find(NodeId node) {
+    return findAny(it -> it.store().node().equals(node));
+  }
 
- /** Returns the store whose current process has an Akka uid. */
- public Optional<StoreRegistration> findProcess(long uid) { return findAny(it -> it.location().uid() == uid); }
+  /** Returns the store that has last registered with a voter id. */
+  public Optional<StoreRegistration> find(VoterId voter) {
+    return findAny(it -> it.voter().id().equals(voter));
+  }
 
- private Optional<StoreRegistration> findAny(Predicate<StoreRegistration> selected) { return stores.stream().filter(selected).findAny(); }
+  /** Returns the store whose current process has an Akka uid. */
+  public Optional<StoreRegistration> findProcess(long uid) {
+    return findAny(it -> it.location().uid() == uid);
+  }
 
- /** Returns the stores whose processes are, or were until they stopped, in the Akka cluster. */
- public List<StoreRegistration> joined() { return stores.stream().filter(it -> it.state() == State.JOINED).toList(); }
+  private Optional<StoreRegistration> findAny(Predicate<StoreRegistration> selected) {
+    return stores.stream().filter(selected).findAny();
+  }
 
- public boolean hasJoined(long uid) { return findProcess(uid).filter(it -> it.state() == State.JOINED).isPresent(); }
+  /** Returns the stores whose processes are, or were until they stopped, in the Akka cluster. */
+  public List<StoreRegistration> joined() {
+    return stores.stream().filter(it -> it.state() == State.JOINED).toList();
+  }
 
- /** Returns the log offset at which a rolled-back directory was last detected, or 0. */
- public long lastRollback() { return lastRollback(any -> true); }
+  /** Whether a voter id belongs to a store that is running or may return. */
+  public boolean mayVote(VoterId voter) {
+    return find(voter).filter(it -> it.state() != State.LOST).isPresent();
+  }
 
- private long lastRollback(Predicate<StoreId> selected) {
-  return stores.stream().filter(it -> selected.test(it.store())).mapToLong(it -> it.history().rolledBackAt()).max().orElse(0);
- }
+  public boolean isForgotten(StoreId store) {
+    return forgottenStores.stream().anyMatch(it -> it.store().equals(store));
+  }
 
- /** Returns the absent stores among some that have not run since a present one of them was rolled back. They alone may have writes that it acknowledged. */
- public List<StoreRegistration> awaitedAfterRollback(Predicate<StoreId> selected, Predicate<StoreId> isPresent) {
-  long rollback = lastRollback(selected.and(isPresent));
-  return stores.stream().filter(it -> it.history().checkpoint() < rollback && !it.location().isInMemory()).filter(it -> selected.test(it.store()) && !isPresent.test(it.store())).toList();
- }
+  public List<StoreId> forgotten() {
+    return forgottenStores.stream().map(ForgottenStore::store).toList();
+  }
 
- public ClusterImage withUnconfirmedRecovery(boolean isUnconfirmed) { return new ClusterImage(stores, forgotten, downed, version, isUnconfirmed); }
+  /** Returns the name of a node, whose host is {@code unknown} unless it is registered. */
+  public NodeName nameOf(NodeId node) {
+    return find(node).map(StoreRegistration::name).orElse(new NodeName(node, "unknown"));
+  }
 
- ClusterImage at(long offset) { return new ClusterImage(stores, forgotten, downed, offset, isRecoveryUnconfirmed); }
+  public boolean hasJoined(long uid) {
+    return findProcess(uid).filter(it -> it.state() == State.JOINED).isPresent();
+  }
 
- ClusterImage with(StoreRegistration added) { return withStores(Stream.concat(stores.stream(), Stream.of(added))); }
+  /** Returns the log offset at which a rolled-back directory was last detected, or 0. */
+  public long lastRollback() {
+    return lastRollback(any -> true);
+  }
 
- ClusterImage without(Predicate<StoreRegistration> removed) { return withStores(stores.stream().filter(removed.negate())); }
+  private long lastRollback(Predicate<StoreId> selected) {
+    return stores.stream()
+        .filter(it -> selected.test(it.store()))
+        .mapToLong(it -> it.history().rolledBackAt())
+        .max()
+        .orElse(0);
+  }
 
- /** Changes the stores of the processes with some uids. */
- ClusterImage update(List<Long> uids, UnaryOperator<StoreRegistration> change) {
-  return withStores(stores.stream().map(it -> uids.contains(it.location().uid()) ? change.apply(it) : it));
- }
+  /**
+   * Returns the absent stores among some that have not run since a present one of them was rolled
+   * back. They alone may have writes that it acknowledged.
+   */
+  public List<StoreRegistration> awaitedAfterRollback(
+      Predicate<StoreId> selected, Predicate<StoreId> isPresent) {
+    long rollback = lastRollback(selected.and(isPresent));
+    return stores.stream()
+        .filter(it -> it.history().checkpoint() < rollback && !it.location().isInMemory())
+        .filter(it -> selected.test(it.store()) && !isPresent.test(it.store()))
+        .toList();
+  }
 
- private ClusterImage withStores(Stream<StoreRegistration> all) { return new ClusterImage(all.toList(), forgotten, downed, version, isRecoveryUnconfirmed); }
+  public ClusterImage withUnconfirmedRecovery(boolean isUnconfirmed) {
+    return new ClusterImage(stores, forgottenStores, downed, version, isUnconfirmed);
+  }
 
- ClusterImage withForgotten(List<StoreId> lost) { return new ClusterImage(stores, union(forgotten, lost), downed, version, isRecoveryUnconfirmed); }
+  ClusterImage at(long offset) {
+    return new ClusterImage(stores, forgottenStores, downed, offset, isRecoveryUnconfirmed);
+  }
 
- ClusterImage down(Predicate<StoreRegistration> selected) { return down(stores.stream().filter(selected).map(it -> it.location().uid()).toList()); }
+  ClusterImage with(StoreRegistration added) {
+    return withStores(Stream.concat(stores.stream(), Stream.of(added)));
+  }
 
- ClusterImage down(List<Long> uids) {
-  List<Long> all = union(downed, uids);
-  List<Long> latest = all.subList(Math.max(0, all.size() - MAX_DOWNED), all.size());
-  return new ClusterImage(stores, forgotten, latest, version, isRecoveryUnconfirmed).update(uids, it -> it.state() == State.JOINED ? it.in(State.REGISTERED) : it);
- }
+  ClusterImage without(Predicate<StoreRegistration> removed) {
+    return withStores(stores.stream().filter(removed.negate()));
+  }
 
- private static <T> List<T> union(List<T> first, List<T> second) { return Stream.concat(first.stream(), second.stream()).distinct().toList(); }
+  /** Changes the stores of the processes with some uids. */
+  ClusterImage update(List<Long> uids, UnaryOperator<StoreRegistration> change) {
+    return withStores(
+        stores.stream().map(it -> uids.contains(it.location().uid()) ? change.apply(it) : it));
+  }
+
+  private ClusterImage withStores(Stream<StoreRegistration> all) {
+    return new ClusterImage(all.toList(), forgottenStores, downed, version, isRecoveryUnconfirmed);
+  }
+
+  ClusterImage withForgotten(List<StoreId> lost) {
+    List<ForgottenStore> added =
+        lost.stream()
+            .filter(it -> !isForgotten(it))
+            .map(it -> new ForgottenStore(it, nameOf(it.node()).host()))
+            .toList();
+    return new ClusterImage(
+        stores, union(forgottenStores, added), downed, version, isRecoveryUnconfirmed);
+  }
+
+  ClusterImage down(Predicate<StoreRegistration> selected) {
+    return down(stores.stream().filter(selected).map(it -> it.location().uid()).toList());
+  }
+
+  ClusterImage down(List<Long> uids) {
+    List<Long> all = union(downed, uids);
+    List<Long> latest = all.subList(Math.max(0, all.size() - MAX_DOWNED), all.size());
+    return new ClusterImage(stores, forgottenStores, latest, version, isRecoveryUnconfirmed)
+        .update(uids, it -> it.state() == State.JOINED ? it.in(State.REGISTERED) : it);
+  }
+
+  private static <T> List<T> union(List<T> first, List<T> second) {
+    return Stream.concat(first.stream(), second.stream()).distinct().toList();
+  }
 }

@@ -1,90 +1,167 @@
 package dev.ringo.metadata.image;
 
-import java.util.Optional;
-import java.util.List;
 import dev.ringo.format.CodecTag;
 import dev.ringo.membership.StoreId;
+import dev.ringo.metadata.image.StoreRegistration.State;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
-import dev.ringo.metadata.image.StoreRegistration.State;
-
-/** A change of the stores, or of the members of the Akka cluster. Processes are given by their Akka uids. */
+/**
+ * A change of the stores, or of the members of the Akka cluster. Processes are given by their Akka
+ * uids.
+ */
 public sealed interface ClusterRecord extends MetadataRecord {
 
- Optional<ClusterImage> applyTo(ClusterImage cluster, long offset);
+  Optional<ClusterImage> applyTo(ClusterImage cluster, long offset);
 
- @Override default Optional<MetadataImage> applyTo(MetadataImage image, long offset) { return applyTo(image.cluster(), offset).map(image::with); }
-
- /**
-  * Adds or updates a store, and downs the processes that it replaces. It replaces an earlier store of its node, and the one at its address if that is in memory or this one is new.
-  *
-  * @param checkpoint the last one in its directory; see {@link StoreHistory}
-  * @param basedOn the offset that the sender has seen. A late record of an exited process must not undo a later registration
-  */
- @CodecTag(0) record RegisterStore(StoreId store, StoreLocation location, VoterProgress voter, long checkpoint, long basedOn) implements ClusterRecord {
-  @Override public Optional<ClusterImage> applyTo(ClusterImage cluster, long offset) {
-   Optional<StoreRegistration> before = cluster.find(store);
-   Predicate<StoreRegistration> isReplaced = old -> old.store().node().equals(store.node())
-     || (old.location().address().equals(location.address()) && (old.location().isInMemory() || cluster.find(store.node()).isEmpty()));
-   if (cluster.forgotten().contains(store) || cluster.stores().stream().filter(isReplaced).anyMatch(old -> old.offset() > basedOn)) { return Optional.empty(); }
-   State state = cluster.hasJoined(location.uid()) ? State.JOINED : State.REGISTERED;
-   StoreHistory history = before.map(StoreRegistration::history).orElse(StoreHistory.NONE).afterStart(checkpoint, offset);
-   return Optional.of(cluster.down(isReplaced.and(old -> old.location().uid() != location.uid())).without(isReplaced)
-     .with(new StoreRegistration(store, location, voter, offset, state, history)).at(offset));
+  @Override
+  default Optional<MetadataImage> applyTo(MetadataImage image, long offset) {
+    return applyTo(image.cluster(), offset).map(image::with);
   }
- }
 
- /** Removes a store that is leaving, unless it has registered again after the offset {@code basedOn}. */
- @CodecTag(1) record UnregisterStore(StoreId store, long basedOn) implements ClusterRecord {
-  @Override public Optional<ClusterImage> applyTo(ClusterImage cluster, long offset) { return cluster.find(store).filter(it -> it.offset() <= basedOn).map(it -> cluster.without(it::equals).at(offset)); }
- }
-
- /** Removes stores forever, even unregistered ones. At least one registered store must remain. They should be absent: the vote of a running one ends at once, which can cost the majority. */
- @CodecTag(2) record ForgetStores(List<StoreId> stores) implements ClusterRecord {
-  @Override public Optional<ClusterImage> applyTo(ClusterImage cluster, long offset) {
-   Predicate<StoreRegistration> isLost = it -> stores.contains(it.store());
-   return Optional.of(cluster.down(isLost).without(isLost).withForgotten(stores).at(offset)).filter(after -> !after.stores().isEmpty());
+  /**
+   * Adds or updates a store, and downs the processes that it replaces. It replaces an earlier store
+   * of its node, and the one at its address if that is in memory or this one is new.
+   *
+   * @param checkpoint the last one in its directory; see {@link StoreHistory}
+   * @param basedOn the offset that the sender has seen. A late record of an exited process must not
+   *     undo a later registration
+   */
+  @CodecTag(0)
+  record RegisterStore(
+      StoreId store, StoreLocation location, VoterProgress voter, long checkpoint, long basedOn)
+      implements ClusterRecord {
+    @Override
+    public Optional<ClusterImage> applyTo(ClusterImage cluster, long offset) {
+      Optional<StoreRegistration> before = cluster.find(store);
+      Predicate<StoreRegistration> isReplaced =
+          old ->
+              old.store().node().equals(store.node())
+                  || (old.location().address().equals(location.address())
+                      && (old.location().isInMemory() || cluster.find(store.node()).isEmpty()));
+      if (cluster.isForgotten(store)
+          || cluster.stores().stream().filter(isReplaced).anyMatch(old -> old.offset() > basedOn)) {
+        return Optional.empty();
+      }
+      State state = cluster.hasJoined(location.uid()) ? State.JOINED : State.REGISTERED;
+      StoreHistory history =
+          before
+              .map(StoreRegistration::history)
+              .orElse(StoreHistory.NONE)
+              .afterStart(checkpoint, offset);
+      return Optional.of(
+          cluster
+              .down(isReplaced.and(old -> old.location().uid() != location.uid()))
+              .without(isReplaced)
+              .with(new StoreRegistration(store, location, voter, offset, state, history))
+              .at(offset));
+    }
   }
- }
 
- /** Records that a process has saved a checkpoint; see {@link StoreHistory}. */
- @CodecTag(3) record Checkpoint(long uid, long checkpoint) implements ClusterRecord {
-  @Override public Optional<ClusterImage> applyTo(ClusterImage cluster, long offset) {
-   return cluster.findProcess(uid).map(StoreRegistration::history).filter(it -> it.checkpoint() < checkpoint)
-     .map(old -> cluster.update(List.of(uid), it -> it.with(new StoreHistory(checkpoint, old.rolledBackAt()))));
+  /**
+   * Removes a store that is leaving, unless it has registered again after the offset {@code
+   * basedOn}.
+   */
+  @CodecTag(1)
+  record UnregisterStore(StoreId store, long basedOn) implements ClusterRecord {
+    @Override
+    public Optional<ClusterImage> applyTo(ClusterImage cluster, long offset) {
+      return cluster
+          .find(store)
+          .filter(it -> it.offset() <= basedOn)
+          .map(it -> cluster.without(it::equals).at(offset));
+    }
   }
- }
 
- /** Makes a process the first member of a new Akka cluster, and downs those of the last one, which must be exactly {@code replaced}. */
- @CodecTag(4) record FormCluster(long uid, List<Long> replaced) implements ClusterRecord {
-  @Override public Optional<ClusterImage> applyTo(ClusterImage cluster, long offset) {
-   return cluster.joined().stream().map(it -> it.location().uid()).toList().equals(replaced) ? admit(cluster.down(replaced), uid, offset) : Optional.empty();
+  /**
+   * Removes stores forever, even unregistered ones. At least one registered store must remain. They
+   * should be absent: the vote of a running one ends at once, which can cost the majority.
+   */
+  @CodecTag(2)
+  record ForgetStores(List<StoreId> stores) implements ClusterRecord {
+    @Override
+    public Optional<ClusterImage> applyTo(ClusterImage cluster, long offset) {
+      Predicate<StoreRegistration> isLost = it -> stores.contains(it.store());
+      return Optional.of(cluster.down(isLost).withForgotten(stores).without(isLost).at(offset))
+          .filter(after -> !after.stores().isEmpty());
+    }
   }
- }
 
- /** Records that a process is in the same Akka cluster as a member. */
- @CodecTag(5) record JoinCluster(long uid, long member) implements ClusterRecord {
-  @Override public Optional<ClusterImage> applyTo(ClusterImage cluster, long offset) { return cluster.hasJoined(member) ? admit(cluster, uid, offset) : Optional.empty(); }
- }
-
- private static Optional<ClusterImage> admit(ClusterImage cluster, long uid, long offset) {
-  return cluster.findProcess(uid).filter(any -> !cluster.downed().contains(uid)).map(any -> cluster.update(List.of(uid), it -> it.in(State.JOINED)).at(offset));
- }
-
- /**
-  * Downs processes, unless the members have changed after the offset {@code basedOn}. So two processes never down each other.
-  *
-  * @param exited those of them whose exit is proven
-  */
- @CodecTag(6) record DownMembers(long proposer, List<Long> uids, List<Long> exited, long basedOn) implements ClusterRecord {
-  @Override public Optional<ClusterImage> applyTo(ClusterImage cluster, long offset) {
-   return cluster.hasJoined(proposer) && cluster.version() <= basedOn
-     ? Optional.of(cluster.down(uids).update(exited, it -> it.location().isInMemory() ? it.in(State.LOST) : it).at(offset)) : Optional.empty();
+  /** Records that a process has saved a checkpoint; see {@link StoreHistory}. */
+  @CodecTag(3)
+  record Checkpoint(long uid, long checkpoint) implements ClusterRecord {
+    @Override
+    public Optional<ClusterImage> applyTo(ClusterImage cluster, long offset) {
+      return cluster
+          .findProcess(uid)
+          .map(StoreRegistration::history)
+          .filter(it -> it.checkpoint() < checkpoint)
+          .map(
+              old ->
+                  cluster.update(
+                      List.of(uid),
+                      it -> it.with(new StoreHistory(checkpoint, old.rolledBackAt()))));
+    }
   }
- }
 
- /** Ends {@link ClusterImage#isRecoveryUnconfirmed}. */
- @CodecTag(7) record ConfirmRecovery() implements ClusterRecord {
-  @Override public Optional<ClusterImage> applyTo(ClusterImage cluster, long offset) { return Optional.of(cluster.withUnconfirmedRecovery(false)); }
- }
+  /**
+   * Makes a process the first member of a new Akka cluster, and downs those of the last one, which
+   * must be exactly {@code replaced}.
+   */
+  @CodecTag(4)
+  record FormCluster(long uid, List<Long> replaced) implements ClusterRecord {
+    @Override
+    public Optional<ClusterImage> applyTo(ClusterImage cluster, long offset) {
+      return cluster.joined().stream().map(it -> it.location().uid()).toList().equals(replaced)
+          ? admit(cluster.down(replaced), uid, offset)
+          : Optional.empty();
+    }
+  }
+
+  /** Records that a process is in the same Akka cluster as a member. */
+  @CodecTag(5)
+  record JoinCluster(long uid, long member) implements ClusterRecord {
+    @Override
+    public Optional<ClusterImage> applyTo(ClusterImage cluster, long offset) {
+      return cluster.hasJoined(member) ? admit(cluster, uid, offset) : Optional.empty();
+    }
+  }
+
+  private static Optional<ClusterImage> admit(ClusterImage cluster, long uid, long offset) {
+    return cluster
+        .findProcess(uid)
+        .filter(any -> !cluster.downed().contains(uid))
+        .map(any -> cluster.update(List.of(uid), it -> it.in(State.JOINED)).at(offset));
+  }
+
+  /**
+   * Downs processes, unless the members have changed after the offset {@code basedOn}. So two
+   * processes never down each other.
+   *
+   * @param exited those of them whose exit is proven
+   */
+  @CodecTag(6)
+  record DownMembers(long proposer, List<Long> uids, List<Long> exited, long basedOn)
+      implements ClusterRecord {
+    @Override
+    public Optional<ClusterImage> applyTo(ClusterImage cluster, long offset) {
+      return cluster.hasJoined(proposer) && cluster.version() <= basedOn
+          ? Optional.of(
+              cluster
+                  .down(uids)
+                  .update(exited, it -> it.location().isInMemory() ? it.in(State.LOST) : it)
+                  .at(offset))
+          : Optional.empty();
+    }
+  }
+
+  /** Ends {@link ClusterImage#isRecoveryUnconfirmed}. */
+  @CodecTag(7)
+  record ConfirmRecovery() implements ClusterRecord {
+    @Override
+    public Optional<ClusterImage> applyTo(ClusterImage cluster, long offset) {
+      return Optional.of(cluster.withUnconfirmedRecovery(false));
+    }
+  }
 }

@@ -22,9 +22,11 @@ public record Incarnation(List<VoterId> founders) {
   }
 
   /** Returns what all incarnations of a cluster have in common. This must not be {@link #NONE}. */
-public String clusterId() { return founders.get(0).toString(); }
+  public String clusterId() {
+    return founders.get(0).toString();
+  }
 
-/** Returns the first voter of this incarnation, which must not be {@link #NONE}. */
+  /** Returns the first voter of this incarnation, which must not be {@link #NONE}. */
   public VoterId founder() {
     return founders.get(founders.size() - 1);
   }

@@ -8,4 +8,5 @@ package dev.ringo.metadata.image;
  * @param zone empty if the node has none
  * @param isInMemory whether the store ends with its process
  */
-public record StoreLocation(String address, long uid, String host, String zone, boolean isInMemory) {}
+public record StoreLocation(
+    String address, long uid, String host, String zone, boolean isInMemory) {}

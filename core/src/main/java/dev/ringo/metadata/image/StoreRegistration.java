@@ -1,9 +1,8 @@
 package dev.ringo.metadata.image;
 
 import dev.ringo.format.CodecTag;
-import dev.ringo.ring.NodeName;
-
 import dev.ringo.membership.StoreId;
+import dev.ringo.ring.NodeName;
 
 /**
  * A store that belongs to the cluster, whether it is running or not.
@@ -11,24 +10,41 @@ import dev.ringo.membership.StoreId;
  * @param voter the identity under which it votes if it is chosen
  * @param offset the log offset at which it last registered
  */
-public record StoreRegistration(StoreId store, StoreLocation location, VoterProgress voter, long offset, State state, StoreHistory history) {
+public record StoreRegistration(
+    StoreId store,
+    StoreLocation location,
+    VoterProgress voter,
+    long offset,
+    State state,
+    StoreHistory history) {
 
- /** The state of the process that has registered. */
- public enum State {
-  /** It has not joined the Akka cluster yet, or was downed. */
-  @CodecTag(0) REGISTERED,
-  /** It has joined the Akka cluster, and may have stopped since. */
-  @CodecTag(1) JOINED,
-  /** It has exited with the store in its memory. */
-  @CodecTag(2) LOST
- }
+  /** The state of the process that has registered. */
+  public enum State {
+    /** It has not joined the Akka cluster yet, or was downed. */
+    @CodecTag(0)
+    REGISTERED,
+    /** It has joined the Akka cluster, and may have stopped since. */
+    @CodecTag(1)
+    JOINED,
+    /** It has exited with the store in its memory. */
+    @CodecTag(2)
+    LOST
+  }
 
- public NodeName name() { return new NodeName(store.node(), location.host()); }
+  public NodeName name() {
+    return new NodeName(store.node(), location.host());
+  }
 
- /** Whether the process that has registered started on a rolled-back directory. */
- public boolean isRolledBack() { return history.rolledBackAt() == offset; }
+  /** Whether the process that has registered started on a rolled-back directory. */
+  public boolean isRolledBack() {
+    return history.rolledBackAt() == offset;
+  }
 
- StoreRegistration in(State next) { return new StoreRegistration(store, location, voter, offset, next, history); }
+  StoreRegistration in(State next) {
+    return new StoreRegistration(store, location, voter, offset, next, history);
+  }
 
- StoreRegistration with(StoreHistory next) { return new StoreRegistration(store, location, voter, offset, state, next); }
+  StoreRegistration with(StoreHistory next) {
+    return new StoreRegistration(store, location, voter, offset, state, next);
+  }
 }

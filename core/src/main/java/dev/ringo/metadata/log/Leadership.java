@@ -1,16 +1,15 @@
 package dev.ringo.metadata.log;
 
-import java.util.ArrayList;
 import dev.ringo.metadata.image.StoreRegistration;
-import java.util.List;
-
 import dev.ringo.metadata.image.VoterId;
 import dev.ringo.metadata.image.VoterProgress;
 import dev.ringo.metadata.raft.RaftVoter;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -48,7 +47,8 @@ final class Leadership {
     this.term = raft.term();
 
     this.status =
-        new QuorumStatus(raft.leader().orElseThrow(), raft.voters(), log.current().position(), List.of());
+        new QuorumStatus(
+            raft.leader().orElseThrow(), raft.voters(), log.current().position(), List.of());
     peers
         .addresses(log.current().cluster())
         .distinct()
@@ -56,16 +56,23 @@ final class Leadership {
   }
 
   private LogMessage heartbeat() {
- List<QuorumStatus.Follower> running = new ArrayList<>();
- for (StoreRegistration store : log.current().cluster().stores()) {
-  VoterProgress voter = store.voter();
-  peers.last(voter.id()).filter(it -> it.voter().process() == voter.process() && peers.wasHeardWithin(voter.id(), LogSettings.SILENCE_MILLIS))
-    .ifPresent(it -> running.add(new QuorumStatus.Follower(store.store(), it.position().offset())));
- }
- return new LogMessage.Heartbeat(new QuorumStatus(status.leader(), status.voters(), status.end(), running));
-}
+    List<QuorumStatus.Follower> running = new ArrayList<>();
+    for (StoreRegistration store : log.current().cluster().stores()) {
+      VoterProgress voter = store.voter();
+      peers
+          .last(voter.id())
+          .filter(
+              it ->
+                  it.voter().process() == voter.process()
+                      && peers.wasHeardWithin(voter.id(), LogSettings.SILENCE_MILLIS))
+          .ifPresent(
+              it -> running.add(new QuorumStatus.Follower(store.store(), it.position().offset())));
+    }
+    return new LogMessage.Heartbeat(
+        new QuorumStatus(status.leader(), status.voters(), status.end(), running));
+  }
 
-boolean isCurrent() {
+  boolean isCurrent() {
     return raft.term() == term && raft.leader().equals(Optional.of(status.leader()));
   }
 
@@ -117,6 +124,8 @@ boolean isCurrent() {
     if (!status.end().equals(before.end())) {
       waiting.forEach((address, fetch) -> outbox.accept(address, log.replyTo(before.end(), fetch)));
       waiting.clear();
+    } else if (!status.equals(before)) {
+      waiting.keySet().forEach(address -> outbox.accept(address, heartbeat()));
     }
     return !status.equals(before) || !status.voters().learners().isEmpty();
   }

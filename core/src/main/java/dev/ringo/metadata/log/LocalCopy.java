@@ -16,7 +16,7 @@ final class LocalCopy {
 
   private static final BinaryCodec<Appended> CODEC = BinaryCodec.of(Appended.class);
 
-private record Appended(long checkpoint, List<byte[]> entries) {}
+  private record Appended(long checkpoint, List<byte[]> entries) {}
 
   private final LogStorage storage;
   private final LogSettings settings;
@@ -25,7 +25,7 @@ private record Appended(long checkpoint, List<byte[]> entries) {}
   /** The size of the frames after the snapshot. */
   private long entryBytes;
 
-private long checkpoint;
+  private long checkpoint;
 
   private final List<byte[]> downloaded = new ArrayList<>();
   private MetadataPosition downloading = MetadataSnapshot.NONE.position();
@@ -38,21 +38,40 @@ private long checkpoint;
     List<byte[]> frames = storage.read();
     frames.stream().findFirst().map(MetadataSnapshot.CODEC::read).ifPresent(log::reset);
     entryBytes = frames.stream().skip(1).mapToLong(frame -> frame.length).sum();
-    frames.stream().skip(1).map(CODEC::read).forEach(frame -> { checkpoint = frame.checkpoint(); frame.entries().forEach(log::apply); });
+    frames.stream()
+        .skip(1)
+        .map(CODEC::read)
+        .forEach(
+            frame -> {
+              checkpoint = frame.checkpoint();
+              frame.entries().forEach(log::apply);
+            });
   }
 
   MetadataSnapshot current() {
     return log.current();
   }
 
-  /** Returns the last checkpoint that this copy has saved. Unlike its offset, catching up does not change it. */
-long checkpoint() { return checkpoint; }
+  /**
+   * Returns the last checkpoint that this copy has saved. Unlike its offset, catching up does not
+   * change it.
+   */
+  long checkpoint() {
+    return checkpoint;
+  }
 
-void saveCheckpoint() { checkpoint = current().position().offset(); write(List.of()); }
+  void saveCheckpoint() {
+    checkpoint = current().position().offset();
+    write(List.of());
+  }
 
-private void write(List<byte[]> entries) { byte[] frame = CODEC.encode(new Appended(checkpoint, entries)); storage.append(frame); entryBytes += frame.length; }
+  private void write(List<byte[]> entries) {
+    byte[] frame = CODEC.encode(new Appended(checkpoint, entries));
+    storage.append(frame);
+    entryBytes += frame.length;
+  }
 
-LogMessage.Fetch nextFetch() {
+  LogMessage.Fetch nextFetch() {
     return new LogMessage.Fetch(downloading, downloaded.size());
   }
 
@@ -111,7 +130,10 @@ LogMessage.Fetch nextFetch() {
   }
 
   private void save(MetadataSnapshot snapshot) {
-    storage.replace(List.of(MetadataSnapshot.CODEC.encode(snapshot), CODEC.encode(new Appended(checkpoint, List.of()))));
+    storage.replace(
+        List.of(
+            MetadataSnapshot.CODEC.encode(snapshot),
+            CODEC.encode(new Appended(checkpoint, List.of()))));
     entryBytes = 0;
   }
 }

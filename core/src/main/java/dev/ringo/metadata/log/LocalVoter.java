@@ -1,7 +1,7 @@
 package dev.ringo.metadata.log;
 
-import dev.ringo.metadata.image.Incarnation;
 import dev.ringo.metadata.image.ClusterImage;
+import dev.ringo.metadata.image.Incarnation;
 import dev.ringo.metadata.image.VoterId;
 import dev.ringo.metadata.image.VoterProgress;
 import dev.ringo.metadata.raft.RaftVoter;

@@ -1,7 +1,6 @@
 package dev.ringo.metadata.log;
 
 import dev.ringo.metadata.image.Incarnation;
-
 import dev.ringo.metadata.image.MetadataRecord;
 import dev.ringo.metadata.storage.LogStorage;
 import java.util.Collection;
@@ -22,9 +21,9 @@ public interface LogHost {
   Collection<String> seeds();
 
   /** Whether a member without a log may take the one of the member at an address. */
-boolean mayAdopt(String address, Incarnation incarnation);
+  boolean mayAdopt(String address, Incarnation incarnation);
 
-/** Sends a message without blocking. It may be lost, delayed or duplicated, but not altered. */
+  /** Sends a message without blocking. It may be lost, delayed or duplicated, but not altered. */
   void send(String address, byte[] message);
 
   /**
@@ -33,8 +32,8 @@ boolean mayAdopt(String address, Incarnation incarnation);
    */
   void onApplied(long offset, MetadataRecord record);
 
-/** Reports that a snapshot has replaced the image. */
-default void onSnapshot() {}
+  /** Reports that a snapshot has replaced the image. */
+  default void onSnapshot() {}
 
   /** Returns the storage for the copy of the committed log. */
   LogStorage committedStorage();

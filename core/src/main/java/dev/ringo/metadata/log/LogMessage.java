@@ -172,15 +172,26 @@ sealed interface LogMessage {
     }
   }
 
-/** Tells a process that it is ignored, because its node is running at another address. */
-@CodecTag(13) record Duplicate(String address) implements LogMessage { @Override public boolean crossesIncarnations() { return true; }
+  /** Tells a process that it is ignored, because its node is running at another address. */
+  @CodecTag(13)
+  record Duplicate(String address) implements LogMessage {
+    @Override
+    public boolean crossesIncarnations() {
+      return true;
+    }
 
+    @Override
+    public void deliver(Sender from, MetadataReplica to) {
+      to.onDuplicate(from, address);
+    }
+  }
 
- @Override public void deliver(Sender from, MetadataReplica to) { to.onDuplicate(from, address); }
-}
-
-/** Announces that the sender stops, so that an election need not wait for a timeout. */
-@CodecTag(14) record Stopping() implements LogMessage {
- @Override public void deliver(Sender from, MetadataReplica to) { to.onExit(from.address()); }
-}
+  /** Announces that the sender stops, so that an election need not wait for a timeout. */
+  @CodecTag(14)
+  record Stopping() implements LogMessage {
+    @Override
+    public void deliver(Sender from, MetadataReplica to) {
+      to.onExit(from.address());
+    }
+  }
 }

@@ -1,11 +1,10 @@
 package dev.ringo.metadata.log;
 
-import dev.ringo.metadata.image.ClusterImage;
-
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.ringo.format.codec.BinaryCodec;
 import dev.ringo.membership.StoreId;
+import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.Incarnation;
 import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.metadata.image.MetadataRecord;
@@ -35,13 +34,16 @@ public final class MetadataReplica {
   /** The time without a leader before a recovery, in which a majority would have elected one. */
   private static final long RECOVERY_DELAY_MILLIS = 3 * LogSettings.SILENCE_MILLIS;
 
-  /** The heartbeats without a leader after which a member that hears from at most half of the stores is in a minority. */
-private static final int MINORITY_HEARTBEATS = 3;
+  /**
+   * The heartbeats without a leader after which a member that hears from at most half of the stores
+   * is in a minority.
+   */
+  private static final int MINORITY_HEARTBEATS = 3;
 
-/** The heartbeats without a leader after which any member is. */
-private static final int ELECTION_HEARTBEATS = 15;
+  /** The heartbeats without a leader after which any member is. */
+  private static final int ELECTION_HEARTBEATS = 15;
 
-private static final BinaryCodec<Envelope> CODEC = BinaryCodec.of(Envelope.class);
+  private static final BinaryCodec<Envelope> CODEC = BinaryCodec.of(Envelope.class);
 
   private record Envelope(Sender from, LogMessage message) {}
 
@@ -50,9 +52,9 @@ private static final BinaryCodec<Envelope> CODEC = BinaryCodec.of(Envelope.class
   private record Leader(String address, QuorumStatus status) {}
 
   /** Another member has kept seeing this node at another address during a time. */
-private record DuplicateReport(String reporter, long firstMillis, long lastMillis) {}
+  private record DuplicateReport(String reporter, long firstMillis, long lastMillis) {}
 
-private final LogHost host;
+  private final LogHost host;
   private final String address;
   private final Optional<Registrar> registrar;
   private final Deque<Outgoing> outbox = new ArrayDeque<>();
@@ -66,11 +68,13 @@ private final LogHost host;
   private long nextHeartbeatMillis;
   private int requestedTerm;
 
-/** Counts instead of measuring time, so that a pause of this process is not taken for a minority. */
-private int heartbeatsWithoutLeader;
+  /**
+   * Counts instead of measuring time, so that a pause of this process is not taken for a minority. A start gets extra time for its first connections.
+   */
+  private int heartbeatsWithoutLeader = -MINORITY_HEARTBEATS;
 
-private boolean isInMinority;
-private Optional<DuplicateReport> duplicate = Optional.empty();
+  private boolean isInMinority;
+  private Optional<DuplicateReport> duplicate = Optional.empty();
   private Optional<String> refusal = Optional.empty();
   private boolean isClosed;
 
@@ -88,7 +92,10 @@ private Optional<DuplicateReport> duplicate = Optional.empty();
     onCopyChanged();
   }
 
-  /** Opens the replica of a node. A store that the log knows registers as soon as it finds the leader. */
+  /**
+   * Opens the replica of a node. A store that the log knows registers as soon as it finds the
+   * leader.
+   */
   public static MetadataReplica ofStore(
       LogHost host, LogSettings settings, StoreId store, StoreLocation location) {
     return new MetadataReplica(
@@ -113,22 +120,42 @@ private Optional<DuplicateReport> duplicate = Optional.empty();
     return leader.map(Leader::status);
   }
 
-  /** Whether this member has a log but no leader, and expects none soon. Requests then fail at once. */
-public boolean isInMinority() { return isInMinority; }
+  /**
+   * Whether this member has a log but no leader, and expects none soon. Requests then fail at once.
+   */
+  public boolean isInMinority() {
+    return isInMinority;
+  }
 
-/** Returns the stores that this member has heard from recently. With a leader, it hears few others. */
-public List<StoreId> heardStores() { return peers.running().stream().flatMap(it -> it.store().stream()).distinct().toList(); }
+  /**
+   * Returns the stores that this member has heard from recently. With a leader, it hears few
+   * others.
+   */
+  public List<StoreId> heardStores() {
+    return peers.running().stream().flatMap(it -> it.store().stream()).distinct().toList();
+  }
 
-/** Returns the addresses of the stores that have recently reported having no log. */
-public List<String> peersWithoutLog() { return peers.running().stream().filter(it -> it.incarnation().equals(Incarnation.NONE)).map(Sender::address).toList(); }
+  /** Returns the addresses of the stores that have recently reported having no log. */
+  public List<String> peersWithoutLog() {
+    return peers.running().stream()
+        .filter(it -> it.incarnation().equals(Incarnation.NONE))
+        .map(Sender::address)
+        .toList();
+  }
 
-/** Lets this store register although the log does not know it. */
-public void register() { registrar.ifPresent(Registrar::invite); }
+  /** Lets this store register although the log does not know it. */
+  public void register() {
+    registrar.ifPresent(Registrar::invite);
+  }
 
-/** Asks all members for the leader now, instead of at the next heartbeat, if there is none. */
-public void findLeader() { if (leader.isEmpty() && !isClosed) { sources().forEach(this::fetchFrom); } }
+  /** Asks all members for the leader now, instead of at the next heartbeat, if there is none. */
+  public void findLeader() {
+    if (leader.isEmpty() && !isClosed) {
+      sources().forEach(this::fetchFrom);
+    }
+  }
 
-/** Returns why the cluster refuses this store. The replica is then closed. */
+  /** Returns why the cluster refuses this store. The replica is then closed. */
   public Optional<String> refusal() {
     return refusal;
   }
@@ -151,7 +178,8 @@ public void findLeader() { if (leader.isEmpty() && !isClosed) { sources().forEac
    * @throws IllegalArgumentException if the record exceeds 64 KiB
    */
   public CompletionStage<ProposalOutcome> propose(MetadataRecord record, Duration timeout) {
-    return isClosed || isInMinority ? completedFuture(ProposalOutcome.UNAVAILABLE)
+    return isClosed || isInMinority
+        ? completedFuture(ProposalOutcome.UNAVAILABLE)
         : requests.propose(record, host.nowMillis() + timeout.toMillis());
   }
 
@@ -160,7 +188,9 @@ public void findLeader() { if (leader.isEmpty() && !isClosed) { sources().forEac
    * with false.
    */
   public CompletionStage<Boolean> sync(Duration timeout) {
-    return isClosed || isInMinority ? completedFuture(false) : requests.read(host.nowMillis() + timeout.toMillis());
+    return isClosed || isInMinority
+        ? completedFuture(false)
+        : requests.read(host.nowMillis() + timeout.toMillis());
   }
 
   /** Unregisters this store and hands its vote over. The last store cannot finish that. */
@@ -222,15 +252,17 @@ public void findLeader() { if (leader.isEmpty() && !isClosed) { sources().forEac
   }
 
   /** Like {@link #close}, but a leader tells the others to elect a successor. */
-public void stop() {
- if (!isClosed && leadership().isPresent()) {
-  byte[] message = CODEC.encode(new Envelope(self(), new LogMessage.Stopping()));
-  everybody().filter(other -> !other.equals(address)).forEach(other -> host.send(other, message));
- }
- close();
-}
+  public void stop() {
+    if (!isClosed && leadership().isPresent()) {
+      byte[] message = CODEC.encode(new Envelope(self(), new LogMessage.Stopping()));
+      everybody()
+          .filter(other -> !other.equals(address))
+          .forEach(other -> host.send(other, message));
+    }
+    close();
+  }
 
-/** Ends all requests. The replica no longer sends or stores anything. */
+  /** Ends all requests. The replica no longer sends or stores anything. */
   public void close() {
     isClosed = true;
     leader = Optional.empty();
@@ -255,9 +287,9 @@ public void stop() {
     if (isHeartbeatDue) {
       nextHeartbeatMillis = now + LogSettings.HEARTBEAT_MILLIS;
       checkLeader(now);
-requests.expire(isInMinority ? Long.MAX_VALUE : now);
-duplicate = duplicate.filter(it -> now - it.lastMillis() <= 2 * LogSettings.HEARTBEAT_MILLIS);
-duplicate.map(DuplicateReport::reporter).ifPresent(this::fetchFrom);
+      requests.expire(isInMinority ? Long.MAX_VALUE : now);
+      duplicate = duplicate.filter(it -> now - it.lastMillis() <= 2 * LogSettings.HEARTBEAT_MILLIS);
+      duplicate.map(DuplicateReport::reporter).ifPresent(this::fetchFrom);
       sources().forEach(this::fetchFrom);
       probeAbsentStore(now);
     }
@@ -274,21 +306,27 @@ duplicate.map(DuplicateReport::reporter).ifPresent(this::fetchFrom);
   }
 
   private void checkLeader(long now) {
- leader = leader.filter(it -> it.address().equals(address) ? leadership().isPresent() : now - leaderHeardMillis <= LogSettings.SILENCE_MILLIS);
- if (leader.isEmpty() && !current().incarnation().equals(Incarnation.NONE)) {
-  ClusterImage cluster = current().cluster();
-  long heard = heardStores().stream().filter(it -> cluster.find(it).isPresent()).count();
-  isInMinority = ++heartbeatsWithoutLeader >= (2 * heard > cluster.stores().size() ? ELECTION_HEARTBEATS : MINORITY_HEARTBEATS);
- }
-}
+    leader =
+        leader.filter(
+            it ->
+                it.address().equals(address)
+                    ? leadership().isPresent()
+                    : now - leaderHeardMillis <= LogSettings.SILENCE_MILLIS);
+    if (leader.isEmpty() && !current().incarnation().equals(Incarnation.NONE)) {
+      ClusterImage cluster = current().cluster();
+      long heard = heardStores().stream().filter(it -> cluster.find(it).isPresent()).count();
+      isInMinority =
+          ++heartbeatsWithoutLeader
+              >= (2 * heard > cluster.stores().size() ? ELECTION_HEARTBEATS : MINORITY_HEARTBEATS);
+    }
+  }
 
-private void step(boolean isHeartbeatDue) {
+  private void step(boolean isHeartbeatDue) {
     voter.advance(current().cluster(), isHeartbeatDue);
     requests.onPosition(current().position());
     int term = current().position().term();
     if (leader.filter(it -> it.status().end().term() == term).isPresent()) {
-      registrar.ifPresent(
-          it -> it.advance(copy, voter.progress(), requests, host.nowMillis()));
+      registrar.ifPresent(it -> it.advance(copy, voter.progress(), requests, host.nowMillis()));
       requests.send(
           term,
           isHeartbeatDue || term != requestedTerm,
@@ -302,11 +340,14 @@ private void step(boolean isHeartbeatDue) {
    * image.
    */
   private Stream<String> sources() {
-    return leader
-        .map(it -> Stream.of(it.address()))
-        .orElseGet(this::everybody); }
+    return leader.map(it -> Stream.of(it.address())).orElseGet(this::everybody);
+  }
 
-private Stream<String> everybody() { return Stream.of(Stream.of(address), host.seeds().stream(), peers.addresses(current().cluster())).flatMap(some -> some).distinct();
+  private Stream<String> everybody() {
+    return Stream.of(
+            Stream.of(address), host.seeds().stream(), peers.addresses(current().cluster()))
+        .flatMap(some -> some)
+        .distinct();
   }
 
   /**
@@ -346,14 +387,17 @@ private Stream<String> everybody() { return Stream.of(Stream.of(address), host.s
 
   private void handle(Sender from, LogMessage message) {
     Incarnation own = current().incarnation();
-    if (isForeign(from)) { return; }
+    if (isForeign(from)) {
+      return;
+    }
     Optional<LogMessage> rejection = rejectionOf(from);
     if (rejection.isEmpty()) {
       peers.record(from);
       if (own.equals(from.incarnation()) || message.crossesIncarnations()) {
         message.deliver(from, this);
       }
-    } else if (message instanceof LogMessage.RolledBack || message instanceof LogMessage.Duplicate) {
+    } else if (message instanceof LogMessage.RolledBack
+        || message instanceof LogMessage.Duplicate) {
       message.deliver(from, this);
     } else if (message instanceof LogMessage.Fetch) {
       send(from.address(), rejection.get());
@@ -361,13 +405,18 @@ private Stream<String> everybody() { return Stream.of(Stream.of(address), host.s
   }
 
   private boolean isForeign(Sender from) {
- Incarnation own = current().incarnation();
- return !own.continues(from.incarnation()) && !(own.equals(Incarnation.NONE) ? host.mayAdopt(from.address(), from.incarnation()) : from.incarnation().continues(own));
-}
+    Incarnation own = current().incarnation();
+    return !own.continues(from.incarnation())
+        && !(own.equals(Incarnation.NONE)
+            ? host.mayAdopt(from.address(), from.incarnation())
+            : from.incarnation().continues(own));
+  }
 
-private Optional<LogMessage> rejectionOf(Sender from) {
-Optional<String> original = peers.originalOf(from, current().cluster());
-if (original.isPresent() && !from.address().equals(address)) { return original.map(LogMessage.Duplicate::new); } else if (peers.isRolledBack(from.voter(), current().cluster())) {
+  private Optional<LogMessage> rejectionOf(Sender from) {
+    Optional<String> original = peers.originalOf(from, current().cluster());
+    if (original.isPresent() && !from.address().equals(address)) {
+      return original.map(LogMessage.Duplicate::new);
+    } else if (peers.isRolledBack(from.voter(), current().cluster())) {
       return Optional.of(new LogMessage.RolledBack(from.voter().id(), from.voter().process()));
     }
     return Recovery.refusal(current(), from)
@@ -407,7 +456,9 @@ if (original.isPresent() && !from.address().equals(address)) { return original.m
   void onHeartbeat(Sender from, QuorumStatus status) {
     int known = status().map(it -> it.end().term()).orElse(0);
     if (status.end().term() >= Math.max(known, current().position().term())) {
-      leader = Optional.of(new Leader(from.address(), status)); heartbeatsWithoutLeader = 0; isInMinority = false;
+      leader = Optional.of(new Leader(from.address(), status));
+      heartbeatsWithoutLeader = 0;
+      isInMinority = false;
       leaderHeardMillis = host.nowMillis();
       if (status.end().term() > known) {
         fetchFrom(from.address());
@@ -436,7 +487,8 @@ if (original.isPresent() && !from.address().equals(address)) { return original.m
   }
 
   private void onSnapshotInstalled(Incarnation before) {
-    requests.onSnapshot(); host.onSnapshot();
+    requests.onSnapshot();
+    host.onSnapshot();
     onCopyChanged();
     if (!current().incarnation().equals(before)) {
       outbox.clear();
@@ -458,17 +510,22 @@ if (original.isPresent() && !from.address().equals(address)) { return original.m
     }
   }
 
-  /** A node that has only moved is reported until its old address has been silent for long enough. */
-void onDuplicate(Sender from, String original) {
- long now = host.nowMillis();
- long first = duplicate.map(DuplicateReport::firstMillis).orElse(now);
- duplicate = Optional.of(new DuplicateReport(from.address(), first, now));
- if (now - first > 3 * LogSettings.SILENCE_MILLIS) {
-  refuse(("the member at %s is node %s too: is one of their directories a copy of the other?" + " If this one is a clone, start with an empty one instead").formatted(original, registrar.orElseThrow().store().node()));
- }
-}
+  /**
+   * A node that has only moved is reported until its old address has been silent for long enough.
+   */
+  void onDuplicate(Sender from, String original) {
+    long now = host.nowMillis();
+    long first = duplicate.map(DuplicateReport::firstMillis).orElse(now);
+    duplicate = Optional.of(new DuplicateReport(from.address(), first, now));
+    if (now - first > 3 * LogSettings.SILENCE_MILLIS) {
+      refuse(
+          ("the member at %s is node %s too: is one of their directories a copy of the other?"
+                  + " If this one is a clone, start with an empty one instead")
+              .formatted(original, registrar.orElseThrow().store().node()));
+    }
+  }
 
-private void refuse(String reason) {
+  private void refuse(String reason) {
     refusal = Optional.of(reason);
     close();
   }

@@ -1,12 +1,11 @@
 package dev.ringo.metadata.log;
 
-import dev.ringo.metadata.image.ClusterImage;
-import dev.ringo.metadata.storage.MemoryLogStorage;
-
 import dev.ringo.format.codec.BinaryCodec;
+import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.Incarnation;
 import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.metadata.image.VoterId;
+import dev.ringo.metadata.storage.MemoryLogStorage;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.List;
@@ -17,20 +16,23 @@ public record MetadataSnapshot(
     Incarnation incarnation, MetadataPosition position, MetadataImage image) {
 
   /** The state of a member without a log. */
-public static final MetadataSnapshot NONE =
+  public static final MetadataSnapshot NONE =
       new MetadataSnapshot(Incarnation.NONE, new MetadataPosition(0, 0, 0), MetadataImage.EMPTY);
 
   static final BinaryCodec<MetadataSnapshot> CODEC = BinaryCodec.of(MetadataSnapshot.class);
 
   /** Returns the newest state in the frames of a {@link LogHost#committedStorage}. */
-public static MetadataSnapshot read(List<byte[]> frames) {
- MemoryLogStorage storage = new MemoryLogStorage(); storage.replace(frames);
- return new LocalCopy(storage, LogSettings.DEFAULT).current();
-}
+  public static MetadataSnapshot read(List<byte[]> frames) {
+    MemoryLogStorage storage = new MemoryLogStorage();
+    storage.replace(frames);
+    return new LocalCopy(storage, LogSettings.DEFAULT).current();
+  }
 
-public ClusterImage cluster() { return image.cluster(); }
+  public ClusterImage cluster() {
+    return image.cluster();
+  }
 
-/** Returns the start of the next incarnation. Terms and offsets continue. */
+  /** Returns the start of the next incarnation. Terms and offsets continue. */
   MetadataSnapshot nextIncarnation(VoterId founder, MetadataImage first) {
     byte[] id = BinaryCodec.of(VoterId.class).encode(founder);
     return new MetadataSnapshot(

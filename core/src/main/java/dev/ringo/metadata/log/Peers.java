@@ -67,13 +67,20 @@ final class Peers {
   }
 
   /** Returns another address at which the sender's node has registered, and was heard recently. */
-Optional<String> originalOf(Sender sender, ClusterImage image) {
- return sender.store().flatMap(store -> image.find(store.node()))
-  .filter(it -> !it.location().address().equals(sender.address()) && wasHeardWithin(it.voter().id(), LogSettings.SILENCE_MILLIS))
-  .flatMap(it -> last(it.voter().id()).map(Sender::address).filter(it.location().address()::equals));
-}
+  Optional<String> originalOf(Sender sender, ClusterImage image) {
+    return sender
+        .store()
+        .flatMap(store -> image.find(store.node()))
+        .filter(
+            it ->
+                !it.location().address().equals(sender.address())
+                    && wasHeardWithin(it.voter().id(), LogSettings.SILENCE_MILLIS))
+        .flatMap(
+            it ->
+                last(it.voter().id()).map(Sender::address).filter(it.location().address()::equals));
+  }
 
-Optional<Sender> last(VoterId voter) {
+  Optional<Sender> last(VoterId voter) {
     return Optional.ofNullable(contacts.get(voter)).map(Contact::sender);
   }
 

@@ -1,10 +1,8 @@
 package dev.ringo.metadata.log;
 
-import dev.ringo.metadata.image.ClusterRecord;
-
 import dev.ringo.membership.StoreId;
+import dev.ringo.metadata.image.ClusterRecord;
 import dev.ringo.metadata.image.MetadataImage;
-import dev.ringo.metadata.image.MetadataRecord;
 import dev.ringo.metadata.image.StoreRegistration;
 import java.util.Comparator;
 import java.util.List;
@@ -19,8 +17,9 @@ import java.util.stream.Stream;
  * @param running the stores that were heard recently, the latest last
  */
 record Recovery(MetadataSnapshot current, List<StoreId> lost, List<Sender> running) {
-static final String REMEDY = "Its data is untouched: import what only it has with 'ringo salvage DIR', and start it" + " with an empty directory";
-
+  static final String REMEDY =
+      "Its data is untouched: import what only it has with 'ringo salvage DIR', and start it"
+          + " with an empty directory";
 
   /** Returns what prevents the recovery, and what to do about it. */
   Optional<String> obstacle() {
@@ -57,7 +56,14 @@ static final String REMEDY = "Its data is untouched: import what only it has wit
   }
 
   /** Returns the first image of the next incarnation. There must be no obstacle. */
-  MetadataImage image() { return current.image().with(new ClusterRecord.ForgetStores(lost).applyTo(current.cluster(), current.position().offset() + 1).orElseThrow().withUnconfirmedRecovery(true));
+  MetadataImage image() {
+    return current
+        .image()
+        .with(
+            new ClusterRecord.ForgetStores(lost)
+                .applyTo(current.cluster(), current.position().offset() + 1)
+                .orElseThrow()
+                .withUnconfirmedRecovery(true));
   }
 
   private Stream<StoreId> survivors() {
@@ -74,14 +80,13 @@ static final String REMEDY = "Its data is untouched: import what only it has wit
 
   /** Returns why a member must never rejoin a cluster in this state. */
   static Optional<String> refusal(MetadataSnapshot current, Sender member) {
-    if (member.store().filter(current.cluster().forgotten()::contains).isPresent()) {
+    if (member.store().filter(current.cluster()::isForgotten).isPresent()) {
       return Optional.of("an operator has forgotten this node, which is final. " + REMEDY);
     }
     boolean isOfOldIncarnation =
         member.isRegistered() && !member.incarnation().continues(current.incarnation());
     return isOfOldIncarnation && member.store().flatMap(current.cluster()::find).isEmpty()
-        ? Optional.of(
-            "the cluster was recovered without this node. " + REMEDY)
+        ? Optional.of("the cluster was recovered without this node. " + REMEDY)
         : Optional.empty();
   }
 }

@@ -1,12 +1,10 @@
 package dev.ringo.metadata.log;
 
-import dev.ringo.metadata.image.ClusterRecord;
-
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.ringo.membership.StoreId;
 import dev.ringo.metadata.image.ClusterImage;
-import dev.ringo.metadata.image.MetadataRecord;
+import dev.ringo.metadata.image.ClusterRecord;
 import dev.ringo.metadata.image.StoreLocation;
 import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.metadata.image.VoterId;
@@ -20,12 +18,14 @@ final class Registrar {
   private static final long TIMEOUT_MILLIS = 10_000;
 
   /** The interval of checkpoints while the members do not change. A longer rollback is detected. */
-private static final long CHECKPOINT_MILLIS = 10 * 60_000;
+  private static final long CHECKPOINT_MILLIS = 10 * 60_000;
 
-private final StoreId store;
+  private final StoreId store;
   private final StoreLocation location;
   private CompletableFuture<ProposalOutcome> inFlight = completedFuture(ProposalOutcome.APPLIED);
-  private boolean isLeaving; private boolean isInvited; private long checkpointMillis;
+  private boolean isLeaving;
+  private boolean isInvited;
+  private long checkpointMillis;
 
   /** The voter id with which this process was seen registered. */
   private Optional<VoterId> registered = Optional.empty();
@@ -39,9 +39,11 @@ private final StoreId store;
     return store;
   }
 
-  void invite() { isInvited = true; }
+  void invite() {
+    isInvited = true;
+  }
 
-void leave() {
+  void leave() {
     isLeaving = true;
   }
 
@@ -54,37 +56,53 @@ void leave() {
    * turns.
    */
   void advance(LocalCopy copy, VoterProgress voter, PendingRequests requests, long now) {
-ClusterImage cluster = copy.current().cluster();
-Optional<StoreRegistration> ofNode = cluster.find(store.node());
+    ClusterImage cluster = copy.current().cluster();
+    Optional<StoreRegistration> ofNode = cluster.find(store.node());
     Optional<VoterId> own =
         ofNode
             .map(StoreRegistration::voter)
             .filter(it -> it.process() == voter.process())
             .map(VoterProgress::id);
-    if (registered.isEmpty()) { checkpointMillis = now; }
-registered = own.or(() -> registered);
-    if (inFlight.isDone()) { next(copy, voter, now).ifPresent(record -> inFlight = requests.propose(record, now + TIMEOUT_MILLIS)); }
-}
+    if (registered.isEmpty()) {
+      checkpointMillis = now;
+    }
+    registered = own.or(() -> registered);
+    if (inFlight.isDone()) {
+      next(copy, voter, now)
+          .ifPresent(record -> inFlight = requests.propose(record, now + TIMEOUT_MILLIS));
+    }
+  }
 
-private Optional<ClusterRecord> next(LocalCopy copy, VoterProgress voter, long now) {
- ClusterImage cluster = copy.current().cluster();
- long offset = copy.current().position().offset();
- if (isLeaving) {
-  return cluster.find(store).map(any -> new ClusterRecord.UnregisterStore(store, offset));
- } else if (cluster.find(store.node()).isEmpty() || !registered.equals(Optional.of(voter.id()))) {
-  return isInvited || !voter.isUnused() || cluster.find(store).isPresent()
-    ? Optional.of(new ClusterRecord.RegisterStore(store, location, voter, copy.checkpoint(), offset)) : Optional.empty();
- } else if (isCheckpointDue(cluster, now)) {
-  checkpointMillis = now;
-  copy.saveCheckpoint();
-  return Optional.of(new ClusterRecord.Checkpoint(location.uid(), copy.checkpoint()));
- }
- return Optional.empty();
-}
+  private Optional<ClusterRecord> next(LocalCopy copy, VoterProgress voter, long now) {
+    ClusterImage cluster = copy.current().cluster();
+    long offset = copy.current().position().offset();
+    if (isLeaving) {
+      return cluster.find(store).map(any -> new ClusterRecord.UnregisterStore(store, offset));
+    } else if (cluster.find(store.node()).isEmpty()
+        || !registered.equals(Optional.of(voter.id()))) {
+      return isInvited || !voter.isUnused() || cluster.find(store).isPresent()
+          ? Optional.of(
+              new ClusterRecord.RegisterStore(store, location, voter, copy.checkpoint(), offset))
+          : Optional.empty();
+    } else if (isCheckpointDue(cluster, now)) {
+      checkpointMillis = now;
+      copy.saveCheckpoint();
+      return Optional.of(new ClusterRecord.Checkpoint(location.uid(), copy.checkpoint()));
+    }
+    return Optional.empty();
+  }
 
-/** Waits for a heartbeat's time, so that a burst of changes costs few checkpoints. */
-private boolean isCheckpointDue(ClusterImage cluster, long now) {
- return !location.isInMemory() && cluster.findProcess(location.uid())
-   .filter(own -> now - checkpointMillis >= (own.history().checkpoint() < cluster.version() ? LogSettings.HEARTBEAT_MILLIS : CHECKPOINT_MILLIS)).isPresent();
-}
+  /** Waits for a heartbeat's time, so that a burst of changes costs few checkpoints. */
+  private boolean isCheckpointDue(ClusterImage cluster, long now) {
+    return !location.isInMemory()
+        && cluster
+            .findProcess(location.uid())
+            .filter(
+                own ->
+                    now - checkpointMillis
+                        >= (own.history().checkpoint() < cluster.version()
+                            ? LogSettings.HEARTBEAT_MILLIS
+                            : CHECKPOINT_MILLIS))
+            .isPresent();
+  }
 }

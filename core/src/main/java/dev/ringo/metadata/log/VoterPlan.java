@@ -33,10 +33,16 @@ record VoterPlan(
   /** Exceeds the number of pairs of voters, so that zones count before hosts. */
   private static final int SHARED_ZONE_COST = 100;
 
-  /** Grows only with running stores, because an absent voter would add to the majority and never vote. */
-private int wanted() {
- long present = image.stores().stream().filter(it -> running.contains(it.voter().id())).count();
- long stores = Math.min(image.stores().size(), Math.max(present, current.voters().size()));
+  /**
+   * Grows only with running stores, because an absent voter would add to the majority and never
+   * vote.
+   */
+  private int wanted() {
+    long present = image.stores().stream().filter(it -> running.contains(it.voter().id())).count();
+    return votersAmong(Math.min(image.stores().size(), Math.max(present, current.voters().size())));
+  }
+
+  static int votersAmong(long stores) {
     return stores >= 5 ? 5 : stores >= 3 ? 3 : 1;
   }
 
@@ -64,7 +70,7 @@ private int wanted() {
   }
 
   private boolean isEligible(VoterId voter) {
-    return image.find(voter).filter(it -> it.state() != StoreRegistration.State.LOST).isPresent() && !overdue.contains(voter);
+    return image.mayVote(voter) && !overdue.contains(voter);
   }
 
   private Optional<VoterId> surplus() {

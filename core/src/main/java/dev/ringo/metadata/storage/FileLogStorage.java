@@ -1,7 +1,5 @@
 package dev.ringo.metadata.storage;
 
-import java.util.OptionalLong;
-
 import dev.ringo.format.file.Disk;
 import java.io.Closeable;
 import java.io.IOException;
@@ -16,6 +14,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.zip.CRC32;
 
@@ -80,14 +79,16 @@ public final class FileLogStorage implements LogStorage, Closeable {
   }
 
   /** Returns the frames of a file without changing it; none if it is missing or damaged. */
-public static List<byte[]> framesOf(Path path) throws IOException {
- if (!Files.exists(path)) { return List.of(); }
- try (FileLogStorage storage = new FileLogStorage(FileChannel.open(path))) {
-  return storage.load(path).isPresent() ? storage.validFrames() : List.of();
- }
-}
+  public static List<byte[]> framesOf(Path path) throws IOException {
+    if (!Files.exists(path)) {
+      return List.of();
+    }
+    try (FileLogStorage storage = new FileLogStorage(FileChannel.open(path))) {
+      return storage.load(path).isPresent() ? storage.validFrames() : List.of();
+    }
+  }
 
-private static Optional<FileLogStorage> openIfIntact(Path path) throws IOException {
+  private static Optional<FileLogStorage> openIfIntact(Path path) throws IOException {
     FileLogStorage storage =
         new FileLogStorage(
             FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE));
@@ -102,11 +103,15 @@ private static Optional<FileLogStorage> openIfIntact(Path path) throws IOExcepti
     }
   }
 
-  /** Finds the frames, and returns the end of those known to be synced; empty if the file is damaged. */
-private OptionalLong load(Path path) throws IOException {
+  /**
+   * Finds the frames, and returns the end of those known to be synced; empty if the file is
+   * damaged.
+   */
+  private OptionalLong load(Path path) throws IOException {
     ByteBuffer header = ByteBuffer.wrap(Disk.read(file, 0, HEADER_BYTES));
     if (header.limit() < HEADER_BYTES
-        || header.getInt(HEADER_BYTES - Integer.BYTES) != crcOf(header)) { return OptionalLong.empty();
+        || header.getInt(HEADER_BYTES - Integer.BYTES) != crcOf(header)) {
+      return OptionalLong.empty();
     }
     int version = header.getInt();
     if (version != VERSION) {
@@ -118,9 +123,12 @@ private OptionalLong load(Path path) throws IOException {
     start = header.getLong();
     long synced = header.getLong();
     end = start + sizeOf(validFrames());
-    return end < synced ? OptionalLong.empty() : OptionalLong.of(synced); }
+    return end < synced ? OptionalLong.empty() : OptionalLong.of(synced);
+  }
 
-private boolean recover(Path path) throws IOException { OptionalLong synced = load(path); if (synced.isEmpty()) {
+  private boolean recover(Path path) throws IOException {
+    OptionalLong synced = load(path);
+    if (synced.isEmpty()) {
       return false;
     }
     // After a failed fsync, the page cache can hold frames that the disk lacks.

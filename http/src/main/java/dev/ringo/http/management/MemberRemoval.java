@@ -15,6 +15,7 @@ import dev.ringo.http.exchange.Replies;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -99,7 +100,7 @@ final class MemberRemoval {
 
   private CompletionStage<HttpResponse> forget(NodeId node, Member member) {
     return client
-        .forget(view.nameOf(node).toString(), timeout)
+        .forget(List.of(view.nameOf(node).toString()), timeout)
         .thenCompose(
             missing ->
                 missing

@@ -5,11 +5,13 @@ import akka.http.javadsl.model.StatusCode;
 import akka.http.javadsl.model.StatusCodes;
 import com.typesafe.config.Config;
 import dev.ringo.client.LeaveStatus;
+import dev.ringo.client.ReadException;
 import dev.ringo.client.RingoClient;
 import dev.ringo.http.console.Console;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.Caller;
 import dev.ringo.http.exchange.ErrorCode;
+import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.Operation;
 import dev.ringo.http.exchange.Permission;
 import dev.ringo.http.exchange.Replies;
@@ -29,10 +31,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 public final class Monitoring {
 
   private static final String COMMAND = "Ringo-Command";
+
+  /** Exceeds the time for which a recovery first waits for an election. */
+  private static final Duration FORGET_TIMEOUT = Duration.ofSeconds(25);
 
   private final RingoClient client;
   private final ReplicaRequests replicas;
@@ -93,7 +99,8 @@ public final class Monitoring {
               : requireCommandHeader(call, "scrub", () -> scrub(timeout));
       case FORGET -> {
         Optional<String> node = call.parameters().latin1("name");
-        yield requireCommandHeader(call, "forget", () -> forget(node, timeout));
+        Duration limit = call.timeout(any -> FORGET_TIMEOUT);
+        yield requireCommandHeader(call, "forget", () -> forget(node, limit));
       }
       default ->
           console
@@ -184,15 +191,18 @@ public final class Monitoring {
       return CompletableFuture.completedFuture(
           ErrorCode.BAD_PARAMETER.reply(nameMissing("a node as listed by /mon/ring/health")));
     }
+    List<String> nodes =
+        Stream.of(node.get().split(",", -1)).filter(name -> !name.isEmpty()).toList();
     return client
-        .forget(node.get(), timeout)
+        .forget(nodes, timeout)
         .thenApply(
             isMissing ->
                 isMissing
                     ? Replies.json(StatusCodes.ACCEPTED, Map.of("forgotten", node.get()))
                     : ErrorCode.BAD_PARAMETER.reply(
                         node.get()
-                            + " is not missing: it is responding, left gracefully, or was never a member."));
+                            + " is not missing: it is responding, left gracefully, or was never a member."))
+        .exceptionally(failed -> Failures.coded(ReadException.failureOf(failed)));
   }
 
   private CompletionStage<HttpResponse> scrub(Duration timeout) {

@@ -58,10 +58,7 @@ final class RemovalSafety {
     if (!health.outage().ahead().isEmpty()) {
       risks.add("the newest values are lost if only the missing nodes have them");
     }
-    if (health.outage().hasUnseenNodes()) {
-      risks.add(
-          "domains and tables that were only on the missing nodes are lost, if there are any");
-    }
+
     if (risks.isEmpty()) {
       uncertainty(health).ifPresent(risks::add);
     }

@@ -68,8 +68,8 @@ abstract class FakeStatus extends AbstractRingoClient {
   }
 
   @Override
-  public CompletionStage<Boolean> forget(String node, Duration timeout) {
-    return done(forgotten.add(node));
+  public CompletionStage<Boolean> forget(List<String> nodes, Duration timeout) {
+    return done(forgotten.addAll(nodes));
   }
 
   @Override

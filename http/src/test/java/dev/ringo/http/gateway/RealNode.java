@@ -9,7 +9,6 @@ import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.client.RingoClient;
-import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
 import dev.ringo.embedded.RingoStore;
 import dev.ringo.http.auth.Tokens;
@@ -118,10 +117,9 @@ final class RealNode implements AutoCloseable {
     return new RealNode(overrides, system -> {}, system -> {});
   }
 
-  /** Starts a node that waits for a majority, and never joins a cluster. */
+  /** Starts a node that never joins a cluster. */
   static RealNode waiting(String overrides) {
-    return new RealNode(
-        overrides, false, any -> {}, system -> ClusterView.get(system).waitForMajority(List.of()));
+    return new RealNode(overrides, false, any -> {}, any -> {});
   }
 
   RingoClient client() {

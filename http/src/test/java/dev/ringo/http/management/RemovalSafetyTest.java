@@ -98,12 +98,11 @@ final class RemovalSafetyTest {
             List.of(DomainName.of("prices")),
             List.of(),
             List.of(),
-            true,
             0,
             List.of(),
             List.of(),
             List.of());
-    assertThat(down()).contains("last writes: prices", "only on the missing nodes");
+    assertThat(down()).contains("last writes: prices");
   }
 
   @Test

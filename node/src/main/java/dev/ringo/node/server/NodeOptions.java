@@ -35,11 +35,11 @@ public record NodeOptions(
   }
 
   /**
-   * Whether the node may form a new cluster: it is the first seed, has never been a member, and no
+   * Whether the node may form a new cluster: it is the first seed, knows no other nodes, and no
    * other seed is running.
    */
-  boolean mayFormCluster(List<Endpoint> lastMembers, Predicate<Endpoint> isRunning) {
-    return !joinsOthers() && lastMembers.isEmpty() && join.stream().noneMatch(isRunning);
+  boolean mayFormCluster(boolean hasOtherNodes, Predicate<Endpoint> isRunning) {
+    return !joinsOthers() && !hasOtherNodes && join.stream().noneMatch(isRunning);
   }
 
   Endpoint cluster() {

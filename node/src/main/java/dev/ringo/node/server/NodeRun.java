@@ -8,12 +8,11 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
 import akka.cluster.MemberStatus;
-import akka.cluster.UniqueAddress;
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigValueFactory;
 import dev.ringo.client.RingoClient;
-import dev.ringo.cluster.ClusterView;
-import dev.ringo.cluster.VoteStorage;
+import dev.ringo.cluster.LogFiles;
+import dev.ringo.cluster.LogMemory;
+import dev.ringo.cluster.MetadataLog;
 import dev.ringo.embedded.RingoStore;
 import dev.ringo.http.auth.Tokens;
 import dev.ringo.http.gateway.Gateway;
@@ -32,7 +31,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,13 +51,11 @@ final class NodeRun {
   private static final Logger LOG = LoggerFactory.getLogger(NodeRun.class);
   private static final int MAX_ATTEMPTS = 5;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-  private static final Duration DUPLICATE_ID_TIMEOUT = Duration.ofSeconds(15);
+
   private static final Duration MIN_JOIN_BACKOFF = Duration.ofMillis(300);
 
   /** Maximum backoff between attempts. A very busy node may take as long to answer. */
   private static final Duration MAX_JOIN_BACKOFF = Duration.ofSeconds(20);
-
-  private static final Duration REJOIN_INTERVAL = Duration.ofSeconds(2);
 
   /** Time for an actor system to terminate. After it, only a new process can join again. */
   private static final Duration TERMINATION_TIMEOUT = Duration.ofMinutes(1);
@@ -69,20 +65,16 @@ final class NodeRun {
 
   /** The state that survives a restart of the node's actor system. */
   private static final class ProcessState {
-    final LastMembers lastMembers;
+
     final NodeMemory replicas = new NodeMemory();
-    final VoteStorage votes = new VoteStorage();
+    final LogMemory log = new LogMemory();
     final Set<String> roles;
     Optional<TlsBootstrap> encryption = Optional.empty();
-    Optional<Endpoint> newerCluster = Optional.empty();
+
     boolean isReady;
 
     ProcessState(NodeOptions options) {
-      lastMembers =
-          options
-              .directory()
-              .map(directory -> LastMembers.in(directory.path()))
-              .orElseGet(LastMembers::inMemory);
+
       // Computed once, as the roles contain the id of the store.
       roles = options.roles();
     }
@@ -111,12 +103,11 @@ final class NodeRun {
       boolean untilStdinEnds,
       PrintStream out) {
     ProcessState processState = new ProcessState(options);
-    Config config = config(options, processState);
+    Config config = NodeConfig.of(options, processState.roles);
     NodeLog.apply(config);
     checkGateway(config, options);
     Ports.requireFree(options.address().host(), options.address().ports());
-    boolean mayFormCluster =
-        options.mayFormCluster(otherLastMembers(options, processState), Endpoint::isListening);
+    boolean mayFormCluster = options.mayFormCluster(hasOtherNodes(options), Endpoint::isListening);
     processState.encryption =
         TlsBootstrap.prepare(config, options.address(), mayFormCluster, invitation);
     GracefulShutdown stop = GracefulShutdown.install(config.getDuration("ringo.node.stop-timeout"));
@@ -154,28 +145,17 @@ final class NodeRun {
           throw e;
         }
         LOG.warn("The cluster removed this node as unreachable; rejoining");
-        // After a long network partition, the last members are only those on this node's side.
-        processState.newerCluster =
-            processState.votes.takeNewerCluster().map(SeedNodes::endpointOf);
       }
     }
   }
 
-  private static Config config(NodeOptions options, ProcessState processState) {
-    Config config = NodeConfig.of(options, processState.roles);
-    // After a restart, a node first waits for others that may already be in a cluster.
-    return otherLastMembers(options, processState).isEmpty()
-        ? config
-        : config.withValue("akka.cluster.seed-node-timeout", ConfigValueFactory.fromAnyRef("10 s"));
-  }
-
-  private static List<Endpoint> otherLastMembers(NodeOptions options, ProcessState processState) {
-    return Stream.concat(
-            processState.lastMembers.read(options.join()).stream(),
-            processState.newerCluster.stream())
-        .distinct()
-        .filter(member -> !SeedNodes.isSame(member, options.cluster()))
-        .toList();
+  private static boolean hasOtherNodes(NodeOptions options) {
+    try {
+      return options.directory().isPresent()
+          && LogFiles.hasOtherNodes(options.directory().get().path());
+    } catch (IOException e) {
+      throw CommandFailure.failed("the metadata log cannot be read: " + e.getMessage());
+    }
   }
 
   private static void checkGateway(Config config, NodeOptions options) {
@@ -189,9 +169,9 @@ final class NodeRun {
   private static ActorSystem<Void> createSystem(NodeOptions options, ProcessState processState) {
     ActorSystemSetup setup =
         ActorSystemSetup.create(
-            BootstrapSetup.create(config(options, processState)),
+            BootstrapSetup.create(NodeConfig.of(options, processState.roles)),
             processState.replicas,
-            processState.votes);
+            processState.log);
     try {
       return ActorSystem.create(Behaviors.empty(), "ringo", setup);
     } catch (Exception e) { // Scala throws undeclared checked exceptions.
@@ -207,10 +187,10 @@ final class NodeRun {
     // Before it joins, the node has no cluster to leave.
     stop.register(system);
     join(cluster);
-    awaitShards();
+
     processState.encryption.ifPresent(encryption -> encryption.scheduleRenewal(system));
     InetSocketAddress gateway = boundGateway.orElseGet(this::bindGateway);
-    ClusterView.get(system).endWaitForMajority();
+
     Endpoint address = SeedNodes.endpointOf(cluster.selfMember().address());
     if (!processState.isReady) {
       printReady(out, address, gateway);
@@ -272,46 +252,43 @@ final class NodeRun {
   private void join(Cluster cluster) {
     CompletableFuture<Done> up = new CompletableFuture<>();
     cluster.registerOnMemberUp(() -> up.complete(Done.done()));
-    // If the others do not respond, the first seed forms a cluster alone. The clusters merge later.
-    Address self = cluster.selfAddress();
-    processState.votes.join(
-        SeedNodes.of(self, options.join()).stream().filter(one -> !one.equals(self)).toList());
-    List<Endpoint> last = otherLastMembers(options, processState);
-    if (last.isEmpty() && forgotten().isEmpty()) {
-      joinOthers(cluster, up);
-    } else {
-      rejoin(cluster, last, up);
+    MetadataLog log = MetadataLog.get(system);
+    List<Address> seeds = SeedNodes.of(cluster.selfAddress(), options.join());
+    log.addSeeds(seeds);
+    warnIfMoved();
+    if (!options.joinsOthers()
+        && processState.encryption.filter(TlsBootstrap::hasNewAuthority).isEmpty()) {
+      awaitDiscovery(log, cluster);
     }
-    requireUniqueNodeId(cluster);
-    expect(last);
-    processState.lastMembers.track(system, setting("forget-member-after"));
+
+    if (log.isNew() && !options.joinsOthers()) {
+      if (options.join().isEmpty()) {
+        LOG.info("Forming a new cluster, which other nodes join with --join {}", options.cluster());
+      }
+      cluster.joinSeedNodes(seeds);
+    } else if (log.isNew()) {
+      joinOthers(log, cluster, seeds, up);
+    }
+    awaitReady(log, up);
     options
         .directory()
         .ifPresent(directory -> LastAddress.in(directory.path()).write(options.address()));
   }
 
   /**
-   * Joins the nodes of {@code --join}, or forms a new cluster. Tries only if a port is open, and
-   * with exponential backoff, as each attempt cancels the previous one. Fails if no port was open
-   * for {@code ringo.node.join-timeout}, or if no node accepted the join within the start timeout.
+   * Joins the nodes of {@code --join}, until their metadata log takes that over. Tries only if a
+   * port is open, and with exponential backoff, as each attempt cancels the previous one. Fails if
+   * no port was open for {@code ringo.node.join-timeout}, or if no node accepted the join within
+   * the start timeout.
    */
-  private void joinOthers(Cluster cluster, CompletableFuture<Done> up) {
-    List<Address> seeds = SeedNodes.of(cluster.selfAddress(), options.join());
-    if (seeds.get(0).equals(cluster.selfAddress())) {
-      if (options.join().isEmpty()) {
-        LOG.info("Forming a new cluster, which other nodes join with --join {}", options.cluster());
-      }
-      cluster.joinSeedNodes(seeds);
-      waiting.await("joining", up);
-      return;
-    }
-    Rejoin.announceJoinOnly(system, up);
+  private void joinOthers(
+      MetadataLog log, Cluster cluster, List<Address> seeds, CompletableFuture<Done> up) {
     Duration limit = setting("join-timeout");
     Duration limitIfOpen = setting("start-timeout");
     Duration backoff = MIN_JOIN_BACKOFF;
     long begin = System.nanoTime();
     long lastOpen = begin;
-    while (cluster.selfMember().status().equals(MemberStatus.removed())) {
+    while (log.isNew() && cluster.selfMember().status().equals(MemberStatus.removed())) {
       if (System.nanoTime() - begin > limitIfOpen.toNanos()) {
         throw waiting.joinTimedOut(limitIfOpen);
       } else if (options.join().stream().anyMatch(Endpoint::isListening)) {
@@ -325,63 +302,52 @@ final class NodeRun {
         waiting.awaitAtMost(POLL_INTERVAL, up);
       }
     }
-    waiting.await("joining", up);
   }
 
-  /** Waits until the cluster has removed a former process of this node. */
-  private void requireUniqueNodeId(Cluster cluster) {
-    CompletableFuture<Void> never = new CompletableFuture<>();
-    long since = System.nanoTime();
-    boolean hasWarned = false;
-    while (!cluster.selfUniqueAddress().equals(registeredAddress())) {
-      UniqueAddress other = registeredAddress();
-      if (!hasWarned && other != null && !other.equals(cluster.selfUniqueAddress())) {
-        hasWarned = true;
-        LOG.warn(
-            "The member at {} has the same node id; waiting up to {} s for its removal. {}.",
-            SeedNodes.endpointOf(other.address()),
-            DUPLICATE_ID_TIMEOUT.toSeconds(),
-            CLONE_REMEDY);
-      }
-      if (System.nanoTime() - since > DUPLICATE_ID_TIMEOUT.toNanos()) {
-        throw CommandFailure.failed(
-            "the member at %s is node %s too: is one of their directories a copy of the other?"
-                .formatted(registeredAddress(), options.id()));
-      }
-      waiting.awaitAtMost(POLL_INTERVAL, never);
+  /**
+   * Keeps a first seed that has lost its state from starting a second cluster: a majority of the
+   * seeds, and all running ones, must have no log either.
+   */
+  private void awaitDiscovery(MetadataLog log, Cluster cluster) {
+    List<Endpoint> silent = new ArrayList<>(options.join());
+    silent.removeIf(seed -> SeedNodes.isSame(seed, options.cluster()));
+    int seeds = silent.size() + 1;
+    if (log.isNew() && seeds > 1) {
+      LOG.info("Asking {} whether a cluster exists. A majority of --join must be running", silent);
+    }
+    while (log.isNew()
+        && (2 * silent.size() >= seeds || silent.stream().anyMatch(Endpoint::isListening))) {
+      waiting.pause("waiting for a majority of the nodes of --join", POLL_INTERVAL);
+      silent.removeIf(
+          seed ->
+              SeedNodes.of(cluster.selfAddress(), List.of(seed)).stream()
+                  .anyMatch(log::isKnownToHaveNoLog));
     }
   }
 
-  private UniqueAddress registeredAddress() {
-    return ClusterView.get(system).membership().addresses().get(options.id());
+  /**
+   * Time in a minority does not count toward the start timeout: the node serves reads meanwhile.
+   */
+  private void awaitReady(MetadataLog log, CompletableFuture<Done> up) {
+    while (!up.isDone() || !waiting.await("waiting for its shards", RingoStore.isReady(system))) {
+      if (log.isInMinority()) {
+        waiting.within(setting("start-timeout"));
+        serveInMinority(log);
+      }
+      waiting.pause(up.isDone() ? "waiting for its shards" : "joining", POLL_INTERVAL);
+    }
   }
 
-  private void rejoin(Cluster cluster, List<Endpoint> last, CompletableFuture<Done> up) {
-    warnIfMoved();
-    Endpoint self = options.cluster();
-    List<Endpoint> members = Rejoin.members(last, options.join(), self, Endpoint::isListening);
-    processState.votes.addAddresses(
-        Stream.concat(last.stream(), forgotten().stream())
-            .map(one -> SeedNodes.addressOf(cluster.selfAddress(), one.host(), one.port()))
-            .toList());
-    List<Endpoint> forgottenBefore = forgotten();
-    Rejoin rejoin = new Rejoin(cluster, self, members);
-    Duration limit = setting("rejoin-timeout");
-    long since = System.nanoTime();
-    while (!up.isDone() && System.nanoTime() - since < limit.toNanos()) {
-      rejoin.attempt(forgotten(), !forgottenBefore.containsAll(forgotten()));
-      if (boundGateway.isPresent() || (rejoin.lacksMajority() && !processState.isReady)) {
-        awaitOperator(last, rejoin.running());
-      }
-      waiting.awaitAtMost(REJOIN_INTERVAL, up);
+  private void serveInMinority(MetadataLog log) {
+    if (boundGateway.isEmpty()) {
+      boundGateway = Optional.of(bindGateway());
+      LOG.warn(
+          log.hasImage()
+              ? "Serving only reads until a majority of the nodes is running. If they have new"
+                  + " addresses, name one with --join HOST:PORT. If they are lost, run 'ringo forget'"
+              : "This node has lost its metadata log, and waits for another node's copy. If no copy"
+                  + " is left, start a new cluster and import this directory with 'ringo salvage'");
     }
-    if (!up.isDone()) {
-      throw CommandFailure.failed(
-          ("could not rejoin the cluster within %d s (ringo.node.rejoin-timeout): a majority"
-                  + " of the last members, %s, must be running. %s")
-              .formatted(limit.toSeconds(), members, Rejoin.REMEDY));
-    }
-    waiting.within(setting("start-timeout"));
   }
 
   /** A clone looks like a node that has moved, and waits for the cluster of its original. */
@@ -397,39 +363,12 @@ final class NodeRun {
                     CLONE_REMEDY));
   }
 
-  private List<Endpoint> forgotten() {
-    return ClusterView.get(system).forgottenAddresses().stream().map(Endpoint::parse).toList();
-  }
-
-  private void expect(List<Endpoint> last) {
-    List<Endpoint> expected = new ArrayList<>(last);
-    expected.removeAll(forgotten());
-    ClusterView.get(system).expect(expected.stream().map(Endpoint::toString).toList());
-  }
-
-  /** Opens the gateway before the node has joined, so that an operator can forget lost nodes. */
-  private void awaitOperator(List<Endpoint> last, List<Endpoint> running) {
-    ClusterView.get(system).waitForMajority(running.stream().map(Endpoint::toString).toList());
-    if (boundGateway.isEmpty()) {
-      expect(last);
-      waiting.within(setting("start-timeout"));
-      boundGateway = Optional.of(bindGateway());
-      LOG.info("Serving only 'ringo status' and 'ringo forget' until a majority is running");
-    }
-  }
-
   private InetSocketAddress bindGateway() {
     Endpoint endpoint = new Endpoint(options.address().host(), options.address().httpPort());
     return waiting.awaitBound(
         "--http-port",
         endpoint,
         Gateway.bind(system, RingoClient.get(system), endpoint.host(), endpoint.port()));
-  }
-
-  private void awaitShards() {
-    while (!waiting.await("waiting for its shards", RingoStore.isReady(system))) {
-      waiting.awaitAtMost(POLL_INTERVAL, new CompletableFuture<>());
-    }
   }
 
   private Duration setting(String name) {

@@ -4,6 +4,7 @@ import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.CoordinatedShutdown.Reason;
 import akka.actor.typed.ActorSystem;
+import dev.ringo.cluster.MetadataLog;
 import dev.ringo.node.cli.CommandFailure;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
@@ -59,12 +60,21 @@ final class StartWaits {
 
   <T> T await(String activity, CompletionStage<T> step) {
     CompletableFuture<T> future = step.toCompletableFuture();
-    if (!awaitAtMost(limit.minusNanos(System.nanoTime() - since), future)) {
+    Duration remaining = limit.minusNanos(System.nanoTime() - since);
+    if (remaining.isNegative() || !awaitAtMost(remaining, future)) {
       throw CommandFailure.failed(
           "not ready within %d s: still %s (ringo.node.start-timeout sets the time)"
               .formatted(limit.toSeconds(), activity));
     }
     return future.join();
+  }
+
+  /** Waits between two checks of a condition, and fails after the limit. */
+  void pause(String activity, Duration time) {
+    await(
+        activity,
+        new CompletableFuture<>()
+            .completeOnTimeout(Done.done(), time.toMillis(), TimeUnit.MILLISECONDS));
   }
 
   /** Waits for a step up to a limit. Returns whether the step is done. */
@@ -118,6 +128,9 @@ final class StartWaits {
         CoordinatedShutdown.get(system)
             .getShutdownReason()
             .orElse(CoordinatedShutdown.unknownReason());
+    if (reason instanceof MetadataLog.Refused refused) {
+      throw CommandFailure.failed(refused.reason());
+    }
     if (reason.equals(CoordinatedShutdown.clusterDowningReason())) {
       throw CommandFailure.downed(
           ("the cluster continued without this node, %s: it could not be reached, or it was"

@@ -85,6 +85,14 @@ public final class TlsBootstrap {
     }
   }
 
+  /**
+   * Whether this node has just created the CA, so that it cannot be mistaken for one of an existing
+   * cluster.
+   */
+  boolean hasNewAuthority() {
+    return isNew;
+  }
+
   /** Refuses a reachable node without encryption or tokens, unless the settings allow it. */
   private static void checkOpen(boolean isInsecure, NodeAddress address, boolean isPlain) {
     if (isInsecure) {

@@ -21,14 +21,14 @@ final class NodeOptionsTest {
   /** Its disk may be a new one. It would make certificates that the others refuse. */
   @Test
   void theFirstSeedDoesNotFormASecondCluster() {
-    assertThat(joining(SELF, OTHER).mayFormCluster(List.of(), node -> false)).isTrue();
-    assertThat(joining(SELF, OTHER).mayFormCluster(List.of(), OTHER::equals)).isFalse();
+    assertThat(joining(SELF, OTHER).mayFormCluster(false, node -> false)).isTrue();
+    assertThat(joining(SELF, OTHER).mayFormCluster(false, OTHER::equals)).isFalse();
   }
 
   @Test
   void aFormerMemberOrJoiningNodeDoesNotFormACluster() {
-    assertThat(joining().mayFormCluster(List.of(), node -> false)).isTrue();
-    assertThat(joining().mayFormCluster(List.of(OTHER), node -> false)).isFalse();
-    assertThat(joining(OTHER, SELF).mayFormCluster(List.of(), node -> false)).isFalse();
+    assertThat(joining().mayFormCluster(false, node -> false)).isTrue();
+    assertThat(joining().mayFormCluster(true, node -> false)).isFalse();
+    assertThat(joining(OTHER, SELF).mayFormCluster(false, node -> false)).isFalse();
   }
 }

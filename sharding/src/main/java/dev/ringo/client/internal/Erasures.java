@@ -209,7 +209,7 @@ record Erasures(StatusClient client) {
   /** Looks for the table of backups and for the markers of pending targets. True when in doubt. */
   private CompletionStage<Boolean> mayHaveBackups() {
     DomainName table = BuiltInTables.BACKUPS;
-    if (!client.view.missing().isEmpty() || client.view.known().forgetVersion() != 0) {
+    if (!client.view.missing().isEmpty() || client.view.image().forgottenStores().size() != 0) {
       return CompletableFuture.completedFuture(true);
     }
     return client

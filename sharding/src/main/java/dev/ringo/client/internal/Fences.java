@@ -7,7 +7,6 @@ import dev.ringo.client.ChunkStatus;
 import dev.ringo.client.Failure;
 import dev.ringo.client.ReadException;
 import dev.ringo.entity.EnforceFence;
-import dev.ringo.membership.KnownNode;
 import dev.ringo.membership.StoreId;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
@@ -71,8 +70,7 @@ public final class Fences {
    */
   private CompletionStage<List<StoreId>> uncheckedStores(
       DomainName internalName, Duration timeout) {
-    List<StoreId> forgotten =
-        client.view.known().in(KnownNode.State.FORGOTTEN).map(KnownNode::store).toList();
+    List<StoreId> forgotten = client.view.image().forgotten();
     if (forgotten.isEmpty()) {
       return completedFuture(forgotten);
     }

@@ -19,14 +19,13 @@ import dev.ringo.client.RemovalStatus;
 import dev.ringo.client.ReplicaCountResult;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.cluster.ForgetNode;
 import dev.ringo.cluster.Membership;
 import dev.ringo.cluster.MetadataLog;
-import dev.ringo.cluster.MissingNode;
-import dev.ringo.cluster.VotedDowning;
 import dev.ringo.entity.HandOver;
 import dev.ringo.maintenance.erasure.Eraser;
 import dev.ringo.maintenance.repair.Scrubber;
+import dev.ringo.membership.StoreId;
+import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.DomainSize;
 import dev.ringo.monitoring.HealthHost;
@@ -54,7 +53,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -398,36 +396,30 @@ abstract class StatusClient extends AbstractRingoClient {
   }
 
   @Override
-  public final CompletionStage<Boolean> forget(String node, Duration timeout) {
-    return health(timeout)
+  public final CompletionStage<Boolean> forget(List<String> nodes, Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    return health(timeout.dividedBy(4))
         .thenCompose(
-            health -> {
-              Set<String> missing =
-                  health.missingNodes().stream().map(MissingNode::name).collect(Collectors.toSet());
-              if (!health.forgettable().contains(node)) {
-                return CompletableFuture.completedFuture(false);
-              } else if (missing.contains(node)) {
-                forceRemove(node, missing);
-              }
-              return view.forget(node, health.outage().storesOf(node), timeout)
-                  .thenApply(saved -> true);
-            });
+            health ->
+                health.forgettable().containsAll(nodes)
+                    ? new Forgetting(
+                            MetadataLog.get(system), view, storesOf(nodes, health), deadline)
+                        .run()
+                        .thenApply(done -> true)
+                    : CompletableFuture.completedFuture(false));
   }
 
-  /** Starts the removal of a lost node with the vote of this node, or of another if it has none. */
-  private void forceRemove(String node, Set<String> missing) {
-    Set<NodeId> members = view.membership().addresses().keySet();
-    Optional<NodeId> voter =
-        view.self()
-            .map(NodeName::id)
-            .or(() -> members.stream().filter(id -> !missing.contains(nameOf(id))).findAny());
-    members.stream()
-        .filter(member -> nameOf(member).equals(node))
-        .map(ForgetNode::new)
-        .forEach(lost -> voter.ifPresent(id -> view.tell(id, VotedDowning.VOTER, lost)));
-  }
-
-  private String nameOf(NodeId node) {
-    return view.nameOf(node).toString();
+  /**
+   * A node that has returned with an empty disk keeps its name, and only its old store is meant.
+   */
+  private List<StoreId> storesOf(List<String> nodes, ClusterHealth health) {
+    Stream<StoreId> registered =
+        view.image().stores().stream()
+            .filter(it -> nodes.contains(it.name().toString()))
+            .map(StoreRegistration::store)
+            .filter(store -> !view.membership().reaches(store));
+    return Stream.concat(
+            registered, nodes.stream().flatMap(node -> health.outage().storesOf(node).stream()))
+        .toList();
   }
 }

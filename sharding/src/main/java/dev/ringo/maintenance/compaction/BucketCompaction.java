@@ -288,7 +288,7 @@ final class BucketCompaction {
   }
 
   private ForgetMark forgetMark() {
-    return new ForgetMark(view.known().forgetVersion());
+    return new ForgetMark(view.image().forgottenStores().size());
   }
 
   private void ensureForgetMark() {

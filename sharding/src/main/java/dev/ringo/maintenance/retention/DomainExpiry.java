@@ -257,8 +257,8 @@ final class DomainExpiry {
       catalog.revokeDeletion(domain, self);
       return false;
     }
-    boolean wasForgotten = view.known().find(self).filter(it -> it.forgottenAt() > 0).isPresent();
-    return fence.isPresent() && (isPolicyCurrent.get() || (isGraceOver && !wasForgotten));
+
+    return fence.isPresent() && (isPolicyCurrent.get() || isGraceOver);
   }
 
   private static boolean isProtected(

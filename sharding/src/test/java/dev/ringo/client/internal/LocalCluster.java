@@ -1,9 +1,5 @@
 package dev.ringo.client.internal;
 
-import java.util.stream.Collectors;
-import dev.ringo.metadata.image.ClusterImage;
-import dev.ringo.cluster.MetadataLog;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.Address;
@@ -27,6 +23,7 @@ import dev.ringo.client.RingoClient;
 import dev.ringo.client.Table;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
+import dev.ringo.cluster.MetadataLog;
 import dev.ringo.embedded.RingoStore;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
@@ -34,10 +31,7 @@ import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -195,18 +189,19 @@ public final class LocalCluster implements AutoCloseable {
                 .filter(member -> member.status().equals(MemberStatus.up()))
                 .count()
             == systems.size()
-        && ClusterView.get(system).membership().isStable() && hasSettledLog(system); }
+        && ClusterView.get(system).membership().isStable()
+        && hasSettledLog(system);
+  }
 
-/** Whether all running stores vote that can, so that any minority of them may crash next. */
-private boolean hasSettledLog(ActorSystem<Void> system) {
- MetadataLog log = MetadataLog.get(system);
- long stores = systems.stream().filter(it -> ClusterView.get(it).self().isPresent()).count();
- if (stores == 0 || log.isInMinority()) { return true; }
- ClusterImage image = log.image().cluster();
- Set<Long> running = systems.stream().map(it -> Cluster.get(it).selfMember().uniqueAddress().longUid()).collect(Collectors.toSet());
- long voting = log.status().stream().flatMap(it -> it.voters().voters().stream()).flatMap(it -> image.find(it).stream()).filter(it -> running.contains(it.location().uid())).count();
- return running.stream().filter(it -> image.findProcess(it).isPresent()).count() == stores
-   && voting >= (image.stores().size() > stores ? 1 : Math.min(5, stores - 1 + stores % 2));
+  /** Whether all running stores vote that can, so that any minority of them may crash next. */
+  private boolean hasSettledLog(ActorSystem<Void> system) {
+    MetadataLog log = MetadataLog.get(system);
+    long stores = systems.stream().filter(it -> ClusterView.get(it).self().isPresent()).count();
+    ClusterView view = ClusterView.get(system);
+    return stores == 0
+        || log.isInMinority()
+        || (view.membership().stores().size() == stores
+            && (view.self().isEmpty() || log.hasJoined()));
   }
 
   /** Returns a table as seen by a member, with longer timeouts than the defaults. */
@@ -252,25 +247,14 @@ private boolean hasSettledLog(ActorSystem<Void> system) {
                         system -> Cluster.get(system).state().members().size() == systems.size()));
   }
 
-  /** Sets OUTLIVED to LAST, as if a lagging witness had seen a stopped node depart. */
-  static void recordDeparture(NodeDirectory stopped, NodeDirectory witness) throws IOException {
-    List<String> own =
-        Files.readAllLines(stopped.path().resolve("known-nodes")).stream()
-            .filter(line -> line.startsWith(stopped.node().toString()))
-            .map(line -> line.replaceFirst("(\t\\d+ \\d+ (\\d+) \\d+) \\d+", "$1 $2"))
-            .toList();
-    Files.write(witness.path().resolve("known-nodes"), own, StandardOpenOption.APPEND);
-  }
-
   /** Waits until a number of nodes are missing, and forgets them. */
   void forgetMissing(int member, int count) throws Exception {
     ClusterView view = ClusterView.get(system(member));
-    for (String node :
+    List<String> nodes =
         Awaitility.await("missing nodes")
             .atMost(AWAIT_TIMEOUT)
-            .until(view::missing, missing -> missing.size() == count)) {
-      assertThat(await(client(member).forget(node, AWAIT_TIMEOUT))).isTrue();
-    }
+            .until(view::missing, missing -> missing.size() == count);
+    assertThat(await(client(member).forget(nodes, AWAIT_TIMEOUT))).isTrue();
   }
 
   /** Suspends a member's system actor and its children, and returns an action that resumes them. */

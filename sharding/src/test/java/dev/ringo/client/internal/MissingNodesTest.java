@@ -104,8 +104,6 @@ final class MissingNodesTest {
     assertThat(await(client.put(DOMAIN, bytes("two"), bytes("v"), KEYED)))
         .isInstanceOf(Stored.class);
     cluster.crash(1, 1);
-    LocalCluster.recordDeparture(directories.get(1), directories.get(0));
-    LocalCluster.recordDeparture(directories.get(2), directories.get(0));
     cluster.join(directories.get(0));
     // A put that was resent to the old chunk has an unknown outcome.
     Awaitility.await("the domain to continue")
@@ -134,7 +132,7 @@ final class MissingNodesTest {
 
       for (MissingNode node : await(client.health(AWAIT_TIMEOUT)).missingNodes()) {
         if (!node.name().contains(missing.node().toString())) {
-          assertThat(await(client.forget(node.name(), AWAIT_TIMEOUT))).isTrue();
+          assertThat(await(client.forget(List.of(node.name()), AWAIT_TIMEOUT))).isTrue();
         }
       }
       // The node that is back cannot return its values while its replicas cannot be read.
@@ -314,12 +312,12 @@ final class MissingNodesTest {
               name ->
                   replicas.members().stream()
                       .anyMatch(it -> it.node().equals(NodeName.parse(name).id()))));
-      assertThat(await(client.forget(lost.get(0), AWAIT_TIMEOUT))).isTrue();
+      assertThat(await(client.forget(List.of(lost.get(0)), AWAIT_TIMEOUT))).isTrue();
       assertThat(await(table.withGets(GetOptions.within(ONE_GET)).fetch("k")))
           .isInstanceOf(FailedResult.class);
       assertThat(await(client.health(AWAIT_TIMEOUT)).outage().tables()).contains(prices);
 
-      assertThat(await(client.forget(lost.get(1), AWAIT_TIMEOUT))).isTrue();
+      assertThat(await(client.forget(List.of(lost.get(1)), AWAIT_TIMEOUT))).isTrue();
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
           .untilAsserted(
@@ -407,7 +405,7 @@ final class MissingNodesTest {
                 assertThat(failed.failure().message()).contains(lost.toString());
               });
 
-      assertThat(await(cluster.client(0).forget(lost.toString(), AWAIT_TIMEOUT))).isTrue();
+      assertThat(await(cluster.client(0).forget(List.of(lost.toString()), AWAIT_TIMEOUT))).isTrue();
       Awaitility.await("the learner to continue")
           .atMost(AWAIT_TIMEOUT)
           .until(() -> get(cluster.client(0), "k") instanceof Found);

@@ -76,13 +76,15 @@ final class ProvenDeadTest {
   }
 
   @Test
-  void theLastOfTwoContinuesAlone() {
+  void theVoterOfTwoContinuesAlone() {
     try (LocalCluster cluster = LocalCluster.start(2, 0, SLOW_HEARTBEATS)) {
-      UniqueAddress victim = addressOf(cluster.system(0));
-      awaitWatched(cluster, victim);
-      cluster.system(0).terminate();
-      Awaitility.await().atMost(LIMIT).until(() -> !isMember(cluster.system(1), victim));
-      assertThat(Cluster.get(cluster.system(1)).selfMember().status()).isEqualTo(MemberStatus.up());
+      UniqueAddress victim = addressOf(cluster.system(1));
+      awaitWatched(cluster.system(0), victim);
+
+      cluster.system(1).terminate();
+
+      Awaitility.await().atMost(LIMIT).until(() -> !isMember(cluster.system(0), victim));
+      assertThat(Cluster.get(cluster.system(0)).selfMember().status()).isEqualTo(MemberStatus.up());
     }
   }
 

@@ -204,7 +204,7 @@ final class StorageFaultsTest {
     put(3, 6);
     endBeforeStop = ((ScanResult.Page) scan(ScanCursor.START)).next();
     cluster.crash(1, 1);
-    LocalCluster.recordDeparture(nodes.get(1), nodes.get(2));
+
     return old;
   }
 

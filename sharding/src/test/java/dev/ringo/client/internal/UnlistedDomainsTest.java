@@ -4,21 +4,14 @@ import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ringo.client.CreateOptions;
-import dev.ringo.client.CreateResult.CreateFailed;
-import dev.ringo.client.CreateTableResult.TableCreated;
-import dev.ringo.client.CreateTableResult.TableNotCreated;
 import dev.ringo.client.EraseResult.Erased;
 import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.RingoClient;
-import dev.ringo.client.Table;
-import dev.ringo.client.TableOptions;
-import dev.ringo.cluster.ClusterView;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.replica.NodeDirectory;
 import dev.ringo.replica.Replica;
@@ -28,7 +21,6 @@ import dev.ringo.ring.NodeId;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Order;
@@ -89,57 +81,6 @@ final class UnlistedDomainsTest {
               () ->
                   assertThat(await(client.health(AWAIT_TIMEOUT)).summary())
                       .isEqualTo("1 chunk is under-replicated; 1 is catching up."));
-    }
-  }
-
-  @Test
-  void aDomainThatOnlyAMissingNodeMayHaveIsNotReportedAbsent() throws Exception {
-    try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
-      ClusterView.get(cluster.system(0)).expect(List.of("127.0.0.1:1", "127.0.0.1:2"));
-      RingoClient client = cluster.client(0);
-      assertMayExist(await(client.delete(NAME, BRIEF)));
-      assertMayExist(await(client.changePolicy(NAME, List.of(), BRIEF)));
-      assertMayExist(await(client.erase(NAME, bytes("k"), BRIEF)));
-      assertThatThrownBy(() -> await(client.erasures(BRIEF))).hasMessageContaining("127.0.0.1:1");
-    }
-  }
-
-  /** Each backup asks for the erasures. */
-  @Test
-  void aMajorityKnowsThatNothingWasErased() throws Exception {
-    try (LocalCluster cluster = LocalCluster.start(2, 0, Map.of())) {
-      ClusterView.get(cluster.system(0)).expect(List.of("127.0.0.1:1"));
-      ClusterView.get(cluster.system(1)).expect(List.of("127.0.0.1:1"));
-      assertThat(await(cluster.client(0).erasures(AWAIT_TIMEOUT))).isEmpty();
-    }
-  }
-
-  /** A second domain of the name would hide the values of the first one. */
-  @Test
-  void nothingIsCreatedWhileMissingNodesMayHaveAllItsReplicas() throws Exception {
-    try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
-      ClusterView view = ClusterView.get(cluster.system(0));
-      view.expect(List.of("127.0.0.1:1", "127.0.0.1:2"));
-      RingoClient client = cluster.client(0);
-      assertThat(await(client.create(NAME, CreateOptions.within(BRIEF).withReplicas(2))))
-          .isInstanceOf(CreateFailed.class)
-          .asString()
-          .contains("missing nodes: 127.0.0.1:1");
-      assertThat(await(client.create(NAME, CreateOptions.within(BRIEF).withReplicas(3))))
-          .as("the existing domain may have fewer replicas")
-          .isInstanceOf(CreateFailed.class);
-      Table<byte[], byte[]> table = cluster.table(0, DomainName.of("prices"));
-      assertThat(await(table.create(TableOptions.within(BRIEF).withReplicas(3))))
-          .isInstanceOf(TableNotCreated.class)
-          .asString()
-          .contains("missing nodes: 127.0.0.1:1");
-      assertThat(await(table.create(TableOptions.within(BRIEF).onAllNodes())))
-          .as("a minority creates no table")
-          .isInstanceOf(TableNotCreated.class);
-      assertThat(await(client.forget("127.0.0.1:1", AWAIT_TIMEOUT))).isTrue();
-      assertThat(await(client.forget("127.0.0.1:2", AWAIT_TIMEOUT))).isTrue();
-      assertThat(await(table.create(TableOptions.within(AWAIT_TIMEOUT).onAllNodes())))
-          .isInstanceOf(TableCreated.class);
     }
   }
 

@@ -78,8 +78,7 @@ final class Dataset implements AutoCloseable {
     List<NodeSpec> specs = new ArrayList<>();
     for (int i = 0; i < nodes; i++) {
       NodeId id = NodeId.parse(key(i).repeat(2));
-      // The nodes get other ports in each run.
-      Files.deleteIfExists(data.resolve(id.toString()).resolve("members"));
+
       specs.add(i == 0 ? spec.withId(id).asFirst() : spec.withId(id));
     }
     cluster = ProcessHarness.onLoopback(directory.resolve("logs"));

@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param id empty for a random id. With the id of a terminated node, the new one gets its
  *     addresses.
  * @param data parent of the directories of nodes on disk; empty for nodes in memory
- * @param first whether the node may form a new cluster if it reaches no other node
+ * @param first whether the node is the first of its own seeds
  * @param launcher the script {@code ringo} that starts the node, with its CDS archive; empty for
  *     the classes of this JVM. By default, the system property {@code ringo.test.launcher}
  */
@@ -78,7 +78,10 @@ public record NodeSpec(
     return new NodeSpec(id, jvmOptions, settings, Optional.of(parent), first, launcher);
   }
 
-  /** Returns the options for a node that may form a new cluster if it reaches no other node. */
+  /**
+   * Returns the options for a node that is the first of its own seeds, and so may form a new
+   * cluster.
+   */
   public NodeSpec asFirst() {
     return new NodeSpec(id, jvmOptions, settings, data, true, launcher);
   }

@@ -98,7 +98,8 @@ public final class ProcessHarness implements AutoCloseable {
     return start(List.of(spec)).get(0);
   }
 
-  private synchronized ProcessNode launch(NodeSpec spec) {
+  /** Starts a node without waiting for it, as it does not get ready in a minority. */
+  public synchronized ProcessNode launch(NodeSpec spec) {
     if (closed) {
       throw new IllegalStateException("the harness is closed");
     }
@@ -130,6 +131,11 @@ public final class ProcessHarness implements AutoCloseable {
         ProcessNode.start(logs, "node-" + started++, id, location, access(), spec, arguments);
     nodes.add(node);
     return node;
+  }
+
+  /** Gives the nodes other addresses at their next starts. */
+  public synchronized void changeAddresses() {
+    locations.clear();
   }
 
   private static List<String> securityArguments(Path certificates) {

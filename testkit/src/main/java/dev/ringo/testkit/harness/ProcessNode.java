@@ -131,11 +131,11 @@ public final class ProcessNode {
     return send(GatewayRequest.of("GET", path));
   }
 
-  /** Forgets a node, by its name in the health report. Fails unless that node is missing. */
-  public void forget(String name) throws IOException {
+  /** Forgets nodes, by their names in the health report. Fails unless they are missing. */
+  public void forget(String... names) throws IOException {
     send(
         GatewayRequest.of("POST", "/mon/ring/forget")
-            .with("name", name)
+            .with("name", String.join(",", names))
             .withHeader("Ringo-Command", "forget"));
   }
 

@@ -1,9 +1,8 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.metadata.image.Incarnation;
-
 import dev.ringo.membership.StoreId;
 import dev.ringo.metadata.image.ClusterImage;
+import dev.ringo.metadata.image.Incarnation;
 import dev.ringo.metadata.image.MetadataRecord;
 import dev.ringo.metadata.image.StoreLocation;
 import dev.ringo.metadata.log.LogHost;
@@ -31,6 +30,7 @@ final class MetadataNode implements LogHost {
   private Optional<StoreId> store;
   private int moves;
   private Optional<MetadataReplica> replica = Optional.empty();
+  private Optional<ClusterProcess> clusterProcess = Optional.empty();
   private long timerMillis;
   private long pausedUntilMillis;
   private boolean crashesAtNextWrite;
@@ -71,6 +71,15 @@ final class MetadataNode implements LogHost {
     return replica().current().cluster();
   }
 
+  /** Returns the current or last actor system, if the world has any. */
+  Optional<ClusterProcess> process() {
+    return clusterProcess;
+  }
+
+  boolean isPaused() {
+    return nowMillis() < pausedUntilMillis;
+  }
+
   void start() {
     if (isRunning()) {
       return;
@@ -79,6 +88,9 @@ final class MetadataNode implements LogHost {
     crashesAtNextWrite = false;
     pausedUntilMillis = 0;
     timerMillis = Long.MAX_VALUE;
+    long uid = random();
+    clusterProcess =
+        world.hasMembership ? Optional.of(new ClusterProcess(world, this, uid)) : Optional.empty();
     replica =
         Optional.of(
             store
@@ -88,13 +100,14 @@ final class MetadataNode implements LogHost {
                             this,
                             world.settings,
                             id,
-                            new StoreLocation(address(), random(), "host" + number, zone, false)))
+                            new StoreLocation(address(), uid, "host" + number, zone, false)))
                 .orElseGet(() -> MetadataReplica.ofClient(this, world.settings, address())));
     run(MetadataReplica::register);
   }
 
   void crash() {
     log("crashes");
+    clusterProcess.ifPresent(ClusterProcess::stop);
     replica.ifPresent(MetadataReplica::close);
     replica = Optional.empty();
   }
@@ -188,7 +201,10 @@ final class MetadataNode implements LogHost {
     return world.seeds();
   }
 
-@Override public boolean mayAdopt(String address, Incarnation incarnation) { return true; }
+  @Override
+  public boolean mayAdopt(String address, Incarnation incarnation) {
+    return true;
+  }
 
   @Override
   public void send(String address, byte[] message) {

@@ -68,7 +68,7 @@ final class MetadataScenario {
    */
   static Optional<String> run(long seed, Consumer<MetadataNode> powerCut, Trace trace) {
     try {
-      new MetadataScenario(new MetadataWorld(seed, trace), powerCut).run();
+      new MetadataScenario(new MetadataWorld(seed, seed % 2 == 0, trace), powerCut).run();
       return Optional.empty();
     } catch (Violation e) {
       return Optional.of(e.getMessage());
@@ -102,6 +102,7 @@ final class MetadataScenario {
           .forEach(MetadataNode::crash);
     }
     heal();
+    world.awaitOneCluster(Duration.ofMinutes(1));
     world.awaitSettled();
     Violation.unless(
         kind == Kind.DESTRUCTIVE || world.running().equals(world.nodes),
@@ -130,7 +131,10 @@ final class MetadataScenario {
       case 3 -> node.move();
       case 4 -> world.network.partition(node.number, any().number);
       case 5 -> world.nodes.forEach(it -> world.network.group(it.number, random.nextInt(3) / 2));
-      case 6 -> world.nodes.forEach(world::reportExit);
+      case 6 -> {
+        world.nodes.forEach(world::reportExit);
+        world.refuseConnections(node);
+      }
       case 7 -> add(random.nextInt(4) > 0);
       case 8 -> world.nodes.forEach(MetadataNode::start);
       case 9 -> {
@@ -239,6 +243,7 @@ final class MetadataScenario {
         node.start();
       }
     }
+    world.awaitOneCluster(RESTART_LIMIT);
     world.awaitService(RESTART_LIMIT);
   }
 }

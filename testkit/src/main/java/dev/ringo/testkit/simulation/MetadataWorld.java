@@ -12,9 +12,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 
 /**
  * Members that run the metadata log, including its Raft library and codecs, on a simulated network
@@ -35,7 +37,11 @@ final class MetadataWorld {
   final MetadataLedger ledger = new MetadataLedger();
   final List<MetadataNode> nodes = new ArrayList<>();
 
-  MetadataWorld(long seed, Trace trace) {
+  /** Whether the members also form an Akka cluster, and restart when they are downed. */
+  final boolean hasMembership;
+
+  MetadataWorld(long seed, boolean hasMembership, Trace trace) {
+    this.hasMembership = hasMembership;
     this.random = new SplittableRandom(seed);
     this.trace = trace;
     this.timeline = new Timeline(trace);
@@ -98,6 +104,32 @@ final class MetadataWorld {
     nodes.stream()
         .filter(other -> other != node)
         .forEach(other -> other.run(replica -> replica.onExit(node.address())));
+  }
+
+  /**
+   * Gives an observer a proof of the exit of each process that it cannot connect to, as a firewall
+   * would.
+   */
+  void refuseConnections(MetadataNode observer) {
+    nodes.stream()
+        .filter(
+            it ->
+                it != observer
+                    && (!it.isRunning() || !network.areConnected(observer.number, it.number)))
+        .flatMap(it -> it.process().stream())
+        .forEach(other -> observer.process().ifPresent(it -> it.onExit(other)));
+  }
+
+  /** Waits until the running members, and no others, are in one Akka cluster. */
+  void awaitOneCluster(Duration limit) {
+    await(
+        "all members are in one Akka cluster",
+        limit,
+        () -> {
+          Set<ClusterProcess> all =
+              running().stream().flatMap(it -> it.process().stream()).collect(Collectors.toSet());
+          return all.stream().allMatch(it -> it.isInClusterOf(all));
+        });
   }
 
   void runFor(long millis) {
@@ -166,8 +198,8 @@ final class MetadataWorld {
     MetadataNode first = running().get(0);
     int stores = first.cluster().stores().size();
     int voters = first.replica().status().map(it -> it.voters().voters().size()).orElse(0);
-int counted = Math.min(stores, Math.max(voters, runningStores().size()));
-int wanted = Math.min(5, counted - 1 + counted % 2);
+    int counted = Math.min(stores, Math.max(voters, runningStores().size()));
+    int wanted = Math.min(5, counted - 1 + counted % 2);
     return first.replica().status().isPresent()
         && running().stream()
             .map(MetadataNode::replica)

@@ -1,6 +1,5 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.membership.MembershipVote;
 import dev.ringo.node.server.NodeLog;
 import java.io.PrintWriter;
 import java.util.Optional;
@@ -23,7 +22,7 @@ import picocli.CommandLine.Spec;
     footer = {
       "  ringo simulate --seeds 10000",
       "  ringo simulate --seed 7 --seeds 1",
-      "  ringo simulate --membership --seeds 10000",
+      "  ringo simulate --metadata --seeds 10000",
       "  ringo simulate --lookups --seeds 10000"
     })
 public final class SimulateCommand implements Callable<Integer> {
@@ -45,13 +44,9 @@ public final class SimulateCommand implements Callable<Integer> {
   private long first;
 
   @Option(
-      names = "--membership",
-      description = "Simulate membership changes and recovery from network partitions.")
-  private boolean membership;
-
-  @Option(
       names = "--metadata",
-      description = "Simulate the metadata log: elections, changes of voters and recoveries.")
+      description =
+          "Simulate the metadata log: elections, changes of voters, downing and recoveries.")
   private boolean metadata;
 
   @Option(
@@ -83,10 +78,7 @@ public final class SimulateCommand implements Callable<Integer> {
     long startNanos = System.nanoTime();
     while (run < seeds && broken < MAX_FAILURES) {
       long seed = first + run++;
-      Optional<String> failure =
-          membership
-              ? runMembership(seed, out)
-              : lookups ? runLookups(seed, out) : run(seed, out, all);
+      Optional<String> failure = lookups ? runLookups(seed, out) : run(seed, out, all);
       if (failure.isPresent()) {
         broken++;
         out.println(failure.get());
@@ -94,7 +86,7 @@ public final class SimulateCommand implements Callable<Integer> {
     }
     double seconds = (System.nanoTime() - startNanos) / 1e9;
     out.printf("%,d seeds from %d, %,d broken, %,.0f seeds/s%n", run, first, broken, run / seconds);
-    if (!membership && !metadata && !lookups && !tableRecovery) {
+    if (!metadata && !lookups && !tableRecovery) {
       out.println(all);
     }
     out.flush();
@@ -111,11 +103,6 @@ public final class SimulateCommand implements Callable<Integer> {
     SimulationReport report = Simulation.run(seed, Rules.PRODUCTION, traceTo(out));
     all.addAll(report.counters());
     return report.failure().map(failure -> report.toString());
-  }
-
-  private Optional<String> runMembership(long seed, PrintWriter out) {
-    return MembershipWorld.run(seed, MembershipVote::new, traceTo(out))
-        .map(failure -> "seed " + seed + ": " + failure);
   }
 
   private Optional<String> runLookups(long seed, PrintWriter out) {

@@ -156,7 +156,7 @@ final class LostNodesIT {
         nodes.get(0).stop();
         String silent = "ringo-" + nodes.get(0).id() + "@127.0.0.1";
         awaitMissing(client, 2, silent);
-        assertThat(client.forget(silent, LIMIT).toCompletableFuture().join()).isTrue();
+        assertThat(client.forget(List.of(silent), LIMIT).toCompletableFuture().join()).isTrue();
         awaitMissing(client, 1);
         create(nodes.get(1), 1);
       }

@@ -1,12 +1,10 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.metadata.image.ClusterRecord;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.membership.StoreId;
 import dev.ringo.metadata.image.ClusterImage;
-import dev.ringo.metadata.image.MetadataRecord;
+import dev.ringo.metadata.image.ClusterRecord;
 import dev.ringo.metadata.image.VoterId;
 import dev.ringo.metadata.log.MetadataReplica;
 import dev.ringo.metadata.log.ProposalOutcome;
@@ -27,7 +25,7 @@ final class MetadataLogTest {
   private static final Duration SOON = Duration.ofSeconds(15);
   private static final long LONG_MILLIS = 40_000;
 
-  private final MetadataWorld world = new MetadataWorld(1, Trace.off());
+  private final MetadataWorld world = new MetadataWorld(1, false, Trace.off());
 
   private void grow(int stores) {
     growIn(Collections.nCopies(stores, ""));

@@ -303,11 +303,15 @@ public final class ClusterCommands {
       @Mixin GatewayClient gateway,
       @Parameters(
               paramLabel = "NODE",
-              arity = "1..*",
-              description = "An unresponsive node, as listed by 'ringo status'.")
-          List<String> nodes,
+              description =
+                  "A lost node, as listed by 'ringo status'. Without a majority, name all missing nodes.")
+          List<String> names,
       @Option(names = "--yes", description = "Confirms the operation.") boolean confirmed) {
     Map<?, ?> health = gateway.get(Paths.HEALTH).map();
+    List<String> nodes = names == null ? List.of() : names;
+    if (nodes.isEmpty() && !"unavailable".equals(health.get("state"))) {
+      throw CommandFailure.usage("name the lost nodes, as 'ringo status' lists them");
+    }
     Map<?, ?> forecast =
         health.get("forget") instanceof Map<?, ?> given
             ? given
@@ -321,7 +325,8 @@ public final class ClusterCommands {
                 + (missingNodes.isEmpty() ? "none" : missingNodes));
       }
     }
-    System.out.println("Without " + String.join(", ", nodes) + ":");
+    System.out.println(
+        "Without " + (nodes.isEmpty() ? "the lost votes" : String.join(", ", nodes)) + ":");
     List<?> risks = Reply.list(forecast.get("risks"));
     (risks.isEmpty() ? List.of("nothing is lost") : risks)
         .forEach(risk -> System.out.println("  " + risk));
@@ -330,15 +335,14 @@ public final class ClusterCommands {
             + " default). After that, locks and uploads that only these nodes know do not protect them.");
     if (!confirmed) {
       System.out.println(
-          "Make sure that they are shut down. If they keep running, their writes to"
-              + " tables will be lost.");
+          "This is final: the cluster will refuse their directories. Make sure that they are shut down.");
       System.out.println("Nothing has been changed. Add --yes to continue without them.");
       return;
     }
-    for (String node : nodes) {
-      String name = PercentEncoding.encode(node);
-      gateway.post("/mon/ring/forget?name=" + name).with(COMMAND, "forget").text();
-    }
+    gateway
+        .post("/mon/ring/forget?name=" + PercentEncoding.encode(String.join(",", nodes)))
+        .with(COMMAND, "forget")
+        .text();
     System.out.println("The cluster continues without them.");
     missingNodes.stream()
         .filter(node -> !nodes.contains(String.valueOf(node)))

@@ -1,8 +1,8 @@
-package dev.ringo.membership;
+package dev.ringo.metadata.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.membership.MaxClique.BrokenLink;
+import dev.ringo.metadata.membership.MaxClique.BrokenLink;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,4 +1,4 @@
-package dev.ringo.membership;
+package dev.ringo.metadata.membership;
 
 import java.util.ArrayList;
 import java.util.BitSet;
