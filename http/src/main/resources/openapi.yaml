@@ -96,7 +96,7 @@ paths:
         - $ref: '#/components/parameters/sizes'
         - name: confirmed
           in: query
-          description: Asks all reachable nodes first. Adds `expired` and `retained` chunks and the number of `divergences` to the domains, and `confirmed` and, with `name`, `deletions` to the end marker
+          description: Asks all reachable nodes first. Adds `expired` and `retained` chunks to the domains, and `confirmed` and, with `name`, `deletions` to the end marker
           allowEmptyValue: true
           schema: {type: string}
         - name: ends

@@ -7,7 +7,7 @@ import java.util.Optional;
 public final class Coverage {
 
   /** The coverage of a node that has not replied yet. */
-  public static final Coverage UNKNOWN = new Coverage(0, new BitSet(), new BitSet());
+  public static final Coverage UNKNOWN = new Coverage(0, new BitSet());
 
   /**
    * A set of chunks in a message: one bit per chunk from its lowest to its highest member.
@@ -28,41 +28,34 @@ public final class Coverage {
     }
   }
 
-  /** The sets of a coverage in a message. */
-  public record Sets(Bitmap chunks, Bitmap incomplete) {}
-
   /**
    * A coverage in a reply.
    *
-   * @param sets empty if the caller has this version
+   * @param chunks empty if the caller has this version
    */
-  public record Update(long version, Optional<Sets> sets) {
+  public record Update(long version, Optional<Bitmap> chunks) {
 
     /**
-     * Returns the coverage; empty if the sets were omitted and {@code known} is another version.
+     * Returns the coverage; empty if the chunks were omitted and {@code known} is another version.
      */
     public Optional<Coverage> applyTo(Coverage known) {
       return version == known.version
           ? Optional.of(known)
-          : sets.map(sent -> new Coverage(version, sent.chunks.toBits(), sent.incomplete.toBits()));
+          : chunks.map(sent -> new Coverage(version, sent.toBits()));
     }
   }
 
   private final long version;
   private final BitSet chunks;
-  private final BitSet incomplete;
 
   /**
-   * Creates a coverage. The sets are not copied, and must never change.
+   * Creates a coverage. The set is not copied, and must never change.
    *
-   * @param version identifies the sets among all that the node ever has for the domain; not 0
-   * @param incomplete the covered chunks that had a forced recovery, so that a forgotten replica
-   *     may have more entries
+   * @param version identifies the set among all that the node ever has for the domain; not 0
    */
-  public Coverage(long version, BitSet chunks, BitSet incomplete) {
+  public Coverage(long version, BitSet chunks) {
     this.version = version;
     this.chunks = chunks;
-    this.incomplete = incomplete;
   }
 
   public long version() {
@@ -77,16 +70,9 @@ public final class Coverage {
     return chunks;
   }
 
-  BitSet incomplete() {
-    return incomplete;
-  }
-
   /** Describes this coverage to a caller that has cached a version. */
   public Update updateFrom(long knownVersion) {
     return new Update(
-        version,
-        knownVersion == version
-            ? Optional.empty()
-            : Optional.of(new Sets(Bitmap.of(chunks), Bitmap.of(incomplete))));
+        version, knownVersion == version ? Optional.empty() : Optional.of(Bitmap.of(chunks)));
   }
 }

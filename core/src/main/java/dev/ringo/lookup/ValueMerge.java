@@ -44,7 +44,7 @@ public final class ValueMerge<V> {
 
   private long bytes;
   private long hit = NONE;
-  private UnresolvedTails unresolved;
+  private UnresolvedTails unresolved = UnresolvedTails.NONE;
 
   /** Creates a merge. {@code sizeOf} returns the bytes of memory that a value takes. */
   public ValueMerge(
@@ -56,7 +56,6 @@ public final class ValueMerge<V> {
     this.uncovered = assignment.uncovered();
     this.parts = search.isBackward() ? ascending.descendingMap() : ascending;
     this.position = search.start();
-    this.unresolved = assignment.unresolved(search.range());
     for (Map.Entry<NodeId, NodeHits<V>> reply : replies.results().entrySet()) {
       horizon = search.earlier(horizon, reply.getValue().nextChunk());
       for (ChunkHits<V> part : reply.getValue().chunks()) {
@@ -74,7 +73,7 @@ public final class ValueMerge<V> {
     }
   }
 
-  /** Adds the result of a direct read, and whether a forgotten replica may have more. */
+  /** Adds the result of a direct read, and whether a missing replica may have more. */
   public void onRead(ChunkHits<V> part, boolean isReplicaIncomplete) {
     add(part);
     unresolved = unresolved.plus(UnresolvedTails.of(part.chunk(), isReplicaIncomplete));

@@ -20,7 +20,7 @@ public final class ObjectHistory {
 
   private final Predicate<ObjectEntry> isTracked;
 
-  /** By their origins, oldest first. A lock from a divergent log can reinstate a removed one. */
+  /** By their origins, oldest first. A salvaged lock can reinstate a removed one. */
   private final Map<EntryId, ObjectVersion> versions = new LinkedHashMap<>();
 
   private final Set<EntryId> removed = new HashSet<>();
@@ -73,7 +73,7 @@ public final class ObjectHistory {
       nullVersion.filter(other -> !other.equals(origin)).ifPresent(this::replace);
       nullVersion = Optional.of(origin).filter(any -> isTracked.test(entry));
     }
-    // A merge can repeat an entry, which must not undo the changes of its lock.
+    // A restore can repeat an entry, which must not undo the changes of its lock.
     if (isTracked.test(entry) && !(isLive(entry) && lockRevision(origin) > 0)) {
       versions.put(origin, new ObjectVersion(entry));
       removed.remove(origin);
@@ -91,7 +91,7 @@ public final class ObjectHistory {
 
   private void update(EntryId origin, Attributes update) {
     versions.computeIfPresent(origin, (any, version) -> version.updatedBy(update));
-    // Only a merge puts a lock after the removal of its version.
+    // Only a salvage puts a lock after the removal of its version.
     if (ObjectLock.of(update).isSet()) {
       removed.remove(origin);
     }

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  *
  * @param legalHold empty if it was never set
  * @param revision the number of changes since the put. Changes and removals record it, which shows
- *     after a merge of divergent logs whether they knew of each other
+ *     whether they knew of each other
  */
 public record ObjectLock(
     Optional<Retention> retention, Optional<Boolean> legalHold, long revision) {

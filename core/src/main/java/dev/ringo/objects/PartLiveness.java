@@ -33,7 +33,7 @@ public final class PartLiveness {
 
   /**
    * Returns the test for dead {@link EntryKind#PART} and {@link EntryKind#UPLOAD} entries. If a
-   * merge of divergent logs has left both an abort and a live manifest, the manifest wins.
+   * salvage has left both an abort and a live manifest, the manifest wins.
    *
    * @param history of the same entries
    */

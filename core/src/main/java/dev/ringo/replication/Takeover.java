@@ -241,10 +241,10 @@ public final class Takeover {
   }
 
   /**
-   * Whether to wait for more replies. Replicas that were forgotten and came back may be a majority
-   * of an old replica set, so reachable nodes, which may have a newer set, get time to answer. If a
-   * claim has found most replicas gone, all nodes do: with the same replicas, the next claim would
-   * fail too.
+   * Whether to wait for more replies. Replicas that were absent for long may be a majority of an
+   * old replica set, so reachable nodes, which may have a newer set, get time to answer. If a claim
+   * has found most replicas gone, all nodes do: with the same replicas, the next claim would fail
+   * too.
    */
   private boolean mustWait() {
     boolean isIncomplete =

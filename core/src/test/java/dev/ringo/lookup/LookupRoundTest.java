@@ -35,7 +35,7 @@ final class LookupRoundTest {
 
   @BeforeEach
   void learnCoverages() {
-    NODES.forEach(node -> coverages.put(node, new Coverage(1, new BitSet(), new BitSet())));
+    NODES.forEach(node -> coverages.put(node, new Coverage(1, new BitSet())));
     Random random = new Random(1);
     List<NodeId> shuffled = new ArrayList<>(NODES);
     for (int chunk = 0; chunk < CHUNKS; chunk++) {
@@ -116,7 +116,7 @@ final class LookupRoundTest {
 
   @Test
   void aReplyThatCoversLessThanTheCacheSaidLeadsToOtherNodes() {
-    coverages.put(NODES.get(0), new Coverage(2, new BitSet(), new BitSet()));
+    coverages.put(NODES.get(0), new Coverage(2, new BitSet()));
     LookupRound<String> round = round(ALL);
     assertThat(run(round, List.of())).hasSize(5);
     assertThat(uncovered(round)).isZero();
@@ -140,7 +140,7 @@ final class LookupRoundTest {
   void aCoverageTakesOneBitPerChunkAndIsSentOnlyToACallerWithAnotherVersion() {
     BitSet chunks = new BitSet();
     new Random(1).ints(500_000, 9_000_000, 10_000_000).forEach(chunks::set);
-    Coverage coverage = new Coverage(5, chunks, new BitSet());
+    Coverage coverage = new Coverage(5, chunks);
     BinaryCodec<Coverage.Update> codec = BinaryCodec.of(Coverage.Update.class);
 
     byte[] full = codec.encode(coverage.updateFrom(4));

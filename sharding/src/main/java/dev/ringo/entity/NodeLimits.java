@@ -51,7 +51,7 @@ record NodeLimits(
             new IdempotencyKeyReader(system, retention), retention, system.executionContext()));
   }
 
-  /** Records that an owner has a replica to repair or a log to merge. */
+  /** Records that an owner has a replica to repair. */
   void markUrgent(long nanos) {
     urgentUntil.set(nanos + URGENCY_TIMEOUT.toNanos());
   }

@@ -26,8 +26,6 @@ import java.util.stream.Stream;
  * @param chunks number of chunks with a reachable replica
  * @param missing number of chunks known to have no reachable replica
  * @param readOnlyNodes nodes that reject writes
- * @param forceRecovered number of chunks that underwent forced recovery, while a node that may have
- *     other values is missing
  * @param moving the replicas with the highest lag, worst first
  * @param missingNodes current or former members that are gone without having left gracefully
  * @param onDisk whether any responding node has a disk
@@ -44,7 +42,6 @@ public record ClusterHealth(
     long missing,
     long incomplete,
     long unavailable,
-    long forceRecovered,
     long catchingUp,
     long leaving,
     long misplacedOwners,
@@ -140,7 +137,6 @@ public record ClusterHealth(
     long missing = missing(members, reports);
     List<DomainName> lostTables =
         missing == 0 ? List.of() : Outage.tablesWithoutReplica(catalog.get(), reports);
-    long forceRecovered = missingNodes.isEmpty() ? 0 : sum(reports, NodeHealth::forced);
     return new ClusterHealth(
         reports.stream().mapToInt(NodeHealth::targetReplicas).max().orElse(0),
         nodes,
@@ -149,9 +145,8 @@ public record ClusterHealth(
         members.size() - nodes - joining,
         sum(reports, NodeHealth::chunks),
         missing,
-        Math.max(incomplete(reports), forceRecovered),
+        incomplete(reports),
         sum(reports, NodeHealth::unavailable),
-        forceRecovered,
         sum(reports, NodeHealth::catchingUp),
         sum(reports, NodeHealth::leaving),
         sum(reports, NodeHealth::misplacedOwners),

@@ -206,7 +206,6 @@ final class HealthAggregator {
         count(Flag.REPRESENTATIVE),
         incomplete.size(),
         count(Flag.UNAVAILABLE),
-        count(Flag.FORCED),
         targets.isEmpty() ? 0 : targets.lastKey(),
         count(Flag.CATCHING_UP) + unread.size(),
         count(Flag.LEAVING),

@@ -21,8 +21,6 @@ import java.util.Set;
  * @param incomplete represented chunks that are under-replicated, and chunks with a replica that
  *     this node knows to be missing entries
  * @param unavailable represented chunks without a reachable majority, which reject writes
- * @param forced represented chunks that underwent forced recovery, so that a missing node may have
- *     more entries
  * @param targetReplicas the highest replication factor of the represented chunks
  * @param catchingUp local replicas that are catching up
  * @param leaving local replicas that the ring places elsewhere
@@ -39,7 +37,6 @@ public record NodeHealth(
     int chunks,
     int incomplete,
     int unavailable,
-    int forced,
     int targetReplicas,
     int catchingUp,
     int leaving,
@@ -80,7 +77,6 @@ public record NodeHealth(
         chunks,
         incomplete,
         unavailable,
-        forced,
         targetReplicas,
         catchingUp,
         leaving,

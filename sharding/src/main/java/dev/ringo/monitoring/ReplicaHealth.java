@@ -41,8 +41,6 @@ record ReplicaHealth(
     UNAVAILABLE,
     /** The represented chunk has a changed replica count, and a replica set of another size. */
     RESIZING,
-    /** The represented chunk underwent forced recovery. */
-    FORCED,
     /** The replica is a voter, or a learner with a reachable source. */
     USEFUL,
     /** The replica is a voter that may be missing entries. */
@@ -77,7 +75,6 @@ record ReplicaHealth(
             case UNAVAILABLE -> represents && isBlocked;
             case RESIZING ->
                 represents && changedCount.isPresent() && replicas.members().size() != target;
-            case FORCED -> represents && !info.isTable() && replica.hadForcedRecovery();
             case USEFUL -> isVoter || !reachable.isEmpty();
             case INCOMPLETE -> isVoter && (isLagging || isOutdated);
             case CATCHING_UP -> isAssigned && (!isVoter || isLagging);

@@ -24,8 +24,7 @@ import java.util.function.IntPredicate;
  */
 final class IndexCoverage {
   /** A covered chunk. */
-  private record Row(
-      ChunkInfo info, Source source, boolean mayBeIncomplete, IndexedReplica entries) {}
+  private record Row(ChunkInfo info, Source source, IndexedReplica entries) {}
 
   /** The covered chunks of a domain at one time. Immutable. */
   static final class Snapshot implements IndexReader.Scope {
@@ -34,7 +33,6 @@ final class IndexCoverage {
     final long version;
     final long domain;
     final BitSet chunks = new BitSet();
-    final BitSet incomplete = new BitSet();
     final BitSet withUnindexedEntries = new BitSet();
     private final long first;
 
@@ -50,7 +48,6 @@ final class IndexCoverage {
         int number = Math.toIntExact(row.info().number());
         rows[(int) (number - first)] = row;
         chunks.set(number);
-        incomplete.set(number, row.mayBeIncomplete());
         withUnindexedEntries.set(number, row.source().hasUnindexedEntries());
       }
     }
@@ -161,18 +158,12 @@ final class IndexCoverage {
 
   private void cover(Source source, PublishedReplica replica) {
     Row known = covered.get(source.chunk());
-    if (known != null
-        && known.source().id() == source.id()
-        && known.mayBeIncomplete() == replica.hasUnresolvedTail()) {
+    if (known != null && known.source().id() == source.id()) {
       return;
     }
     withdraw(source.chunk());
     Row row =
-        new Row(
-            replica.info(),
-            source,
-            replica.hasUnresolvedTail(),
-            new IndexedReplica(node, source, () -> onMoved(source)));
+        new Row(replica.info(), source, new IndexedReplica(node, source, () -> onMoved(source)));
     Domain domain = domains.computeIfAbsent(replica.info().domain(), name -> new Domain());
     domain.rows.put(replica.info().number(), row);
     domain.snapshot = null;

@@ -31,11 +31,6 @@ record IndexView(IndexCoverage.Snapshot coverage, Optional<IndexReader> reader)
   }
 
   @Override
-  public BitSet incompleteChunks() {
-    return coverage.incomplete;
-  }
-
-  @Override
   public BitSet chunksWithUnindexedEntries() {
     return coverage.withUnindexedEntries;
   }

@@ -78,7 +78,7 @@ public final class LookupServer implements Extension {
       return CompletableFuture.completedFuture(new Answers(Coverage.UNKNOWN, List.of(results)));
     }
     SealedKeyIndex.View view = local.keyIndex().open(domain);
-    Coverage coverage = new Coverage(view.version(), view.chunks(), view.incompleteChunks());
+    Coverage coverage = new Coverage(view.version(), view.chunks());
     IndexedDomain indexed = new IndexedDomain(view, local.ofDomain(domain), erased);
     boolean isQuick =
         local.areInMemory() && queries.stream().allMatch(LookupRequest.Values.class::isInstance);

@@ -43,11 +43,6 @@ public interface SealedKeyIndex {
     BitSet chunks();
 
     /**
-     * Returns the covered chunks that {@link PublishedReplica#mayBeIncomplete may be incomplete}.
-     */
-    BitSet incompleteChunks();
-
-    /**
      * Returns the covered chunks whose replicas may also store user entries that the index does not
      * list, such as entries that were truncated from the log.
      */

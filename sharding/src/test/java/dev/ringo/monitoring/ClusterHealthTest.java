@@ -31,7 +31,6 @@ final class ClusterHealthTest {
         chunks,
         incomplete,
         unavailable,
-        0,
         3,
         0,
         0,
@@ -53,7 +52,6 @@ final class ClusterHealthTest {
     return new NodeHealth(
         1,
         1,
-        0,
         0,
         0,
         3,
@@ -82,7 +80,6 @@ final class ClusterHealthTest {
     return new NodeHealth(
         1,
         1,
-        0,
         0,
         0,
         3,
@@ -178,68 +175,11 @@ final class ClusterHealthTest {
   }
 
   @Test
-  void aMissingNodeMayHoldTheOnlyReplicaOfAnEntryThatTheOthersContinuedWithout() {
-    NodeHealth forced =
-        new NodeHealth(
-            1,
-            1,
-            0,
-            0,
-            1,
-            3,
-            0,
-            0,
-            0,
-            0,
-            List.of(),
-            List.of(),
-            DISK,
-            Map.of(),
-            AbsentChunks.NONE,
-            AbsentChunks.NONE,
-            Outage.NONE,
-            IndexProgress.NONE,
-            RebuildProgress.NONE,
-            Optional.empty());
-    NodeHealth other = of(1, 0, 0, 0);
-    assertThat(health(forced, other, other).state()).isEqualTo(State.OK);
-    MissingNode missing = new MissingNode("b", Instant.EPOCH);
-    NodeHealth misses =
-        new NodeHealth(
-            1,
-            0,
-            0,
-            0,
-            0,
-            3,
-            0,
-            0,
-            0,
-            0,
-            List.of(),
-            List.of(missing),
-            DISK,
-            Map.of(),
-            AbsentChunks.NONE,
-            AbsentChunks.NONE,
-            Outage.NONE,
-            IndexProgress.NONE,
-            RebuildProgress.NONE,
-            Optional.empty());
-    says(
-        health(forced, misses, other),
-        State.UNDER_REPLICATED,
-        "1 chunk is under-replicated. Missing: b since 1970-01-01T00:00:00Z.");
-    assertThat(health(of(1, 1, 0, 0), misses, other).state()).isEqualTo(State.OK);
-  }
-
-  @Test
   void aNodeIsMissingIfAnyOtherMissesItAndItDoesNotAnswer() {
     String first = member(0, true, Optional.empty()).node().toString();
     MissingNode later = new MissingNode("b", Instant.EPOCH.plusSeconds(9));
     NodeHealth misses =
         new NodeHealth(
-            0,
             0,
             0,
             0,
@@ -292,7 +232,6 @@ final class ClusterHealthTest {
         new NodeHealth(
             9,
             5,
-            0,
             0,
             0,
             3,

@@ -12,7 +12,6 @@ import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
-import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaSet;
 import dev.ringo.replication.ReplicaSetAt;
@@ -219,27 +218,6 @@ final class HealthAggregatorTest {
     assertThat(sum(ring(3), 2, returned).incomplete()).isZero();
     givenUp.add(returned);
     assertThat(sum(ring(3), 2, returned).incomplete()).isEqualTo(1);
-  }
-
-  @Test
-  void aChunkThatContinuedWithoutAMajorityIsCounted() {
-    PublishedReplica before = replica(chunk("d"), 1, List.of(1, 2, 3), 10, 10, false);
-    PublishedReplica forced =
-        new PublishedReplica(
-            before.replica(),
-            before.info(),
-            new ReplicaSetAt(
-                new LogPosition(EPOCH, 5), before.replicas(), new LogPosition(EPOCH, 4)),
-            EPOCH,
-            before.log(),
-            10,
-            10,
-            0,
-            false,
-            0,
-            LOG);
-    assertThat(sum(ring(3), 1, before).forced()).isZero();
-    assertThat(sum(ring(3), 1, forced).forced()).isEqualTo(1);
   }
 
   @Test

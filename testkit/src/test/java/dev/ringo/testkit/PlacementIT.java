@@ -80,7 +80,6 @@ final class PlacementIT {
         writer.get();
       }
       checkHistory(cluster);
-      assertThat(health(cluster).forceRecovered()).isZero();
       assertThat(health(cluster).outage().criticalZones()).containsExactly("b", "c");
     } finally {
       stopped = true;

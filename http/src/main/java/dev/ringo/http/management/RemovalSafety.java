@@ -46,8 +46,6 @@ final class RemovalSafety {
         risks,
         health.unavailable(),
         "may be missing their latest values, as a majority of their replicas are lost");
-    addChunks(
-        risks, health.forceRecovered(), "may be missing values that only the missing nodes have");
     if (!tables.isEmpty()) {
       risks.add(
           tables.stream()

@@ -332,7 +332,6 @@ public record Status(RingoClient client, boolean isInsecure) {
         "missing", health.missing(),
         "incomplete", health.incomplete(),
         "unavailable", health.unavailable(),
-        "force_recovered", health.forceRecovered(),
         "catching_up", health.catchingUp(),
         "leaving", health.leaving(),
         "misplaced_owners", health.misplacedOwners(),

@@ -39,7 +39,6 @@ final class RemovalSafetyTest {
         missing,
         0,
         unavailable,
-        0,
         moving,
         0,
         0,

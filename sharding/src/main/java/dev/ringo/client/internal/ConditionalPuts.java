@@ -88,7 +88,7 @@ record ConditionalPuts(ClusterClient client) {
     private final Function<PendingWrite<PutResult>, CompletionStage<PutResult>> send;
     private PendingWrite<PutResult> last;
 
-    /** Whether a replica that a forced recovery left behind may still bring back the entry. */
+    /** Whether an earlier attempt may have reached a replica that is absent. */
     private boolean mayReturn;
 
     /** If so, the key's first entry does not tell whether this put has won. */

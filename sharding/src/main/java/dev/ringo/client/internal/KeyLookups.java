@@ -26,9 +26,8 @@ public final class KeyLookups {
 
   /**
    * Returns the live sealed chunks that may have a key, in ascending order: those in which an index
-   * has it, and those that no responding index covers. If chunks had a forced recovery, at least
-   * one of them is included, so that the caller learns of it. Fails with a {@link ReadException} at
-   * the timeout.
+   * has it, and those that no responding index covers. Fails with a {@link ReadException} at the
+   * timeout.
    *
    * @param end the number of the open chunk, which is not searched
    */

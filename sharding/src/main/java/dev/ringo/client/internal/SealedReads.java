@@ -135,7 +135,7 @@ record SealedReads(NodeLookups nodes, ChunkReads reads, Executor executor) {
               ChunkAssignment assignment = replies.assignment();
               KeyPage page = KeyPage.merged(List.copyOf(replies.results().values()), max);
               return addUncovered(
-                  new ChunkRead.Keys(page, range.last() + 2, assignment.mayBeIncomplete(range)),
+                  new ChunkRead.Keys(page, range.last() + 2, false),
                   (all, read) -> all.merge((ChunkRead.Keys) read, max),
                   assignment.uncovered().within(range).iterator(),
                   template,
@@ -173,8 +173,7 @@ record SealedReads(NodeLookups nodes, ChunkReads reads, Executor executor) {
   private static ChunkRead.Searched merge(
       List<KeySearch> searches, LookupRound.Replies<List<Matches>> replies, ChunkRange range) {
     ChunkAssignment assignment = replies.assignment();
-    ChunkRead.Searched all =
-        ChunkRead.Searched.nothing(searches, range.last() + 2, assignment.mayBeIncomplete(range));
+    ChunkRead.Searched all = ChunkRead.Searched.nothing(searches, range.last() + 2, false);
     for (Map.Entry<NodeId, List<Matches>> reply : replies.results().entrySet()) {
       LongPredicate isTaken =
           chunk -> range.contains(chunk) && assignment.isAssigned(chunk, reply.getKey());
@@ -231,7 +230,6 @@ record SealedReads(NodeLookups nodes, ChunkReads reads, Executor executor) {
               }
               ValuePage<Long> page = merge.page();
               Set<Long> found = new TreeSet<>(page.values());
-              replies.assignment().incomplete().within(range).findFirst().ifPresent(found::add);
               CompletionStage<List<Long>> rest =
                   page.remaining().isEmpty()
                       ? completedFuture(List.of())

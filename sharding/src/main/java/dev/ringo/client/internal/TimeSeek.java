@@ -15,8 +15,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Finds the next chunk that a scan by time has to read, with one request per node. A binary search
- * would not do, because restores and merges put old timestamps into new chunks. A chunk is skipped
- * only if a closed replica rules it out. Thread-safe.
+ * would not do, because restores put old timestamps into new chunks. A chunk is skipped only if a
+ * closed replica rules it out. Thread-safe.
  */
 final class TimeSeek {
   private static final Duration MAX_WAIT = Duration.ofSeconds(1);

@@ -219,7 +219,6 @@ final class BucketCompaction {
     return Optional.ofNullable(local.ofDomain(bucket).get(chunk));
   }
 
-  /** A replica that returns after a forced recovery is merged by the ids of the entries. */
   private boolean isCompactable(PublishedReplica replica) {
     return replica.isClosed() && !catalog.isRemoved(replica.info());
   }

@@ -142,7 +142,7 @@ final class RestoredDirectoryTest {
     }
   }
 
-  /** After a split, the log with the later forced recovery can be merged into the other one. */
+  /** After a storage fault, the log with the newer set can be the one that is quarantined. */
   private void forgetsTheNewerSetOfADroppedLog(LocalReplicaInventory local, NodeId other) {
     ChunkId chunk = ChunkId.of(0, QUIET);
     PublishedReplica replica = local.replicaOf(chunk).orElseThrow();

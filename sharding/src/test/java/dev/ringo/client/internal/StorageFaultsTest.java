@@ -12,9 +12,6 @@ import dev.ringo.client.FetchResult;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult;
-import dev.ringo.client.Scan;
-import dev.ringo.client.ScanCursor;
-import dev.ringo.client.ScanResult;
 import dev.ringo.client.Table;
 import dev.ringo.client.TableOptions;
 import dev.ringo.client.ValuesResult;
@@ -64,7 +61,6 @@ final class StorageFaultsTest {
 
   private final List<NodeDirectory> nodes = new ArrayList<>();
   private LocalCluster cluster;
-  private ScanCursor endBeforeStop;
   private Table<byte[], byte[]> table;
 
   @BeforeEach
@@ -131,13 +127,8 @@ final class StorageFaultsTest {
         .contains("rolled-back directory: ringo-" + nodes.get(0).node());
   }
 
-  private ScanResult scan(ScanCursor from) throws Exception {
-    GetOptions options = GetOptions.within(AWAIT_TIMEOUT);
-    return await(cluster.client(0).entries(DOMAIN, Scan.of(from), 100, options));
-  }
-
   @Test
-  void entriesThatARolledBackDirectoryOutvotedAreMergedOrQuarantined() throws Exception {
+  void entriesThatARolledBackDirectoryOutvotedAreQuarantined() throws Exception {
     Path old = acknowledgeOnTwoNodesAndStop();
     // As if the snapshot were newer than all that the others know of the node.
     Files.write(
@@ -148,17 +139,13 @@ final class StorageFaultsTest {
     put(7, 7);
     start(1);
 
-    awaitEverywhere(DOMAIN, 7);
+    awaitEverywhere(DOMAIN, 3);
     awaitEverywhere(TABLE, 3);
-    Awaitility.await("a reader of the replaced log to be told")
-        .atMost(AWAIT_TIMEOUT)
-        .until(() -> scan(endBeforeStop).toString().contains("read again from 0:1"));
-    List<ScanResult.Entry> again = ((ScanResult.Page) scan(ScanCursor.START)).entries();
-    ScanCursor second = ScanCursor.parse(again.get(0).next().toString()).orElseThrow();
-    assertThat(((ScanResult.Page) scan(second)).entries()).hasSize(6);
-    assertThat(quarantined(1)).isEqualTo(1);
+    assertThat(quarantined(1)).isEqualTo(2);
     try (DirectoryStream<Path> found = Files.newDirectoryStream(nodes.get(1).path(), "damaged.*")) {
-      assertThat(textOf(found.iterator().next().resolve("data"))).contains("value 3", "value 6");
+      for (Path replica : found) {
+        assertThat(textOf(replica.resolve("data"))).contains("value 3", "value 6");
+      }
     }
   }
 
@@ -202,7 +189,6 @@ final class StorageFaultsTest {
     Path old = copyOfFirstNode();
     cluster.crash(cluster.indexOf(nodes.get(2).node()));
     put(3, 6);
-    endBeforeStop = ((ScanResult.Page) scan(ScanCursor.START)).next();
     cluster.crash(1, 1);
 
     return old;

@@ -67,11 +67,6 @@ final class KeysToEraseTest {
     }
 
     @Override
-    public BitSet incompleteChunks() {
-      return bits();
-    }
-
-    @Override
     public Optional<byte[]> read(byte[] key, Hit hit) {
       throw new AssertionError("choosing chunks reads no entry");
     }

@@ -5,7 +5,6 @@ import dev.ringo.entity.TableWritten;
 import dev.ringo.format.IdempotencyKey;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.lookup.ChunkRange;
-import dev.ringo.lookup.Coverage;
 import dev.ringo.objects.search.Positions;
 import dev.ringo.replica.BlobHost;
 import dev.ringo.replica.IdentitiesRequest;
@@ -99,7 +98,6 @@ final class ComponentOrder {
         ChunkRange::from,
         ChunkRange::upTo,
         ChunkRange::entryBytes);
-    pin(Coverage.Sets.class, Coverage.Sets::chunks, Coverage.Sets::incomplete);
     pin(
         LookupRequest.class,
         LookupRequest::domain,

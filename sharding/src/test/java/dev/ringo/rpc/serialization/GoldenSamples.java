@@ -222,7 +222,6 @@ final class GoldenSamples {
         List.of(
             Appender.Origin.WRITER,
             Appender.Origin.NEW,
-            Appender.Origin.NEW,
             Appender.Origin.WRITER_WITH_UNUSED_KEYS,
             Appender.Origin.NEW_WITH_UNUSED_KEYS),
         origin -> new PutBatch(3, CHUNK, true, origin, FRAME, ref.narrow()));
@@ -325,16 +324,14 @@ final class GoldenSamples {
             new LookupRequest.Keys(Selection.keys(KEY, new byte[] {9}), new long[] {1, 2}, 3, 4),
             new LookupRequest.Chunks(KEY, range));
     samples.put("lookup", new LookupRequest(new DomainName("d"), 9, queries, 10, ref.narrow()));
-    Coverage.Sets sets =
-        new Coverage.Sets(
-            new Coverage.Bitmap(1, new long[] {2}), new Coverage.Bitmap(3, new long[] {4}));
+    Coverage.Bitmap covered = new Coverage.Bitmap(1, new long[] {2});
     List<LookupReply.Result> results =
         List.of(
             new LookupReply.Refused(),
             new LookupReply.Hits(List.of(new LookupReply.Part(5, List.of(FRAME), 6, 7)), 8),
             new LookupReply.Keys(List.of(FRAME), true));
     samples.put(
-        "lookup-reply", new LookupReply(10, new Coverage.Update(9, Optional.of(sets)), results));
+        "lookup-reply", new LookupReply(10, new Coverage.Update(9, Optional.of(covered)), results));
   }
 
   private static ReplicaReader.ReadReply readReply(ReplicaReader.ReadStatus status) {

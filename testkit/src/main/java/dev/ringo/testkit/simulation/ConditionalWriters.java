@@ -77,12 +77,6 @@ final class ConditionalWriters {
     private long key = 1;
     private boolean isDone;
 
-    /** Whether the current request was sent more than once. */
-    private boolean isRepeated;
-
-    /** Whether an attempt to put the current key went unanswered. */
-    private boolean mayReturn;
-
     /** Counts the requests, so that late replies are ignored. */
     private int step;
 
@@ -103,7 +97,6 @@ final class ConditionalWriters {
           () -> "writer " + number + " repeats its request",
           () -> {
             if (!isDone) {
-              isRepeated = true;
               request.run();
               retryLater();
             }
@@ -113,7 +106,6 @@ final class ConditionalWriters {
     /** Starts a request to any owner of a chunk. Its argument sends a reply back. */
     private void ask(int index, String what, BiConsumer<SimulatedOwner, Consumer<Runnable>> serve) {
       int current = ++step;
-      isRepeated = false;
       isDone = index >= world.chunks.size();
       request =
           () -> {
@@ -186,10 +178,7 @@ final class ConditionalWriters {
     }
 
     private void onRead(ValuePage<EntryId> page, int chunk, long upTo, boolean isClosed) {
-      if (mayReturn && page.values().indexOf(id()) == 0) {
-        // A merge has brought back an unanswered attempt. A real client reports this as unknown.
-        finish(winners);
-      } else if (!page.values().isEmpty()) {
+      if (!page.values().isEmpty()) {
         finish(losers);
       } else if (isClosed) {
         read(chunk + 1, page);
@@ -217,7 +206,6 @@ final class ConditionalWriters {
     }
 
     private void onPut(PutStatus status, int chunk, PutCondition read) {
-      mayReturn |= isRepeated;
       if (status == PutStatus.STORED) {
         world.counters.count(Counter.CONDITIONAL_PUTS_WON);
         finish(winners);
@@ -232,7 +220,6 @@ final class ConditionalWriters {
     private void finish(Set<EntryId> outcome) {
       outcome.add(id());
       key++;
-      mayReturn = false;
       isDone = world.isHealed();
       if (!isDone) {
         read();

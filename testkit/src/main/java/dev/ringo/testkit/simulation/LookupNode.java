@@ -23,7 +23,7 @@ import java.util.TreeSet;
 final class LookupNode {
 
   /** A closed replica. A damaged one cannot be read. */
-  record Replica(List<LogEntry> entries, boolean isRecovered, boolean isDamaged) {}
+  record Replica(List<LogEntry> entries, boolean isDamaged) {}
 
   /** The reply to a lookup. */
   record Answer(Coverage.Update coverage, NodeHits<LogEntry> hits) {}
@@ -74,8 +74,7 @@ final class LookupNode {
 
   void damageReplica(long chunk) {
     world.trace.log(() -> this + " has damage in chunk " + chunk);
-    replicas.computeIfPresent(
-        chunk, (same, old) -> new Replica(old.entries, old.isRecovered, true));
+    replicas.computeIfPresent(chunk, (same, old) -> new Replica(old.entries, true));
   }
 
   void damageIndex() {
@@ -147,14 +146,12 @@ final class LookupNode {
       return Optional.empty();
     }
     BitSet covered = new BitSet();
-    BitSet recovered = new BitSet();
     for (long chunk : index.keySet()) {
       covered.set((int) chunk);
-      recovered.set((int) chunk, replicas.get(chunk).isRecovered);
     }
     return Optional.of(
         new Answer(
-            new Coverage(version, covered, recovered).updateFrom(knownVersion),
+            new Coverage(version, covered).updateFrom(knownVersion),
             world.rule.scan(search, (chunk, from) -> hits(key, search.isBackward(), chunk, from))));
   }
 

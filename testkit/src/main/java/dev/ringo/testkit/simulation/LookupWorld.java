@@ -20,9 +20,8 @@ import java.util.stream.Stream;
 
 /**
  * A simulated domain of tiny chunks, whose clients get keys through the nodes' indexes. Meanwhile
- * chunks are sealed, moved, expired, damaged, repaired, left unresolved, recovered by force and
- * merged; keys are erased; indexes lag, break and are killed in mid-write; and nodes and messages
- * fail.
+ * chunks are sealed, moved, expired, damaged, repaired and left unresolved; keys are erased;
+ * indexes lag, break and are killed in mid-write; and nodes and messages fail.
  *
  * <p>{@link SimulatedGet} checks each answer. At the end all faults are healed, and gets have to
  * succeed without reading any sealed chunk directly.
@@ -75,13 +74,10 @@ final class LookupWorld {
   final Set<LogEntry> erased = new HashSet<>();
   final Set<Long> expired = new HashSet<>();
 
-  /** Entries that a forced recovery removed from their chunk. A merge appends them again. */
-  final Set<LogEntry> lost = new HashSet<>();
-
   /** The readable length of each chunk with an unresolved tail. Only its owner serves it. */
   final Map<Long, Integer> unresolved = new HashMap<>();
 
-  /** The chunks that have ever had an unresolved tail or a forced recovery. */
+  /** The chunks that have ever had an unresolved tail. */
   final Set<Long> doubted = new HashSet<>();
 
   /** The intact contents of each sealed chunk. */
@@ -191,7 +187,7 @@ final class LookupWorld {
     open.add(new LogEntry(number, open.size() + 1L, key, bytes));
     if (random.nextInt(3) == 0) {
       trace.log(() -> "chunk " + number + " is sealed");
-      sealed.add(new LookupNode.Replica(List.copyOf(open), false, false));
+      sealed.add(new LookupNode.Replica(List.copyOf(open), false));
       chunks.add(new ArrayList<>());
       if (random.nextInt(8) == 0) {
         trace.log(() -> "chunk " + number + " has an unresolved tail");
@@ -226,7 +222,6 @@ final class LookupWorld {
         nodes.forEach(node -> later(node + " drops chunk " + chunk, () -> node.drop(chunk)));
       }
       case 1 -> erase(random.nextInt(KEYS));
-      case 2 -> recoverByForce(chunk);
       case 3, 4 -> {
         LookupNode node = pick(nodes);
         node.damageReplica(chunk);
@@ -252,27 +247,6 @@ final class LookupWorld {
 
   Stream<LogEntry> entriesOf(int key) {
     return chunks.stream().flatMap(List::stream).filter(entry -> entry.key() == key);
-  }
-
-  /** One replica continues with a shorter log. The others stay readable until they are merged. */
-  private void recoverByForce(int chunk) {
-    List<LogEntry> log = sealed.get(chunk).entries();
-    int kept = random.nextInt(log.size() + 1);
-    trace.log(() -> "chunk " + chunk + " is recovered with " + kept + " entries");
-    List<LogEntry> divergent = log.subList(kept, log.size());
-    doubted.add((long) chunk);
-    lost.addAll(divergent);
-    sealed.set(chunk, new LookupNode.Replica(log.subList(0, kept), true, false));
-    pick(nodes).store(chunk, sealed.get(chunk));
-    later(
-        "the divergent log of chunk " + chunk + " is merged",
-        () -> {
-          divergent.stream()
-              .filter(entry -> !erased.contains(entry))
-              .forEach(entry -> put(entry.key()));
-          nodes.forEach(node -> node.drop(chunk));
-          pick(nodes).store(chunk, sealed.get(chunk));
-        });
   }
 
   private void injectFault() {

@@ -189,7 +189,7 @@ final class SimulatedGet {
         this,
         values);
     for (LogEntry entry : acknowledgedBefore) {
-      boolean isAway = world.lost.contains(entry) || withheld.contains(entry);
+      boolean isAway = withheld.contains(entry);
       boolean isExcused = isRemoved(entry) || (mayBeIncomplete && isAway);
       Violation.unless(
           !isWanted(entry) || isExcused || values.contains(entry),
@@ -294,7 +294,7 @@ final class SimulatedGet {
         return;
       } else {
         LookupNode.Replica replica = world.pick(replicas);
-        merge.onRead(read(chunk, replica.entries(), search.range().from()), replica.isRecovered());
+        merge.onRead(read(chunk, replica.entries(), search.range().from()), false);
       }
       if (--readsInFlight == 0) {
         merge(merge);

@@ -3,7 +3,6 @@ package dev.ringo.testkit.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.lookup.ChunkAssignment;
-import dev.ringo.lookup.ChunkRange;
 import dev.ringo.lookup.ChunkSet;
 import dev.ringo.lookup.Coverage;
 import dev.ringo.lookup.CoverageCache;
@@ -97,20 +96,6 @@ final class LookupWorldTest {
                   @Override
                   public boolean isAssigned(long chunk, NodeId node) {
                     return true;
-                  }
-                }));
-  }
-
-  @Test
-  void concealingAForcedRecoveryIsCaught() {
-    assertCaught(
-        COMPLETE,
-        assigning(
-            (cache, live, replies) ->
-                new ChunkAssignment(live, replies) {
-                  @Override
-                  public boolean mayBeIncomplete(ChunkRange range) {
-                    return false;
                   }
                 }));
   }

@@ -35,7 +35,6 @@ final class LostTableTest {
             1,
             0,
             unavailable,
-            0,
             3,
             0,
             0,
