@@ -79,13 +79,6 @@ groups:
         annotations:
           summary: Most nodes are missing, so nothing is deleted, erased or expired.
           runbook: docs/run/keep.md
-      - alert: RingoRemovalConflict
-        expr: max(ringo_removal_conflicts) > 0
-        for: 10m
-        labels: {severity: warning}
-        annotations:
-          summary: A deletion or an erasure conflicts with the other side of a healed split.
-          runbook: docs/run/keep.md
       - alert: RingoDamage
         expr: ringo_damaged_regions > 0 or ringo_disk_error > 0
         for: 1h

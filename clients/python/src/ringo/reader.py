@@ -228,15 +228,11 @@ def _check_format(directory: str) -> None:
 def _stored_name(directory: str, name: bytes) -> bytes:
     """Returns the name under which a node stores a domain. It changes each time the domain is deleted."""
     try:
-        with open(os.path.join(directory, "deleted"), encoding="utf-8") as file:
-            deleted = {each for names in json.load(file).values() for each in names}
+        with open(os.path.join(directory, "catalog"), encoding="utf-8") as file:
+            deletions = json.load(file)["deletions"].get(name.decode("latin-1"), 0)
     except FileNotFoundError:
         return name
-    stored, deletions = name, 0
-    while stored.decode("latin-1") in deleted:
-        deletions += 1
-        stored = b"%b\0#%d" % (name, deletions)
-    return stored
+    return b"%b\0#%d" % (name, deletions) if deletions else name
 
 
 def _data_files(directory: str, domain: Optional[Name]) -> List[str]:

@@ -7,11 +7,9 @@ import java.time.Duration;
  *
  * @param delay the minimum time for which an entry is dead before it is removed
  * @param sealBytes the garbage from which a chunk is sealed before it is full
- * @param forgetGrace the time for which the chunks that forgotten nodes may know stay as they are
  * @param isUrgent whether the node is short of space, so that less garbage is worth the work
  */
-public record CompactionRule(
-    Duration delay, long sealBytes, Duration forgetGrace, boolean isUrgent) {
+public record CompactionRule(Duration delay, long sealBytes, boolean isUrgent) {
   /** Each dead entry slows down reads, however small it is. */
   private static final long MIN_ENTRY_BYTES = 512;
 
@@ -27,8 +25,7 @@ public record CompactionRule(
 
   /** Returns the rule for a node that is short of space, whose delay is at most the given one. */
   public CompactionRule urgent(Duration maxDelay) {
-    return new CompactionRule(
-        delay.compareTo(maxDelay) < 0 ? delay : maxDelay, sealBytes, forgetGrace, true);
+    return new CompactionRule(delay.compareTo(maxDelay) < 0 ? delay : maxDelay, sealBytes, true);
   }
 
   /** Returns the garbage that a dead entry counts as, including its blob. */

@@ -91,12 +91,6 @@ public final class DeadEntries {
     };
   }
 
-  /** Whether an entry is a part of an upload that was aborted. */
-  public boolean isAbortedPart(ObjectEntry entry) {
-    return entry.kind() == EntryKind.PART
-        && Upload.idOf(entry).filter(aborts::hasEnded).isPresent();
-  }
-
   private boolean isDeadPart(ObjectEntry entry) {
     deadParts = deadParts.or(() -> Optional.of(parts.deadGiven(history)));
     return deadParts.orElseThrow().test(entry);

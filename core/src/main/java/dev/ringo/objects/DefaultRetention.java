@@ -14,8 +14,6 @@ import java.util.Optional;
  * @param period either days or years
  */
 public record DefaultRetention(Retention.Mode mode, Period period) {
-  /** Has the years, the days and the mode in one number, so that they change atomically. */
-  private static final String RULE = PolicyChange.BUCKET + "default retention";
 
   private static final String ATTRIBUTE = "lock-default";
   private static final int DAYS_SHIFT = 1;
@@ -23,7 +21,7 @@ public record DefaultRetention(Retention.Mode mode, Period period) {
 
   /** Returns the default of a bucket. */
   public static Optional<DefaultRetention> of(RetentionPolicy policy) {
-    return policy.hasObjectLock() ? decode(policy.value(RULE)) : Optional.empty();
+    return policy.hasObjectLock() ? decode(policy.bucket().defaultRetention()) : Optional.empty();
   }
 
   /** Returns the default that applied to a version's put. */
@@ -33,7 +31,7 @@ public record DefaultRetention(Retention.Mode mode, Period period) {
 
   /** Returns the change that sets or removes a bucket's default. */
   public static PolicyChange change(Optional<DefaultRetention> rule) {
-    return new PolicyChange(RULE, rule.map(DefaultRetention::encode).orElse(0L));
+    return new PolicyChange.SetDefaultRetention(rule.map(DefaultRetention::encode).orElse(0L));
   }
 
   /**

@@ -14,7 +14,7 @@ public enum Decision {
   /** A legal hold forbids the change. */
   HELD,
 
-  /** The total size of the domain's current and former held keys exceeds the limit. */
+  /** The total size of the domain's held keys exceeds the limit. */
   TOO_MANY_HOLDS,
 
   /** The replica count would be raised above the number of nodes. */
@@ -26,8 +26,8 @@ public enum Decision {
   /** A domain that was to be deleted only if empty has values, or is about to get one. */
   NOT_EMPTY,
 
-  /** The change needs a reply from every node. */
-  NODES_MISSING,
+  /** The name is in use, or the policy has changed since the sender read it. */
+  CONFLICT,
 
   /** No majority of the nodes answered, and nothing was changed. */
   UNAVAILABLE,

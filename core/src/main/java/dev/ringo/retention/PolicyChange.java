@@ -1,155 +1,200 @@
 package dev.ringo.retention;
 
-import dev.ringo.replication.LogPosition;
+import dev.ringo.format.CodecTag;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
-import java.util.List;
+import java.util.Optional;
+import org.pcollections.PSortedMap;
+import org.pcollections.PSortedSet;
 
-/** A change to one rule of a domain's {@link RetentionPolicy}. */
-public record PolicyChange(String rule, long value) {
-
-  static final String KEEP = "keep";
-  static final String KEEP_SIZE = "keep-size";
-  static final String LOCK = "lock";
-  static final String COMPLIANCE = "compliance";
-  static final String HOLD = "hold ";
-  static final String FIRST = "first";
-  static final String CHUNK = "chunk ";
-
-  /** Prefix of the rules that describe a domain as a bucket. */
-  public static final String BUCKET = "bucket ";
-
-  /** Prefix of a bucket's encoded tags. Only the register with the highest value is kept. */
-  public static final String BUCKET_TAGS = BUCKET + "tags ";
+/** A change to one setting of a domain's {@link RetentionPolicy}. Each is idempotent. */
+public sealed interface PolicyChange {
 
   /** Marks a domain that the S3 API has created or changed. */
-  public static final PolicyChange MARK_BUCKET = new PolicyChange(BUCKET + "used", 1);
-
-  /** The rules for which 0 means unlimited. */
-  static final List<String> LIMITS = List.of(KEEP, KEEP_SIZE);
+  PolicyChange MARK_BUCKET = new SetFlag(BucketSettings.Flag.USED);
 
   /**
    * Enables S3's object lock, for good. Any version may then be locked, so nothing expires, and the
    * domain can be deleted only when it is empty.
    */
-  public static final PolicyChange OBJECT_LOCK = new PolicyChange("object lock", 1);
-
-  /** The number of recently expired chunks whose last log position is recorded. */
-  private static final int EXPIRED_LOGS = 64;
+  PolicyChange OBJECT_LOCK = new SetFlag(BucketSettings.Flag.OBJECT_LOCK);
 
   /** How far ahead a compliance lock may end. It cannot be shortened, so a typo is permanent. */
-  public static final int MAX_COMPLIANCE_YEARS = 100;
+  int MAX_COMPLIANCE_YEARS = 100;
 
-  /**
-   * The epoch second of the newest entry that has expired in the chunks before {@link
-   * #SEEN_BEFORE}.
-   */
-  static final String SEEN_SECOND = "seen second";
+  RetentionPolicy applyTo(RetentionPolicy policy);
 
-  static final String SEEN_BEFORE = "seen before";
+  /** Whether this is a compliance lock of more than {@link #MAX_COMPLIANCE_YEARS}. */
+  static boolean locksTooLong(PolicyChange change, Instant now) {
+    return change instanceof ComplianceLock lock
+        && lock.until()
+            .isAfter(now.atOffset(ZoneOffset.UTC).plusYears(MAX_COMPLIANCE_YEARS).toInstant());
+  }
 
-  /** The chunk (high 32 bits) and the index after the last entry that has expired. */
-  static final String EXPIRED_END = "expired end";
-
-  /**
-   * Prefix of a per-chunk register: the epoch second of the newest entry in the replicas that
-   * reinstated the chunk.
-   */
-  static final String NEWEST = "newest ";
+  /** Whether a change could undo a later protection if it were applied late. */
+  static boolean mayWeaken(PolicyChange change) {
+    return change instanceof Hold hold
+        ? !hold.isHeld()
+        : !(change instanceof SetFlag || change instanceof AdvanceFence);
+  }
 
   /**
    * Sets the minimum retention time, truncated to seconds; zero means unlimited. Values expire soon
    * afterwards.
    */
-  public static PolicyChange retentionTime(Duration time) {
-    return new PolicyChange(KEEP, time.toSeconds());
+  static PolicyChange retentionTime(Duration time) {
+    return new KeepTime(time.toSeconds());
   }
 
   /** Keeps at most this number of bytes of keys and values; 0 for no limit. */
-  public static PolicyChange retentionBytes(long bytes) {
-    return new PolicyChange(KEEP_SIZE, bytes);
+  static PolicyChange retentionBytes(long bytes) {
+    return new KeepSize(bytes);
   }
 
   /** Locks a domain until a time. A later change to a time that has passed lifts the lock. */
-  public static PolicyChange lock(Instant until) {
-    return new PolicyChange(LOCK, until.getEpochSecond());
+  static PolicyChange lock(Instant until) {
+    return new GovernanceLock(Instant.ofEpochSecond(until.getEpochSecond()));
   }
 
   /** Locks a domain until a time. The lock cannot be lifted or shortened. */
-  public static PolicyChange complianceLock(Instant until) {
-    return new PolicyChange(COMPLIANCE, until.getEpochSecond());
+  static PolicyChange complianceLock(Instant until) {
+    return new ComplianceLock(Instant.ofEpochSecond(until.getEpochSecond()));
   }
 
   /** Puts a key under a legal hold, or releases it. */
-  public static PolicyChange hold(byte[] key, boolean isHeld) {
-    return new PolicyChange(HOLD + new String(key, StandardCharsets.ISO_8859_1), isHeld ? 1 : 0);
+  static PolicyChange hold(byte[] key, boolean isHeld) {
+    return new Hold(new String(key, StandardCharsets.ISO_8859_1), isHeld);
   }
 
   /** Expires all chunks before the given one. */
-  public static PolicyChange first(long chunk) {
-    return new PolicyChange(FIRST, chunk);
+  static PolicyChange first(long chunk) {
+    return new Expire(chunk - 1, false, Optional.empty());
   }
 
-  /** Records that an expiring chunk has no user entries from an index on. */
-  public static PolicyChange expiredEnd(long chunk, long index) {
-    return new PolicyChange(EXPIRED_END, (chunk << Integer.SIZE) + index);
+  /** See {@link #retentionTime}. */
+  @CodecTag(0)
+  record KeepTime(long seconds) implements PolicyChange {
+    @Override
+    public RetentionPolicy applyTo(RetentionPolicy policy) {
+      return policy.withLimits(new RetentionPolicy.Limits(seconds, policy.limits().bytes()));
+    }
   }
 
-  /** Toggles whether an expired chunk is retained; see {@link RetentionPolicy#decisions}. */
-  static PolicyChange chunk(long chunk, long decisions) {
-    return new PolicyChange(CHUNK + chunk, decisions);
+  /** See {@link #retentionBytes}. */
+  @CodecTag(1)
+  record KeepSize(long bytes) implements PolicyChange {
+    @Override
+    public RetentionPolicy applyTo(RetentionPolicy policy) {
+      return policy.withLimits(new RetentionPolicy.Limits(policy.limits().seconds(), bytes));
+    }
   }
 
-  /** Whether no change can lower the value of the rule. */
-  boolean onlyGrows() {
-    return List.of(COMPLIANCE, FIRST, SEEN_SECOND, SEEN_BEFORE, EXPIRED_END).contains(rule)
-        || rule.startsWith(BUCKET_TAGS)
-        || equals(MARK_BUCKET)
-        || rule.startsWith(CHUNK)
-        || rule.equals(OBJECT_LOCK.rule())
-        || isHighWaterMark()
-        || rule.startsWith(NEWEST);
+  /** See {@link #lock}. */
+  @CodecTag(2)
+  record GovernanceLock(Instant until) implements PolicyChange {
+    @Override
+    public RetentionPolicy applyTo(RetentionPolicy policy) {
+      RetentionPolicy.Locks locks = policy.locks();
+      return policy.withLocks(
+          new RetentionPolicy.Locks(until, locks.complianceEnd(), locks.heldKeys()));
+    }
   }
 
-  /** Whether the rule keeps its highest value, and setting a lower one is no error. */
-  boolean isHighWaterMark() {
-    return rule.startsWith(WriteFence.PREFIX);
+  /** See {@link #complianceLock}. */
+  @CodecTag(3)
+  record ComplianceLock(Instant until) implements PolicyChange {
+    @Override
+    public RetentionPolicy applyTo(RetentionPolicy policy) {
+      RetentionPolicy.Locks locks = policy.locks();
+      return policy.withLocks(
+          new RetentionPolicy.Locks(locks.governanceEnd(), until, locks.heldKeys()));
+    }
   }
 
-  /** Records the end of an expiring chunk's log: a hash of chunk and epoch, and the index. */
-  public static PolicyChange expiredLog(long chunk, LogPosition last) {
-    long hash = Long.hashCode(31 * (31 * chunk + last.epoch().number()) + last.epoch().claimant());
-    return new PolicyChange("log " + chunk % EXPIRED_LOGS, (hash << Integer.SIZE) + last.index());
+  /** See {@link #hold}. */
+  @CodecTag(4)
+  record Hold(String latin1, boolean isHeld) implements PolicyChange {
+    @Override
+    public RetentionPolicy applyTo(RetentionPolicy policy) {
+      RetentionPolicy.Locks locks = policy.locks();
+      PSortedSet<String> keys =
+          isHeld ? locks.heldKeys().plus(latin1) : locks.heldKeys().minus(latin1);
+      return policy.withLocks(
+          new RetentionPolicy.Locks(locks.governanceEnd(), locks.complianceEnd(), keys));
+    }
   }
 
-  /** Whether users can weaken a rule, or the rule of a marker. */
-  static boolean canWeaken(String rule) {
-    return rule.startsWith(KEEP) || rule.startsWith(LOCK) || rule.startsWith(HOLD);
+  /** Expires or retains a chunk; see {@link ExpiredChunks}. */
+  @CodecTag(5)
+  record Expire(long chunk, boolean isRetained, Optional<Long> end) implements PolicyChange {
+    @Override
+    public RetentionPolicy applyTo(RetentionPolicy policy) {
+      return policy.withExpired(policy.expired().after(this));
+    }
   }
 
-  boolean setsLimit() {
-    return LIMITS.contains(rule);
+  /** Raises each field of the {@link WriteFence}. */
+  @CodecTag(6)
+  record AdvanceFence(WriteFence minimum) implements PolicyChange {
+    @Override
+    public RetentionPolicy applyTo(RetentionPolicy policy) {
+      return policy.withFence(policy.fence().atLeast(minimum));
+    }
   }
 
-  /** Whether this change sets a lock under which the {@link ReplicaCount} cannot be lowered. */
-  boolean protectsReplicas() {
-    return protects() && (equals(OBJECT_LOCK) || rule.equals(COMPLIANCE));
+  /** Sets a permanent property of a bucket. */
+  @CodecTag(7)
+  record SetFlag(BucketSettings.Flag flag) implements PolicyChange {
+    @Override
+    public RetentionPolicy applyTo(RetentionPolicy policy) {
+      return policy.withBucket(policy.bucket().withFlag(flag));
+    }
   }
 
-  /** Whether this change sets a lock or a hold. */
-  public boolean protects() {
-    return value > 0
-        && (equals(OBJECT_LOCK)
-            || rule.equals(LOCK)
-            || rule.equals(COMPLIANCE)
-            || rule.startsWith(HOLD));
+  /** Records when the S3 API created a bucket. */
+  @CodecTag(8)
+  record SetCreated(Instant time) implements PolicyChange {
+    @Override
+    public RetentionPolicy applyTo(RetentionPolicy policy) {
+      return policy.withBucket(policy.bucket().withCreated(time));
+    }
   }
 
-  /** Whether this is a compliance lock of more than {@link #MAX_COMPLIANCE_YEARS}. */
-  public boolean locksTooLong(Instant now) {
-    return rule.equals(COMPLIANCE)
-        && value > now.atOffset(ZoneOffset.UTC).plusYears(MAX_COMPLIANCE_YEARS).toEpochSecond();
+  /** Labels a bucket with a region. */
+  @CodecTag(9)
+  record SetRegion(String region) implements PolicyChange {
+    @Override
+    public RetentionPolicy applyTo(RetentionPolicy policy) {
+      return policy.withBucket(policy.bucket().withRegion(region));
+    }
+  }
+
+  /** Enables or suspends versioning. */
+  @CodecTag(10)
+  record SetVersioning(BucketSettings.VersioningStatus status) implements PolicyChange {
+    @Override
+    public RetentionPolicy applyTo(RetentionPolicy policy) {
+      return policy.withBucket(policy.bucket().withVersioning(status));
+    }
+  }
+
+  /** Replaces all tags of a bucket. */
+  @CodecTag(11)
+  record SetTags(PSortedMap<String, String> tags) implements PolicyChange {
+    @Override
+    public RetentionPolicy applyTo(RetentionPolicy policy) {
+      return policy.withBucket(policy.bucket().withTags(tags));
+    }
+  }
+
+  /** Sets or removes a bucket's default retention. */
+  @CodecTag(12)
+  record SetDefaultRetention(long encoded) implements PolicyChange {
+    @Override
+    public RetentionPolicy applyTo(RetentionPolicy policy) {
+      return policy.withBucket(policy.bucket().withDefaultRetention(encoded));
+    }
   }
 }

@@ -19,25 +19,7 @@ final class BucketSettingsTest {
   }
 
   private static Bucket tagged(Bucket bucket, Map<String, String> tags) {
-    return bucket(bucket.policy().with(List.of(bucket.tagChange(tags))));
-  }
-
-  @Test
-  void enablingVersioningWinsOverAConcurrentSuspension() {
-    RetentionPolicy enabled = NEW.policy().with(List.of(Bucket.versioningChange(true)));
-    RetentionPolicy suspended = NEW.policy().with(List.of(Bucket.versioningChange(false)));
-    assertThat(bucket(suspended).versioning()).isEqualTo(Versioning.SUSPENDED);
-    assertThat(bucket(suspended.merge(enabled)).versioning()).isEqualTo(Versioning.ENABLED);
-  }
-
-  @Test
-  void tagSetsConvergeWithoutMixingOrAccumulating() {
-    RetentionPolicy left = tagged(NEW, Map.of("a", "1")).policy();
-    RetentionPolicy right = tagged(NEW, Map.of("b", "2")).policy();
-    assertThat(left.merge(right)).isEqualTo(right.merge(left)).isIn(left, right);
-    RetentionPolicy cleared = tagged(bucket(left), Map.of()).policy().merge(left).merge(right);
-    assertThat(bucket(cleared).tags()).isEmpty();
-    assertThat(cleared.registers()).hasSameSizeAs(left.registers());
+    return bucket(bucket.policy().with(List.of(Bucket.tagChange(tags))));
   }
 
   @Test
@@ -48,5 +30,11 @@ final class BucketSettingsTest {
     assertThat(restored.tags()).isEqualTo(tags);
     assertThat(restored.versioning()).isEqualTo(Versioning.OFF);
     assertThat(Bucket.parseSettings("used:x")).isEmpty();
+    String all =
+        "created:7,default retention:3,region:eu:1,removals:1,tags a=b:1,used:1,versioning:1";
+    assertThat(
+            Bucket.formatSettings(
+                RetentionPolicy.NONE.with(Bucket.parseSettings(all).orElseThrow())))
+        .isEqualTo(all);
   }
 }

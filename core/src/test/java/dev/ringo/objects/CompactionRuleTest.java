@@ -9,8 +9,7 @@ import org.junit.jupiter.api.Test;
 final class CompactionRuleTest {
 
   private static final long DELAY = 10;
-  private static final CompactionRule RULE =
-      new CompactionRule(Duration.ofNanos(DELAY), 1, Duration.ZERO, false);
+  private static final CompactionRule RULE = new CompactionRule(Duration.ofNanos(DELAY), 1, false);
 
   private static long firstSeal(CompactionRule rule, LongUnaryOperator garbageAt) {
     GarbageGrowth growth = GarbageGrowth.NONE;

@@ -17,13 +17,10 @@ import dev.ringo.client.RingoClient;
 import dev.ringo.client.internal.ObjectLog;
 import dev.ringo.client.internal.Paged;
 import dev.ringo.cluster.ClusterClock;
-import dev.ringo.cluster.ClusterView;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.ObjectException;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.retention.ForgetMark;
 import dev.ringo.retention.PolicyChange;
-import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.List;
@@ -43,8 +40,7 @@ public final class Buckets {
   private final RingoClient client;
   private final Catalog catalog;
   private final ClusterClock clock;
-  private final ClusterView view;
-  private final PolicyLeases leases;
+
   private final ObjectLog log;
   private final Duration timeout;
 
@@ -52,8 +48,7 @@ public final class Buckets {
     this.client = RingoClient.get(system);
     this.catalog = Catalog.get(system);
     this.clock = ClusterClock.get(system);
-    this.leases = PolicyLeases.get(system);
-    this.view = ClusterView.get(system);
+
     this.log = log;
     this.timeout = log.options().timeout();
   }
@@ -65,20 +60,15 @@ public final class Buckets {
    * @return false if the domain exists, which then stays as it is
    */
   public CompletionStage<Boolean> create(DomainName name, List<PolicyChange> rules) {
-    List<PolicyChange> unknownToForgotten =
-        new ForgetMark(view.image().forgottenStores().size()).set(0, clock.now());
+
     PolicyChange[] policy =
-        Stream.of(Bucket.creation(clock.now()), unknownToForgotten, rules)
+        Stream.of(Bucket.creation(clock.now()), rules)
             .flatMap(List::stream)
             .toArray(PolicyChange[]::new);
     return client
         .create(name, CreateOptions.within(timeout).withPolicy(policy))
         .thenApply(FailedResult::orThrow)
-        .thenCompose(
-            result ->
-                catalog
-                    .announcePolicy(name)
-                    .thenApply(any -> result instanceof CreateResult.Created));
+        .thenApply(CreateResult.Created.class::isInstance);
   }
 
   /**
@@ -87,9 +77,11 @@ public final class Buckets {
    */
   public CompletionStage<Bucket> find(DomainName name) {
     // A creation does not wait for leases, and neither does a change to a domain that is no bucket.
+    DomainName known = catalog.current(name);
+    boolean isCurrent = catalog.policy(known).marksBucket() && catalog.isLeased(known);
     CompletionStage<?> read =
-        catalog.policy(catalog.current(name)).marksBucket()
-            ? leases.acquire(name)
+        isCurrent || log.options().allowsPartial()
+            ? completedFuture(known)
             : catalog.resolveName(name, timeout).thenApply(ReadException::nameOrThrow);
     return read.thenCompose(any -> log.info(catalog.current(name))).thenApply(this::bucketOf);
   }
@@ -100,9 +92,7 @@ public final class Buckets {
           ObjectException.Reason.INVALID_BUCKET_STATE,
           "a table or a noindex domain cannot be used as a bucket");
     }
-    RetentionPolicy policy = catalog.policy(info.domain());
-    return new Bucket(
-        info.domain(), policy.marksBucket() ? policy : policy.activatedFor(info.creation()));
+    return new Bucket(info.domain(), catalog.policy(info.domain()));
   }
 
   /**
@@ -169,20 +159,24 @@ public final class Buckets {
 
   /** Replaces all tags of a bucket. */
   public CompletionStage<Bucket> setTags(Bucket bucket, Map<String, String> tags) {
-    return refresh(bucket).thenCompose(now -> change(now, List.of(now.tagChange(tags))));
+    return refresh(bucket).thenCompose(now -> change(now, List.of(Bucket.tagChange(tags))));
   }
 
-  /** Streams the indexed domains after a name, sorted by name. For storage nodes only. */
+  /** Streams the indexed domains after a name, sorted by name. */
   public Source<Bucket, NotUsed> list(Optional<DomainName> after) {
     return Paged.all(
             () ->
-                catalog
-                    .refreshAll(timeout)
-                    .thenCompose(
-                        isRead ->
-                            isRead ? page(after) : failedFuture(new ReadException(LIST_TIMEOUT))))
+                log.options().allowsPartial()
+                    ? page(after)
+                    : catalog
+                        .sync(timeout)
+                        .thenCompose(
+                            isRead ->
+                                isRead
+                                    ? page(after)
+                                    : failedFuture(new ReadException(LIST_TIMEOUT))))
         .mapConcat(page -> page)
-        .filter(entry -> !entry.table() && !entry.noindex() && entry.alias().isEmpty())
+        .filter(entry -> !entry.table() && !entry.noindex())
         .map(entry -> bucketOf(entry.firstChunk()));
   }
 

@@ -1,7 +1,6 @@
 package dev.ringo.cluster;
 
 import akka.cluster.UniqueAddress;
-import dev.ringo.membership.StoreId;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
 import java.util.HashMap;
@@ -54,10 +53,6 @@ final class Absences {
     return present.containsKey(store)
         ? Duration.ZERO
         : Duration.ofNanos(System.nanoTime() - absent.getOrDefault(store, neverSeen).sinceNanos());
-  }
-
-  boolean wasSeen(StoreId store) {
-    return absent.containsKey(new Store(store.node(), store.store()));
   }
 
   boolean isDead(NodeId node, long id) {

@@ -81,7 +81,7 @@ public final class ClusterView implements Extension {
 
   private final Duration rebalanceDelay;
   private final ActorRef<Object> listener;
-  private final BucketPresence buckets;
+
   private final Absences absences = new Absences();
   private final MissingNodes missing;
   private final MetadataLog log;
@@ -103,10 +103,7 @@ public final class ClusterView implements Extension {
             image(),
             leaving,
             nodes -> Ring.ofProfiles(profilesOf(nodes), tokensPerNode));
-    this.buckets =
-        new BucketPresence(
-            cluster.selfMember().uniqueAddress().longUid(),
-            () -> localActor(NAME).tell(Refresh.INSTANCE));
+
     this.exits = ProcessExits.get(system);
     this.isInMemory =
         self().isPresent() && !system.settings().config().getBoolean("ringo.store.on-disk");
@@ -139,7 +136,7 @@ public final class ClusterView implements Extension {
                           if (profiles.record(state)) {
                             timers.startSingleTimer(Refresh.INSTANCE, REFRESH_SOON);
                           }
-                        } else if (!buckets.handle(event, context.getSelf())) {
+                        } else {
                           timers.startSingleTimer(
                               Refresh.INSTANCE, event == Refresh.INSTANCE ? REFRESH : REFRESH_SOON);
                           onChange(event);
@@ -166,7 +163,7 @@ public final class ClusterView implements Extension {
       joinedNanos = System.nanoTime();
     }
     List<Long> sameProcesses = now.storesNotRestartedSince(membership);
-    updateBuckets(now);
+
     membership = now;
     absences.update(membership, exits::isProvenDead);
     leaving.retainAll(sameProcesses);
@@ -177,30 +174,10 @@ public final class ClusterView implements Extension {
     repeatAnnouncement();
   }
 
-  private void updateBuckets(Membership now) {
-    for (Member member : cluster.state().getMembers()) {
-      if (member.hasRole(Membership.S3_ROLE)) {
-        buckets.assume();
-      }
-    }
-    Map<Long, Address> nodes =
-        now.addresses().values().stream()
-            .collect(Collectors.toMap(UniqueAddress::longUid, UniqueAddress::address));
-    ActorRef<Object> self = localActor(NAME);
-    long uid = cluster.selfMember().uniqueAddress().longUid();
-    for (long node : buckets.update(memberUids(), nodes.keySet(), self)) {
-      actorAt(nodes.get(node), NAME).tell(new BucketPresence.Query(uid, self));
-    }
-  }
-
   private Set<Long> memberUids() {
     Set<Long> uids = new HashSet<>();
     cluster.state().getMembers().forEach(member -> uids.add(member.uniqueAddress().longUid()));
     return uids;
-  }
-
-  public BucketPresence buckets() {
-    return buckets;
   }
 
   private void repeatAnnouncement() {
@@ -261,16 +238,8 @@ public final class ClusterView implements Extension {
         .collect(Collectors.toSet());
   }
 
-  public boolean mayBeMissingDomains(int replicas) {
-    return awaitedStores().stream().filter(it -> !absences.wasSeen(it)).count() >= replicas;
-  }
-
   public List<String> forgottenNodes() {
     return image().forgottenStores().stream().map(it -> it.name().toString()).toList();
-  }
-
-  public Set<NodeId> knownNodes() {
-    return image().stores().stream().map(it -> it.store().node()).collect(Collectors.toSet());
   }
 
   public boolean reachesMajorityOfKnownNodes() {

@@ -43,9 +43,6 @@ public record Membership(
 
   public static final String STORE_ROLE = "ringo-store";
 
-  /** The role of a node with an S3 port, which may fence any domain. */
-  public static final String S3_ROLE = "ringo-s3";
-
   private static final String ID_ROLE = "id-";
   private static final String HOST_ROLE = "host-";
   private static final String STORE_ID_ROLE = "store-";

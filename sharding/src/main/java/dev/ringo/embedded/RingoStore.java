@@ -23,6 +23,7 @@ import dev.ringo.maintenance.compaction.Compactor;
 import dev.ringo.maintenance.erasure.Eraser;
 import dev.ringo.maintenance.proof.RootRecorder;
 import dev.ringo.maintenance.repair.RepairService;
+import dev.ringo.maintenance.retention.CatalogExport;
 import dev.ringo.maintenance.retention.ExpiryHook;
 import dev.ringo.monitoring.HealthHost;
 import dev.ringo.replica.ErasedKeys;
@@ -72,6 +73,7 @@ public final class RingoStore {
     Compactor.start(system, host);
     RootRecorder.start(system);
     UploadCleaner.start(system);
+    CatalogExport.start(system);
     PermanentActor.start(system, HealthHost.create(), HealthHost.NAME, Props.empty());
     HealthLog.start(system);
   }

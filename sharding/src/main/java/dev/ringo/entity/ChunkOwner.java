@@ -81,8 +81,8 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   /** A replica child has terminated without being stopped by this entity. */
   record ChildTerminated(ChildId child) implements OwnerMessage {}
 
-  /** A create after its lookup; {@code hasQuorum} if a majority of the catalog has answered. */
-  private record LookedUp(CreateChunk create, boolean hasQuorum) implements OwnerMessage {}
+  /** A request after the sync of the catalog that it needs. */
+  private record LookedUp(Request request, boolean isSynced) implements OwnerMessage {}
 
   record SurveyReplied(ReplicaHost.FindReplicaReply reply) implements OwnerMessage {}
 
@@ -178,13 +178,13 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
 
   private Behavior<OwnerMessage> onRequest(Request request) {
     closeIfObsolete();
-    if (owned != null && owned.acceptsRequests()) {
-      serve(request);
-    } else if (request instanceof CreateChunk create) {
+    if (request instanceof CreateChunk || request instanceof EnforceFence) {
       getContext()
           .pipeToSelf(
-              catalog.refresh(create.info().domain()),
-              (hasQuorum, failure) -> new LookedUp(create, failure == null && hasQuorum));
+              catalog.sync(),
+              (isSynced, failure) -> new LookedUp(request, failure == null && isSynced));
+    } else if (owned != null && owned.acceptsRequests()) {
+      serve(request);
     } else {
       enqueue(request);
     }
@@ -233,7 +233,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     if (claim.isEmpty()) {
       return onRequest(request.create());
     }
-    if (waiting.add(request.create(), true)) {
+    if (waiting.add(request.create())) {
       if (!request.keys().mayHaveKeys() || limits.hasCapacityForKeys(settings)) {
         limits.earlierKeys().before(claim.get().info(), request.keys());
       }
@@ -245,10 +245,13 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   }
 
   private Behavior<OwnerMessage> onLookedUp(LookedUp message) {
-    if (owned != null && owned.acceptsRequests()) {
-      owned.serve(message.create());
-    } else if (waiting.add(message.create(), message.hasQuorum())) {
-      surveyUnlessOwned();
+    closeIfObsolete();
+    if (!message.isSynced()) {
+      waiting.refuse(message.request());
+    } else if (owned != null && owned.acceptsRequests()) {
+      serve(message.request());
+    } else {
+      enqueue(message.request());
     }
     startTimer();
     return this;
@@ -375,8 +378,8 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
       owned.advance();
       passivateAfter(owned.idleTimeout());
       if (waiting.hasRequests() && owned.acceptsRequests()) {
-        catalog.publish(owned.info(), owned.info().minChunkCount());
-        waiting.serve(owned.isReadyForPuts(waiting::hasPuts), this::serve);
+
+        waiting.serve(owned.isReadyForPuts(), this::serve);
       }
     }
   }

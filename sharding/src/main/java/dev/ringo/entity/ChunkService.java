@@ -1,7 +1,6 @@
 package dev.ringo.entity;
 
 import dev.ringo.replica.OwnerMessage.Request;
-import java.util.function.BooleanSupplier;
 
 /** Serves client requests for an owned chunk: a domain's chunk or a table's partition. */
 interface ChunkService {
@@ -14,11 +13,6 @@ interface ChunkService {
 
   /** Whether writes can be accepted or refused now, rather than wait. */
   boolean isReadyForPuts();
-
-  /** See {@link SplitPin#ensure}. */
-  default boolean ensurePinned(BooleanSupplier hasPuts) {
-    return true;
-  }
 
   /** Whether the chunk has no majority, and its domain has continued in the next chunk. */
   default boolean hasContinued() {

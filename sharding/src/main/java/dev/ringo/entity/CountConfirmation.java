@@ -34,7 +34,7 @@ final class CountConfirmation {
       return false;
     } else if (now - expiryNanos >= 0) {
       expiryNanos = now + VALIDITY.toNanos();
-      read = catalog.confirmReplicaCount(chunk.domain()).toCompletableFuture();
+      read = catalog.sync().toCompletableFuture();
       read.minimalCompletionStage().thenRun(wakeOwner);
       return false;
     } else if (!read.join()) {

@@ -3,18 +3,16 @@ package dev.ringo.entity;
 import akka.actor.typed.ActorRef;
 import dev.ringo.replica.OwnerMessage;
 import dev.ringo.replica.ReplicaReader.ReadStatus;
-import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeName;
 import dev.ringo.rpc.ControlMessage;
 import dev.ringo.rpc.Reply;
 
 /**
- * Has an owner enforce the {@link dev.ringo.retention.WriteFence} of a policy that a majority has
- * stored. It replies when all entries that it accepted before are committed.
+ * Has an owner enforce the {@link dev.ringo.retention.WriteFence} in the metadata log. It replies
+ * when all entries that it accepted before are committed.
  */
-public record EnforceFence(
-    long request, ChunkId chunk, RetentionPolicy policy, ActorRef<Enforced> replyTo)
+public record EnforceFence(long request, ChunkId chunk, ActorRef<Enforced> replyTo)
     implements OwnerMessage.Request, ControlMessage {
   @Override
   public void refuse(ReadStatus reason, NodeName owner) {

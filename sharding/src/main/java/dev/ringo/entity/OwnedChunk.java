@@ -1,7 +1,6 @@
 package dev.ringo.entity;
 
 import akka.actor.typed.javadsl.ActorContext;
-import dev.ringo.catalog.Catalog;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
 import dev.ringo.membership.StoreId;
@@ -30,7 +29,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -64,6 +62,10 @@ final class OwnedChunk extends Replicators {
   private final ReplicaPlacement placement;
   private final ChunkService service;
   private final LongSupplier childIncarnations;
+  private final CatalogCheck catalogCheck;
+
+  /** The log that readers get once the {@link #catalogCheck} has passed. */
+  private Optional<OwnedLog> unpublished = Optional.empty();
 
   /** This chunk's share of the uncommitted bytes of all owners on the node. */
   private long uncommitted;
@@ -112,6 +114,7 @@ final class OwnedChunk extends Replicators {
     this.chunk = new ChunkContext(context, info, ownership, settings, limits);
     this.rollbackVersion = chunk.view().image().lastRollback();
     this.members = chunk.view().membership().addresses();
+    this.catalogCheck = new CatalogCheck(chunk);
     this.placement = new ReplicaPlacement(chunk);
     this.service = info.isTable() ? new OwnedTable(chunk) : new OwnedDomain(chunk);
     // Two entities that compete for a chunk need different timeouts.
@@ -171,17 +174,17 @@ final class OwnedChunk extends Replicators {
     if (isServing()) {
       step(service::beforePut);
     }
-    return isReadyForPuts(() -> true);
+    return isReadyForPuts();
   }
 
   /** Whether puts can be accepted or refused now, rather than wait. */
-  boolean isReadyForPuts(BooleanSupplier hasPuts) {
-    return service.hasContinued() || (service.isReadyForPuts() && service.ensurePinned(hasPuts));
+  boolean isReadyForPuts() {
+    return service.hasContinued() || service.isReadyForPuts();
   }
 
   /** Whether {@link #serve} may be called, if only to send clients on to the next chunk. */
   boolean acceptsRequests() {
-    return isServing() || service.hasContinued();
+    return (isServing() && catalogCheck.hasPassed()) || service.hasContinued();
   }
 
   /** Whether the start of the service, or a commit, takes too long, and a new claim may help. */
@@ -322,6 +325,13 @@ final class OwnedChunk extends Replicators {
 
   /** Advances the rollover of a full chunk as far as possible. */
   void advance() {
+    if (isServing()) {
+      catalogCheck.advance();
+    }
+    if (catalogCheck.hasPassed()) {
+      unpublished.ifPresent(this::publish);
+      unpublished = Optional.empty();
+    }
     step(service::advance);
   }
 
@@ -387,9 +397,7 @@ final class OwnedChunk extends Replicators {
             chunk.self(),
             replicaCount(),
             same ? Optional.empty() : Optional.of(info));
-    Catalog.get(chunk.actor().getSystem())
-        .publishAndAwait(info, info.minChunkCount())
-        .thenAccept(published -> create.replyTo().tell(reply));
+    create.replyTo().tell(reply);
   }
 
   /**
@@ -457,7 +465,11 @@ final class OwnedChunk extends Replicators {
 
   @Override
   public void publish(OwnedLog log) {
-    chunk.local().owned().publish(id, log);
+    if (catalogCheck.hasPassed()) {
+      chunk.local().owned().publish(id, log);
+    } else {
+      unpublished = Optional.of(log);
+    }
   }
 
   @Override

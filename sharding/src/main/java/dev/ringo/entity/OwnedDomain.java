@@ -28,9 +28,7 @@ import dev.ringo.ring.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.BooleanSupplier;
 
 /**
  * The service of a domain's chunk. A put waits until the replicas have its entries. A get waits
@@ -50,7 +48,6 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   private final Appender appender;
   private final ErasedKeys erasedKeys;
   private final FenceGate gate;
-  private final SplitPin pin;
 
   /** Whether the appender waits for the idempotency keys of earlier chunks. */
   private boolean needsEarlierKeys;
@@ -63,9 +60,6 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
 
   private long servingSinceNanos;
 
-  /** The write of this chunk to a majority of the catalog; false until one has succeeded. */
-  private CompletableFuture<Boolean> listing = CompletableFuture.completedFuture(false);
-
   OwnedDomain(ChunkContext chunk) {
     this.chunk = chunk;
     this.info = chunk.info();
@@ -77,7 +71,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
             ownership, info.number() == 0, chunk.settings().deduplication().keySeconds(), this);
     this.sealing = new Sealing(chunk, appender);
     this.gate = new FenceGate(chunk);
-    this.pin = new SplitPin(chunk);
+
     this.erasedKeys = ErasedKeys.get(chunk.actor().getSystem());
   }
 
@@ -122,41 +116,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
 
   @Override
   public boolean isReadyForPuts() {
-    return chunk.ensureWindowLoaded()
-        && !sealing.awaitsNext()
-        && ensureListed()
-        && gate.ensureOpen();
-  }
-
-  /**
-   * Whether a majority of the nodes knows of this chunk, which it must before its first entry.
-   * Otherwise they could create it again while its replicas are unreachable.
-   */
-  private boolean ensureListed() {
-    boolean isDone = listing.isDone();
-    if (info.number() == 0 || chunk.deduplication().bytes() > 0 || (isDone && listing.join())) {
-      return true;
-    } else if (isDone) {
-      ActorRef<OwnerMessage> self = chunk.actor().getSelf();
-      listing =
-          Catalog.get(chunk.actor().getSystem())
-              .publishAndAwait(info, info.minChunkCount())
-              .toCompletableFuture();
-      listing
-          .minimalCompletionStage()
-          .thenAccept(
-              isListed -> {
-                if (isListed) {
-                  self.tell(new ChunkOwner.Callback(() -> {}));
-                }
-              });
-    }
-    return false;
-  }
-
-  @Override
-  public boolean ensurePinned(BooleanSupplier hasPuts) {
-    return pin.ensure(hasPuts);
+    return chunk.ensureWindowLoaded() && !sealing.awaitsNext() && gate.ensureOpen();
   }
 
   @Override
@@ -243,7 +203,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
 
   /** An owner that starts after the confirmation reads the fence from the catalog. */
   private void enforce(EnforceFence fence) {
-    Catalog.get(chunk.actor().getSystem()).learn(info.domain(), fence.policy());
+
     long chunks = sealing.chunks();
     Runnable reply = () -> fence.replyTo().tell(new EnforceFence.Enforced(fence.request(), chunks));
     if (chunks > info.number() + 1) {
@@ -282,7 +242,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
     }
     ActorRef<OwnerMessage> self = chunk.actor().getSelf();
     Catalog.get(chunk.actor().getSystem())
-        .refresh(info.domain())
+        .sync()
         .thenAccept(
             hasQuorum -> self.tell(new ChunkOwner.Callback(() -> readSealed(get, hasQuorum))));
   }

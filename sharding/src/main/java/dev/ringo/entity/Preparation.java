@@ -15,7 +15,7 @@ import java.util.Optional;
  * because the previous chunk's owner repeats its request.
  */
 final class Preparation {
-  /** The result of reading the domain from a majority of the catalog. */
+  /** The result of a sync of the catalog. */
   record CatalogRead(boolean hasQuorum) implements OwnerMessage {}
 
   /** Unresponsive nodes are passed over after the rollover timeout divided by this. */
@@ -45,8 +45,7 @@ final class Preparation {
     creation.prepare(request.isUrgent());
     if (!isCatalogRead) {
       context.pipeToSelf(
-          catalog.refresh(info.domain()),
-          (hasQuorum, failure) -> new CatalogRead(failure == null && hasQuorum));
+          catalog.sync(), (hasQuorum, failure) -> new CatalogRead(failure == null && hasQuorum));
     }
     replyIfReady();
   }

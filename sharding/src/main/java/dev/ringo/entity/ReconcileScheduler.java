@@ -91,11 +91,8 @@ final class ReconcileScheduler {
   private volatile Set<ChunkId> window = Set.of();
   private volatile ReconcileStats stats = new ReconcileStats(0, 0, 0);
 
-  /** The open and the expired chunks of each domain, which a change of the catalog may affect. */
+  /** The open chunks of each domain, which a change of the catalog may affect. */
   private final Map<DomainName, Set<ChunkId>> watched = new HashMap<>();
-
-  /** The deleted domains that still have replicas here. Their deletion may be revoked. */
-  private final Set<DomainName> deleted = new HashSet<>();
 
   private final Map<ChunkId, Optional<FirstReport>> suspects = new HashMap<>();
 
@@ -240,12 +237,6 @@ final class ReconcileScheduler {
     BackgroundTask.drain(
         changedDomains,
         domain -> Optional.ofNullable(watched.remove(domain)).ifPresent(changedChunks::addAll));
-    for (DomainName domain : List.copyOf(deleted)) {
-      if (!catalog.isDeleted(domain) || local.ofDomain(domain).isEmpty()) {
-        deleted.remove(domain);
-        local.ofDomain(domain).values().forEach(it -> changedChunks.add(it.info().id()));
-      }
-    }
     BackgroundTask.drain(changedChunks, this::examine);
   }
 
@@ -285,19 +276,16 @@ final class ReconcileScheduler {
   private Optional<Need> needOf(ChunkId chunk, PublishedReplica replica) {
     ChunkInfo info = replica.info();
     boolean isRemoved = catalog.isRemoved(info);
-    if (catalog.isDeleted(info.domain())) {
-      deleted.add(info.domain());
-    } else if (isRemoved || !replica.isSealed()) {
+    if (!isRemoved && !replica.isSealed()) {
       watched.computeIfAbsent(info.domain(), domain -> new HashSet<>()).add(chunk);
     }
     if (isRemoved) {
       suspects.remove(chunk);
       return Optional.empty();
     }
-    // The catalog is rebuilt from the replicas that the nodes have. What a failed creation has left
-    // must not supersede a table.
-    if (!info.isTable() || replica.log().last() > 0) {
-      catalog.publish(info, info.minChunkCount());
+    // A recovery may have lost the record. A failed creation leaves an empty log.
+    if (replica.log().last() > 0) {
+      catalog.publish(info);
     }
     if (!isMember()) {
       return Optional.empty();

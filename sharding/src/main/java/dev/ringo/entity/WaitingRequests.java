@@ -5,15 +5,17 @@ import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
+import dev.ringo.metadata.image.DomainImage;
 import dev.ringo.replica.OwnerMessage.Request;
 import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeName;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -36,7 +38,7 @@ final class WaitingRequests {
   private final ChunkId chunk;
   private final NodeName self;
   private final Catalog catalog;
-  private final ClusterView view;
+
   private final OwnerSettings settings;
   private final Deque<Waiting> queue = new ArrayDeque<>();
   private long bytes;
@@ -46,7 +48,7 @@ final class WaitingRequests {
 
   WaitingRequests(ChunkId chunk, ClusterView view, Catalog catalog, OwnerSettings settings) {
     this.chunk = chunk;
-    this.view = view;
+
     this.self = view.self().orElseThrow();
     this.catalog = catalog;
     this.settings = settings;
@@ -55,10 +57,6 @@ final class WaitingRequests {
   /** Whether requests, recently refused requests or a recent report need the chunk. */
   boolean needsChunk() {
     return hasRequests() || System.nanoTime() - neededUntilNanos < 0;
-  }
-
-  boolean hasPuts() {
-    return queue.stream().anyMatch(waiting -> waiting.request() instanceof PutRequest);
   }
 
   boolean hasRequests() {
@@ -75,9 +73,11 @@ final class WaitingRequests {
     neededUntilNanos = now + Math.max(neededUntilNanos - now, time.toNanos());
   }
 
-  /** Queues a request; refuses it and returns false if the queue is full. */
+  /** Queues a request; returns false if it was answered instead, as when the queue is full. */
   boolean add(Request request) {
-    if (queue.size() >= settings.maxPending() || bytes + request.bytes() > MAX_BYTES) {
+    if (request instanceof CreateChunk create && !admit(create)) {
+      return false;
+    } else if (queue.size() >= settings.maxPending() || bytes + request.bytes() > MAX_BYTES) {
       request.refuse(ReadStatus.BUSY, self);
       return false;
     }
@@ -86,67 +86,48 @@ final class WaitingRequests {
     return true;
   }
 
-  /**
-   * Queues a create; returns false if it was answered instead. An existing domain is never created
-   * again, even if no node has a replica of it, or if absent nodes may have all replicas.
-   *
-   * @param hasQuorum whether a majority of the catalog has answered
-   */
-  boolean add(CreateChunk create, boolean hasQuorum) {
-    if (catalog.isDeleted(create.info().domain())) {
-      create.refuse(ReadStatus.UNAVAILABLE, self);
+  void refuse(Request request) {
+    request.refuse(ReadStatus.UNAVAILABLE, self);
+  }
+
+  /** Answers a create that the catalog rules out, and returns false then. */
+  private boolean admit(CreateChunk create) {
+    ChunkInfo info = create.info();
+    Optional<ChunkInfo> existing = catalog.find(info.domain()).map(CatalogEntry::firstChunk);
+    if (catalog.isDeleted(info.domain())) {
+      refuse(create);
       return false;
-    }
-    Optional<CatalogEntry> listed = catalog.find(create.info().domain());
-    if (catalog.isRemoved(create.info())
-        || listed.filter(entry -> isAnother(entry, create.info())).isPresent()) {
-      Optional<ChunkInfo> existing = listed.map(CatalogEntry::firstChunk);
+    } else if (catalog.isRemoved(info)
+        || existing.filter(first -> first.creation() != info.creation()).isPresent()) {
       create
           .replyTo()
           .tell(new CreateReply(create.request(), CreateStatus.EXISTS, self, 0, existing));
       return false;
     }
-    boolean mayExist = mayExistOnUnseenNodes(create.info(), listed);
-    // The logs of a table that both sides of a network partition created cannot be merged.
-    mayExist |= listed.isEmpty() && create.info().isTable() && !view.reachesMajorityOfKnownNodes();
-    if (!hasQuorum || mayExist) {
-      create.refuse(ReadStatus.UNAVAILABLE, self);
-      return false;
-    }
-    return add(create);
+    return true;
   }
 
   /**
-   * Whether nodes that have been absent since a full restart may have all replicas of a chunk that
-   * the catalog does not list. Creating it again would hide its values.
+   * Returns the chunk that the first waiting create asks for. A recorded chunk is never created
+   * again, even if no member has a replica of it.
    */
-  private boolean mayExistOnUnseenNodes(ChunkInfo info, Optional<CatalogEntry> listed) {
-    int replicas = catalog.counts(info.domain()).lowestOf(info);
-    if (listed.isEmpty()) {
-      // An existing domain of this name may have fewer replicas than the new one.
-      return view.mayBeMissingDomains(info.isTable() ? replicas : 1);
-    }
-    return listed.get().chunks() <= info.number() && view.mayBeMissingDomains(replicas);
-  }
-
-  /**
-   * Whether a domain or table exists other than the one whose chunk is to be created. The next
-   * chunk of a domain belongs to it even if the domain was created twice, on both sides of a
-   * network partition.
-   */
-  private static boolean isAnother(CatalogEntry listed, ChunkInfo created) {
-    boolean isNext = created.number() > 0 && !created.isTable() && !listed.table();
-    return !isNext && listed.creation() != created.creation();
-  }
-
-  /** Returns the chunk that the first waiting create asks for; empty if the domain exists. */
   Optional<ChunkInfo> creation() {
     return queue.stream()
         .map(Waiting::request)
         .filter(CreateChunk.class::isInstance)
-        .map(request -> ((CreateChunk) request).info())
+        .map(request -> decided(((CreateChunk) request).info()))
         .findFirst()
-        .filter(create -> catalog.findByChunk(chunk).isEmpty());
+        .filter(create -> catalog.findByChunk(chunk).isEmpty() && !catalog.isRemoved(create));
+  }
+
+  /** A creator that lost the name completes the creation of the winner, which may have failed. */
+  private ChunkInfo decided(ChunkInfo requested) {
+    return catalog
+        .image()
+        .holderOf(requested.domain())
+        .map(DomainImage::first)
+        .filter(first -> first.id().equals(chunk))
+        .orElse(requested);
   }
 
   /**
@@ -183,17 +164,20 @@ final class WaitingRequests {
 
   /** Refuses all requests, as no member of the cluster has a replica. */
   void refuseAsNotFound() {
-    // A table replicated to all nodes can be unknown here only if at least half of the nodes are
-    // missing.
-    int minReplicas = isBuiltIn() ? Math.max(1, view.membership().ring().nodes().size()) : 1;
-    boolean mayExist =
-        catalog.findByChunk(chunk).isPresent() || view.mayBeMissingDomains(minReplicas);
-    refuseAll(mayExist ? ReadStatus.NO_REPLICA : ReadStatus.NO_SUCH_DOMAIN);
+    List<Request> refused = new ArrayList<>();
+    serve(true, refused::add);
+    catalog
+        .sync()
+        .thenApply(this::reasonOfAbsence)
+        .thenAccept(reason -> refused.forEach(request -> request.refuse(reason, self)));
   }
 
-  private boolean isBuiltIn() {
-    return BuiltInTables.ALL.stream()
-        .anyMatch(name -> ChunkId.of(0, catalog.current(name)).equals(chunk));
+  /** Thread-safe. */
+  private ReadStatus reasonOfAbsence(boolean isSynced) {
+    if (catalog.findByChunk(chunk).isPresent()) {
+      return ReadStatus.NO_REPLICA;
+    }
+    return isSynced ? ReadStatus.NO_SUCH_DOMAIN : ReadStatus.UNAVAILABLE;
   }
 
   void refuseAll(ReadStatus reason) {

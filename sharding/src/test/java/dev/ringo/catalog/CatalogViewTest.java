@@ -2,17 +2,21 @@ package dev.ringo.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.metadata.image.DomainRecord.AddChunk;
+import dev.ringo.metadata.image.DomainRecord.ChangePolicy;
+import dev.ringo.metadata.image.DomainRecord.DeleteDomain;
+import dev.ringo.metadata.image.MetadataDelta;
+import dev.ringo.metadata.image.MetadataImage;
+import dev.ringo.metadata.image.MetadataRecord;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.retention.PolicyChange;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
-import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 final class CatalogViewTest {
 
@@ -21,83 +25,70 @@ final class CatalogViewTest {
 
   private final CatalogView view = new CatalogView();
 
-  private static CatalogEntry entry(DomainName name, long chunks) {
-    return new CatalogEntry(name, 2, false, false, 7, chunks, false);
+  private MetadataImage image = MetadataImage.EMPTY;
+
+  private static ChunkInfo chunk(DomainName name, long number) {
+    return new ChunkInfo(name, number, 2, false, false, 7);
+  }
+
+  private void apply(MetadataRecord record) {
+    MetadataImage before = image;
+    image = record.applyTo(before, 0).orElse(before);
+    view.apply(new MetadataDelta(before, image, Optional.of(List.of(record))));
+  }
+
+  private void expire(long chunk, boolean isRetained) {
+    apply(
+        new ChangePolicy(
+            NAME, List.of(new PolicyChange.Expire(chunk, isRetained, Optional.empty())), 0));
   }
 
   @Test
   void aDeletedNameIsFreeAndStaleEntriesAreNotListed() {
-    view.learn(entry(NAME, 3));
-    assertThat(view.current(NAME)).isEqualTo(NAME);
-
-    view.delete(NAME);
+    apply(new AddChunk(chunk(NAME, 2)));
+    apply(new DeleteDomain(NAME, false, Optional.empty(), Optional.empty()));
+    apply(new AddChunk(chunk(NAME, 3)));
     assertThat(view.current(NAME)).isEqualTo(SECOND);
-    assertThat(view.learn(entry(NAME, 4))).isFalse();
     assertThat(view.page(Optional.empty(), 10)).isEmpty();
     assertThat(view.chunks()).isEmpty();
 
-    assertThat(view.learn(entry(SECOND, 1))).isTrue();
-    assertThat(view.page(Optional.empty(), 10)).containsExactly(entry(SECOND, 1));
+    apply(new AddChunk(chunk(SECOND, 0)));
+    assertThat(view.page(Optional.empty(), 10))
+        .extracting(CatalogEntry::domain)
+        .containsExactly(SECOND);
     assertThat(view.page(Optional.of(NAME), 10)).isEmpty();
     assertThat(view.find(NAME)).isEmpty();
-
-    view.delete(SECOND);
-    assertThat(view.current(NAME)).isEqualTo(SECOND.successor());
-    assertThat(view.current(NAME).deletions()).isEqualTo(2);
   }
 
   @Test
   void aSuccessorReplacesItsPredecessorWithoutMarkingItDeleted() {
-    view.learn(entry(SECOND, 2));
-    view.learn(entry(NAME, 5));
-    assertThat(view.page(Optional.empty(), 10)).containsExactly(entry(SECOND, 2));
+    apply(new AddChunk(chunk(NAME, 3)));
+    apply(new AddChunk(chunk(SECOND, 1)));
+    apply(new AddChunk(chunk(NAME, 4)));
+    assertThat(view.current(NAME)).isEqualTo(SECOND);
     assertThat(view.chunks()).hasSize(2);
     assertThat(view.isDeleted(NAME)).isFalse();
   }
 
   @Test
-  void aTableThatTwoPartsOfAClusterCreatedHasThePartitionsOfOneCreation() {
-    CatalogEntry few = CatalogEntry.of(ChunkInfo.ofTable(NAME, 0, 2, 4), 4);
-    view.learn(CatalogEntry.of(ChunkInfo.ofTable(NAME, 0, 2, 16), 16));
-    view.learn(few);
-    assertThat(view.find(NAME)).contains(few);
-    assertThat(view.findByChunk(few.chunk(3))).contains(few);
-    assertThat(view.chunks()).hasSize(4);
-  }
+  void onlyChangedChunksAreIndexedAlsoAfterARecovery() {
+    apply(new AddChunk(chunk(NAME, 999)));
+    MetadataImage older = image;
+    Set<ChunkId> before = Set.copyOf(view.chunks());
+    List<ChunkId> events = new ArrayList<>();
+    view.subscribeToChunks(events::add);
+    events.clear();
 
-  @Test
-  void aDeletionLeavesNothingOfADomainThatAnotherThreadIsAdding() throws Exception {
-    ExecutorService other = Executors.newSingleThreadExecutor();
-    try {
-      Future<?> learned = other.submit(() -> view.learn(entry(NAME, 50_000)));
-      Awaitility.await()
-          .atMost(Duration.ofMinutes(1))
-          .pollInterval(Duration.ofMillis(1))
-          .until(() -> view.find(NAME).isPresent());
-      view.delete(NAME);
-      learned.get(1, TimeUnit.MINUTES);
-      assertThat(view.page(Optional.empty(), 10)).isEmpty();
-      assertThat(view.chunks()).isEmpty();
-    } finally {
-      other.shutdownNow();
-    }
-  }
+    expire(0, true);
+    expire(1, false);
+    apply(new AddChunk(chunk(NAME, 1000)));
+    expire(0, false);
+    assertThat(events)
+        .containsExactly(ChunkId.of(1, NAME), ChunkId.of(1000, NAME), ChunkId.of(0, NAME));
 
-  /**
-   * Every request resolves the name, even for a table that has been re-created hourly for years.
-   */
-  @Test
-  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-  void aNameIsFoundImmediatelyAfterAnyNumberOfDeletions() {
-    DomainName last = new DomainName("letters\0#20000");
-    view.learn(entry(SECOND, 1));
-    view.deleteUpTo(last);
-    for (int i = 0; i < 20_000; i++) {
-      assertThat(view.current(NAME)).isEqualTo(last);
-    }
-    assertThat(view.isDeleted(SECOND)).isTrue();
-    assertThat(view.find(SECOND)).isEmpty();
-    assertThat(view.current(last)).isEqualTo(last);
+    view.apply(new MetadataDelta(image, older, Optional.empty()));
+    assertThat(view.chunks()).isEqualTo(before);
+    assertThat(events).hasSize(6);
   }
 
   @Test

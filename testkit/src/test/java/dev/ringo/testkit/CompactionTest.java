@@ -1,50 +1,37 @@
 package dev.ringo.testkit;
 
-import dev.ringo.cluster.MetadataLog;
-import dev.ringo.metadata.image.ClusterRecord;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ringo.bucket.MultipartUploads;
 import dev.ringo.bucket.ObjectStore;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.KeysResult;
 import dev.ringo.client.RingoClient;
-import dev.ringo.client.Value;
 import dev.ringo.client.ValueResult;
-import dev.ringo.client.ValuesResult;
 import dev.ringo.client.internal.Content;
-import dev.ringo.cluster.ClusterView;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.file.EntryReader;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.maintenance.proof.Proofs;
-import dev.ringo.membership.StoreId;
 import dev.ringo.node.Main;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.EntryKind;
-import dev.ringo.objects.Upload;
 import dev.ringo.objects.WriteOptions;
 import dev.ringo.proof.ChunkRoot;
 import dev.ringo.proof.GrowthProof;
 import dev.ringo.reader.DomainReader;
 import dev.ringo.replica.LocalReplicaInventory;
-import dev.ringo.retention.ForgetMark;
 import dev.ringo.retention.PolicyChange;
-import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
-import dev.ringo.ring.NodeId;
 import dev.ringo.storage.blob.BlobFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -55,7 +42,6 @@ import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -252,52 +238,5 @@ final class CompactionTest {
     assertThatThrownBy(() -> early.entries().toList())
         .hasMessageContaining("1 versions were compacted");
     assertThat(DomainReader.open("read", nodes).entries()).hasSize(1);
-  }
-
-  /** Last, because a cluster remembers a forgotten node. */
-  @Test
-  @Order(Integer.MAX_VALUE)
-  void aSplitLosesNeitherPutsNorPartsToTheOtherSide() throws IOException {
-    Bucket bucket = create("split");
-    Bucket idle = create("idle");
-    MultipartUploads uploads = store.uploads(bucket);
-    Upload upload =
-        join(uploads.index().require("key", join(uploads.create("key", Metadata.NONE))));
-    join(uploads.putPart(upload, 1, Content.of(content(100)), Attributes.NONE));
-    Catalog catalog = Catalog.get(cluster.system(0));
-    RetentionPolicy deletedByOthers = catalog.policy(bucket.name()).conflicts().unpin();
-
-    join(
-        MetadataLog.get(cluster.system(0))
-            .propose(new ClusterRecord.ForgetStores(List.of(new StoreId(NodeId.random(), 1))), TIMEOUT));
-    join(uploads.abort("key", upload.id()));
-    put(bucket, "gone", BLOB_BYTES);
-
-    join(catalog.resolveName(bucket.name()));
-    assertThat(catalog.policy(bucket.name()).merge(deletedByOthers).conflicts().isPinned())
-        .isTrue();
-    delete(bucket, "gone");
-    eventually(() -> assertThat(catalog.find(bucket.name()).orElseThrow().chunks()).isEqualTo(2));
-    Bucket later = create("later");
-    put(later, "gone", BLOB_BYTES);
-    delete(later, "gone");
-    eventually(() -> assertBlobs(later, 0));
-    assertBlobs(bucket, 1);
-
-    ForgetMark mark =
-        new ForgetMark(ClusterView.get(cluster.system(0)).image().forgottenStores().size());
-    join(store.buckets().change(bucket, mark.set(1, Instant.now().minus(Duration.ofDays(11)))));
-    eventually(() -> assertBlobs(bucket, 0));
-    ValuesResult.Found<Value> stored =
-        (ValuesResult.Found<Value>)
-            join(cluster.client(0).get(bucket.name(), "key".getBytes(UTF_8), RAW));
-    assertThat(stored.values())
-        .extracting(value -> Attributes.of(value.metadata()).kind())
-        .containsExactly(EntryKind.PART, EntryKind.ABORT);
-    assertThat(stored.more()).isEmpty();
-
-    put(idle, "key", 1);
-    delete(idle, "key");
-    join(store.deleteBucket(idle));
   }
 }

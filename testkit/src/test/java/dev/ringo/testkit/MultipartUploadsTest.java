@@ -44,7 +44,6 @@ import dev.ringo.reader.DomainReader;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.retention.PolicyChange;
-import dev.ringo.retention.WriteFence;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.io.ByteArrayInputStream;
@@ -380,7 +379,7 @@ final class MultipartUploadsTest {
         cluster.client(0).erase(bucket.name(), KEY_BYTES, TIMEOUT);
     Awaitility.await()
         .atMost(TIMEOUT)
-        .until(() -> new WriteFence(catalog.policy(bucket.name())).refusedUpTo() > 0);
+        .until(() -> catalog.policy(bucket.name()).fence().refusedUpTo() > 0);
 
     assertThatThrownBy(() -> await(complete(1, upload, etags)))
         .hasCauseInstanceOf(ObjectException.class);

@@ -19,7 +19,6 @@ import dev.ringo.client.PutResult;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.internal.Content;
 import dev.ringo.client.internal.Fences;
-import dev.ringo.cluster.ClusterView;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
 import dev.ringo.objects.Attributes;
@@ -177,7 +176,7 @@ final class ObjectLocksTest {
   void aClientMemberActsOnChangesThatNobodyAnnouncesToIt() {
     try (ApplicationMember member = ApplicationMember.join(cluster.joining())) {
       RingoClient application = member.client();
-      assertThat(ClusterView.get(member.system()).buckets().isPossible()).isTrue();
+
       assertThat(await(application.awaitNodes(TIMEOUT))).isTrue();
       name = DomainName.of("native");
       await(client().create(name, CreateOptions.within(TIMEOUT)));

@@ -189,7 +189,7 @@ final class ReplicaCountIT {
   void aChangeNeedsAMajorityAndSurvivesAbsencesAndRestarts() {
     ringo("create", "up", "--replicas", 2);
     ringo("create", "down", "--replicas", 3);
-    ringo("create", "unchanged");
+
     put("up", 0, 9);
     put("down", 0, 9);
     cluster.crash(2);
@@ -213,7 +213,7 @@ final class ReplicaCountIT {
 
     eventually(
         () -> assertThat(ClusterView.get(cluster.system(0)).membership().reachable()).hasSize(1));
-    assertThat(join(Catalog.get(cluster.system(0)).confirmReplicaCount(DomainName.of("unchanged"))))
+    assertThat(join(Catalog.get(cluster.system(0)).sync()))
         .as("a minority may have missed an increase and a lock")
         .isFalse();
     cluster.restart(2);

@@ -1,27 +1,16 @@
 package dev.ringo.reader;
 
-import com.typesafe.config.ConfigException;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigParseOptions;
-import com.typesafe.config.ConfigSyntax;
-import dev.ringo.format.file.CheckedFile;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.format.file.DirectoryFormat;
 import dev.ringo.format.file.EventReader;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.retention.RetentionPolicy;
-import dev.ringo.retention.RetentionPolicy.Register;
 import dev.ringo.ring.DomainName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The directories of some nodes of a cluster. */
@@ -51,18 +40,20 @@ record NodeFiles(List<Path> nodes) {
 
   /** Returns the unexpired chunks of a domain, including those that no node has. */
   List<Part> partsOf(String domain) throws IOException {
+    List<CatalogFile> catalogs = new ArrayList<>();
     for (Path node : nodes) {
       DirectoryFormat.check(node);
+      catalogs.add(CatalogFile.of(node));
     }
     List<ChunkInfo> known = chunksOf(DomainName.of(domain));
-    if (known.isEmpty()) {
+    if (known.isEmpty() || catalogs.stream().anyMatch(it -> it.isDeleted(known.get(0).domain()))) {
       throw new NoSuchFileException(nodes + " have no domain " + domain);
     }
     DomainName internalName = known.get(0).domain();
     if (known.get(0).isTable()) {
       throw new IOException(domain + " is a table: only domains can be read from files");
     }
-    RetentionPolicy policy = retentionPolicyOf(internalName);
+
     long last = known.stream().mapToLong(ChunkInfo::number).max().orElseThrow();
     while (!replicasOf(internalName, last + 1).isEmpty()) {
       last++;
@@ -70,12 +61,13 @@ record NodeFiles(List<Path> nodes) {
     List<String> directories = nodes.stream().map(Path::toString).toList();
     List<Part> parts = new ArrayList<>();
     for (long number = 0; number <= last; number++) {
-      if (!policy.isExpired(number)) {
+      long chunk = number;
+      if (catalogs.stream().noneMatch(it -> it.isExpired(internalName, chunk))) {
 
         parts.add(new ChunkPart(directories, internalName.latin1(), number, number == last));
       }
     }
-    return policy.activatedFor(known.get(0).creation()).marksBucket()
+    return catalogs.stream().anyMatch(it -> it.isBucket(internalName))
         ? BucketPart.of(parts)
         : parts;
   }
@@ -88,7 +80,7 @@ record NodeFiles(List<Path> nodes) {
         .toList();
   }
 
-  /** Returns the chunks of the domain that has a name now; empty if it is deleted. */
+  /** Returns the chunks of the newest domain of a name. */
   private List<ChunkInfo> chunksOf(DomainName baseName) throws IOException {
     List<ChunkInfo> found = new ArrayList<>();
     for (Path node : nodes) {
@@ -98,68 +90,7 @@ record NodeFiles(List<Path> nodes) {
             .ifPresent(found::add);
       }
     }
-    List<DomainName> names =
-        found.stream()
-            .map(ChunkInfo::domain)
-            .distinct()
-            .sorted(Comparator.comparing(DomainName::deletions))
-            .toList();
-    for (DomainName name : names) {
-      boolean isNewest = name.equals(names.get(names.size() - 1));
-      if ((isNewest || retentionPolicyOf(name).conflicts().isPinned()) && !isDeleted(name)) {
-        return found.stream().filter(info -> info.domain().equals(name)).toList();
-      }
-    }
-    return List.of();
-  }
-
-  private boolean isDeleted(DomainName internalName) throws IOException {
-    for (Path node : nodes) {
-      for (Object names : objectIn(node.resolve("deleted")).values()) {
-        if (((Collection<?>) names).contains(internalName.latin1())) {
-          return !retentionPolicyOf(internalName).conflicts().isPinned();
-        }
-      }
-    }
-    return false;
-  }
-
-  /** Returns the retention policy of a domain, with the changes that any of the nodes knows. */
-  private RetentionPolicy retentionPolicyOf(DomainName internalName) throws IOException {
-    RetentionPolicy policy = RetentionPolicy.NONE;
-    for (Path node : nodes) {
-      for (Object domains : objectIn(node.resolve("rules")).values()) {
-        if (((Map<?, ?>) domains).get(internalName.latin1()) instanceof Map<?, ?> known) {
-          TreeMap<String, Register> registers = new TreeMap<>();
-          ((Map<?, ?>) known.get("registers"))
-              .forEach((rule, register) -> registers.put((String) rule, of((Map<?, ?>) register)));
-          policy = policy.merge(new RetentionPolicy(registers));
-        }
-      }
-    }
-    return policy;
-  }
-
-  private static Register of(Map<?, ?> register) {
-    return new Register(
-        ((Number) register.get("version")).longValue(),
-        ((Number) register.get("value")).longValue());
-  }
-
-  /** Parses a JSON file; a missing file yields an empty object. */
-  private static Map<String, Object> objectIn(Path file) throws IOException {
-    return Files.exists(file) ? parse(CheckedFile.read(file), file) : Map.of();
-  }
-
-  /** Parses a JSON object. */
-  private static Map<String, Object> parse(String json, Path file) throws IOException {
-    try {
-      return ConfigFactory.parseString(
-              json, ConfigParseOptions.defaults().setSyntax(ConfigSyntax.JSON))
-          .root()
-          .unwrapped();
-    } catch (ConfigException e) {
-      throw new IOException(file + " is damaged: " + e.getMessage(), e);
-    }
+    int newest = found.stream().mapToInt(info -> info.domain().deletions()).max().orElse(0);
+    return found.stream().filter(info -> info.domain().deletions() == newest).toList();
   }
 }

@@ -3,19 +3,25 @@ package dev.ringo.metadata.image;
 /**
  * The cluster's metadata at one offset of the log, after Kafka's class of the same name. Immutable.
  */
-public record MetadataImage(ClusterImage cluster, TokensImage tokens, ErasuresImage erasures) {
+public record MetadataImage(
+    ClusterImage cluster, TokensImage tokens, ErasuresImage erasures, DomainsImage domains) {
   public static final MetadataImage EMPTY =
-      new MetadataImage(ClusterImage.EMPTY, TokensImage.EMPTY, ErasuresImage.EMPTY);
+      new MetadataImage(
+          ClusterImage.EMPTY, TokensImage.EMPTY, ErasuresImage.EMPTY, DomainsImage.EMPTY);
 
   public MetadataImage with(ClusterImage changed) {
-    return new MetadataImage(changed, tokens, erasures);
+    return new MetadataImage(changed, tokens, erasures, domains);
   }
 
   public MetadataImage with(TokensImage changed) {
-    return new MetadataImage(cluster, changed, erasures);
+    return new MetadataImage(cluster, changed, erasures, domains);
   }
 
   public MetadataImage with(ErasuresImage changed) {
-    return new MetadataImage(cluster, tokens, changed);
+    return new MetadataImage(cluster, tokens, changed, domains);
+  }
+
+  public MetadataImage with(DomainsImage changed) {
+    return new MetadataImage(cluster, tokens, erasures, changed);
   }
 }

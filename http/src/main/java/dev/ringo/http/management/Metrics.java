@@ -152,9 +152,7 @@ public final class Metrics {
           gauge("ringo_removal_paused", "1 without a trusted clock or a majority of the nodes"),
           status -> status.pause().isPresent() ? 1 : 0,
           gauge("ringo_clock_untrusted", "1 after an implausible jump of the clocks"),
-          status -> status.clock().filter(clock -> !clock.trusted()).isPresent() ? 1 : 0,
-          gauge("ringo_removal_conflicts", "Conflicting removals by the sides of a split cluster"),
-          status -> status.conflicts().size());
+          status -> status.clock().filter(clock -> !clock.trusted()).isPresent() ? 1 : 0);
 
   private final Map<Gauge, ToDoubleFunction<NodeStats>> nodeGauges =
       Map.of(

@@ -4,11 +4,9 @@ import akka.http.javadsl.model.HttpResponse;
 import dev.ringo.client.RemovalStatus;
 import dev.ringo.client.RingoClient;
 import dev.ringo.cluster.ClockStatus;
-import dev.ringo.http.exchange.Caller;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.Replies;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
@@ -19,7 +17,7 @@ record RemovalReplies(RingoClient client) {
       ErrorCode.UNAVAILABLE.reply("A majority of the nodes must report their time. Try again.");
 
   /** Returns the fields for the health reply, which are present only if there is a problem. */
-  Map<String, Object> healthFields(Caller caller) {
+  Map<String, Object> healthFields() {
     RemovalStatus status = client.removalStatus();
     Map<String, Object> fields = new LinkedHashMap<>();
     status.pause().ifPresent(reason -> fields.put("removal_paused", reason));
@@ -27,14 +25,7 @@ record RemovalReplies(RingoClient client) {
         .clock()
         .flatMap(ClockStatus::delayReason)
         .ifPresent(reason -> fields.put("removal_delayed", reason));
-    List<String> conflicts =
-        status.conflicts().stream()
-            .filter(conflict -> caller.mayRead(conflict.domain()))
-            .map(RemovalStatus.Conflict::description)
-            .toList();
-    if (!conflicts.isEmpty()) {
-      fields.put("removal_conflicts", conflicts);
-    }
+
     return fields;
   }
 

@@ -211,7 +211,7 @@ public record Status(RingoClient client, boolean isInsecure) {
             .filter(moving -> caller.mayRead(moving.replica().info().domain()))
             .map(Status::moving)
             .toList());
-    reply.putAll(new RemovalReplies(client).healthFields(caller));
+    reply.putAll(new RemovalReplies(client).healthFields());
     reply.put("metadata", metadata(health.metadata()));
     reply.put("index", health.index());
     reply.put("rebuild", rebuild(health.rebuild(), caller));

@@ -85,7 +85,6 @@ final class FakeRingo extends FakeStatus {
   volatile int pageSize = 3;
   volatile Optional<CompletionStage<List<CatalogEntry>>> domainsAnswer = Optional.empty();
   volatile List<DomainName> listed = List.of();
-  volatile Map<DomainName, DomainName> aliases = Map.of();
   volatile ValueLimits limits = new ValueLimits(1024 * 1024, 1024 * 1024);
 
   /** The answer to a scan after a number of pages. */
@@ -341,17 +340,7 @@ final class FakeRingo extends FakeStatus {
                             name.latin1().compareTo(after.map(DomainName::latin1).orElse("")) > 0)
                     .sorted(Comparator.comparing(DomainName::latin1))
                     .limit(max)
-                    .map(
-                        name ->
-                            new CatalogEntry(
-                                name,
-                                2,
-                                false,
-                                true,
-                                0,
-                                1,
-                                false,
-                                Optional.ofNullable(aliases.get(name))))
+                    .map(name -> new CatalogEntry(name, 2, false, true, 0, 1, false))
                     .toList()));
   }
 

@@ -79,7 +79,7 @@ abstract class FakeStatus extends AbstractRingoClient {
 
   @Override
   public RemovalStatus removalStatus() {
-    return new RemovalStatus(Optional.empty(), Optional.empty(), List.of());
+    return new RemovalStatus(Optional.empty(), Optional.empty());
   }
 
   @Override

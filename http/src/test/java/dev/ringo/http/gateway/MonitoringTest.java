@@ -21,7 +21,6 @@ import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
 import java.math.BigInteger;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -199,20 +198,6 @@ final class MonitoringTest {
     gateway.ringo.listed = List.of(DomainName.of("D"));
     assertThat(gateway.get("/mon/data?size").text())
         .contains("\"chunks\":1,\"entries\":17,\"size\":1000}");
-  }
-
-  @Test
-  void aDisplacedDomainIsListedAndFoundUnderItsAlias() {
-    DomainName name = DomainName.of("x");
-    gateway.ringo.listed = List.of(name, name.successor(), DomainName.of("xy"));
-    gateway.ringo.aliases = Map.of(name.successor(), DomainName.of("x~1"));
-    String alias = "\"path\":\"x~1\"";
-
-    assertThat(gateway.get("/mon/data").text()).contains(alias, "\"domains\":3");
-    assertThat(gateway.get("/mon/data?name=x~1").text()).contains(alias, "\"domains\":1");
-    assertThat(gateway.get("/mon/data?name=x").text())
-        .contains("\"domains\":1")
-        .doesNotContain(alias);
   }
 
   @Test

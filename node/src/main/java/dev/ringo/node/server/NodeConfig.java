@@ -88,9 +88,7 @@ public final class NodeConfig {
         throw CommandFailure.usage(e.getMessage());
       }
     }
-    if (config.hasPath(UserSettings.S3_PORT) && !config.getString(UserSettings.S3_PORT).isEmpty()) {
-      roles.add(Membership.S3_ROLE);
-    }
+
     return config.withValue(ROLES, fromAnyRef(roles));
   }
 

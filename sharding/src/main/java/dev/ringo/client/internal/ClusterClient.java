@@ -55,6 +55,7 @@ import dev.ringo.replica.BlobReader;
 import dev.ringo.replica.ErasedKeys;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.retention.Decision;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -72,7 +73,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -121,9 +121,7 @@ final class ClusterClient extends StatusClient implements Extension {
     maxReplyBytes = ringo.getBytes("client.max-reply-bytes");
     ValueLimits limits = ValueLimits.from(ringo);
     maxBytesPerGet = limits.inline() + 2 * Frame.MAX_KEY_BYTES + Metadata.MAX_FRAME_BYTES;
-    chunks =
-        new KnownChunks(
-            catalog::find, catalog::policyOrRefresh, ErasedKeys.start(system)::isErased);
+    chunks = new KnownChunks(catalog::find, catalog::policy, ErasedKeys.start(system)::isErased);
     byName = new RequestsByName(catalog, chunks);
     requests = RequestSender.get(system);
     gate = new PolicyGate(catalog, view, requests);
@@ -170,7 +168,11 @@ final class ClusterClient extends StatusClient implements Extension {
             catalog
                 .resolveName(visibleName, options.timeout())
                 .thenCompose(
-                    internalName -> createAs(catalog.current(visibleName), options, deadline)));
+                    internalName ->
+                        internalName.isPresent()
+                            ? createAs(internalName.get(), options, deadline)
+                            : completedFuture(
+                                new CreateFailed(Refusals.of(Decision.UNAVAILABLE)))));
   }
 
   private CompletionStage<CreateResult> createAs(
@@ -211,7 +213,10 @@ final class ClusterClient extends StatusClient implements Extension {
         .thenApply(ReadException::nameOrThrow)
         .thenCompose(
             internalName ->
-                tables.infoOf(ChunkId.of(chunks.of(internalName) - 1, internalName), timeout));
+                catalog.isAbsent(internalName)
+                    ? CompletableFuture.failedStage(new ReadException(Failure.NO_SUCH_DOMAIN))
+                    : tables.infoOf(
+                        ChunkId.of(chunks.of(internalName) - 1, internalName), timeout));
   }
 
   @Override
@@ -491,7 +496,7 @@ final class ClusterClient extends StatusClient implements Extension {
     Optional<CatalogEntry> listed = catalog.find(internalName);
     return listed.isPresent()
         ? completedFuture(listed.get().firstChunk())
-        : tables.infoOf(ChunkId.of(chunks.of(internalName) - 1, internalName), timeout);
+        : newestChunk(internalName, timeout);
   }
 
   /** Gets the next values of an earlier get. */
@@ -538,28 +543,21 @@ final class ClusterClient extends StatusClient implements Extension {
         options.timeout(),
         KeysResult.SearchFailed::new,
         internalName ->
-            options.isRaw()
-                ? keys(internalName, Selection.keys(prefix, after), max, options)
-                : gate.lookUp(
-                    internalName,
-                    options,
-                    KeysResult.SearchFailed::new,
-                    () -> liveKeys(internalName, prefix, after, max, options)));
+            gate.lookUp(
+                internalName,
+                options,
+                KeysResult.SearchFailed::new,
+                () ->
+                    options.isRaw()
+                        ? keys(internalName, Selection.keys(prefix, after), max, options)
+                        : liveKeys(internalName, prefix, after, max, options)));
   }
 
   private CompletionStage<KeysResult> liveKeys(
       DomainName domain, byte[] prefix, byte[] after, int max, GetOptions options) {
 
-    return refreshPolicyIfStale(domain, options)
-        .thenCombine(keys(domain, Selection.keys(prefix, after), max, options), (any, raw) -> raw)
+    return keys(domain, Selection.keys(prefix, after), max, options)
         .thenCompose(raw -> new NativeView(this, domain, options).keys(prefix, raw, max));
-  }
-
-  private CompletionStage<?> refreshPolicyIfStale(DomainName domain, GetOptions options) {
-    return catalog
-        .refreshPolicyIfStale(domain)
-        .toCompletableFuture()
-        .completeOnTimeout(null, options.timeout().toMillis() / 2, TimeUnit.MILLISECONDS);
   }
 
   private CompletionStage<KeysResult> keys(
@@ -613,8 +611,8 @@ final class ClusterClient extends StatusClient implements Extension {
         options,
         ScanFailed::new,
         budget ->
-            refreshPolicyIfStale(domain, options)
-                .thenCompose(any -> scans.page(domain, scan, max, options, budget))
+            scans
+                .page(domain, scan, max, options, budget)
                 .whenComplete(
                     (page, failure) -> {
                       if (isRecorded && catalog.policy(domain).marksBucket()) {

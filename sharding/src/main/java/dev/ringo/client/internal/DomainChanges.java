@@ -6,10 +6,8 @@ import dev.ringo.client.CreateResult.CreateFailed;
 import dev.ringo.client.DeleteResult;
 import dev.ringo.client.DeleteResult.Deleted;
 import dev.ringo.client.DeleteResult.NotDeleted;
-import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure;
 import dev.ringo.client.PolicyResult;
-import dev.ringo.client.ReadException;
 import dev.ringo.client.ReplicaCountResult;
 import dev.ringo.client.ReplicaCountResult.Count;
 import dev.ringo.client.ReplicaCountResult.CountFailed;
@@ -26,15 +24,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
-/**
- * Sends creations, deletions and retention policy changes, and retries them until their timeout.
- */
+/** Validates creations, deletions and policy changes, and maps their outcomes to results. */
 record DomainChanges(StatusClient client, Catalog catalog) {
-
-  private static final Duration RETRY_BACKOFF = Duration.ofMillis(600);
 
   /** Runs the creation of a domain, which gets all of a policy or is not created. */
   CompletionStage<CreateResult> create(
@@ -46,31 +39,18 @@ record DomainChanges(StatusClient client, Catalog catalog) {
     if (invalid.isPresent()) {
       return CompletableFuture.completedFuture(new CreateFailed(invalid.get()));
     }
-    return this.<CreateResult>withRetries(
-            first.domain(),
-            deadline,
-            remaining ->
-                catalog
-                    .stagePolicy(first, policy, remaining)
-                    .thenCompose(
-                        staged ->
-                            staged == Decision.DONE
-                                ? creation.get()
-                                : CompletableFuture.completedFuture(
-                                    new CreateFailed(Refusals.of(staged)))),
-            CreateFailed::new)
+    return catalog
+        .beginCreation(first, policy, Erasures.remaining(deadline))
         .thenCompose(
-            result ->
-                result instanceof CreateResult.Created
-                    ? catalog
-                        .completeCreation(first, !policy.isEmpty(), Erasures.remaining(deadline))
-                        .thenApply(any -> result)
-                    : CompletableFuture.completedFuture(result));
+            outcome ->
+                outcome == Decision.DONE
+                    ? creation.get()
+                    : CompletableFuture.completedFuture(new CreateFailed(Refusals.of(outcome))));
   }
 
   private Optional<Failure> validate(List<PolicyChange> changes) {
     Instant now = ClusterClock.get(client.system).now();
-    if (changes.stream().anyMatch(change -> change.locksTooLong(now))) {
+    if (changes.stream().anyMatch(change -> PolicyChange.locksTooLong(change, now))) {
       return Optional.of(
           new Failure(
               Failure.Reason.INVALID,
@@ -83,22 +63,13 @@ record DomainChanges(StatusClient client, Catalog catalog) {
   }
 
   CompletionStage<DeleteResult> delete(DomainName name, boolean isTable, Duration timeout) {
-    return withRetries(
-        name,
-        System.nanoTime() + timeout.toNanos(),
-        remaining ->
-            catalog
-                .delete(name, isTable, remaining)
-                .thenApply(
-                    outcome ->
-                        outcome == Decision.DONE
-                            ? new Deleted()
-                            : new NotDeleted(
-                                Refusals.of(
-                                    outcome,
-                                    catalog.policy(catalog.current(name)),
-                                    Optional.empty()))),
-        NotDeleted::new);
+    return catalog
+        .delete(name, isTable, timeout)
+        .thenApply(
+            outcome ->
+                outcome == Decision.DONE
+                    ? new Deleted()
+                    : new NotDeleted(Refusals.ofDeletion(outcome, catalog, catalog.current(name))));
   }
 
   CompletionStage<PolicyResult> changePolicy(
@@ -108,19 +79,14 @@ record DomainChanges(StatusClient client, Catalog catalog) {
       return CompletableFuture.completedFuture(new PolicyResult.NotFound(invalid.get()));
     }
     long deadline = System.nanoTime() + timeout.toNanos();
-    return withRetries(
-        domain,
-        deadline,
-        remaining ->
-            catalog
-                .changePolicy(domain, changes, remaining)
-                .thenCompose(
-                    outcome ->
-                        outcome == Decision.DONE && !changes.isEmpty()
-                            ? catalog.awaitLeases(domain).thenApply(any -> outcome)
-                            : CompletableFuture.completedFuture(outcome))
-                .thenCompose(outcome -> policyAfter(outcome, catalog.current(domain), deadline)),
-        PolicyResult.NotFound::new);
+    return catalog
+        .changePolicy(domain, changes, timeout)
+        .thenCompose(
+            outcome ->
+                outcome == Decision.DONE && !changes.isEmpty()
+                    ? catalog.awaitLeases(domain).thenApply(any -> outcome)
+                    : CompletableFuture.completedFuture(outcome))
+        .thenCompose(outcome -> policyAfter(outcome, catalog.current(domain), deadline));
   }
 
   private CompletionStage<PolicyResult> policyAfter(
@@ -134,18 +100,21 @@ record DomainChanges(StatusClient client, Catalog catalog) {
   }
 
   CompletionStage<ReplicaCountResult> replicaCount(DomainName name, Duration timeout) {
-    return withRetries(
-        name,
-        System.nanoTime() + timeout.toNanos(),
-        remaining ->
-            catalog
-                .readReplicaCount(name, remaining)
-                .thenApply(
-                    read ->
-                        read.outcome() == Decision.DONE
-                            ? new Count(read.replicas())
-                            : new CountFailed(Refusals.of(read.outcome()))),
-        CountFailed::new);
+    return catalog
+        .resolveName(name, timeout)
+        .thenApply(
+            resolved ->
+                resolved
+                    .flatMap(catalog::find)
+                    .<ReplicaCountResult>map(
+                        entry -> new Count(catalog.replicaCount(entry.firstChunk())))
+                    .orElseGet(
+                        () ->
+                            new CountFailed(
+                                Refusals.of(
+                                    resolved.isPresent()
+                                        ? Decision.NO_SUCH_DOMAIN
+                                        : Decision.UNAVAILABLE))));
   }
 
   CompletionStage<ReplicaCountResult> setReplicaCount(
@@ -154,14 +123,9 @@ record DomainChanges(StatusClient client, Catalog catalog) {
     if (invalid.isPresent()) {
       return CompletableFuture.completedFuture(new CountFailed(invalid.get()));
     }
-    return withRetries(
-        name,
-        System.nanoTime() + timeout.toNanos(),
-        remaining ->
-            catalog
-                .setReplicaCount(name, count, remaining)
-                .thenApply(outcome -> countAfter(outcome, catalog.current(name), count)),
-        CountFailed::new);
+    return catalog
+        .setReplicaCount(name, count, timeout)
+        .thenApply(outcome -> countAfter(outcome, catalog.current(name), count));
   }
 
   private ReplicaCountResult countAfter(Decision outcome, DomainName internalName, int requested) {
@@ -183,43 +147,5 @@ record DomainChanges(StatusClient client, Catalog catalog) {
           new Failure(Failure.Reason.INVALID, "the replica count of a system table is fixed"));
     }
     return Optional.empty();
-  }
-
-  /**
-   * Retries a request that reached no majority. Also retries a "no such domain" result until the
-   * owner confirms it, because the catalog may be incomplete, especially while nodes are missing.
-   */
-  private <T> CompletionStage<T> withRetries(
-      DomainName name,
-      long deadline,
-      Function<Duration, CompletionStage<T>> request,
-      Function<Failure, T> failed) {
-    Supplier<CompletionStage<T>> retry =
-        () -> client.view.after(RETRY_BACKOFF, () -> withRetries(name, deadline, request, failed));
-    return request
-        .apply(Erasures.remaining(deadline))
-        .thenCompose(
-            result -> {
-              if (FailedResult.isNoSuchDomain(result)) {
-                return client
-                    .newestChunk(name, Erasures.remaining(deadline))
-                    .thenCompose(chunk -> retry.get())
-                    .exceptionally(error -> failed.apply(ReadException.failureOf(error)));
-              }
-              boolean hasTime = Erasures.remaining(deadline).compareTo(RETRY_BACKOFF) > 0;
-              if (!hasNoMajority(result)) {
-                return CompletableFuture.completedFuture(result);
-              }
-              return hasTime
-                  ? retry.get()
-                  : CompletableFuture.completedFuture(
-                      Refusals.ofPause(catalog).map(failed).orElse(result));
-            });
-  }
-
-  /** Whether a request had no effect because it reached no majority. */
-  private static boolean hasNoMajority(Object result) {
-    return result instanceof FailedResult failed
-        && failed.failure().reason() == Failure.Reason.UNAVAILABLE;
   }
 }

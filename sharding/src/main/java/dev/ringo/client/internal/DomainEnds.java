@@ -36,11 +36,11 @@ record DomainEnds(ClusterView view, Catalog catalog, Duration timeout) {
             .filter(entry -> !entry.table())
             .map(entry -> entry.firstChunk().at(entry.chunks() - 1))
             .toList();
-    if (newest.isEmpty() || !catalog.isStoredLocally()) {
+    if (newest.isEmpty()) {
       return completedFuture(Map.of());
     }
     return catalog
-        .refreshNames(newest.stream().map(ChunkInfo::domain).toList(), timeout)
+        .sync(timeout)
         .thenCompose(
             hasQuorum ->
                 hasQuorum

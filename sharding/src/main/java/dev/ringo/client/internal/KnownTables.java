@@ -41,10 +41,9 @@ final class KnownTables {
 
   /** Like {@link #partitionsOf}, but first checks whether the table was deleted. */
   CompletionStage<Partitions> newest(DomainName visibleName, Duration timeout) {
-    return (catalog.isStoredLocally()
-            ? CompletableFuture.completedFuture(visibleName)
-            : catalog.resolveName(visibleName))
-        .thenCompose(internalName -> partitionsOf(visibleName, timeout));
+    return catalog.isLeased(catalog.current(visibleName))
+        ? partitionsOf(visibleName, timeout)
+        : lookUp(visibleName, timeout);
   }
 
   /** Returns the partitions of a table, or fails with a {@link ReadException}. */
@@ -54,26 +53,23 @@ final class KnownTables {
     if (cached != null) {
       return CompletableFuture.completedFuture(cached);
     }
-    Optional<CatalogEntry> listed = catalog.find(table);
-    long deadline = System.nanoTime() + timeout.toNanos();
+    return catalog.find(table).isPresent() ? load(table, timeout) : lookUp(visibleName, timeout);
+  }
+
+  private CompletionStage<Partitions> lookUp(DomainName visibleName, Duration timeout) {
+    return catalog
+        .resolveName(visibleName, timeout)
+        .thenApply(ReadException::nameOrThrow)
+        .thenCompose(table -> load(table, timeout));
+  }
+
+  private CompletionStage<Partitions> load(DomainName table, Duration timeout) {
+    Optional<ChunkInfo> listed = catalog.find(table).map(CatalogEntry::firstChunk);
     CompletionStage<TableCreation.Found> found =
-        listed.isPresent()
-            ? CompletableFuture.completedFuture(
-                new TableCreation.Found(Optional.of(listed.get().firstChunk()), true))
-            : TableCreation.find(requests, table, deadline);
-    return found.thenCompose(
-        first ->
-            first.inTime() && first.info().isEmpty()
-                // The table may have been deleted, and have another internal name now.
-                ? catalog
-                    .resolveName(visibleName, timeout)
-                    .thenApply(ReadException::nameOrThrow)
-                    .thenCompose(
-                        current ->
-                            current.equals(table)
-                                ? cache(table, first)
-                                : partitionsOf(visibleName, timeout))
-                : cache(table, first));
+        listed.isPresent() || catalog.isAbsent(table)
+            ? CompletableFuture.completedFuture(new TableCreation.Found(listed, true))
+            : TableCreation.find(requests, table, System.nanoTime() + timeout.toNanos());
+    return found.thenCompose(first -> cache(table, first));
   }
 
   private CompletionStage<Partitions> cache(DomainName table, TableCreation.Found first) {
@@ -112,7 +108,7 @@ final class KnownTables {
 
   /** Whether a partition's reply means that its table was deleted. */
   boolean isDeleted(ReadStatus status, DomainName internalName) {
-    return status == ReadStatus.NO_SUCH_DOMAIN && catalog.isDeletedOrRefresh(internalName);
+    return status == ReadStatus.NO_SUCH_DOMAIN && catalog.isDeleted(internalName);
   }
 
   /** Returns the failure of a read, with the missing nodes. */

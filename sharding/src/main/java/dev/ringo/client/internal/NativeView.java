@@ -116,7 +116,7 @@ record NativeView(ClusterClient client, DomainName domain, GetOptions options) {
     if (page.values().stream().noneMatch(this::mayBeHidden)) {
       return continuePlain(key, page);
     }
-    client.catalog.refreshPolicyIfStale(domain);
+
     if (mode == Mode.NEWEST && hasAllTimes()) {
       return log()
           .current(bucket(), key, Optional.of(page.values().get(0)))

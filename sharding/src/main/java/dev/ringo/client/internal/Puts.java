@@ -29,7 +29,6 @@ import dev.ringo.replica.ErasedKeys;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.PutStatus;
-import dev.ringo.retention.ReplicaCount;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.storage.blob.IncomingBlob;
@@ -107,7 +106,7 @@ final class Puts {
             chunk ->
                 members
                     .ring()
-                    .placementOfNew(chunk.id(), new ReplicaCount(chunks.policy(domain)).of(chunk))
+                    .placementOfNew(chunk.id(), chunks.policy(domain).replicas().of(chunk))
                     .stream())
         .filter(node -> !node.equals(self) && members.reachable().contains(node))
         .toList();

@@ -5,11 +5,11 @@ import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.typesafe.config.Config;
-import dev.ringo.catalog.Catalog;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.Scan;
 import dev.ringo.client.ScanCursor;
 import dev.ringo.client.ScanResult;
+import dev.ringo.cluster.ClusterView;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
@@ -37,7 +37,7 @@ public final class RecentScans implements Extension {
     Config config = system.settings().config().getConfig("ringo.compaction");
     Duration delay = config.getDuration("delay");
     Duration shortest = Collections.min(List.of(delay, config.getDuration("delay-when-full")));
-    boolean isRenewable = Catalog.get(system).isStoredLocally();
+    boolean isRenewable = ClusterView.get(system).self().isPresent();
     lease = new ScanLease(isRenewable ? delay : shortest, isRenewable);
     snapshots =
         Collections.newSetFromMap(

@@ -5,6 +5,7 @@ import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.ring.DomainName;
 import java.util.Optional;
 
 /** Maps catalog refusals to client failures. */
@@ -18,6 +19,12 @@ final class Refusals {
         .reasonOf(outcome, key)
         .map(reason -> new Failure(Reason.LOCKED, reason))
         .orElseGet(() -> of(outcome));
+  }
+
+  static Failure ofDeletion(Decision outcome, Catalog catalog, DomainName internalName) {
+    return ofPause(catalog)
+        .filter(pause -> outcome == Decision.UNAVAILABLE)
+        .orElseGet(() -> of(outcome, catalog.policy(internalName), Optional.empty()));
   }
 
   static Failure of(Decision outcome) {
@@ -36,21 +43,15 @@ final class Refusals {
               Reason.LOCKED,
               "a bucket with object lock cannot have keep or keep-size, and can be deleted only through S3, when it is empty");
 
-      case NODES_MISSING ->
-          new Failure(
-              Reason.UNAVAILABLE, "all nodes must be reachable: start or forget the missing ones");
+      case CONFLICT -> new Failure(Reason.BUSY, "the policy is being changed by others: try again");
       case NOT_EMPTY -> new Failure(Reason.KEY_EXISTS, "the domain is not empty");
       case TOO_MANY_HOLDS ->
-          new Failure(
-              Reason.INVALID,
-              "a domain's current and former held keys are limited to 64 KiB in total");
+          new Failure(Reason.INVALID, "a domain's held keys are limited to 64 KiB in total");
       case TOO_MANY_REPLICAS ->
           new Failure(
               Reason.INVALID,
               "the replica count cannot be raised above the number of nodes, and only a table can be on all nodes");
-      case UNAVAILABLE ->
-          new Failure(
-              Reason.UNAVAILABLE, "a majority of the nodes must be reachable; nothing was changed");
+      case UNAVAILABLE -> Failure.NO_MAJORITY;
       case UNKNOWN ->
           new Failure(
               Reason.TIMEOUT,

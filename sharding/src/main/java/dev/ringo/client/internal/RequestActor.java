@@ -196,7 +196,7 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
 
   @Override
   public boolean isDeleted(DomainName internalName) {
-    return catalog.isDeletedOrRefresh(internalName);
+    return catalog.isDeleted(internalName);
   }
 
   @Override

@@ -179,14 +179,12 @@ public final class RequestSender implements Extension {
             (requestId, messenger) ->
                 messenger.toOwner(new CreateChunk(requestId, info, messenger.replyTo())),
             reply -> reply.status() != CreateStatus.UNAVAILABLE);
-    return response.thenApply(
-        reply -> {
-          if (reply.isPresent() && reply.get().status() == CreateStatus.CREATED) {
-            // The owner's catalog update may reach this node only after the caller's next request.
-            catalog.publish(info, info.minChunkCount());
-          }
-          return reply;
-        });
+    // The caller's next request may look for it in this member's image.
+    return response.thenCompose(
+        reply ->
+            reply.isPresent() && info.number() == 0 && catalog.find(info.domain()).isEmpty()
+                ? catalog.sync(Erasures.remaining(deadlineNanos)).thenApply(any -> reply)
+                : response);
   }
 
   private static int actorFor(Object key) {

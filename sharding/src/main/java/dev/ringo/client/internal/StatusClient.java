@@ -145,14 +145,7 @@ abstract class StatusClient extends AbstractRingoClient {
 
   @Override
   public final RemovalStatus removalStatus() {
-    return new RemovalStatus(
-        catalog.removalPause(),
-        ClusterClock.get(system).status(),
-        Stream.of(
-                catalog.displaced().stream()
-                    .map(name -> RemovalStatus.Conflict.displaced(name, catalog.aliasOf(name))))
-            .flatMap(conflicts -> conflicts)
-            .toList());
+    return new RemovalStatus(catalog.removalPause(), ClusterClock.get(system).status());
   }
 
   @Override

@@ -40,6 +40,7 @@ import dev.ringo.replica.TableWatchReply;
 import dev.ringo.replica.TableWatchRequest;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.retention.Decision;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.log.LocalLog;
@@ -120,7 +121,12 @@ final class TableClient implements Extension {
         () ->
             catalog
                 .resolveName(name, options.timeout())
-                .thenCompose(internalName -> creation.apply(catalog.current(name)).begin()));
+                .thenCompose(
+                    internalName ->
+                        internalName.isPresent()
+                            ? creation.apply(internalName.get()).begin()
+                            : CompletableFuture.completedFuture(
+                                new TableNotCreated(Refusals.of(Decision.UNAVAILABLE)))));
   }
 
   /** Returns the default number of partitions, which lets each node own one. */

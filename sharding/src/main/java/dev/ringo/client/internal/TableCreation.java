@@ -3,6 +3,7 @@ package dev.ringo.client.internal;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.ringo.catalog.Catalog;
+import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.client.CreateTableResult;
 import dev.ringo.client.CreateTableResult.TableCreated;
 import dev.ringo.client.CreateTableResult.TableExists;
@@ -14,10 +15,11 @@ import dev.ringo.entity.GetTableInfo;
 import dev.ringo.entity.GetTableInfo.TableFound;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.PutStatus;
+import dev.ringo.retention.Decision;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
@@ -26,7 +28,7 @@ import java.util.stream.IntStream;
  * Creations with other options are not blocked, because they share only the id of partition 0.
  *
  * <pre>
- *   partitions 1 and up ──> partition 0: the table exists
+ *   partitions 1 and up ──> metadata record ──> partition 0: the table exists
  * </pre>
  */
 record TableCreation(
@@ -49,37 +51,34 @@ record TableCreation(
 
   /** Looks for a chunk. */
   static CompletionStage<Found> find(RequestSender requests, ChunkId chunk, long deadlineNanos) {
-    return find(requests, chunk, deadlineNanos, Set.of(PutStatus.NO_SUCH_DOMAIN));
-  }
 
-  /**
-   * Looks up a chunk, retrying until it is found or the reply has one of the {@code notFound}
-   * statuses.
-   */
-  private static CompletionStage<Found> find(
-      RequestSender requests, ChunkId chunk, long deadlineNanos, Set<PutStatus> notFound) {
     return requests
         .<TableFound>ask(
             deadlineNanos,
             (number, messenger) ->
                 messenger.toOwner(new GetTableInfo(number, chunk, messenger.replyTo())),
-            reply -> reply.refused().map(notFound::contains).orElse(true))
+            reply -> reply.refused().map(PutStatus.NO_SUCH_DOMAIN::equals).orElse(true))
         .thenApply(reply -> new Found(reply.flatMap(TableFound::info), reply.isPresent()));
   }
 
+  /** Starts the creation, after a sync of the catalog. */
   CompletionStage<CreateTableResult> begin() {
-    // The table may exist only on missing nodes, unless it is replicated to all nodes. Owners never
-    // create a table that is already in the catalog.
-    Set<PutStatus> notFound =
-        replicas == ChunkInfo.ALL
-            ? Set.of(PutStatus.NO_SUCH_DOMAIN, PutStatus.NO_REPLICA)
-            : Set.of(PutStatus.NO_SUCH_DOMAIN);
-    return find(requests, ChunkId.of(0, name), deadlineNanos, notFound)
-        .thenCompose(
-            found ->
-                found.info().isPresent() || !found.inTime()
-                    ? completedFuture(notCreated(found))
-                    : createFrom(Math.min(1, partitions - 1)));
+    Optional<ChunkInfo> existing = catalog.find(name).map(CatalogEntry::firstChunk);
+    return existing.isPresent()
+        ? completedFuture(notCreated(new Found(existing, true)))
+        : continueAt(1);
+  }
+
+  private CompletionStage<CreateTableResult> continueAt(int partition) {
+    return partition < partitions
+        ? createFrom(partition)
+        : catalog
+            .beginCreation(info(0), List.of(), Erasures.remaining(deadlineNanos))
+            .thenCompose(
+                outcome ->
+                    outcome == Decision.DONE
+                        ? createFrom(0)
+                        : completedFuture(new TableNotCreated(Refusals.of(outcome))));
   }
 
   /** Creates a batch of partitions concurrently, and then the rest. */
@@ -92,12 +91,9 @@ record TableCreation(
               if (mismatch.isPresent()) {
                 return completedFuture(notCreated(mismatch.get()));
               }
-              if (from == 0) {
-                return catalog
-                    .completeCreation(info(0), false, Erasures.remaining(deadlineNanos))
-                    .thenApply(any -> new TableCreated(partitions, replicas));
-              }
-              return createFrom(to < partitions ? to : 0);
+              return from == 0
+                  ? completedFuture(new TableCreated(partitions, replicas))
+                  : continueAt(to);
             });
   }
 

@@ -2,7 +2,6 @@ package dev.ringo.maintenance.compaction;
 
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
-import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.RingoClient;
@@ -20,8 +19,6 @@ import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replication.DueQueue;
 import dev.ringo.replication.ReplicaId;
-import dev.ringo.retention.ForgetMark;
-import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
 import java.io.IOException;
@@ -34,9 +31,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,9 +73,6 @@ final class BucketCompaction {
 
   /** The part of each estimate that {@link #holds} protect. */
   private final Map<Long, Long> heldBytes = new HashMap<>();
-
-  /** The chunks with garbage that wait for forgotten nodes. */
-  private final NavigableSet<Long> deferred = new TreeSet<>();
 
   private List<ByteBuffer> holds = List.of();
   private CompactionRule rule;
@@ -177,15 +169,13 @@ final class BucketCompaction {
     if (!mayRemove()) {
       return isBehind;
     }
-    ensureForgetMark();
+
     if (!holds.equals(currentHolds())) {
       holds = currentHolds();
       heldBytes.clear();
       ledger.markAllChanged();
     }
-    while (!deferred.isEmpty() && !awaitsForgottenNodes(deferred.last())) {
-      ledger.track(deferred.pollLast());
-    }
+
     List<Long> ready = due.poll(now(), 1);
     ready.forEach(chunk -> attempt(chunk, () -> carryOut(chunk)));
     return planNext() || !ready.isEmpty() || isBehind;
@@ -195,7 +185,7 @@ final class BucketCompaction {
     return catalog.policy(bucket).holds().stream().map(ByteBuffer::wrap).toList();
   }
 
-  /** A missing node may know of a lock, or have entries that change what is dead. */
+  /** A missing node may have entries that change what is dead. */
   private boolean mayRemove() {
     Instant reached =
         ClusterClock.get(actors.system()).trusted().map(TrustedTime::reached).orElse(Instant.EPOCH);
@@ -244,8 +234,7 @@ final class BucketCompaction {
       Optional<PublishedReplica> replica = replica(chunk);
       if (replica.isEmpty()) {
         ledger.forget(chunk);
-      } else if (garbage > 0 && awaitsForgottenNodes(chunk)) {
-        deferred.add(chunk);
+
       } else if (garbage > 0
           && !plans.containsKey(chunk)
           && isCompactable(replica.get())
@@ -281,39 +270,8 @@ final class BucketCompaction {
   }
 
   private GarbageSearch.Garbage search(PublishedReplica replica, BitSet planned) {
-    boolean keepsAborted = forgetMark().covers(replica.info().number(), catalog.policy(bucket));
-    return new GarbageSearch(histories, replica, catalog.policy(bucket), planned, keepsAborted)
-        .run();
-  }
 
-  private ForgetMark forgetMark() {
-    return new ForgetMark(view.image().forgottenStores().size());
-  }
-
-  private void ensureForgetMark() {
-    ForgetMark mark = forgetMark();
-    if (mark.isMissingIn(catalog.policy(bucket))) {
-      List<PolicyChange> changes =
-          mark.set(tracker.end().chunk() + 1, ClusterClock.get(actors.system()).now());
-      FailedResult.orThrow(
-          ReplicaActors.await(
-              histories.client().changePolicy(bucket, changes, KeyHistories.OPTIONS.timeout())));
-    }
-  }
-
-  /** Whether forgotten nodes may still return with a lock or a manifest that needs a dead entry. */
-  private boolean awaitsForgottenNodes(long chunk) {
-    ForgetMark mark = forgetMark();
-    RetentionPolicy policy = catalog.policy(bucket);
-    if (!mark.covers(chunk, policy) || view.forgottenNodes().isEmpty()) {
-      return false;
-    }
-    Instant since = mark.timeIn(policy);
-    return mark.isMissingIn(policy)
-        || ClusterClock.get(actors.system())
-            .trusted()
-            .filter(now -> now.reachedSince(since).isAfter(since.plus(rule.forgetGrace())))
-            .isEmpty();
+    return new GarbageSearch(histories, replica, catalog.policy(bucket), planned).run();
   }
 
   private void record(long chunk, GarbageSearch.Garbage garbage) {
@@ -327,9 +285,8 @@ final class BucketCompaction {
     Optional<PublishedReplica> replica =
         replica(chunk)
             .filter(it -> plan != null && it.replica().equals(plan.replica()) && isCompactable(it));
-    if (replica.isEmpty()
-        || awaitsForgottenNodes(chunk)
-        || (isApproved(chunk, plan) && compact(replica.get(), plan))) {
+    if (replica.isEmpty() || (isApproved(chunk, plan) && compact(replica.get(), plan))) {
+
       plans.remove(chunk);
       ledger.track(chunk);
     } else {
@@ -357,11 +314,10 @@ final class BucketCompaction {
     return true;
   }
 
-  /** Whether all nodes agree, and the policy that they have allows it. */
+  /** Whether all nodes agree, and the current policy allows it. */
   private boolean isApproved(long chunk, Plan plan) {
     return Compactor.propose(view, bucket, chunk, plan.end())
-        && ReplicaActors.await(catalog.refreshPolicy(bucket))
-        && mayRemove()
-        && !awaitsForgottenNodes(chunk);
+        && ReplicaActors.await(catalog.sync())
+        && mayRemove();
   }
 }

@@ -87,11 +87,8 @@ public final class Compactor {
     Config config = system.settings().config().getConfig("ringo.compaction");
     ConfigSection settings = new ConfigSection(config, "ringo.compaction");
     this.rule =
-        new CompactionRule(
-            settings.positive("delay"),
-            config.getBytes("seal-garbage"),
-            settings.positive("forget-grace"),
-            false);
+        new CompactionRule(settings.positive("delay"), config.getBytes("seal-garbage"), false);
+
     this.urgentRule = rule.urgent(settings.positive("delay-when-full"));
   }
 

@@ -24,7 +24,7 @@ final class GarbageSearch {
    *
    * @param indexes of the entries that may be removed
    * @param bytes the garbage that they count as, without those whose removal is planned already
-   * @param heldBytes further garbage, under a legal hold or kept for forgotten nodes
+   * @param heldBytes further garbage, under a legal hold
    */
   record Garbage(BitSet indexes, long bytes, long heldBytes) {}
 
@@ -38,25 +38,17 @@ final class GarbageSearch {
   private final RetentionPolicy policy;
   private final BitSet planned;
 
-  /** Whether forgotten nodes may have completed the uploads that were aborted here. */
-  private final boolean keepsAborted;
-
   private final BitSet found = new BitSet();
   private long bytes;
   private long heldBytes;
 
   /** Prepares a search. {@code planned} has the log indexes that are about to be removed. */
   GarbageSearch(
-      KeyHistories histories,
-      PublishedReplica replica,
-      RetentionPolicy policy,
-      BitSet planned,
-      boolean keepsAborted) {
+      KeyHistories histories, PublishedReplica replica, RetentionPolicy policy, BitSet planned) {
     this.histories = histories;
     this.replica = replica;
     this.policy = policy;
     this.planned = planned;
-    this.keepsAborted = keepsAborted;
   }
 
   Garbage run() {
@@ -117,7 +109,7 @@ final class GarbageSearch {
       if (!dead.contains(entry)) {
         continue;
       }
-      if (policy.holds(key) || (keepsAborted && dead.isAbortedPart(entry))) {
+      if (policy.holds(key)) {
         heldBytes += CompactionRule.garbageOf(entry);
       } else {
         found.set(index);

@@ -8,17 +8,14 @@ import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.TrustedTime;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.TimeSpan;
-import dev.ringo.membership.StoreId;
 import dev.ringo.monitoring.DomainSize;
 import dev.ringo.monitoring.HealthHost;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.retention.Decision;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.RetentionPolicy;
-import dev.ringo.retention.WriteFence;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -26,7 +23,6 @@ import dev.ringo.storage.log.StoredLog.Identities;
 import dev.ringo.storage.log.StoredLog.Identity;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -76,12 +72,6 @@ final class DomainExpiry {
    * again.
    */
   private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(10);
-
-  /**
-   * How far in the future a timestamp recorded in the policy may be. Bounds the effect of a skewed
-   * clock.
-   */
-  private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
 
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
 
@@ -140,14 +130,6 @@ final class DomainExpiry {
   /** When the oldest chunk may be searched for again, in nanoseconds. */
   private long nextProbe = System.nanoTime();
 
-  /** Retained chunks of deleted domains for which a warning has been logged. */
-  private final Set<ChunkId> warned = new HashSet<>();
-
-  /**
-   * Whether this examination has read the policy from all reachable nodes; empty before it tries.
-   */
-  private Optional<Boolean> isPolicyCurrent = Optional.empty();
-
   private volatile Set<ChunkId> toClose = Set.of();
 
   DomainExpiry(ActorSystem<?> system, DomainName domain, Effects effects) {
@@ -170,7 +152,7 @@ final class DomainExpiry {
         .forEach(chunks -> chunks.keySet().removeIf(chunk -> local.replicaOf(chunk).isEmpty()));
     RetentionPolicy policy = catalog.policy(domain);
     Set<ChunkId> closing = new HashSet<>();
-    isPolicyCurrent = Optional.empty();
+
     int examined = 0;
     int drops = 0;
     for (PublishedReplica replica : candidates(replicas, policy)) {
@@ -211,96 +193,10 @@ final class DomainExpiry {
     ChunkId chunk = replica.info().id();
     firstEntrySeconds.remove(chunk);
     ahead.remove(chunk);
-    Optional<TrustedTime> time = clock.trusted();
-    Optional<Instant> reached = time.map(TrustedTime::reached);
-    boolean isDeleted = catalog.isDeleted(replica.info().domain());
-    if (!isDeleted && reached.isEmpty()) {
-      effects.examineAt(Instant.EPOCH);
-      return false;
-    }
     long now = System.nanoTime();
-    boolean isGraceOver = now - expiredSince.computeIfAbsent(chunk, key -> now) >= GRACE.toNanos();
-    effects.examineAfter(isGraceOver ? RECHECK_INTERVAL : Duration.ZERO);
-    if (isDeleted) {
-      StoreId self = new StoreId(replica.replica().node(), replica.replica().store());
-      return confirmDeletion(self, isGraceOver)
-          && mayDropDeleted(replica.info(), reached, isGraceOver);
-    }
-    // Uses the time at the end of the grace period, because the node that expired the chunk may
-    // have read a later time.
-    TrustedTime dropped = time.get().plus(isGraceOver ? Duration.ZERO : GRACE);
-    RetentionPolicy policy = catalog.policy(replica.info().domain());
-    if (isProtected(replica, policy, dropped)
-        || (isGraceOver && hasHeldKey(replica, policy))
-        || holdsBackBucket(replica, policy)) {
-      decide(replica, replica.info().number(), true, policy);
-      return false;
-    }
-    return isGraceOver;
-  }
-
-  /**
-   * Revokes a deletion that found a bucket empty without this store's objects. Returns false if it
-   * does, or cannot tell: a tombstone can reach a returning node before the policy does.
-   */
-  private boolean confirmDeletion(StoreId self, boolean isGraceOver) {
-    if (!view.buckets().isPossible()) {
-      return true;
-    }
-    if (isPolicyCurrent.isEmpty()) {
-      isPolicyCurrent = Optional.of(catalog.refreshPolicy(domain).toCompletableFuture().join());
-    }
-    Optional<WriteFence> fence =
-        catalog.storedPolicy(domain).toCompletableFuture().join().map(WriteFence::new);
-    if (fence.filter(it -> it.hasMissed(self)).isPresent()) {
-      LOG.warn("Revoking the deletion of {}: it could not check this node for objects", domain);
-      catalog.revokeDeletion(domain, self);
-      return false;
-    }
-
-    return fence.isPresent() && (isPolicyCurrent.get() || isGraceOver);
-  }
-
-  private static boolean isProtected(
-      PublishedReplica replica, RetentionPolicy policy, TrustedTime now) {
-    long chunk = replica.info().number();
-    boolean isCovered = policy.coversLog(chunk, replica.log().lastPosition());
-    Instant newest = isCovered ? Instant.EPOCH : newest(replica);
-    Instant reached = now.delay().isZero() ? now.clock() : now.reachedSince(newest(replica));
-    return policy.protects(chunk, newest, reached)
-        || (now.reached().isBefore(policy.lockEnd())
-            && policy.protects(chunk, newest, now.reached()));
-  }
-
-  /**
-   * Whether the retention policy allows the deletion, which one side of a network partition may
-   * have decided with a stale policy. Warns only after a while: the release of a hold may arrive
-   * later than the deletion.
-   */
-  private boolean mayDropDeleted(ChunkInfo chunk, Optional<Instant> now, boolean isGraceOver) {
-    Decision allowed =
-        catalog
-            .storedPolicy(chunk.domain())
-            .toCompletableFuture()
-            .join()
-            // The pin of a concurrent put or object lock may still revoke a bucket's deletion.
-            .filter(
-                policy ->
-                    isGraceOver
-                        || !(policy.hasObjectLock() || new WriteFence(policy).wasEverClosed()))
-            .map(policy -> policy.checkRemoval(Optional.empty(), now))
-            .orElse(Decision.UNAVAILABLE);
-    if (isGraceOver
-        && (allowed == Decision.LOCKED || allowed == Decision.HELD)
-        && warned.add(chunk.id())) {
-      LOG.warn(
-          "{} was deleted by nodes that did not know of its lock or legal hold: replica {}"
-              + " is retained",
-          chunk.domain(),
-          chunk.id().directoryName());
-    }
-    // The stored policy may have revoked the deletion.
-    return allowed == Decision.DONE && catalog.isDeleted(chunk.domain());
+    effects.examineAfter(Duration.ZERO);
+    return catalog.isDeleted(domain)
+        || now - expiredSince.computeIfAbsent(chunk, key -> now) >= GRACE.toNanos();
   }
 
   /** Expires a chunk if it is due. Returns whether the chunk has to be closed first. */
@@ -422,15 +318,14 @@ final class DomainExpiry {
     }
   }
 
-  /** Expires a chunk that was retained because it had a held key or was not due. */
+  /** Expires a chunk that was retained because it had a held key. */
   private void expireRetained(PublishedReplica replica, RetentionPolicy policy) {
     long number = replica.info().number();
     Search search = searched.get(replica.info().id());
     if ((search != null && search.isValidUnder(policy)) || !isDue(replica, policy)) {
       return;
     }
-    if (clock.trusted().filter(now -> !isProtected(replica, policy, now)).isEmpty()
-        || holdsBackBucket(replica, policy)) {
+    if (holdsBackBucket(replica, policy)) {
       effects.examineAfter(RECHECK_INTERVAL);
     } else if (hasHeldKey(replica, policy)) {
       searched.put(replica.info().id(), new Search(policy, replica.stored().isDamaged()));
@@ -458,16 +353,9 @@ final class DomainExpiry {
       effects.examineAfter(RECHECK_INTERVAL);
       return;
     }
-    Instant latest = clockTime().orElseGet(Instant::now).plus(MAX_CLOCK_SKEW);
-    Instant newest = Collections.min(List.of(newest(replica), latest));
-    List<PolicyChange> changes = new ArrayList<>(policy.expire(chunk, isRetained, newest));
-    if (chunk >= policy.first() && chunk == replica.info().number()) {
-      endOfEntries(replica).ifPresent(end -> changes.add(PolicyChange.expiredEnd(chunk, end)));
-      if (policy.retentionBytes().isPresent()) {
-        changes.add(PolicyChange.expiredLog(chunk, replica.log().lastPosition()));
-      }
-    }
-    catalog.expire(domain, changes, policy);
+    Optional<Long> end =
+        chunk == replica.info().number() ? endOfEntries(replica) : Optional.empty();
+    catalog.expire(domain, new PolicyChange.Expire(chunk, isRetained, end), policy);
     // The change may fail.
     effects.examineAfter(Duration.ZERO);
   }

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   open ──full, or old──> closed ──too old, or domain too large──> expired ──10 s──> dropped
- *                                                                     └──held or not due──> stays
+ *                                                                     └──has a held key──> stays
  * </pre>
  *
  * <p>Also drops the replicas of deleted domains and tables. A domain is examined when its replicas

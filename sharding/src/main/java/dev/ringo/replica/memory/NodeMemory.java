@@ -5,7 +5,6 @@ import akka.actor.ClassicActorSystemProvider;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.Extension;
 import akka.actor.setup.Setup;
-import akka.cluster.ddata.DurableStore.DurableDataEnvelope;
 import akka.persistence.PersistentRepr;
 import akka.persistence.SelectedSnapshot;
 import dev.ringo.replication.Batch;
@@ -104,7 +103,6 @@ public final class NodeMemory extends Setup implements Extension {
   private final Map<String, Events> events = new ConcurrentHashMap<>();
   private final Map<String, SelectedSnapshot> snapshots = new ConcurrentHashMap<>();
   private final Promises promises = new Promises();
-  private final Map<String, DurableDataEnvelope> catalog = new ConcurrentHashMap<>();
 
   public static NodeMemory get(ClassicActorSystemProvider system) {
     return ID.get(system);
@@ -141,14 +139,6 @@ public final class NodeMemory extends Setup implements Extension {
   /** Returns the newest snapshot of each table's replica, by persistence id. */
   Map<String, SelectedSnapshot> snapshots() {
     return snapshots;
-  }
-
-  /**
-   * Returns the deletions and retention policies that apply to the replicas, by their keys in the
-   * catalog.
-   */
-  public Map<String, DurableDataEnvelope> catalog() {
-    return catalog;
   }
 
   /** Returns this store's reservations and epoch grants, which are not thread-safe. */

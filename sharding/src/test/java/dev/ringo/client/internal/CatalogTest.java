@@ -24,6 +24,8 @@ import dev.ringo.cluster.ClusterView;
 import dev.ringo.monitoring.HealthHost;
 import dev.ringo.monitoring.LoadHost;
 import dev.ringo.monitoring.LoadSpan;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.List;
@@ -119,6 +121,28 @@ final class CatalogTest {
   }
 
   @Test
+  void theNextCreatorCompletesAnInterruptedCreation() throws Exception {
+    LocalCluster cluster = LocalCluster.shared();
+    DomainName name = DomainName.of("interrupted");
+    ChunkInfo first = new ChunkInfo(name, 0, 0, false, false, 7);
+    Catalog catalog = Catalog.get(cluster.system(0));
+    await(
+        catalog.beginCreation(first, List.of(PolicyChange.hold(bytes("k"), true)), AWAIT_TIMEOUT));
+    assertThat(catalog.find(name)).isEmpty();
+
+    assertThat(await(cluster.client(0).create(name, CREATE))).isInstanceOf(AlreadyExists.class);
+
+    assertThat(catalog.find(name).map(CatalogEntry::firstChunk)).contains(first);
+    assertThat(catalog.policy(name).holds()).hasSize(1);
+    assertThat(
+            await(
+                cluster
+                    .client(1)
+                    .put(name, bytes("k"), bytes("v"), PutOptions.within(AWAIT_TIMEOUT))))
+        .isInstanceOf(PutResult.Stored.class);
+  }
+
+  @Test
   void aDomainExistsRightAfterATakeover() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(4, 0, Map.of())) {
       Created created = (Created) await(cluster.client(0).create(DOMAIN, CREATE));
@@ -137,7 +161,7 @@ final class CatalogTest {
     try (LocalCluster cluster = LocalCluster.start(1, 1, Map.of())) {
       cluster.create("events", CREATE);
       ClusterView node = ClusterView.get(cluster.system(0));
-      for (String actor : List.of(Catalog.NAME, HealthHost.NAME, LoadHost.NAME)) {
+      for (String actor : List.of(HealthHost.NAME, LoadHost.NAME)) {
         node.tell(node.self().orElseThrow().id(), actor, "no request");
       }
       RingoClient member = cluster.client(1);

@@ -26,13 +26,9 @@ import dev.ringo.client.RingoClient;
 import dev.ringo.client.Table;
 import dev.ringo.client.TableOptions;
 import dev.ringo.client.Value;
-import dev.ringo.client.ValuesResult;
 import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.client.Version;
 import dev.ringo.client.WriteResult.Written;
-import dev.ringo.entity.CreateChunk;
-import dev.ringo.entity.CreateChunk.CreateReply;
-import dev.ringo.entity.CreateChunk.CreateStatus;
 import dev.ringo.entity.Owners;
 import dev.ringo.entity.PutBatch;
 import dev.ringo.entity.PutReply;
@@ -42,7 +38,6 @@ import dev.ringo.format.Frame;
 import dev.ringo.format.Metadata;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replication.Appender.Origin;
-import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.ChunkId;
@@ -263,21 +258,6 @@ final class ChunksTest {
     }
   }
 
-  /** The catalog may then name the creation that is not the one of the domain's chunks. */
-  @Test
-  void aDomainThatWasCreatedTwiceContinuesWithTheNextChunk() throws Exception {
-    DomainName domain = cluster.create("twice", CREATE);
-    ChunkInfo other = new ChunkInfo(domain, 0, 2, false, false, Long.MIN_VALUE);
-    for (int store = 0; store < MEMBERS - 1; store++) {
-      Catalog.get(cluster.system(store)).publish(other, 1);
-    }
-    for (int i = 0; i < 30; i++) {
-      put(i % MEMBERS, domain, "k", value(i, 1_000));
-    }
-    assertThat(put(0, domain, "k", value(30, 10)).chunk()).isNotEqualTo(other.id());
-    assertThat(numbers(MEMBERS - 1, domain, "k", GET)).hasSize(31);
-  }
-
   private static PutReply putInto(ChunkId chunk, String key) {
     EntryId id = EntryId.at(System.currentTimeMillis() / 1_000);
     byte[] entry = Frame.encode(id, 0, bytes(key), value(0, 10));
@@ -285,26 +265,6 @@ final class ChunksTest {
     Owners.get(cluster.system(0))
         .tell(new PutBatch(1, chunk, false, Origin.WRITER, entry, probe.ref()));
     return probe.receiveMessage(AWAIT_TIMEOUT);
-  }
-
-  /** The hash of an erased key depends on the creation that the replica of a chunk knows. */
-  @Test
-  void aKeyIsErasedFromAllChunksOfADomainThatWasCreatedTwice() throws Exception {
-    DomainName domain = cluster.create("mixed", CREATE);
-    ChunkInfo next = new ChunkInfo(domain, 1, 2, false, false, Long.MIN_VALUE);
-    put(0, domain, "k", value(0, 10));
-    TestProbe<CreateReply> made = TestProbe.create(cluster.system(0));
-    Owners.get(cluster.system(0)).tell(new CreateChunk(1, next, made.ref()));
-    assertThat(made.receiveMessage(AWAIT_TIMEOUT).status()).isEqualTo(CreateStatus.CREATED);
-    Awaitility.await("the end of the first chunk")
-        .atMost(AWAIT_TIMEOUT)
-        .until(() -> putInto(ChunkId.of(0, domain), "k").chunks() > 1);
-    put(0, domain, "k", value(1, 10));
-    assertThat(await(cluster.client(0).erase(domain, bytes("k"), AWAIT_TIMEOUT)))
-        .isInstanceOf(Erased.class);
-    ValuesResult<Value> left = await(cluster.client(0).get(domain, bytes("k"), GET));
-    assertThat(left).isInstanceOf(Found.class);
-    assertThat(((Found<Value>) left).values()).isEmpty();
   }
 
   @Test

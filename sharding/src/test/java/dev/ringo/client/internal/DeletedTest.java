@@ -141,14 +141,14 @@ final class DeletedTest {
       RingoClient node = cluster.client(0);
       await(node.create(NAME, CREATE));
       await(cluster.table(0, TABLE).create());
+      await(Catalog.get(cluster.system(2)).sync(AWAIT_TIMEOUT));
+      Runnable resume = cluster.suspend(2, "ringo-metadata-log");
       assertThat(await(node.delete(NAME, AWAIT_TIMEOUT))).isInstanceOf(Deleted.class);
       assertThat(await(node.deleteTable(TABLE, AWAIT_TIMEOUT))).isInstanceOf(Deleted.class);
       await(node.create(NAME, CREATE));
       await(cluster.table(0, TABLE).create());
       put(node, "new");
 
-      cluster.suspend(0, Catalog.NAME);
-      Runnable resume = cluster.suspend(1, Catalog.NAME);
       RingoClient member = cluster.client(2);
       GetOptions brief = GetOptions.within(Duration.ofSeconds(2));
       List<CompletionStage<?>> reads =

@@ -35,6 +35,7 @@ import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.StoreHealth;
+import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -148,7 +149,8 @@ final class ErasedValuesTest {
       assertThat(ErasedKeys.get(cluster.system(0)).searchedReplicas()).isOne();
 
       Catalog catalog = Catalog.get(cluster.system(0));
-      catalog.expire(NAME, 0, false, Instant.now(), catalog.policy(NAME));
+      catalog.expire(
+          NAME, new PolicyChange.Expire(0, false, Optional.empty()), catalog.policy(NAME));
       Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> catalog.policy(NAME).first() == 1);
       for (int member : new int[] {1, 0}) {
         assertThat(await(cluster.client(member).erase(NAME, bytes("k"), AWAIT_TIMEOUT)))

@@ -346,45 +346,6 @@ final class ExpiryTest {
     awaitOnly(2, domain, "evidence");
   }
 
-  /** Decides as one side of a network partition would, with a stale policy. */
-  @Test
-  @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
-  void aChunkThatExpiredByAStalePolicyStaysUntilItIsDue() throws Exception {
-    Catalog catalog = Catalog.get(cluster.system(1));
-    List<DomainName> domains =
-        List.of(
-            create("relocked", PolicyChange.lock(Instant.now().plus(Duration.ofDays(1)))),
-            create("longer", PolicyChange.retentionTime(Duration.ofDays(1))),
-            create("sized", PolicyChange.retentionBytes(1_000_000)),
-            create("for-good", PolicyChange.retentionTime(Duration.ZERO)));
-    for (DomainName domain : domains) {
-      put(1, domain, "fresh", "v");
-      Awaitility.await()
-          .atMost(AWAIT_TIMEOUT)
-          .until(
-              () -> {
-                // The client member learns of the expiry here.
-                RetentionPolicy seen = change(domain);
-                if (seen.first() == 0) {
-                  catalog.expire(domain, 0, false, Instant.now().minusSeconds(3600), seen);
-                }
-                return seen.first() == 1;
-              });
-    }
-    for (DomainName domain : domains) {
-      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> catalog.policy(domain).first() == 1);
-      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> !catalog.policy(domain).isExpired(0));
-      put(1, domain, "later", "v");
-      assertThat(keys(1, domain, ScanCursor.START)).containsExactly("fresh", "later");
-      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> values(0, domain, "fresh") == 1);
-      change(
-          domain,
-          PolicyChange.lock(Instant.EPOCH),
-          PolicyChange.retentionTime(Duration.ofSeconds(1)));
-    }
-    domains.forEach(domain -> awaitExpired(domain, "fresh"));
-  }
-
   @Test
   @ResourceLock(value = MEMBERS, mode = ResourceAccessMode.READ)
   void aLostChunkDoesNotBlockExpiry() throws Exception {
@@ -427,7 +388,7 @@ final class ExpiryTest {
     assertRefused(domain);
     Optional<byte[]> key = Optional.of(bytes("k"));
     Catalog catalog = Catalog.get(cluster.system(1));
-    DomainName kept = await(catalog.resolveName(domain));
+    DomainName kept = await(catalog.resolveName(domain, AWAIT_TIMEOUT)).orElseThrow();
     assertThat(catalog.policy(kept).checkRemoval(key, Optional.of(Instant.now())))
         .isEqualTo(Decision.LOCKED);
 

@@ -191,7 +191,7 @@ final class MovingReplicasTest {
           .atMost(AWAIT_TIMEOUT)
           .until(
               () ->
-                  ClusterView.get(cluster.system(0)).knownNodes().size() == 3
+                  ClusterView.get(cluster.system(0)).image().stores().size() == 3
                       && ClusterView.get(cluster.system(0)).missing().isEmpty());
       checkAll(cluster.client(1));
     }

@@ -17,8 +17,8 @@ final class NewDomainsTest {
 
   @Test
   void theNodeThatCreatedADomainListsItImmediately() throws Exception {
-    Map<String, Object> late = Map.of("ringo.catalog.notify-interval", "1 minute");
-    try (LocalCluster cluster = LocalCluster.start(2, 0, late)) {
+
+    try (LocalCluster cluster = LocalCluster.start(2, 0, Map.of())) {
       // The other node owns some of them.
       for (int i = 0; i < 20; i++) {
         DomainName name =

@@ -6,7 +6,6 @@ import dev.ringo.client.Scan;
 import dev.ringo.client.ScanCursor;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.RetentionPolicy;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -17,7 +16,7 @@ final class OvertakenScansTest {
   private RetentionPolicy atStart = RetentionPolicy.NONE;
 
   private void expire(long chunk, boolean isHeld) {
-    policy = policy.with(policy.expire(chunk, isHeld, Instant.EPOCH));
+    policy = policy.with(List.of(new PolicyChange.Expire(chunk, isHeld, Optional.empty())));
   }
 
   private boolean isOvertaken(long chunk, long index) {
@@ -27,8 +26,8 @@ final class OvertakenScansTest {
 
   @Test
   void onlyAReaderBeforeTheLastExpiredEntryIsOvertaken() {
-    expire(0, false);
-    policy = policy.with(List.of(PolicyChange.expiredEnd(0, 5)));
+
+    policy = policy.with(List.of(new PolicyChange.Expire(0, false, Optional.of(5L))));
     assertThat(isOvertaken(0, 1)).isFalse();
     assertThat(isOvertaken(0, 4)).isTrue();
     assertThat(isOvertaken(0, 5)).isFalse();

@@ -13,7 +13,8 @@ import dev.ringo.client.Table;
 import dev.ringo.client.TableOptions;
 import dev.ringo.client.WriteResult.UnknownWrite;
 import dev.ringo.client.WriteResult.Written;
-import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.MetadataLog;
+import dev.ringo.replica.ReplicaHost;
 import dev.ringo.ring.DomainName;
 import dev.ringo.rpc.Reply;
 import java.time.Duration;
@@ -23,7 +24,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,8 +48,7 @@ final class TerminatedSystemTest {
   }
 
   /**
-   * Without the only node with replicas, the writes are still in flight when their member
-   * terminates.
+   * The only replicas are stalled, so the writes are still in flight when their member terminates.
    */
   @Test
   void writesInFlightHaveAnUnknownOutcome() throws Exception {
@@ -59,11 +58,9 @@ final class TerminatedSystemTest {
       assertThat(LocalCluster.await(table.create(TableOptions.within(LIMIT))))
           .isInstanceOf(TableCreated.class);
       assertThat(LocalCluster.await(table.put(KEY, KEY))).isInstanceOf(Written.class);
-      // Until then, a put waits for its domain's policy instead of being sent.
-      Awaitility.await()
-          .atMost(LIMIT)
-          .until(() -> !ClusterView.get(cluster.system(1)).buckets().isPossible());
-      terminate(cluster, 0);
+      cluster.suspend(0, ReplicaHost.NAME);
+      // Without the lease, a put waits instead of being sent.
+      LocalCluster.await(MetadataLog.get(cluster.system(1)).sync(LIMIT));
 
       var put = cluster.client(1).domain(domain).put(KEY, KEY, PutOptions.within(LIMIT));
       var write = table.put(KEY, KEY);
@@ -84,8 +81,8 @@ final class TerminatedSystemTest {
   void aPutThatWaitsForItsPolicyIsRefused() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 1, Map.of())) {
       DomainName domain = cluster.create("d", CreateOptions.within(LIMIT));
-      ClusterView.get(cluster.system(1)).buckets().assume();
-      terminate(cluster, 0);
+      cluster.suspend(1, "ringo-metadata-log");
+      LocalCluster.await(MetadataLog.get(cluster.system(1)).awaitLeases());
 
       var put = cluster.client(1).domain(domain).put(KEY, KEY, PutOptions.within(LIMIT));
       terminate(cluster, 1);

@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.EraseResult.Erased;
-import dev.ringo.client.FailedResult;
-import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.RingoClient;
@@ -20,7 +18,6 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Order;
@@ -36,7 +33,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Tag("system")
 final class UnlistedDomainsTest {
 
-  private static final Duration BRIEF = Duration.ofSeconds(2);
   private static final DomainName NAME = DomainName.of("letters");
 
   @Test
@@ -82,15 +78,5 @@ final class UnlistedDomainsTest {
                   assertThat(await(client.health(AWAIT_TIMEOUT)).summary())
                       .isEqualTo("1 chunk is under-replicated; 1 is catching up."));
     }
-  }
-
-  private static void assertMayExist(Object result) {
-    assertThat(result)
-        .isInstanceOfSatisfying(
-            FailedResult.class,
-            failed -> {
-              assertThat(failed.failure().reason()).isEqualTo(Reason.UNAVAILABLE);
-              assertThat(failed.failure().message()).contains("127.0.0.1:1");
-            });
   }
 }

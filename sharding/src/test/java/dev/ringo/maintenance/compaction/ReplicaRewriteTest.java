@@ -131,8 +131,7 @@ final class ReplicaRewriteTest {
                 new KeyHistories(RingoClient.get(system), bucket),
                 replica,
                 RetentionPolicy.NONE,
-                new BitSet(),
-                false)
+                new BitSet())
             .run()
             .indexes();
     eventually(

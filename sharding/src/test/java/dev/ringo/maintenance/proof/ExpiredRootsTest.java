@@ -12,10 +12,11 @@ import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.internal.LocalCluster;
+import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.DomainName;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Order;
@@ -58,7 +59,10 @@ final class ExpiredRootsTest {
             .atMost(AWAIT_TIMEOUT)
             .until(
                 () -> {
-                  catalog.expire(NAME, next - 1, false, Instant.now(), catalog.policy(NAME));
+                  catalog.expire(
+                      NAME,
+                      new PolicyChange.Expire(next - 1, false, Optional.empty()),
+                      catalog.policy(NAME));
                   return catalog.policy(NAME).first() == next;
                 });
       }

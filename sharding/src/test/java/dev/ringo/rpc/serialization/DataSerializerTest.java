@@ -62,8 +62,6 @@ import dev.ringo.replication.ReplicaLog;
 import dev.ringo.replication.ReplicaSet;
 import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.replication.Survey;
-import dev.ringo.retention.RetentionPolicy;
-import dev.ringo.retention.WriteFence;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -257,7 +255,7 @@ final class DataSerializerTest {
         new TableSnapshot(promises, table),
         new PersistedEvent(new ReplicaLog.Claimed(replica, epoch, partition, replicas)),
         new CreateChunk(5, partition, ref()),
-        new EnforceFence(5, chunk, new WriteFence(RetentionPolicy.NONE).close(), ref()),
+        new EnforceFence(5, chunk, ref()),
         new EnforceFence.Enforced(5, 2),
         new GetTableInfo(5, chunk, ref()),
         new GetTableInfo.TableFound(5, Optional.of(PutStatus.NO_REPLICA), Optional.of(partition)),

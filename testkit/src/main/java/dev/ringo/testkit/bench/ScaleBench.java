@@ -52,8 +52,6 @@ final class ScaleBench implements Callable<Integer> {
           "akka.cluster.sharding.waiting-for-state-timeout=5s",
           "akka.cluster.sharding.distributed-data.gossip-interval=2s",
           "akka.cluster.distributed-data.gossip-interval=2s",
-          "ringo.catalog.gossip-interval=2s",
-          "ringo.catalog.majority-timeout=5s",
           "ringo.replication.resend-after=2s",
           "ringo.replication.owner-wait-timeout=5s",
           "ringo.replication.max-replica-lag=10s",

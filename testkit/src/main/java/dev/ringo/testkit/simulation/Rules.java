@@ -9,10 +9,6 @@ import dev.ringo.replication.Quorum;
 import dev.ringo.replication.ReplicaLog;
 import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.replication.Rollover;
-import dev.ringo.retention.PolicyChange;
-import dev.ringo.retention.RetentionPolicy;
-import dev.ringo.ring.NodeId;
-import java.util.List;
 import java.util.Optional;
 
 /** The rules of a simulation. A test breaks one of them to prove that the simulation detects it. */
@@ -97,10 +93,5 @@ public interface Rules {
   /** Whether an owner reads the replica count from a majority before it shrinks a replica set. */
   default boolean countIsConfirmed() {
     return true;
-  }
-
-  default RetentionPolicy changePolicy(
-      RetentionPolicy seen, List<PolicyChange> changes, NodeId node) {
-    return seen.conflicts().change(changes, node);
   }
 }

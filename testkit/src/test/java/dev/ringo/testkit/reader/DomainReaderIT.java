@@ -98,8 +98,8 @@ final class DomainReaderIT {
           .until(
               () ->
                   Files.exists(directory.resolve("erased"))
-                      && Files.readString(directory.resolve("deleted")).contains("deleted")
-                      && Files.readString(directory.resolve("rules")).contains("\"first\""));
+                      && Files.readString(directory.resolve("catalog")).contains("deleted")
+                      && Files.readString(directory.resolve("catalog")).contains("\"first\""));
     }
     backUp(gateway, backups, "--compress");
     Files.writeString(key(), "a key for a test".repeat(2));

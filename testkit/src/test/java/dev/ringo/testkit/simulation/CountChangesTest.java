@@ -2,9 +2,6 @@ package dev.ringo.testkit.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.retention.PolicyChange;
-import dev.ringo.retention.RetentionPolicy;
-import dev.ringo.ring.NodeId;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -47,18 +44,5 @@ final class CountChangesTest {
           }
         },
         "no replica is removed on a stale count");
-  }
-
-  @Test
-  void aLockThatDoesNotWriteTheCountLosesARace() {
-    assertViolates(
-        new Rules() {
-          @Override
-          public RetentionPolicy changePolicy(
-              RetentionPolicy seen, List<PolicyChange> changes, NodeId node) {
-            return seen.with(changes);
-          }
-        },
-        "a locked count is never lowered");
   }
 }

@@ -45,27 +45,9 @@ record DomainList(
     return StreamedReply.chunked(
         MediaTypes.TEXT_PLAIN.toContentTypeWithMissingCharset(),
         Page.from(
-            () -> confirm().thenCompose(end -> start().thenCompose(after -> page(after, 0, end)))));
-  }
-
-  /** Returns the name after which the list begins. */
-  private CompletionStage<Optional<DomainName>> start() {
-    return only.filter(name -> name.latin1().contains("~")).isPresent()
-        ? predecessor(Optional.empty())
-        : CompletableFuture.completedFuture(only.flatMap(DomainName::previousInOrder));
-  }
-
-  /** Searches for the entry before the selected one, because aliases are not listed in order. */
-  private CompletionStage<Optional<DomainName>> predecessor(Optional<DomainName> after) {
-    return client
-        .domains(after, PAGE, timeout)
-        .thenComposeAsync(
-            domains ->
-                domains.stream()
-                    .takeWhile(domain -> !isSelected(domain))
-                    .reduce((earlier, later) -> later)
-                    .map(last -> predecessor(Optional.of(last.domain())))
-                    .orElseGet(() -> CompletableFuture.completedFuture(after)));
+            () ->
+                confirm()
+                    .thenCompose(end -> page(only.flatMap(DomainName::previousInOrder), 0, end))));
   }
 
   /** Updates the catalog if that was requested, and returns further fields of the last line. */
@@ -75,10 +57,10 @@ record DomainList(
     }
     Catalog catalog = confirmed.get();
     if (only.isEmpty()) {
-      return catalog.refreshAll(timeout).thenApply(isRead -> Map.of("confirmed", isRead));
+      return catalog.sync(timeout).thenApply(isRead -> Map.of("confirmed", isRead));
     }
     return catalog
-        .refreshFromReachable(only.get(), timeout)
+        .sync(timeout)
         .thenApply(
             isRead ->
                 Replies.object(

@@ -91,8 +91,7 @@ public final class DomainRequests {
       Optional<Catalog> confirmed =
           Optional.of(context.materializer().system())
               .filter(system -> call.parameters().flag("confirmed"))
-              .map(system -> Catalog.get(Adapter.toTyped(system)))
-              .filter(Catalog::isStoredLocally);
+              .map(system -> Catalog.get(Adapter.toTyped(system)));
       DomainList list =
           new DomainList(
               client,

@@ -128,8 +128,7 @@ record BucketRequests(GatewayContext context, ObjectStore store) {
         .find(request.domain())
         .thenAccept(
             bucket -> {
-              if (rules.stream()
-                  .anyMatch(rule -> bucket.policy().value(rule.rule()) != rule.value())) {
+              if (!bucket.policy().with(rules).equals(bucket.policy())) {
                 throw S3Error.BUCKET_ALREADY_OWNED_BY_YOU.exception(
                     "The bucket exists with another configuration.");
               }

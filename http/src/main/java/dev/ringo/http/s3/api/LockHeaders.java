@@ -95,7 +95,7 @@ final class LockHeaders {
     if (!retention.until().isAfter(now) || retention.until().isAfter(MAX_DATE)) {
       throw Arguments.invalid("The retention must end in the future, by the year 9999.");
     } else if (retention.mode() == Retention.Mode.COMPLIANCE
-        && PolicyChange.complianceLock(retention.until()).locksTooLong(now)) {
+        && PolicyChange.locksTooLong(PolicyChange.complianceLock(retention.until()), now)) {
       throw Arguments.invalid(
           "A compliance retention must end within %s years, because it can never be shortened."
               .formatted(PolicyChange.MAX_COMPLIANCE_YEARS));

@@ -106,9 +106,6 @@ public final class ClusterCommands {
         System.out.println(field.replace('_', ' ') + ": " + health.get(field));
       }
     }
-    if (health.get("removal_conflicts") instanceof List<?> conflicts) {
-      conflicts.forEach(conflict -> System.out.println("conflict: " + conflict));
-    }
   }
 
   private static void printNodes(List<Map<?, ?>> nodes, List<String> missing) {
@@ -330,9 +327,7 @@ public final class ClusterCommands {
     List<?> risks = Reply.list(forecast.get("risks"));
     (risks.isEmpty() ? List.of("nothing is lost") : risks)
         .forEach(risk -> System.out.println("  " + risk));
-    System.out.println(
-        "S3 buckets keep their deleted objects for ringo.compaction.forget-grace (10 days by"
-            + " default). After that, locks and uploads that only these nodes know do not protect them.");
+
     if (!confirmed) {
       System.out.println(
           "This is final: the cluster will refuse their directories. Make sure that they are shut down.");

@@ -25,7 +25,7 @@ final class ForgetCommandTest {
     gateway.on("GET /mon/ring/health", 200, health.replace('\'', '"'));
     CommandRun run = CommandRun.of("forget", "lost@h", "--url", gateway.url());
     assertThat(run.err()).isEmpty();
-    assertThat(run.out()).contains("ringo.compaction.forget-grace");
+
     assertThat(run.out().lines())
         .filteredOn(line -> line.startsWith("  "))
         .singleElement()

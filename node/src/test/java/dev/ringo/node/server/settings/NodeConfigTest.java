@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
-import dev.ringo.cluster.Membership;
 import dev.ringo.cluster.NodeProfiles;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.server.Endpoint;
@@ -80,12 +79,6 @@ final class NodeConfigTest {
     assertThat(config.getString("akka.cluster.downing-provider-class"))
         .isEqualTo("dev.ringo.cluster.VotedDowning");
     assertThat(config.getString("akka.actor.provider")).isEqualTo("cluster");
-  }
-
-  @Test
-  void aNodeWithAnS3PortSaysSoInItsRoles() {
-    assertThat(config(List.of(), "ringo.http.s3.port=9000").getStringList("akka.cluster.roles"))
-        .containsExactly("some-role", Membership.S3_ROLE);
   }
 
   @Test

@@ -1,0 +1,50 @@
+package dev.ringo.reader;
+
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigSyntax;
+import dev.ringo.format.file.CheckedFile;
+import dev.ringo.ring.DomainName;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** A node's file {@code catalog}; see {@code docs/disk-format.md}. Takes internal names. */
+record CatalogFile(Map<String, Object> fields) {
+
+  /** Reads the file in a node's directory; a missing one is empty. */
+  static CatalogFile of(Path node) throws IOException {
+    Path file = node.resolve("catalog");
+    String json = Files.exists(file) ? CheckedFile.read(file) : "{}";
+    try {
+      return new CatalogFile(
+          ConfigFactory.parseString(
+                  json, ConfigParseOptions.defaults().setSyntax(ConfigSyntax.JSON))
+              .root()
+              .unwrapped());
+    } catch (ConfigException e) {
+      throw new IOException(file + " is damaged: " + e.getMessage(), e);
+    }
+  }
+
+  boolean isDeleted(DomainName name) {
+    return fields.get("deletions") instanceof Map<?, ?> all
+        && all.get(name.baseName().latin1()) instanceof Number deletions
+        && name.deletions() < deletions.intValue();
+  }
+
+  boolean isBucket(DomainName name) {
+    return fields.get("buckets") instanceof List<?> all && all.contains(name.latin1());
+  }
+
+  boolean isExpired(DomainName name, long chunk) {
+    return fields.get("expired") instanceof Map<?, ?> all
+        && all.get(name.latin1()) instanceof Map<?, ?> expired
+        && chunk < ((Number) expired.get("first")).longValue()
+        && ((List<?>) expired.get("retained"))
+            .stream().noneMatch(it -> ((Number) it).longValue() == chunk);
+  }
+}

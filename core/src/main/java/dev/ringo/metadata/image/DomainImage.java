@@ -1,0 +1,31 @@
+package dev.ringo.metadata.image;
+
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.ring.DomainName;
+
+/**
+ * A domain or table.
+ *
+ * @param first the parameters of its first chunk or partition, with its internal name
+ * @param chunks the number of its chunks or partitions; 0 until the first one has replicas
+ * @param policyOffset the offset of the record that last changed the policy
+ */
+public record DomainImage(ChunkInfo first, long chunks, RetentionPolicy policy, long policyOffset) {
+  public DomainName name() {
+    return first.domain();
+  }
+
+  /** Whether requests can see it. Otherwise the next creator of its name completes its creation. */
+  public boolean isCreated() {
+    return chunks > 0;
+  }
+
+  DomainImage withChunks(long count) {
+    return new DomainImage(first, count, policy, policyOffset);
+  }
+
+  DomainImage withPolicy(RetentionPolicy changed, long offset) {
+    return new DomainImage(first, chunks, changed, offset);
+  }
+}

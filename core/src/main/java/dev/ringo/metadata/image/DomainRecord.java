@@ -1,0 +1,197 @@
+package dev.ringo.metadata.image;
+
+import dev.ringo.format.CodecTag;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.retention.Decision;
+import dev.ringo.retention.PolicyChange;
+import dev.ringo.retention.ReplicaCount;
+import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.retention.WriteFence;
+import dev.ringo.ring.DomainName;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A change to one domain or table. A field {@code now} is the time that the clocks of a majority of
+ * the nodes have reached, or empty if that is unknown.
+ */
+public sealed interface DomainRecord extends MetadataRecord {
+
+  /** Returns the internal name, so that a late record cannot affect a successor. */
+  DomainName domain();
+
+  /** Returns why an image rejects this record, or {@link Decision#DONE}. */
+  Decision check(MetadataImage image);
+
+  /** Applies this record after its {@link #check}. */
+  DomainsImage change(DomainsImage domains, long offset);
+
+  @Override
+  default Optional<MetadataImage> applyTo(MetadataImage image, long offset) {
+    return check(image) == Decision.DONE
+        ? Optional.of(image.with(change(image.domains(), offset)))
+        : Optional.empty();
+  }
+
+  /** Takes a free name, and decides its parameters and first policy. */
+  @CodecTag(16)
+  record CreateDomain(ChunkInfo first, List<PolicyChange> policy) implements DomainRecord {
+    @Override
+    public DomainName domain() {
+      return first.domain();
+    }
+
+    @Override
+    public Decision check(MetadataImage image) {
+      DomainsImage domains = image.domains();
+      boolean isFree =
+          domains.holderOf(domain()).isEmpty()
+              && domains.current(domain().baseName()).equals(domain());
+      return isFree ? RetentionPolicy.NONE.check(policy) : Decision.CONFLICT;
+    }
+
+    @Override
+    public DomainsImage change(DomainsImage domains, long offset) {
+      return domains.with(new DomainImage(first, 0, RetentionPolicy.NONE.with(policy), offset));
+    }
+  }
+
+  /**
+   * Records that a chunk and all before it have replicas, so that they are never created again. A
+   * table's first partition stands for all of them.
+   *
+   * <p>Also restores a domain that a recovery has lost, without its policy. That hides an earlier
+   * domain of its name, but does not delete it.
+   */
+  @CodecTag(17)
+  record AddChunk(ChunkInfo chunk) implements DomainRecord {
+    @Override
+    public DomainName domain() {
+      return chunk.domain();
+    }
+
+    @Override
+    public Decision check(MetadataImage image) {
+      if (!image.domains().current(domain()).equals(domain())) {
+        return Decision.NO_SUCH_DOMAIN;
+      }
+      boolean isNew =
+          image
+              .domains()
+              .find(domain())
+              .map(this::extendsDomain)
+              .orElse(!chunk.isTable() || chunk.number() == 0);
+      return isNew ? Decision.DONE : Decision.CONFLICT;
+    }
+
+    private boolean extendsDomain(DomainImage known) {
+      return !chunk.isTable() && !known.first().isTable() && chunk.number() >= known.chunks();
+    }
+
+    @Override
+    public DomainsImage change(DomainsImage domains, long offset) {
+      ChunkInfo first = chunk.at(0);
+      return domains.with(
+          domains
+              .find(domain())
+              .or(() -> domains.holderOf(domain()).filter(it -> it.first().equals(first)))
+              .orElseGet(() -> new DomainImage(first, 0, RetentionPolicy.NONE, offset))
+              .withChunks(chunk.minChunkCount()));
+    }
+  }
+
+  /**
+   * Changes the policy of a domain.
+   *
+   * @param basedOn the {@link DomainImage#policyOffset} that the sender has read. An expiry or a
+   *     release must not override a lock or hold that it has not seen
+   */
+  @CodecTag(18)
+  record ChangePolicy(DomainName domain, List<PolicyChange> changes, long basedOn)
+      implements DomainRecord {
+    @Override
+    public Decision check(MetadataImage image) {
+      return image.domains().find(domain).map(this::checkAgainst).orElse(Decision.NO_SUCH_DOMAIN);
+    }
+
+    private Decision checkAgainst(DomainImage found) {
+      if (found.first().isTable()) {
+        return Decision.OTHER_KIND;
+      }
+      return found.policyOffset() != basedOn && changes.stream().anyMatch(PolicyChange::mayWeaken)
+          ? Decision.CONFLICT
+          : found.policy().check(changes);
+    }
+
+    @Override
+    public DomainsImage change(DomainsImage domains, long offset) {
+      DomainImage found = domains.find(domain).orElseThrow();
+      return domains.with(found.withPolicy(found.policy().with(changes), offset));
+    }
+  }
+
+  /** Changes the replica count. See {@link ChangePolicy} for {@code basedOn}. */
+  @CodecTag(19)
+  record SetReplicaCount(DomainName domain, int count, long basedOn, Optional<Instant> now)
+      implements DomainRecord {
+    @Override
+    public Decision check(MetadataImage image) {
+      return image.domains().find(domain).map(this::checkAgainst).orElse(Decision.NO_SUCH_DOMAIN);
+    }
+
+    private Decision checkAgainst(DomainImage found) {
+      return found.policyOffset() == basedOn
+          ? found.policy().checkReplicaCount(found.first(), count, now)
+          : Decision.CONFLICT;
+    }
+
+    @Override
+    public DomainsImage change(DomainsImage domains, long offset) {
+      DomainImage found = domains.find(domain).orElseThrow();
+      ReplicaCount replicas = found.policy().replicas().set(found.first(), count);
+      return domains.with(found.withPolicy(found.policy().withReplicas(replicas), offset));
+    }
+  }
+
+  /**
+   * Deletes a domain or table, unless a lock or a legal hold forbids it. After a recovery, which
+   * may have lost one, it needs the operator's confirmation.
+   *
+   * @param emptyAt for a bucket that must be empty, the {@link WriteFence#epoch} in which it was
+   */
+  @CodecTag(20)
+  record DeleteDomain(
+      DomainName domain, boolean isTable, Optional<Long> emptyAt, Optional<Instant> now)
+      implements DomainRecord {
+    @Override
+    public Decision check(MetadataImage image) {
+      Decision allowed =
+          image.domains().find(domain).map(this::checkAgainst).orElse(Decision.NO_SUCH_DOMAIN);
+      return allowed == Decision.DONE && image.cluster().isRecoveryUnconfirmed()
+          ? Decision.UNAVAILABLE
+          : allowed;
+    }
+
+    private Decision checkAgainst(DomainImage found) {
+      RetentionPolicy policy = found.policy();
+      Decision allowed = policy.checkRemoval(Optional.empty(), now);
+      if (found.first().isTable() != isTable) {
+        return Decision.OTHER_KIND;
+      } else if (allowed != Decision.DONE) {
+        return allowed;
+      } else if (emptyAt.isEmpty()) {
+        return policy.hasObjectLock() ? Decision.OBJECT_LOCK : Decision.DONE;
+      }
+      WriteFence fence = policy.fence();
+      return fence.isClosed() && fence.epoch() == emptyAt.get()
+          ? Decision.DONE
+          : Decision.NOT_EMPTY;
+    }
+
+    @Override
+    public DomainsImage change(DomainsImage domains, long offset) {
+      return domains.without(domain);
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package dev.ringo.metadata.image;
+
+import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.ring.DomainName;
+import java.util.Optional;
+import org.pcollections.PSortedMap;
+import org.pcollections.TreePMap;
+
+/**
+ * The domains and tables. The keys of both maps are user-visible names, in Latin-1.
+ *
+ * @param deletions how often each name was deleted; see {@link DomainName#deletions}
+ */
+public record DomainsImage(
+    PSortedMap<String, DomainImage> byName, PSortedMap<String, Integer> deletions) {
+  public static final DomainsImage EMPTY = new DomainsImage(TreePMap.empty(), TreePMap.empty());
+
+  private static String keyOf(DomainName name) {
+    return name.baseName().latin1();
+  }
+
+  /** Returns what has a user-visible name now, even if its creation is incomplete. */
+  public Optional<DomainImage> holderOf(DomainName name) {
+    return Optional.ofNullable(byName.get(keyOf(name)));
+  }
+
+  /** Returns a domain or table that was created and not deleted. */
+  public Optional<DomainImage> find(DomainName internalName) {
+    return holderOf(internalName).filter(it -> it.isCreated() && it.name().equals(internalName));
+  }
+
+  /** Returns the policy of a domain; the default one if there is no such domain. */
+  public RetentionPolicy policy(DomainName internalName) {
+    return find(internalName).map(DomainImage::policy).orElse(RetentionPolicy.NONE);
+  }
+
+  public boolean isDeleted(DomainName internalName) {
+    return internalName.deletions() < deletionsOf(internalName);
+  }
+
+  private int deletionsOf(DomainName name) {
+    return deletions.getOrDefault(keyOf(name), 0);
+  }
+
+  /** Returns the current internal name of a domain or table, whether or not it exists. */
+  public DomainName current(DomainName name) {
+    DomainName current =
+        holderOf(name).map(DomainImage::name).orElseGet(() -> name.after(deletionsOf(name)));
+    return name.deletions() > current.deletions() ? name : current;
+  }
+
+  DomainsImage with(DomainImage domain) {
+    return new DomainsImage(byName.plus(keyOf(domain.name()), domain), deletions);
+  }
+
+  DomainsImage without(DomainName internalName) {
+    String key = keyOf(internalName);
+    return new DomainsImage(byName.minus(key), deletions.plus(key, internalName.deletions() + 1));
+  }
+}

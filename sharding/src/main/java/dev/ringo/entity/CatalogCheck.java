@@ -1,0 +1,61 @@
+package dev.ringo.entity;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.actor.typed.ActorRef;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.catalog.CatalogEntry;
+import dev.ringo.replica.OwnerMessage;
+import dev.ringo.replication.ChunkInfo;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Keeps an ownership from serving until the metadata log has its chunk, and the owner has synced
+ * after its claim. So a chunk with entries is never created again, and its owner knows of a next
+ * chunk or a write fence even if the replicas do not.
+ */
+final class CatalogCheck {
+  private final ChunkContext chunk;
+  private final Catalog catalog;
+  private CompletableFuture<Boolean> sync = completedFuture(false);
+  private boolean hasPassed;
+
+  CatalogCheck(ChunkContext chunk) {
+    this.chunk = chunk;
+    this.catalog = Catalog.get(chunk.actor().getSystem());
+  }
+
+  boolean hasPassed() {
+    return hasPassed;
+  }
+
+  /**
+   * Takes the next step. Must be called while the ownership serves; a later call retries a failure.
+   */
+  void advance() {
+    if (hasPassed || !sync.isDone()) {
+      return;
+    }
+    ChunkInfo info = chunk.info();
+    long listed = catalog.find(info.domain()).map(CatalogEntry::chunks).orElse(0L);
+    boolean hasNext = listed > info.number() + 1;
+    if (info.isTable()
+        ? info.number() > 0 || listed > 0
+        : hasNext && chunk.ownership().isSealCommitted()) {
+      hasPassed = true;
+    } else if (sync.join()) {
+      // Clients take an unsealed chunk for the newest one.
+      hasPassed = !hasNext;
+    } else {
+      ActorRef<OwnerMessage> owner = chunk.actor().getSelf();
+      sync = catalog.publishAndSync(info).toCompletableFuture();
+      sync.minimalCompletionStage()
+          .thenAccept(
+              isSynced -> {
+                if (isSynced) {
+                  owner.tell(new ChunkOwner.Callback(() -> {}));
+                }
+              });
+    }
+  }
+}
