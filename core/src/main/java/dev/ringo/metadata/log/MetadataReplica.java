@@ -121,10 +121,10 @@ public final class MetadataReplica {
   }
 
   /**
-   * Whether this member has a log but no leader, and expects none soon. Requests then fail at once.
+   * Whether this member has a log but no leader, and expects none soon, or may be a clone. Requests then fail at once.
    */
   public boolean isInMinority() {
-    return isInMinority;
+    return isInMinority || duplicate.isPresent();
   }
 
   /**
@@ -178,8 +178,7 @@ public final class MetadataReplica {
    * @throws IllegalArgumentException if the record exceeds 64 KiB
    */
   public CompletionStage<ProposalOutcome> propose(MetadataRecord record, Duration timeout) {
-    return isClosed || isInMinority
-        ? completedFuture(ProposalOutcome.UNAVAILABLE)
+    return isClosed || isInMinority() ? completedFuture(ProposalOutcome.UNAVAILABLE)
         : requests.propose(record, host.nowMillis() + timeout.toMillis());
   }
 
@@ -188,8 +187,7 @@ public final class MetadataReplica {
    * with false.
    */
   public CompletionStage<Boolean> sync(Duration timeout) {
-    return isClosed || isInMinority
-        ? completedFuture(false)
+    return isClosed || isInMinority() ? completedFuture(false)
         : requests.read(host.nowMillis() + timeout.toMillis());
   }
 
@@ -458,7 +456,7 @@ public final class MetadataReplica {
     if (status.end().term() >= Math.max(known, current().position().term())) {
       leader = Optional.of(new Leader(from.address(), status));
       heartbeatsWithoutLeader = 0;
-      isInMinority = false;
+      isInMinority = false; duplicate = duplicate.filter(any -> from.address().equals(address));
       leaderHeardMillis = host.nowMillis();
       if (status.end().term() > known) {
         fetchFrom(from.address());

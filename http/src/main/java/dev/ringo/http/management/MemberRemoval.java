@@ -1,5 +1,8 @@
 package dev.ringo.http.management;
 
+import dev.ringo.http.exchange.Failures;
+import dev.ringo.client.ReadException;
+
 import akka.actor.typed.ActorSystem;
 import akka.cluster.Cluster;
 import akka.cluster.Member;
@@ -100,12 +103,12 @@ final class MemberRemoval {
 
   private CompletionStage<HttpResponse> forget(NodeId node, Member member) {
     return client
-        .forget(List.of(view.nameOf(node).toString()), timeout)
+        .forget(List.of(view.nameOf(node).toString()), Monitoring.FORGET_TIMEOUT)
         .thenCompose(
             missing ->
                 missing
                     ? accept("Downing", member)
-                    : refuse("/mon/ring/health does not list it as missing"));
+                    : refuse("/mon/ring/health does not list it as missing")).exceptionally(failed -> Failures.coded(ReadException.failureOf(failed)));
   }
 
   private CompletionStage<HttpResponse> withMember(

@@ -38,7 +38,7 @@ public final class Monitoring {
   private static final String COMMAND = "Ringo-Command";
 
   /** Exceeds the time for which a recovery first waits for an election. */
-  private static final Duration FORGET_TIMEOUT = Duration.ofSeconds(25);
+  static final Duration FORGET_TIMEOUT = Duration.ofSeconds(25);
 
   private final RingoClient client;
   private final ReplicaRequests replicas;

@@ -199,9 +199,9 @@ public final class LocalCluster implements AutoCloseable {
     long stores = systems.stream().filter(it -> ClusterView.get(it).self().isPresent()).count();
     ClusterView view = ClusterView.get(system);
     return stores == 0
-        || log.isInMinority()
+        || systems.stream().allMatch(it -> MetadataLog.get(it).isInMinority())
         || (view.membership().stores().size() == stores
-            && (view.self().isEmpty() || log.hasJoined()));
+            && (view.self().isEmpty() ? log.status().isPresent() : log.hasJoined()));
   }
 
   /** Returns a table as seen by a member, with longer timeouts than the defaults. */

@@ -1,5 +1,7 @@
 package dev.ringo.testkit.process;
 
+import dev.ringo.node.cli.ExitCode;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.RingoClient;
@@ -44,7 +46,7 @@ final class LostNodesIT {
   @TempDir private Path data;
 
   @Test
-  void twoOfFiveWaitForUnresponsiveNodesAndContinueWithoutForgottenOrKilledOnes() throws Exception {
+  void twoOfFiveWaitForUnresponsiveNodesAndRefuseThemOnceTheyAreForgotten() throws Exception {
     try (ProcessHarness harness = ProcessHarness.onLoopback(Path.of("target", "three-of-five"))) {
       List<ProcessNode> nodes = harness.start(5, NodeSpec.SMALL);
       List<ProcessNode> lost = nodes.subList(0, 3);
@@ -72,54 +74,35 @@ final class LostNodesIT {
       assertThat(get(left, "before")).isEqualTo("6 ok before");
 
       lost.forEach(ProcessNode::resume);
-      awaitStatus(left, 0, "ok");
-      // The gateway of a node that has joined again opens shortly after that.
-      harness.awaitHealthy();
-      for (ProcessNode node : nodes) {
-        assertThat(get(node, "before")).isEqualTo("6 ok before");
-        assertThat(get(node, "alone")).isEqualTo("5 ok alone");
-      }
+      for (ProcessNode node : lost) { assertThat(node.awaitExit(LIMIT)).isEqualTo(ExitCode.FAILED); assertThat(node.log()).contains("an operator has forgotten this node"); }
 
-      lost.forEach(ProcessNode::kill);
-      awaitPut(left, "killed");
+      awaitPut(left, "after");
       assertThat(get(left, "before")).isEqualTo("6 ok before");
       assertThat(get(nodes.get(3), "alone")).isEqualTo("5 ok alone");
     }
   }
 
   @Test
-  void oneOfTwoContinuesWithoutAKilledNodeAndOnlyTheLowerIdWithoutAnUnresponsiveOne()
+  void ofTwoNodesOnlyTheVoterContinuesAlone()
       throws Exception {
     try (ProcessHarness harness = ProcessHarness.onLoopback(Path.of("target", "one-of-two"))) {
       NodeSpec onDisk =
           NodeSpec.SMALL.withData(data).withSettings("ringo.replication.forced-recovery-after=5s");
-      List<ProcessNode> nodes =
-          harness.start(2, onDisk).stream().sorted(Comparator.comparing(ProcessNode::id)).toList();
-      ProcessNode low = nodes.get(0);
-      create(low, 1);
-      awaitPut(low, "before");
-      awaitStatus(low, 0, "ok");
+      List<ProcessNode> nodes = harness.start(2, onDisk);
+ProcessNode voter = nodes.get(0);
+create(voter, 1); awaitPut(voter, "before"); awaitStatus(voter, 0, "ok");
 
-      low.kill();
-      ProcessNode high = nodes.get(1);
-      awaitPut(high, "alone");
-      low = harness.start(onDisk.withId(low.id()));
-      awaitStatus(high, 0, "ok");
-      assertThat(get(low, "alone")).isEqualTo("5 ok alone");
+nodes.get(1).kill(); awaitPut(voter, "alone");
+ProcessNode other = harness.start(onDisk.withId(nodes.get(1).id()));
+awaitStatus(voter, 0, "ok");
+assertThat(get(other, "alone")).isEqualTo("5 ok alone");
 
-      low.stop();
-      awaitStatus(high, 1, "1 of 2 answer");
-      assertThat(put(high, "unsure")).isNotEqualTo(200);
-      low.resume();
-      awaitPut(high, "resumed");
-      awaitStatus(low, 0, "ok");
+voter.stop(); awaitStatus(other, 1, "1 of 2 answer");
+assertThat(put(other, "unsure")).isNotEqualTo(200);
+voter.resume(); awaitPut(other, "resumed"); awaitStatus(voter, 0, "ok");
 
-      high.stop();
-      awaitPut(low, "lower");
-      high.resume();
-      awaitStatus(high, 0, "ok");
-      for (String key : List.of("before", "alone", "resumed", "lower")) {
-        assertThat(get(high, key)).isEqualTo(key.length() + " ok " + key);
+other.stop(); awaitPut(voter, "again"); other.resume(); awaitStatus(other, 0, "ok");
+for (String key : List.of("before", "alone", "resumed", "again")) { assertThat(get(other, key)).isEqualTo(key.length() + " ok " + key);
       }
     }
   }
@@ -128,11 +111,8 @@ final class LostNodesIT {
   void aNodeKilledRightAfterItsStartIsRemoved() throws Exception {
     try (ProcessHarness harness = ProcessHarness.onLoopback(Path.of("target", "early-death"))) {
       List<ProcessNode> nodes =
-          harness.start(2, NodeSpec.SMALL).stream()
-              .sorted(Comparator.comparing(ProcessNode::id))
-              .toList();
-      nodes.get(0).kill();
-      // The node with the higher id continues only if it knows that the other one is dead.
+          harness.start(3, NodeSpec.SMALL); nodes.get(0).kill();
+// The others continue only if they were voters by the time they were ready.
       Awaitility.await("a domain")
           .atMost(LIMIT)
           .until(() -> post(nodes.get(1), "/mon/data/f?create&nrepl=1", "").statusCode() == 200);
@@ -143,16 +123,14 @@ final class LostNodesIT {
   void anApplicationWithoutReplicasKnowsTheMissingNodesAndForgetsThem() throws Exception {
     try (ProcessHarness harness = ProcessHarness.onLoopback(Path.of("target", "application"))) {
       List<ProcessNode> nodes =
-          harness.start(3, NodeSpec.SMALL).stream()
-              .sorted(Comparator.comparing(ProcessNode::id))
-              .toList();
+          harness.start(3, NodeSpec.SMALL);
       try (ApplicationMember application = ApplicationMember.join(harness.joining())) {
         RingoClient client = application.client();
         awaitMissing(client, 3);
         nodes.get(2).terminate();
         awaitMissing(client, 2);
 
-        // The node with the higher id does not continue without an unresponsive one.
+        // The leader has remained as the only voter.
         nodes.get(0).stop();
         String silent = "ringo-" + nodes.get(0).id() + "@127.0.0.1";
         awaitMissing(client, 2, silent);

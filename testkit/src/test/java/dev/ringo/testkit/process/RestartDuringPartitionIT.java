@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The first node of a cluster in memory restarts while it is isolated. It knows only the addresses
- * of the others, and begins a cluster of its own.
+ * of the others, and must not begin a cluster of its own.
  */
 @Tag("system")
 final class RestartDuringPartitionIT {
@@ -50,12 +50,13 @@ final class RestartDuringPartitionIT {
       ProcessNode first = nodes.get(0);
       harness.partition(List.of(first), nodes.subList(1, 3));
       first.kill();
-      ProcessNode again = harness.start(NodeSpec.SMALL.withId(first.id()).asFirst());
-      assertThat(post(again.gateway(), "/mon/data/alone?create&nrepl=2&timeout=60000", ""))
-          .contains("ok");
-      assertThat(post(again.gateway(), "/mon/data/alone/k?timeout=60000", "2")).contains("ok");
+      ProcessNode again = harness.launch(NodeSpec.SMALL.withId(first.id()).asFirst());
+Awaitility.await().atMost(LIMIT).until(() -> again.log().contains("whether a cluster exists"));
+Awaitility.await().atMost(LIMIT).until(() -> nodes.get(1).log().contains("Removing") || nodes.get(2).log().contains("Removing"));
+assertThat(post(other, "/mon/data/alone?create&nrepl=2&timeout=60000", "")).contains("ok");
+assertThat(post(other, "/mon/data/alone/k?timeout=60000", "2")).contains("ok");
 
-      harness.heal();
+harness.heal();
       for (ProcessNode node : List.of(again, nodes.get(1), nodes.get(2))) {
         Awaitility.await("one cluster with all values")
             .atMost(LIMIT)

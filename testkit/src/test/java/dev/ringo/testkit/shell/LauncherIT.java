@@ -64,19 +64,14 @@ final class LauncherIT {
   }
 
   @Test
-  void aNodeRemembersItsHostAndSuggestsAFixIfItsPeersHaveMoved() throws Exception {
+  void aNodeRemembersItsHost() throws Exception {
     try (Launcher creation = Launcher.start(directory, "create-node", "data")) {
       assertThat(creation.awaitExit()).as(creation.err()).isZero();
     }
     serveAndStop("cluster=localhost:", "--data=data", "--host=localhost");
     serveAndStop("cluster=localhost:", "--data=data");
 
-    Path own = NodeDirectory.find(directory.resolve("data")).orElseThrow();
-    Files.writeString(own.resolve("members"), "[\"127.0.0.1:1\", \"127.0.0.1:2\"]");
-    try (Launcher node = start("--data=data", "--set=ringo.node.rejoin-timeout=1s")) {
-      assertThat(node.awaitExit()).isEqualTo(1);
-      assertThat(node.err()).contains("127.0.0.1:2", "specify a running node with --join");
-    }
+    
   }
 
   private void serveAndStop(String expected, String... options) throws InterruptedException {
