@@ -196,7 +196,7 @@ public record Membership(
         || member.status().equals(MemberStatus.removed());
   }
 
-  private static boolean isJoining(Member member) {
+  static boolean isJoining(Member member) {
     return member.status().equals(MemberStatus.joining())
         || member.status().equals(MemberStatus.weaklyUp());
   }

@@ -125,6 +125,7 @@ final class MembershipActor implements MembershipRule.Effects {
         new MembershipView(
             members.stream().map(Members::uidOf).toList(),
             uidsOf(members, it -> it.hasRole(Membership.STORE_ROLE)),
+            uidsOf(members, Membership::isJoining),
             UnreachableLinks.of(cluster),
             uidsOf(members, it -> exits.isProvenDead(it.uniqueAddress())));
     downed.retainAll(view.members());

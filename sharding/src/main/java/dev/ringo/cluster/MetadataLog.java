@@ -124,7 +124,8 @@ public final class MetadataLog implements Extension {
    */
   public boolean hasJoined() {
     ClusterImage cluster = image().cluster();
-    return cluster.hasJoined(uid) && !isInMinority()
+    return cluster.hasJoined(uid)
+        && !isInMinority()
         && status()
             .filter(
                 it ->

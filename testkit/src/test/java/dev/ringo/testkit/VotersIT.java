@@ -1,106 +1,136 @@
 package dev.ringo.testkit;
 
-import org.junit.jupiter.api.Test;
-import java.io.IOException;
-import dev.ringo.embedded.RingoStore;
-import org.awaitility.Awaitility;
-import dev.ringo.cluster.MetadataLog;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.LogFiles;
-import java.time.Duration;
-import static org.assertj.core.api.Assertions.assertThat;
-import dev.ringo.testkit.harness.Directories;
-import java.util.List;
+import dev.ringo.cluster.MetadataLog;
+import dev.ringo.embedded.RingoStore;
 import dev.ringo.metadata.image.VoterId;
+import dev.ringo.testkit.harness.Directories;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-
+import java.time.Duration;
+import java.util.List;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 
 /** The voters of the metadata log, while nodes come, go and lose their logs. */
 @Tag("system")
 final class VotersIT {
- private static final Duration LIMIT = Duration.ofMinutes(3);
+  private static final Duration LIMIT = Duration.ofMinutes(3);
 
- private int domains;
+  private int domains;
 
- @Test void aClusterGrowsFromOneNodeToSevenAndBack() {
-  try (RingoCluster cluster = RingoCluster.start(1)) {
-   writeAndRead(cluster.node(0));
-   for (int voters : List.of(1, 3, 3, 5, 5, 5)) { awaitVoters(cluster.node(cluster.add()), voters); }
-   LocalNode last = cluster.node(6);
-   int oldest = 0;
-   for (int voters : List.of(5, 5, 3, 3, 1, 1)) {
-    LocalNode leaving = cluster.node(oldest++);
-    leaving.client().leave();
-    leaving.awaitTermination(LIMIT);
-    awaitVoters(last, voters);
-    writeAndRead(last);
-   }
-   assertThat(ClusterView.get(last.system()).missing()).isEmpty();
+  @Test
+  void aClusterGrowsFromOneNodeToSevenAndBack() {
+    try (RingoCluster cluster = RingoCluster.start(1)) {
+      writeAndRead(cluster.node(0));
+      for (int voters : List.of(1, 3, 3, 5, 5, 5)) {
+        awaitVoters(cluster.node(cluster.add()), voters);
+      }
+      LocalNode last = cluster.node(6);
+      int oldest = 0;
+      for (int voters : List.of(5, 5, 3, 3, 1, 1)) {
+        LocalNode leaving = cluster.node(oldest++);
+        leaving.client().leave();
+        leaving.awaitTermination(LIMIT);
+        awaitVoters(last, voters);
+        writeAndRead(last);
+      }
+      assertThat(ClusterView.get(last.system()).missing()).isEmpty();
+    }
   }
- }
 
- @Test void aRollingRestartInMemoryKeepsAllDomains() {
-  try (RingoCluster cluster = RingoCluster.start(3)) {
-   for (int node = 0; node < 3; node++) {
-    writeAndRead(cluster.node(node));
-    cluster.awaitHealthy();
-    cluster.crash(node);
-    cluster.restart(node);
-   }
-   awaitVoters(cluster.node(0), 3);
-   writeAndRead(cluster.node(0));
+  @Test
+  void aRollingRestartInMemoryKeepsAllDomains() {
+    try (RingoCluster cluster = RingoCluster.start(3)) {
+      for (int node = 0; node < 3; node++) {
+        writeAndRead(cluster.node(node));
+        cluster.awaitHealthy();
+        cluster.crash(node);
+        cluster.restart(node);
+      }
+      awaitVoters(cluster.node(0), 3);
+      writeAndRead(cluster.node(0));
+    }
   }
- }
 
- @Test void aVoterWithADamagedMissingOrRolledBackLogRejoinsAsANewVoter() throws Throwable {
-  try (RingoCluster cluster = RingoCluster.startOnDisk(3)) {
-   byte[] oldVotes = Files.readAllBytes(logOf(cluster.node(2)).resolve("votes"));
-   List<ThrowingConsumer<Path>> faults = List.of(log -> Files.writeString(log.resolve("votes"), "damaged"), Directories::delete, log -> Files.write(log.resolve("votes"), oldVotes));
-   for (int node = 0; node < 3; node++) {
-    writeAndRead(cluster.node(node));
-    VoterId before = voterOf(cluster.node(node));
-    cluster.crash(node);
-    faults.get(node).accept(logOf(cluster.node(node)));
-    cluster.restart(node);
-    awaitVoters(cluster.node(node), 3);
-    assertThat(voterOf(cluster.node(node))).isNotEqualTo(before);
-   }
-   writeAndRead(cluster.node(2));
+  @Test
+  void aVoterWithADamagedMissingOrRolledBackLogRejoinsAsANewVoter() throws Throwable {
+    try (RingoCluster cluster = RingoCluster.startOnDisk(3)) {
+      byte[] oldVotes = Files.readAllBytes(logOf(cluster.node(2)).resolve("votes"));
+      List<ThrowingConsumer<Path>> faults =
+          List.of(
+              log -> Files.writeString(log.resolve("votes"), "damaged"),
+              Directories::delete,
+              log -> Files.write(log.resolve("votes"), oldVotes));
+      for (int node = 0; node < 3; node++) {
+        writeAndRead(cluster.node(node));
+        VoterId before = voterOf(cluster.node(node));
+        cluster.crash(node);
+        faults.get(node).accept(logOf(cluster.node(node)));
+        cluster.restart(node);
+        awaitVoters(cluster.node(node), 3);
+        assertThat(voterOf(cluster.node(node))).isNotEqualTo(before);
+      }
+      writeAndRead(cluster.node(2));
+    }
   }
- }
 
- @Test void anOnlyVoterThatLostItsVotesContinuesWhenAnOperatorSaysSo() throws IOException {
-  try (RingoCluster cluster = RingoCluster.startOnDisk(1)) {
-   writeAndRead(cluster.node(0));
-   cluster.crash(0);
-   Files.delete(logOf(cluster.node(0)).resolve("votes"));
-   cluster.restart(0);
-   assertThat(cluster.client(0).isInMinority()).isTrue();
+  @Test
+  void anOnlyVoterThatLostItsVotesContinuesWhenAnOperatorSaysSo() throws IOException {
+    try (RingoCluster cluster = RingoCluster.startOnDisk(1)) {
+      writeAndRead(cluster.node(0));
+      cluster.crash(0);
+      Files.delete(logOf(cluster.node(0)).resolve("votes"));
+      cluster.restart(0);
+      assertThat(cluster.client(0).isInMinority()).isTrue();
 
-   assertThat(cluster.client(0).forget(List.of(), LIMIT).toCompletableFuture().join()).isTrue();
+      assertThat(cluster.client(0).forget(List.of(), LIMIT).toCompletableFuture().join()).isTrue();
 
-   awaitVoters(cluster.node(0), 1);
-   writeAndRead(cluster.node(0));
+      awaitVoters(cluster.node(0), 1);
+      writeAndRead(cluster.node(0));
+    }
   }
- }
 
- private static Path logOf(LocalNode node) { return node.directory().orElseThrow().resolve(LogFiles.DIRECTORY); }
+  private static Path logOf(LocalNode node) {
+    return node.directory().orElseThrow().resolve(LogFiles.DIRECTORY);
+  }
 
- private static VoterId voterOf(LocalNode node) { return MetadataLog.get(node.system()).image().cluster().find(node.id()).orElseThrow().voter().id(); }
+  private static VoterId voterOf(LocalNode node) {
+    return MetadataLog.get(node.system())
+        .image()
+        .cluster()
+        .find(node.id())
+        .orElseThrow()
+        .voter()
+        .id();
+  }
 
- private static void awaitVoters(LocalNode node, int count) {
-  MetadataLog log = MetadataLog.get(node.system());
-  Awaitility.await(count + " voters").atMost(LIMIT).until(() -> RingoStore.isReady(node.system()).toCompletableFuture().join() && log.status().filter(it -> it.voters().voters().size() == count).isPresent());
- }
+  private static void awaitVoters(LocalNode node, int count) {
+    MetadataLog log = MetadataLog.get(node.system());
+    Awaitility.await(count + " voters")
+        .atMost(LIMIT)
+        .until(
+            () ->
+                RingoStore.isReady(node.system()).toCompletableFuture().join()
+                    && log.status().filter(it -> it.voters().voters().size() == count).isPresent());
+  }
 
- /** Creates another domain with a value, and reads all so far. */
- private void writeAndRead(LocalNode node) {
-  String path = "/mon/data/d" + domains++;
-  assertThat(RawHttp.send(node, "POST", path + "?create&timeout=60000", "").body()).startsWith("[\"ok\"");
-  assertThat(RawHttp.send(node, "POST", path + "/key?timeout=60000", "value").body()).startsWith("[\"ok\"");
-  for (int i = 0; i < domains; i++) { assertThat(RawHttp.get(node, "/mon/data/d" + i + "/key?timeout=60000")).isEqualTo("5 ok value"); }
- }
+  /** Creates another domain with a value, and reads all so far. */
+  private void writeAndRead(LocalNode node) {
+    String path = "/mon/data/d" + domains++;
+    assertThat(RawHttp.send(node, "POST", path + "?create&timeout=60000", "").body())
+        .startsWith("[\"ok\"");
+    assertThat(RawHttp.send(node, "POST", path + "/key?timeout=60000", "value").body())
+        .startsWith("[\"ok\"");
+    for (int i = 0; i < domains; i++) {
+      assertThat(RawHttp.get(node, "/mon/data/d" + i + "/key?timeout=60000"))
+          .isEqualTo("5 ok value");
+    }
+  }
 }

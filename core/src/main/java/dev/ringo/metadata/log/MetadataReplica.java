@@ -69,7 +69,8 @@ public final class MetadataReplica {
   private int requestedTerm;
 
   /**
-   * Counts instead of measuring time, so that a pause of this process is not taken for a minority. A start gets extra time for its first connections.
+   * Counts instead of measuring time, so that a pause of this process is not taken for a minority.
+   * A start gets extra time for its first connections.
    */
   private int heartbeatsWithoutLeader = -MINORITY_HEARTBEATS;
 
@@ -121,7 +122,8 @@ public final class MetadataReplica {
   }
 
   /**
-   * Whether this member has a log but no leader, and expects none soon, or may be a clone. Requests then fail at once.
+   * Whether this member has a log but no leader, and expects none soon, or may be a clone. Requests
+   * then fail at once.
    */
   public boolean isInMinority() {
     return isInMinority || duplicate.isPresent();
@@ -178,7 +180,8 @@ public final class MetadataReplica {
    * @throws IllegalArgumentException if the record exceeds 64 KiB
    */
   public CompletionStage<ProposalOutcome> propose(MetadataRecord record, Duration timeout) {
-    return isClosed || isInMinority() ? completedFuture(ProposalOutcome.UNAVAILABLE)
+    return isClosed || isInMinority()
+        ? completedFuture(ProposalOutcome.UNAVAILABLE)
         : requests.propose(record, host.nowMillis() + timeout.toMillis());
   }
 
@@ -187,7 +190,8 @@ public final class MetadataReplica {
    * with false.
    */
   public CompletionStage<Boolean> sync(Duration timeout) {
-    return isClosed || isInMinority() ? completedFuture(false)
+    return isClosed || isInMinority()
+        ? completedFuture(false)
         : requests.read(host.nowMillis() + timeout.toMillis());
   }
 
@@ -456,7 +460,8 @@ public final class MetadataReplica {
     if (status.end().term() >= Math.max(known, current().position().term())) {
       leader = Optional.of(new Leader(from.address(), status));
       heartbeatsWithoutLeader = 0;
-      isInMinority = false; duplicate = duplicate.filter(any -> from.address().equals(address));
+      isInMinority = false;
+      duplicate = duplicate.filter(any -> from.address().equals(address));
       leaderHeardMillis = host.nowMillis();
       if (status.end().term() > known) {
         fetchFrom(from.address());

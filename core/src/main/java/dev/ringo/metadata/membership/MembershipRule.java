@@ -26,10 +26,7 @@ public final class MembershipRule {
   /** The time for a store that has joined to register. One with another log never does. */
   private static final long REGISTRATION_MILLIS = 30_000;
 
-  /**
-   * The time after which a client member that reaches no store gives up: they may have formed a new
-   * cluster.
-   */
+  /** The time after which a process gives up on a cluster that may not know it. */
   private static final long ISOLATION_MILLIS = 60_000;
 
   private static final long RETRY_MILLIS = 500;
@@ -119,16 +116,21 @@ public final class MembershipRule {
             .filter(it -> status.isRunning(it.store()))
             .map(it -> it.location().address())
             .toList();
-    if (member.isPresent()) {
-      return member
-          .filter(any -> isRegistered)
-          .map(it -> propose(new ClusterRecord.JoinCluster(uid, it)));
-    } else if (isInCluster && !running.isEmpty()) {
-      return Optional.of(downSelf("the nodes have formed another Akka cluster", GOSSIP_MILLIS));
-    } else if (running.isEmpty()) {
+    if (running.isEmpty()) {
       return Optional.of(form(image, isInCluster)).filter(any -> isRegistered);
+    } else if (!isInCluster) {
+      return Optional.of(join(running, joinDelayMillis));
+    } else if (member.isEmpty()) {
+      return Optional.of(downSelf("the nodes have formed another Akka cluster", GOSSIP_MILLIS));
+    } else if (view.joining().contains(uid)) {
+      // The member that welcomed it may have stopped before it told the others.
+      return member
+          .filter(it -> !view.joining().contains(it))
+          .map(any -> downSelf("its join has not completed", ISOLATION_MILLIS));
     }
-    return Optional.of(join(running, joinDelayMillis));
+    return member
+        .filter(any -> isRegistered)
+        .map(it -> propose(new ClusterRecord.JoinCluster(uid, it)));
   }
 
   /** Any store may try. The log admits the first. */

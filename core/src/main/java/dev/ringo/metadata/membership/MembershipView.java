@@ -12,11 +12,16 @@ import java.util.stream.Collectors;
  *
  * @param members those that are not downed, oldest first; none before this one has joined
  * @param stores the members that have a store
+ * @param joining the members that not all others are known to have seen
  * @param brokenLinks pairs of an observer and a member that it does not reach
  * @param exited the members whose exit this process has proven
  */
 public record MembershipView(
-    List<Long> members, Set<Long> stores, List<BrokenLink<Long>> brokenLinks, Set<Long> exited) {
+    List<Long> members,
+    Set<Long> stores,
+    Set<Long> joining,
+    List<BrokenLink<Long>> brokenLinks,
+    Set<Long> exited) {
 
   boolean isUnreachable(long member) {
     return exited.contains(member) || brokenLinks.stream().anyMatch(link -> link.other() == member);

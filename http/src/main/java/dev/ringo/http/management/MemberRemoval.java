@@ -1,18 +1,17 @@
 package dev.ringo.http.management;
 
-import dev.ringo.http.exchange.Failures;
-import dev.ringo.client.ReadException;
-
 import akka.actor.typed.ActorSystem;
 import akka.cluster.Cluster;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.http.javadsl.model.HttpResponse;
+import dev.ringo.client.ReadException;
 import dev.ringo.client.RingoClient;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.LeaveRequests;
 import dev.ringo.cluster.Membership;
 import dev.ringo.http.exchange.ErrorCode;
+import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.Operation;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.monitoring.ClusterHealth;
@@ -108,7 +107,8 @@ final class MemberRemoval {
             missing ->
                 missing
                     ? accept("Downing", member)
-                    : refuse("/mon/ring/health does not list it as missing")).exceptionally(failed -> Failures.coded(ReadException.failureOf(failed)));
+                    : refuse("/mon/ring/health does not list it as missing"))
+        .exceptionally(failed -> Failures.coded(ReadException.failureOf(failed)));
   }
 
   private CompletionStage<HttpResponse> withMember(

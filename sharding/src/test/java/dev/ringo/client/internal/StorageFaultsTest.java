@@ -1,7 +1,5 @@
 package dev.ringo.client.internal;
 
-import dev.ringo.cluster.LogFiles;
-
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
@@ -19,6 +17,7 @@ import dev.ringo.client.TableOptions;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.client.WriteResult;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.LogFiles;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
 import dev.ringo.replica.PublishedReplica;
@@ -114,8 +113,9 @@ final class StorageFaultsTest {
   @Test
   void aDetectedRollbackWaitsForTheIntactReplica() throws Exception {
     Path old = acknowledgeOnTwoNodesAndStop();
-// Otherwise the node loses its vote, and two of three are a minority anyway.
-keep("votes", old); rollBack(old);
+    // Otherwise the node loses its vote, and two of three are a minority anyway.
+    keep("votes", old);
+    rollBack(old);
     start(0);
     start(2);
     GetOptions briefly = GetOptions.within(Duration.ofSeconds(4));
@@ -135,7 +135,8 @@ keep("votes", old); rollBack(old);
   void entriesThatARolledBackDirectoryOutvotedAreQuarantined() throws Exception {
     Path old = acknowledgeOnTwoNodesAndStop();
     // As if the snapshot were newer than all that the others know of the node.
-    keep("votes", old); keep("committed", old);
+    keep("votes", old);
+    keep("committed", old);
     rollBack(old);
     start(0);
     start(2);
@@ -207,14 +208,19 @@ keep("votes", old); rollBack(old);
       }
     }
     start(0);
-Awaitility.await("a checkpoint of this start").atMost(AWAIT_TIMEOUT).until(() -> ClusterView.get(system(2)).image().find(nodes.get(0).node()).orElseThrow(), it -> it.history().checkpoint() >= it.offset());
-return copy; }
+    Awaitility.await("a checkpoint of this start")
+        .atMost(AWAIT_TIMEOUT)
+        .until(
+            () -> ClusterView.get(system(2)).image().find(nodes.get(0).node()).orElseThrow(),
+            it -> it.history().checkpoint() >= it.offset());
+    return copy;
+  }
 
-/** Exempts a file of the first node's metadata log from a rollback. */
-private void keep(String name, Path copy) throws IOException {
- Path file = Path.of(LogFiles.DIRECTORY, name);
- Files.write(copy.resolve(file), Files.readAllBytes(nodes.get(0).path().resolve(file)));
-}
+  /** Exempts a file of the first node's metadata log from a rollback. */
+  private void keep(String name, Path copy) throws IOException {
+    Path file = Path.of(LogFiles.DIRECTORY, name);
+    Files.write(copy.resolve(file), Files.readAllBytes(nodes.get(0).path().resolve(file)));
+  }
 
   private void rollBack(Path copy) throws IOException {
     Files.move(nodes.get(0).path(), root.resolve("lost"));

@@ -101,8 +101,9 @@ enum Scenario {
     cluster.start(1);
     cluster.checkEachReplica(domain, 2);
     first.kill();
-// Of two nodes, only the first votes.
-cluster.forget(first.id()); domain.check();
+    // Of two nodes, only the first votes.
+    cluster.forget(first.id());
+    domain.check();
   }
 
   private static void addOwner(ScenarioCluster cluster) throws IOException {

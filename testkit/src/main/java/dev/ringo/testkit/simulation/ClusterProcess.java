@@ -33,6 +33,7 @@ final class ClusterProcess implements MembershipRule.Effects {
   private final Set<Long> removed = new HashSet<>();
   private final Set<Long> exited = new HashSet<>();
   private List<BrokenLink<Long>> observed = List.of();
+  private boolean isUp;
   private boolean isStopped;
 
   ClusterProcess(MetadataWorld world, MetadataNode node, long uid) {
@@ -107,11 +108,19 @@ final class ClusterProcess implements MembershipRule.Effects {
               .filter(it -> it.node.isStore())
               .map(it -> it.uid)
               .collect(Collectors.toSet());
+      isUp |=
+          !members.isEmpty()
+              && members.keySet().stream().allMatch(it -> it.members.containsKey(this));
+      Set<Long> joining =
+          members.keySet().stream()
+              .filter(it -> !it.isUp)
+              .map(it -> it.uid)
+              .collect(Collectors.toSet());
       rule.advance(
           node.cluster(),
           replica.status(),
           new MembershipView(
-              members.keySet().stream().map(it -> it.uid).toList(), stores, links, exited),
+              members.keySet().stream().map(it -> it.uid).toList(), stores, joining, links, exited),
           now);
     }
     schedule();

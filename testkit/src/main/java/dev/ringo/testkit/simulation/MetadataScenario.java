@@ -102,7 +102,7 @@ final class MetadataScenario {
           .forEach(MetadataNode::crash);
     }
     heal();
-    world.awaitOneCluster(Duration.ofMinutes(1));
+    world.awaitOneCluster(Duration.ofMinutes(2));
     world.awaitSettled();
     Violation.unless(
         kind == Kind.DESTRUCTIVE || world.running().equals(world.nodes),

@@ -1,13 +1,12 @@
 package dev.ringo.testkit.process;
 
-import dev.ringo.node.cli.ExitCode;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.RingoClient;
 import dev.ringo.cluster.MissingNode;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.node.Main;
+import dev.ringo.node.cli.ExitCode;
 import dev.ringo.testkit.harness.ApplicationMember;
 import dev.ringo.testkit.harness.NodeSpec;
 import dev.ringo.testkit.harness.ProcessHarness;
@@ -24,7 +23,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -74,7 +72,10 @@ final class LostNodesIT {
       assertThat(get(left, "before")).isEqualTo("6 ok before");
 
       lost.forEach(ProcessNode::resume);
-      for (ProcessNode node : lost) { assertThat(node.awaitExit(LIMIT)).isEqualTo(ExitCode.FAILED); assertThat(node.log()).contains("an operator has forgotten this node"); }
+      for (ProcessNode node : lost) {
+        assertThat(node.awaitExit(LIMIT)).isEqualTo(ExitCode.FAILED);
+        assertThat(node.log()).contains("an operator has forgotten this node");
+      }
 
       awaitPut(left, "after");
       assertThat(get(left, "before")).isEqualTo("6 ok before");
@@ -83,26 +84,35 @@ final class LostNodesIT {
   }
 
   @Test
-  void ofTwoNodesOnlyTheVoterContinuesAlone()
-      throws Exception {
+  void ofTwoNodesOnlyTheVoterContinuesAlone() throws Exception {
     try (ProcessHarness harness = ProcessHarness.onLoopback(Path.of("target", "one-of-two"))) {
       NodeSpec onDisk =
           NodeSpec.SMALL.withData(data).withSettings("ringo.replication.forced-recovery-after=5s");
       List<ProcessNode> nodes = harness.start(2, onDisk);
-ProcessNode voter = nodes.get(0);
-create(voter, 1); awaitPut(voter, "before"); awaitStatus(voter, 0, "ok");
+      ProcessNode voter = nodes.get(0);
+      create(voter, 1);
+      awaitPut(voter, "before");
+      awaitStatus(voter, 0, "ok");
 
-nodes.get(1).kill(); awaitPut(voter, "alone");
-ProcessNode other = harness.start(onDisk.withId(nodes.get(1).id()));
-awaitStatus(voter, 0, "ok");
-assertThat(get(other, "alone")).isEqualTo("5 ok alone");
+      nodes.get(1).kill();
+      awaitPut(voter, "alone");
+      ProcessNode other = harness.start(onDisk.withId(nodes.get(1).id()));
+      awaitStatus(voter, 0, "ok");
+      assertThat(get(other, "alone")).isEqualTo("5 ok alone");
 
-voter.stop(); awaitStatus(other, 1, "1 of 2 answer");
-assertThat(put(other, "unsure")).isNotEqualTo(200);
-voter.resume(); awaitPut(other, "resumed"); awaitStatus(voter, 0, "ok");
+      voter.stop();
+      awaitStatus(other, 1, "1 of 2 answer");
+      assertThat(put(other, "unsure")).isNotEqualTo(200);
+      voter.resume();
+      awaitPut(other, "resumed");
+      awaitStatus(voter, 0, "ok");
 
-other.stop(); awaitPut(voter, "again"); other.resume(); awaitStatus(other, 0, "ok");
-for (String key : List.of("before", "alone", "resumed", "again")) { assertThat(get(other, key)).isEqualTo(key.length() + " ok " + key);
+      other.stop();
+      awaitPut(voter, "again");
+      other.resume();
+      awaitStatus(other, 0, "ok");
+      for (String key : List.of("before", "alone", "resumed", "again")) {
+        assertThat(get(other, key)).isEqualTo(key.length() + " ok " + key);
       }
     }
   }
@@ -110,9 +120,9 @@ for (String key : List.of("before", "alone", "resumed", "again")) { assertThat(g
   @Test
   void aNodeKilledRightAfterItsStartIsRemoved() throws Exception {
     try (ProcessHarness harness = ProcessHarness.onLoopback(Path.of("target", "early-death"))) {
-      List<ProcessNode> nodes =
-          harness.start(3, NodeSpec.SMALL); nodes.get(0).kill();
-// The others continue only if they were voters by the time they were ready.
+      List<ProcessNode> nodes = harness.start(3, NodeSpec.SMALL);
+      nodes.get(0).kill();
+      // The others continue only if they were voters by the time they were ready.
       Awaitility.await("a domain")
           .atMost(LIMIT)
           .until(() -> post(nodes.get(1), "/mon/data/f?create&nrepl=1", "").statusCode() == 200);
@@ -122,8 +132,7 @@ for (String key : List.of("before", "alone", "resumed", "again")) { assertThat(g
   @Test
   void anApplicationWithoutReplicasKnowsTheMissingNodesAndForgetsThem() throws Exception {
     try (ProcessHarness harness = ProcessHarness.onLoopback(Path.of("target", "application"))) {
-      List<ProcessNode> nodes =
-          harness.start(3, NodeSpec.SMALL);
+      List<ProcessNode> nodes = harness.start(3, NodeSpec.SMALL);
       try (ApplicationMember application = ApplicationMember.join(harness.joining())) {
         RingoClient client = application.client();
         awaitMissing(client, 3);

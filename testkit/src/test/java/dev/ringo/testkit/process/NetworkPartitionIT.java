@@ -282,33 +282,39 @@ final class NetworkPartitionIT {
   }
 
   /** Each side finds proof that the other has exited. The isolated node is the leader. */
-@Test void behindAFirewallThatRefusesConnectionsOnlyTheMajorityWrites() throws Exception {
- try (ProcessHarness harness = ProcessHarness.inNamespaces(Path.of("target", "refused"))) {
-  assumeTrue(harness.canPartition(), "support for network partitions");
-  List<ProcessNode> nodes = harness.start(3, NodeSpec.SMALL);
-  ProcessNode isolated = nodes.get(0);
-  GatewayClient.of(harness, "split", new DomainHistory(), LIMIT).create("nrepl=2");
-  harness.awaitHealthy();
+  @Test
+  void behindAFirewallThatRefusesConnectionsOnlyTheMajorityWrites() throws Exception {
+    try (ProcessHarness harness = ProcessHarness.inNamespaces(Path.of("target", "refused"))) {
+      assumeTrue(harness.canPartition(), "support for network partitions");
+      List<ProcessNode> nodes = harness.start(3, NodeSpec.SMALL);
+      ProcessNode isolated = nodes.get(0);
+      GatewayClient.of(harness, "split", new DomainHistory(), LIMIT).create("nrepl=2");
+      harness.awaitHealthy();
 
-  nodes.subList(1, 3).forEach(other -> harness.refuse(isolated, other));
-  new RetryingWriter(List.of(nodes.get(1).gateway())).put("/mon/data/split/k", "majority", 0);
-  Awaitility.await("a refusal").atMost(LIMIT).until(() -> {
-   String reply = post(isolated, "/mon/data/split/other?timeout=1000");
-   assertThat(reply).doesNotStartWith("[\"ok\"");
-   return reply.contains("reaches no majority");
-  });
-  assertThat(isolated.log()).contains("is dead").doesNotContain("Removing");
+      nodes.subList(1, 3).forEach(other -> harness.refuse(isolated, other));
+      new RetryingWriter(List.of(nodes.get(1).gateway())).put("/mon/data/split/k", "majority", 0);
+      Awaitility.await("a refusal")
+          .atMost(LIMIT)
+          .until(
+              () -> {
+                String reply = post(isolated, "/mon/data/split/other?timeout=1000");
+                assertThat(reply).doesNotStartWith("[\"ok\"");
+                return reply.contains("reaches no majority");
+              });
+      assertThat(isolated.log()).contains("is dead").doesNotContain("Removing");
 
-  harness.heal();
-  Awaitility.await().atMost(LIMIT).until(() -> isolated.log().contains("Rejoined the cluster"));
-  harness.awaitHealthy();
-  for (ProcessNode node : nodes) {
-   assertThat(send(HttpRequest.newBuilder(node.gateway().resolve("/mon/data/split/k")).build())).isEqualTo("8 ok majority");
+      harness.heal();
+      Awaitility.await().atMost(LIMIT).until(() -> isolated.log().contains("Rejoined the cluster"));
+      harness.awaitHealthy();
+      for (ProcessNode node : nodes) {
+        assertThat(
+                send(HttpRequest.newBuilder(node.gateway().resolve("/mon/data/split/k")).build()))
+            .isEqualTo("8 ok majority");
+      }
+    }
   }
- }
-}
 
-/** Returns a name whose first chunk the ring places on some nodes, the owner's first. */
+  /** Returns a name whose first chunk the ring places on some nodes, the owner's first. */
   private static String domainOn(List<ProcessNode> nodes, int... holders) {
     Map<NodeId, String> hosts =
         nodes.stream().collect(Collectors.toMap(ProcessNode::id, node -> node.gateway().getHost()));
@@ -375,10 +381,7 @@ final class NetworkPartitionIT {
     return null;
   }
 
-  /**
-   * Checks that a gateway returns each value once, and finds a part of the keys. Waits, as a
-   * replica that has returned may still merge its entries.
-   */
+  /** Checks that a gateway returns each value once, and finds a part of the keys. */
   private Void hasAllOnce(ProcessNode node, int part) {
     HttpRequest health = HttpRequest.newBuilder(node.gateway().resolve("/mon/ring/health")).build();
     for (int domain = 0; domain < DOMAINS; domain++) {

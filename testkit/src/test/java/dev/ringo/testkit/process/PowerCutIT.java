@@ -1,112 +1,144 @@
 package dev.ringo.testkit.process;
 
-import java.util.stream.Stream;
-import dev.ringo.testkit.harness.FreePorts;
-import java.util.stream.Collectors;
-import java.net.URI;
-import dev.ringo.ring.ChunkId;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.ringo.node.cli.ExitCode;
-import dev.ringo.testkit.harness.NodeSpec;
-import org.junit.jupiter.api.Test;
-import java.io.IOException;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
+import dev.ringo.testkit.harness.FreePorts;
+import dev.ringo.testkit.harness.NodeSpec;
 import dev.ringo.testkit.harness.ProcessHarness;
 import dev.ringo.testkit.harness.ProcessNode;
-import java.util.List;
-import java.util.Map;
-import java.time.Duration;
-import java.util.ArrayList;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Files;
-import java.nio.file.Path;
-
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.net.http.HttpClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** All nodes are killed, and all but the leader start again. No operator acts. */
 @Tag("system")
 final class PowerCutIT {
- private static final Duration LIMIT = Duration.ofMinutes(3);
- private static final int BUCKETS = 4;
+  private static final Duration LIMIT = Duration.ofMinutes(3);
+  private static final int BUCKETS = 4;
 
- private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
- private final int s3Port = FreePorts.choose(1)[0];
- @TempDir private Path data;
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final int s3Port = FreePorts.choose(1)[0];
+  @TempDir private Path data;
 
- @Test void twoOfThreeServeAtNewAddressesAndRefuseTheThirdOnceItIsForgotten() throws Exception {
-  try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "power-cut-3"))) {
-   NodeSpec off = cutPower(cluster, 3, cluster::changeAddresses);
-   NodeId id = off.id().orElseThrow();
-   Map<Path, Long> replicas = replicasOf(id);
-   ProcessNode running = cluster.nodes().get(0);
-   running.forget("ringo-" + id + "@127.0.0.1");
-   send(running.gateway(), "DELETE", "/mon/data/before-0", "");
+  @Test
+  void twoOfThreeServeAtNewAddressesAndRefuseTheThirdOnceItIsForgotten() throws Exception {
+    try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "power-cut-3"))) {
+      NodeSpec off = cutPower(cluster, 3, cluster::changeAddresses);
+      NodeId id = off.id().orElseThrow();
+      Map<Path, Long> replicas = replicasOf(id);
+      ProcessNode running = cluster.nodes().get(0);
+      running.forget("ringo-" + id + "@127.0.0.1");
+      send(running.gateway(), "DELETE", "/mon/data/before-0", "");
 
-   ProcessNode returned = cluster.launch(off);
+      ProcessNode returned = cluster.launch(off);
 
-   assertThat(returned.awaitExit(LIMIT)).isEqualTo(ExitCode.FAILED);
-   assertThat(returned.log()).contains("an operator has forgotten this node", "ringo salvage");
-   // Its start may complete the files from its commit log.
-assertThat(replicas).isNotEmpty().allSatisfy((file, size) -> assertThat(file.toFile().length()).isGreaterThanOrEqualTo(size));
-   write(running, "later");
+      assertThat(returned.awaitExit(LIMIT)).isEqualTo(ExitCode.FAILED);
+      assertThat(returned.log()).contains("an operator has forgotten this node", "ringo salvage");
+      // Its start may complete the files from its commit log.
+      assertThat(replicas)
+          .isNotEmpty()
+          .allSatisfy(
+              (file, size) -> assertThat(file.toFile().length()).isGreaterThanOrEqualTo(size));
+      write(running, "later");
+    }
   }
- }
 
- @Test void fourOfFiveServe() throws Exception {
-  try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "power-cut-5"))) { cutPower(cluster, 5, () -> {}); }
- }
-
- /** Checks that no request fails once the nodes are ready. Returns the node that stays off. */
- private NodeSpec cutPower(ProcessHarness cluster, int count, Runnable whileOff) throws Exception {
-  List<NodeSpec> specs = new ArrayList<>(Stream.generate(NodeId::random).limit(count).map(NodeSpec.SMALL.withData(data)::withId).toList());
-  specs.set(1, specs.get(1).withSettings("ringo.http.s3.port=" + s3Port));
-  List<ProcessNode> nodes = cluster.start(specs);
-  cluster.awaitHealthy();
-  write(nodes.get(1), "before");
-
-  nodes.forEach(ProcessNode::stop);
-  nodes.forEach(ProcessNode::kill);
-  whileOff.run();
-  ProcessNode node = cluster.start(specs.subList(1, count)).get(0);
-
-  write(node, "after");
-  for (int i = 0; i < BUCKETS; i++) {
-   assertThat(s3("GET", "/before-" + i + "/object", "")).isEqualTo("before");
-   s3("PUT", "/before-" + i + "/second", "after");
-   assertThat(s3("GET", "/before-" + i + "?list-type=2", "")).contains("<Key>object</Key>", "<Key>second</Key>");
+  @Test
+  void fourOfFiveServe() throws Exception {
+    try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "power-cut-5"))) {
+      cutPower(cluster, 5, () -> {});
+    }
   }
-  assertThat(s3("GET", "/", "")).contains("before-0", "after-0");
-  send(node.gateway(), "POST", "/mon/data/before/key", "after");
-  assertThat(send(node.gateway(), "GET", "/mon/data/before/key", "")).isEqualTo("6 ok before5 ok after");
-  assertThat(send(node.gateway(), "GET", "/mon/table/before-map/key", "")).isEqualTo("before");
-  return specs.get(0);
- }
 
- /** Creates buckets, a domain and a table, each with a value. */
- private void write(ProcessNode node, String name) throws Exception {
-  send(node.gateway(), "POST", "/mon/data/" + name + "?create&timeout=60000", "");
-  send(node.gateway(), "POST", "/mon/data/" + name + "/key?timeout=60000", name);
-  send(node.gateway(), "POST", "/mon/table/" + name + "-map?create&timeout=60000", "");
-  send(node.gateway(), "PUT", "/mon/table/" + name + "-map/key?timeout=60000", name);
-  for (int i = 0; i < BUCKETS; i++) { s3("PUT", "/" + name + "-" + i, ""); s3("PUT", "/" + name + "-" + i + "/object", name); }
- }
+  /** Checks that no request fails once the nodes are ready. Returns the node that stays off. */
+  private NodeSpec cutPower(ProcessHarness cluster, int count, Runnable whileOff) throws Exception {
+    List<NodeSpec> specs =
+        new ArrayList<>(
+            Stream.generate(NodeId::random)
+                .limit(count)
+                .map(NodeSpec.SMALL.withData(data)::withId)
+                .toList());
+    specs.set(1, specs.get(1).withSettings("ringo.http.s3.port=" + s3Port));
+    List<ProcessNode> nodes = cluster.start(specs);
+    cluster.awaitHealthy();
+    write(nodes.get(1), "before");
 
- /** Returns the sizes of a node's data files. */
- private Map<Path, Long> replicasOf(NodeId node) throws IOException {
-  try (Stream<Path> files = Files.walk(data.resolve(node.toString()))) {
-   return files.filter(it -> it.endsWith("data") && it.getParent().getFileName().toString().startsWith(ChunkId.DIRECTORY_PREFIX)).collect(Collectors.toMap(it -> it, it -> it.toFile().length()));
+    nodes.forEach(ProcessNode::stop);
+    nodes.forEach(ProcessNode::kill);
+    whileOff.run();
+    ProcessNode node = cluster.start(specs.subList(1, count)).get(0);
+
+    write(node, "after");
+    for (int i = 0; i < BUCKETS; i++) {
+      assertThat(s3("GET", "/before-" + i + "/object", "")).isEqualTo("before");
+      s3("PUT", "/before-" + i + "/second", "after");
+      assertThat(s3("GET", "/before-" + i + "?list-type=2", ""))
+          .contains("<Key>object</Key>", "<Key>second</Key>");
+    }
+    assertThat(s3("GET", "/", "")).contains("before-0", "after-0");
+    send(node.gateway(), "POST", "/mon/data/before/key", "after");
+    assertThat(send(node.gateway(), "GET", "/mon/data/before/key", ""))
+        .isEqualTo("6 ok before5 ok after");
+    assertThat(send(node.gateway(), "GET", "/mon/table/before-map/key", "")).isEqualTo("before");
+    return specs.get(0);
   }
- }
 
- private String s3(String method, String path, String body) throws Exception { return send(URI.create("http://127.0.0.1:" + s3Port), method, path, body); }
+  /** Creates buckets, a domain and a table, each with a value. */
+  private void write(ProcessNode node, String name) throws Exception {
+    send(node.gateway(), "POST", "/mon/data/" + name + "?create&timeout=60000", "");
+    send(node.gateway(), "POST", "/mon/data/" + name + "/key?timeout=60000", name);
+    send(node.gateway(), "POST", "/mon/table/" + name + "-map?create&timeout=60000", "");
+    send(node.gateway(), "PUT", "/mon/table/" + name + "-map/key?timeout=60000", name);
+    for (int i = 0; i < BUCKETS; i++) {
+      s3("PUT", "/" + name + "-" + i, "");
+      s3("PUT", "/" + name + "-" + i + "/object", name);
+    }
+  }
 
- private String send(URI gateway, String method, String path, String body) throws Exception {
-  HttpRequest request = HttpRequest.newBuilder(gateway.resolve(path)).timeout(LIMIT).method(method, HttpRequest.BodyPublishers.ofString(body)).build();
-  HttpResponse<String> reply = http.send(request, HttpResponse.BodyHandlers.ofString());
-  assertThat(reply.statusCode()).as("%s: %s", request, reply.body()).isEqualTo(200);
-  return reply.body();
- }
+  /** Returns the sizes of a node's data files. */
+  private Map<Path, Long> replicasOf(NodeId node) throws IOException {
+    try (Stream<Path> files = Files.walk(data.resolve(node.toString()))) {
+      return files
+          .filter(
+              it ->
+                  it.endsWith("data")
+                      && it.getParent()
+                          .getFileName()
+                          .toString()
+                          .startsWith(ChunkId.DIRECTORY_PREFIX))
+          .collect(Collectors.toMap(it -> it, it -> it.toFile().length()));
+    }
+  }
+
+  private String s3(String method, String path, String body) throws Exception {
+    return send(URI.create("http://127.0.0.1:" + s3Port), method, path, body);
+  }
+
+  private String send(URI gateway, String method, String path, String body) throws Exception {
+    HttpRequest request =
+        HttpRequest.newBuilder(gateway.resolve(path))
+            .timeout(LIMIT)
+            .method(method, HttpRequest.BodyPublishers.ofString(body))
+            .build();
+    HttpResponse<String> reply = http.send(request, HttpResponse.BodyHandlers.ofString());
+    assertThat(reply.statusCode()).as("%s: %s", request, reply.body()).isEqualTo(200);
+    return reply.body();
+  }
 }

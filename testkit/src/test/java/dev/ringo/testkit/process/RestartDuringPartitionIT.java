@@ -51,12 +51,19 @@ final class RestartDuringPartitionIT {
       harness.partition(List.of(first), nodes.subList(1, 3));
       first.kill();
       ProcessNode again = harness.launch(NodeSpec.SMALL.withId(first.id()).asFirst());
-Awaitility.await().atMost(LIMIT).until(() -> again.log().contains("whether a cluster exists"));
-Awaitility.await().atMost(LIMIT).until(() -> nodes.get(1).log().contains("Removing") || nodes.get(2).log().contains("Removing"));
-assertThat(post(other, "/mon/data/alone?create&nrepl=2&timeout=60000", "")).contains("ok");
-assertThat(post(other, "/mon/data/alone/k?timeout=60000", "2")).contains("ok");
+      Awaitility.await()
+          .atMost(LIMIT)
+          .until(() -> again.log().contains("whether a cluster exists"));
+      Awaitility.await()
+          .atMost(LIMIT)
+          .until(
+              () ->
+                  nodes.get(1).log().contains("Removing")
+                      || nodes.get(2).log().contains("Removing"));
+      assertThat(post(other, "/mon/data/alone?create&nrepl=2&timeout=60000", "")).contains("ok");
+      assertThat(post(other, "/mon/data/alone/k?timeout=60000", "2")).contains("ok");
 
-harness.heal();
+      harness.heal();
       for (ProcessNode node : List.of(again, nodes.get(1), nodes.get(2))) {
         Awaitility.await("one cluster with all values")
             .atMost(LIMIT)

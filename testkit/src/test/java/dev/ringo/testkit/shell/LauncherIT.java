@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.as;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
-import dev.ringo.replica.NodeDirectory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -70,8 +69,6 @@ final class LauncherIT {
     }
     serveAndStop("cluster=localhost:", "--data=data", "--host=localhost");
     serveAndStop("cluster=localhost:", "--data=data");
-
-    
   }
 
   private void serveAndStop(String expected, String... options) throws InterruptedException {

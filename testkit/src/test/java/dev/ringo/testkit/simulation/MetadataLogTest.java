@@ -1,12 +1,11 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.metadata.image.StoreRegistration;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.membership.StoreId;
 import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.ClusterRecord;
+import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.metadata.image.VoterId;
 import dev.ringo.metadata.log.MetadataReplica;
 import dev.ringo.metadata.log.ProposalOutcome;
@@ -101,43 +100,55 @@ final class MetadataLogTest {
     world.awaitService(SOON);
   }
 
-  @Test void absentStoresDoNotRaiseTheNumberOfVoters() {
- grow(3);
- for (int i = 0; i < 3; i++) { world.leader().crash(); grow(1); }
+  @Test
+  void absentStoresDoNotRaiseTheNumberOfVoters() {
+    grow(3);
+    for (int i = 0; i < 3; i++) {
+      world.leader().crash();
+      grow(1);
+    }
 
- assertThat(world.status().voters().voters()).hasSize(3);
-}
+    assertThat(world.status().voters().voters()).hasSize(3);
+  }
 
-@Test void aLeaderThatStopsNeedsNoTimeout() {
- grow(3);
- MetadataNode leader = world.leader();
- leader.run(MetadataReplica::stop);
- leader.crash();
+  @Test
+  void aLeaderThatStopsNeedsNoTimeout() {
+    grow(3);
+    MetadataNode leader = world.leader();
+    leader.run(MetadataReplica::stop);
+    leader.crash();
 
- world.awaitService(Duration.ofMillis(1500));
-}
+    world.awaitService(Duration.ofMillis(1500));
+  }
 
-@Test void aRolledBackStoreIsDetectedEvenIfItCatchesUpBeforeItRegisters() {
- grow(4);
- MetadataNode restored = world.nodes.stream().filter(it -> !world.voters().contains(it)).findAny().orElseThrow();
- List<MetadataNode> others = followers();
- List<byte[]> old = restored.committed.read();
- restored.crash(); restored.start(); world.awaitSettled();
- assertThat(restored.cluster().lastRollback()).isZero();
+  @Test
+  void aRolledBackStoreIsDetectedEvenIfItCatchesUpBeforeItRegisters() {
+    grow(4);
+    MetadataNode restored =
+        world.nodes.stream().filter(it -> !world.voters().contains(it)).findAny().orElseThrow();
+    List<MetadataNode> others = followers();
+    List<byte[]> old = restored.committed.read();
+    restored.crash();
+    restored.start();
+    world.awaitSettled();
+    assertThat(restored.cluster().lastRollback()).isZero();
 
- others.forEach(MetadataNode::crash);
- restored.overwrite(restored.committed, old);
- world.runFor(LONG_MILLIS);
- restored.start();
- world.runFor(SOON.toMillis());
- restored.crash(); restored.start();
- others.get(0).start();
- world.awaitSettled();
+    others.forEach(MetadataNode::crash);
+    restored.overwrite(restored.committed, old);
+    world.runFor(LONG_MILLIS);
+    restored.start();
+    world.runFor(SOON.toMillis());
+    restored.crash();
+    restored.start();
+    others.get(0).start();
+    world.awaitSettled();
 
- assertThat(restored.cluster().awaitedAfterRollback(any -> true, restored.store()::equals)).extracting(StoreRegistration::store).containsExactly(others.get(1).store());
-}
+    assertThat(restored.cluster().awaitedAfterRollback(any -> true, restored.store()::equals))
+        .extracting(StoreRegistration::store)
+        .containsExactly(others.get(1).store());
+  }
 
-@Test
+  @Test
   void aProvenExitOfTheLeaderNeedsNoTimeout() {
     grow(3);
     MetadataNode leader = world.leader();
