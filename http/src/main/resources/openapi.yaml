@@ -773,10 +773,11 @@ paths:
           $ref: '#/components/responses/Error'
   /mon/ring/forget:
     post:
-      summary: Makes the cluster continue without a lost node
+      summary: Makes the cluster continue without lost nodes, forever
       description: >-
         /mon/ring/health lists the accepted names in forget.nodes, what may be lost in forget.risks
-        and unavailable_tables, and the result in forgotten_nodes.
+        and unavailable_tables, and the result in forgotten_nodes. Commas separate several names. Without a
+        majority, all missing nodes must be named.
       parameters:
         - $ref: '#/components/parameters/command'
         - name: name
