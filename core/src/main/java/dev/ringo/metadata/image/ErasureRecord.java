@@ -2,6 +2,7 @@ package dev.ringo.metadata.image;
 
 import dev.ringo.format.CodecTag;
 import dev.ringo.format.file.Erasure;
+import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
 import java.time.Instant;
 import java.util.List;
@@ -39,7 +40,16 @@ public sealed interface ErasureRecord extends MetadataRecord {
     }
 
     private boolean isAllowedBy(MetadataImage image) {
-      return !image.cluster().isRecoveryUnconfirmed();
+      return !image.cluster().isRecoveryUnconfirmed()
+          && image.domains().find(domain).filter(this::isAllowedIn).isPresent();
+    }
+
+    private boolean isAllowedIn(DomainImage found) {
+      RetentionPolicy policy = found.policy();
+      long creation = found.first().creation();
+      return isBucket == (policy.marksBucket() || policy.hasObjectLock())
+          && !now.orElse(Instant.EPOCH).isBefore(policy.lockEnd())
+          && policy.holds().stream().noneMatch(key -> Erasure.hash(creation, key).equals(keyHash));
     }
   }
 

@@ -13,11 +13,14 @@ import dev.ringo.client.CreateOptions;
 import dev.ringo.client.EraseResult;
 import dev.ringo.client.EraseResult.Erased;
 import dev.ringo.client.ErasureReport;
+import dev.ringo.client.FailedResult;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.RingoClient;
+import dev.ringo.client.Scan;
+import dev.ringo.client.ScanCursor;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.client.ValuesResult.Found;
@@ -31,6 +34,7 @@ import dev.ringo.maintenance.erasure.Eraser;
 import dev.ringo.metadata.image.ErasureRecord;
 import dev.ringo.metadata.log.ProposalOutcome;
 import dev.ringo.replica.ErasedKeys;
+import dev.ringo.replica.LocalErasures;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
 import dev.ringo.replica.PublishedReplica;
@@ -47,6 +51,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -103,6 +108,31 @@ final class ErasedValuesTest {
         assertNoValue(client, CONFIRMED.since(Instant.EPOCH.plusSeconds(1)));
         assertNoValue(client, CONFIRMED.withRead(GetOptions.Read.ANY));
       }
+    }
+  }
+
+  @Test
+  void aMemberTakesNoErasedValueFromANodeThatLagsBehind() throws Exception {
+    try (LocalCluster cluster =
+        LocalCluster.start(1, 1, Map.of("ringo.domain.chunk-size", 20_000))) {
+      RingoClient client = cluster.client(1);
+      await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
+      PutOptions options = PutOptions.within(AWAIT_TIMEOUT);
+      await(client.put(NAME, bytes("sealed"), bytes("v"), options));
+      for (int i = 0; i < 4; i++) {
+        await(client.put(NAME, bytes("filler"), new byte[20_000], options));
+      }
+      await(client.put(NAME, bytes("open"), bytes("v"), options));
+      long creation = Catalog.get(cluster.system(0)).find(NAME).orElseThrow().creation();
+      GetOptions brief = GetOptions.within(Duration.ofSeconds(1));
+      for (byte[] key : List.of(bytes("sealed"), bytes("open"))) {
+        assertThat(((Found<Value>) await(client.get(NAME, key, CONFIRMED))).values()).hasSize(1);
+        LocalErasures.add(
+            cluster.system(1), new Erasure(NAME, Erasure.hash(creation, key), Long.MAX_VALUE, 1));
+        assertThat(await(client.get(NAME, key, brief))).isInstanceOf(FailedResult.class);
+      }
+      assertThat(await(client.entries(NAME, Scan.of(ScanCursor.START), 1, brief)))
+          .isInstanceOf(FailedResult.class);
     }
   }
 

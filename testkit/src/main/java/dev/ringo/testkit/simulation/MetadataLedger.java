@@ -46,6 +46,7 @@ final class MetadataLedger {
   private final List<String> violations = new ArrayList<>();
 
   private int offers;
+  private final ErasureRaces erasures = new ErasureRaces();
 
   private History historyOf(Incarnation incarnation) {
     return histories.computeIfAbsent(incarnation, any -> new History());
@@ -76,6 +77,10 @@ final class MetadataLedger {
   void enableTokens(MetadataReplica replica) {
     Token offer = new Token("offer " + ++offers, Token.Rights.ALL, 0, 0, 0, 0);
     replica.propose(new TokenRecord.EnableTokens(Optional.of(offer)), TIMEOUT);
+  }
+
+  void eraseOrHold(MetadataReplica replica) {
+    replica.propose(erasures.next(replica.current().image()), TIMEOUT);
   }
 
   CompletionStage<Boolean> sync(MetadataReplica replica) {
@@ -143,6 +148,9 @@ final class MetadataLedger {
           "an incarnation has one history",
           node);
       Violation.unless(before == null || succeeds(now, before), "a copy only grows", node);
+      if (before != null && now.incarnation().equals(before.incarnation())) {
+        ErasureRaces.check(before.image(), now.image(), node);
+      }
       Violation.unless(
           before == null || keepsFirstToken(now, before),
           "an incarnation has one first token",

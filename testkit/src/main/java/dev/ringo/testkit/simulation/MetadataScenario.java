@@ -96,6 +96,9 @@ final class MetadataScenario {
       world.runFor(random.nextInt(20));
       injectFault(any());
       any().run(world.ledger::propose);
+      if (fault % 4 == 1) {
+        any().run(world.ledger::eraseOrHold);
+      }
       world.runFor(random.nextInt(random.nextInt(3) == 0 ? 6000 : 200));
       world.running().stream()
           .filter(node -> node.replica().hasLeft())
