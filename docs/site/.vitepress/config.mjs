@@ -127,6 +127,7 @@ export default defineConfig({
         'docs/run/replace-a-machine',
         'docs/run/disk-full',
         'docs/run/damaged-data',
+        'docs/run/minority',
         'docs/run/most-nodes-lost',
         'docs/run/backup',
         'docs/run/erase',

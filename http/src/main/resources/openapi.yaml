@@ -279,6 +279,10 @@ paths:
         '200':
           description: Each value as `<decimal length> ok <bytes>`, the raw bytes with `single` or `latest`, or JSON
           headers:
+            Ringo-Stale:
+              description: Present on this and all other reads if the node reaches no majority, and has read only its own replicas
+              schema:
+                type: boolean
             Ringo-Incomplete:
               description: Present if missing nodes may have more values, like `incomplete` in the JSON end marker
               schema:
@@ -444,6 +448,8 @@ paths:
         - $ref: '#/components/parameters/limit'
         - $ref: '#/components/parameters/size'
         - $ref: '#/components/parameters/partition'
+        - $ref: '#/components/parameters/read'
+        - $ref: '#/components/parameters/partial'
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
@@ -493,6 +499,7 @@ paths:
         - $ref: '#/components/parameters/lastEventId'
         - $ref: '#/components/parameters/ifNoneMatch'
         - $ref: '#/components/parameters/read'
+        - $ref: '#/components/parameters/partial'
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':

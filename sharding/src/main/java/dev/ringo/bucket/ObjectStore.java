@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
+import dev.ringo.client.GetOptions;
 import dev.ringo.client.internal.Content;
 import dev.ringo.client.internal.Fences;
 import dev.ringo.client.internal.LockTime;
@@ -56,8 +57,13 @@ public final class ObjectStore {
 
   /** Creates a store with a timeout for each read and append that an operation needs. */
   public ObjectStore(ActorSystem<?> system, Duration timeout) {
+    this(system, GetOptions.within(timeout));
+  }
+
+  /** Creates a store with options for its reads. If they allow stale results, it must not write. */
+  public ObjectStore(ActorSystem<?> system, GetOptions options) {
     this.system = system;
-    this.log = ObjectLog.of(system, timeout);
+    this.log = ObjectLog.of(system, options);
     this.buckets = new Buckets(system, log);
   }
 

@@ -20,6 +20,7 @@ import dev.ringo.extension.PermanentActor;
 import dev.ringo.membership.StoreId;
 import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.StoreRegistration;
+import dev.ringo.metadata.image.VoterId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
 import dev.ringo.ring.NodeProfile;
@@ -246,8 +247,19 @@ public final class ClusterView implements Extension {
     return !log.isInMinority();
   }
 
-  public boolean isWaitingForMajority() {
-    return log.isInMinority() && self().isPresent() && membership.stores().isEmpty();
+  /**
+   * Whether the log has a leader, and most of its voters are reachable. After their exits, this is
+   * false seconds before {@link MetadataLog#isInMinority} is true.
+   */
+  public boolean reachesMostVoters() {
+    List<VoterId> voters = log.status().map(it -> it.voters().voters()).orElse(List.of());
+    long reachable =
+        image().stores().stream()
+            .filter(it -> voters.contains(it.voter().id()))
+            .map(StoreRegistration::store)
+            .filter(store -> membership.reaches(store) && !isDead(store.node(), store.store()))
+            .count();
+    return 2 * reachable > voters.size();
   }
 
   /** Announces that this node is leaving. Repeated for members that join meanwhile. */
@@ -326,10 +338,11 @@ public final class ClusterView implements Extension {
     return "";
   }
 
-  /** Returns a well-known actor on a node, if that is a member. */
+  /** Returns a well-known actor on a node, if that is a member or this node. */
   public <T> Optional<ActorRef<T>> actorOn(NodeId node, String name) {
     return Optional.ofNullable(membership.addresses().get(node))
-        .map(member -> actorAt(member.address(), name));
+        .<ActorRef<T>>map(member -> actorAt(member.address(), name))
+        .or(() -> self().filter(own -> own.id().equals(node)).map(own -> localActor(name)));
   }
 
   private <T> ActorRef<T> actorAt(Address member, String name) {

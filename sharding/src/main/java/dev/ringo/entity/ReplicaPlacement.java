@@ -144,7 +144,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
     return !settings.onDisk()
         && isDead(replica)
         && !awaitsOperator(replica)
-        && view.reachesMajorityOfKnownNodes();
+        && view.reachesMostVoters();
   }
 
   /**
@@ -163,7 +163,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   public boolean isForgotten(ReplicaId replica) {
     return isDeclaredLost(replica)
         || (absence(replica).compareTo(settings.forcedRecoveryAfter()) > 0
-            && view.reachesMajorityOfKnownNodes());
+            && view.reachesMostVoters());
   }
 
   @Override
@@ -188,7 +188,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
         || isForgotten(replica)
         || (absence.compareTo(settings.continueAfter()) > 0
             && view.isSettled()
-            && view.reachesMajorityOfKnownNodes());
+            && view.reachesMostVoters());
   }
 
   @Override

@@ -168,7 +168,7 @@ public final class HealthHost {
   /** A node that waits to form a cluster reaches only itself. */
   private Topology topology() {
     Membership membership = view.membership();
-    return view.isWaitingForMajority() && membership.stores().isEmpty()
+    return catalog.isInMinority() && membership.stores().isEmpty()
         ? new Topology(membership.ring(), ownStore)
         : Topology.of(membership);
   }

@@ -166,6 +166,10 @@ public final class ReplicaReader {
     public static ReadReply failed(long request, ReadStatus status) {
       return new ReadReply(request, status, List.of(), 0, 0, 0, false);
     }
+
+    public ReadReply asIncomplete() {
+      return new ReadReply(request, status, frames, next, upTo, chunks, true);
+    }
   }
 
   /**

@@ -60,6 +60,9 @@ public final class Replies {
   /** A header that keeps browsers and proxies from storing a reply. */
   public static final HttpHeader NO_STORE = RawHeader.create("Cache-Control", "no-store");
 
+  /** Marks the reply of a node in a minority, which may be incomplete or out of date. */
+  public static final HttpHeader STALE = RawHeader.create("Ringo-Stale", "true");
+
   /** Names the operation for the audit log if the method and URI of the request do not. */
   public static final AttributeKey<String> AUDIT_DETAIL =
       AttributeKey.create("audit-detail", String.class);

@@ -152,6 +152,28 @@ public enum Route {
     return Arrays.stream(values()).filter(route -> route != UNKNOWN).map(Route::path).toList();
   }
 
+  /** Whether a node in a minority refuses a call without trying to serve it. */
+  public boolean needsMajority(Call call) {
+    return switch (this) {
+      case DOMAINS, DOMAIN, VALUES, TABLE, ENTRY ->
+          !call.isGet()
+              || call.parameters().flag("follow")
+              || call.parameters().flag("watch")
+              || call.parameters().flag("confirmed");
+      case VERSIONS, RETENTION, REPLICA_COUNT, STATE, PROOF, ERASURES, TOKENS, TOKEN, READY -> true;
+      case LEAVE, CLOCK, MEMBER -> !call.isGet();
+      default -> false;
+    };
+  }
+
+  /** Whether replies show domains, tables or their contents. */
+  public boolean showsData() {
+    return switch (this) {
+      case DOMAINS, DOMAIN, VALUES, TABLE, ENTRY, REPLICAS -> true;
+      default -> false;
+    };
+  }
+
   /** Returns the permission that a call needs. A route that is missing here does not compile. */
   public RequiredPermission requiredPermission(Call call) {
     return switch (this) {
@@ -193,12 +215,5 @@ public enum Route {
     Optional<DomainName> name =
         call.parameters().latin1("name").flatMap(latin1 -> call.named("domain", latin1));
     return RequiredPermission.of(READ, name);
-  }
-
-  /**
-   * Whether an operator needs this route to forget lost nodes, so that it must work without them.
-   */
-  public boolean isForRecovery() {
-    return this == HEALTH || this == NODES || this == FORGET || this == ALIVE;
   }
 }

@@ -5,6 +5,8 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.StatusCodes;
+import dev.ringo.client.Failure;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.http.auth.Access;
 import dev.ringo.http.auth.AccessKeys;
@@ -12,6 +14,7 @@ import dev.ringo.http.auth.TokenRequests;
 import dev.ringo.http.auth.Tokens;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.ErrorCode;
+import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.Operation;
 import dev.ringo.http.exchange.Replies;
@@ -29,7 +32,7 @@ import dev.ringo.http.gateway.data.TableRequests;
 import dev.ringo.http.management.ClusterManagement;
 import dev.ringo.http.management.Metrics;
 import dev.ringo.http.management.Monitoring;
-import dev.ringo.http.s3.api.S3Api;
+import dev.ringo.http.s3.api.MinorityGate;
 import io.opentelemetry.api.trace.Span;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -48,10 +51,7 @@ final class RequestHandler {
               "Cross-site writes are not allowed. Send the request from this gateway's own page"
                   + " or from outside a browser."));
 
-  private static final HttpResponse NOT_JOINED =
-      ErrorCode.UNAVAILABLE.reply(
-          "This node has restarted and is waiting for a majority of its cluster. Start the other"
-              + " nodes, or see 'ringo status' if they are lost.");
+  private static final HttpResponse NO_MAJORITY = Failures.coded(Failure.NO_MAJORITY);
 
   private final GatewayContext context;
   private final ActorSystem<?> system;
@@ -90,7 +90,11 @@ final class RequestHandler {
   /** Returns the handler for the S3 port of the same gateway. */
   S3RequestHandler forS3(S3Settings settings) {
     return new S3RequestHandler(
-        context, settings, new AccessKeys(access), metrics, new S3Api(context));
+        context,
+        settings,
+        new AccessKeys(access),
+        metrics,
+        new MinorityGate(context, settings.allowsStaleReads()));
   }
 
   /** Handles a request. Never throws, and the returned stage never fails. */
@@ -117,7 +121,12 @@ final class RequestHandler {
   }
 
   private CompletionStage<HttpResponse> respond(Call call) {
-    Optional<HttpResponse> refusal = context.names().refusal(call).or(() -> notJoined(call));
+    boolean wasInMinority = context.client().isInMinority();
+    Optional<HttpResponse> refusal =
+        context
+            .names()
+            .refusal(call)
+            .or(() -> wasInMinority ? minorityRefusal(call) : Optional.empty());
     CompletionStage<HttpResponse> reply =
         refusal.isPresent()
             ? respond(call, Operation.reply(refusal.get()))
@@ -126,6 +135,11 @@ final class RequestHandler {
                 : access
                     .admit(call, this::operation)
                     .thenCompose(operation -> respond(call, operation));
+    if (call.isGet() && call.route().showsData()) {
+      reply =
+          reply.thenApply(
+              read -> wasInMinority || context.client().isInMinority() ? asStale(read) : read);
+    }
     return isTable(call) ? reply.thenApply(Replies::asJson) : reply;
   }
 
@@ -142,10 +156,17 @@ final class RequestHandler {
                         .execute());
   }
 
-  private Optional<HttpResponse> notJoined(Call call) {
-    return context.client().isInMinority() && !call.route().isForRecovery()
-        ? Optional.of(call.isGet() ? NOT_JOINED : Replies.notStored(NOT_JOINED))
+  private static Optional<HttpResponse> minorityRefusal(Call call) {
+    return call.route().needsMajority(call)
+        ? Optional.of(call.isGet() ? NO_MAJORITY : Replies.notStored(NO_MAJORITY))
         : Optional.empty();
+  }
+
+  private static HttpResponse asStale(HttpResponse reply) {
+    if (reply.status().equals(StatusCodes.NOT_FOUND)) {
+      return NO_MAJORITY;
+    }
+    return reply.status().isSuccess() ? reply.addHeader(Replies.STALE) : reply;
   }
 
   private static boolean isTable(Call call) {

@@ -103,10 +103,7 @@ final class S3RequestHandler {
     CompletionStage<HttpResponse> authenticate(RequestHead head) {
       id = RequestId.of(head::header);
       method = head.method();
-      if (context.client().isInMinority()) {
-        throw S3Error.SERVICE_UNAVAILABLE.exception(
-            "This node is waiting for a majority of its cluster.");
-      }
+
       SignatureV4 signature = SignatureV4.of(head);
       signature.checkTime(Instant.now());
       return keys.admit(http, signature.keyId(), signature::isMadeWith, context.timeouts().put())

@@ -11,8 +11,9 @@ import java.util.Optional;
  *
  * @param port empty if the API is off
  * @param hosts the lower-case names whose subdomains are buckets
+ * @param allowsStaleReads whether a node in a minority serves current versions and listings
  */
-public record S3Settings(Optional<Integer> port, List<String> hosts) {
+public record S3Settings(Optional<Integer> port, List<String> hosts, boolean allowsStaleReads) {
 
   static S3Settings of(Config config) {
     Config s3 = config.getConfig("ringo.http.s3");
@@ -27,6 +28,7 @@ public record S3Settings(Optional<Integer> port, List<String> hosts) {
             "0 to 65535, and not the gateway's port");
     return new S3Settings(
         port,
-        s3.getStringList("hosts").stream().map(name -> name.toLowerCase(Locale.ROOT)).toList());
+        s3.getStringList("hosts").stream().map(name -> name.toLowerCase(Locale.ROOT)).toList(),
+        s3.getBoolean("stale-reads"));
   }
 }

@@ -177,7 +177,7 @@ abstract class Batcher<T, P extends PendingRequest<T>> {
     onNoReply(batch);
     Stream.concat(takeBatch().stream(), queue.stream())
         .filter(pending -> !pending.isDone())
-        .forEach(pending -> complete(pending, failed(pending, failure)));
+        .forEach(pending -> fail(pending, failure));
     queue.clear();
   }
 

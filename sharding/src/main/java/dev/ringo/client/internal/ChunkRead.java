@@ -134,6 +134,16 @@ sealed interface ChunkRead {
     };
   }
 
+  /** Returns the empty, incomplete result for a chunk of which no replica can be read. */
+  static ChunkRead unknown(ReadRequest read, long chunks) {
+    return switch (read.selection().kind()) {
+      case KEY, NEWEST -> new Values(List.of(), 0, 0, chunks, true);
+      case ALL -> new Scanned(List.of(), 0, 0, chunks, true);
+      case SEARCHES -> Searched.nothing(read.selection().searches(), chunks, true);
+      case KEYS -> new Keys(new KeyPage(List.of(), false), chunks, true);
+    };
+  }
+
   /**
    * Decodes a reply and checks its CRCs; empty if the reply was corrupted in transit, or has an
    * erased entry because its node lags behind the metadata log.

@@ -31,11 +31,13 @@ final class ChunkReads {
   private final ErasedKeys erased;
   private final Executor readers;
   private final KnownChunks chunks;
+  private final MinorityReads minority;
   private final Executor callbacks;
   private final LongAdder count = new LongAdder();
 
-  ChunkReads(ActorSystem<?> system, KnownChunks chunks) {
+  ChunkReads(ActorSystem<?> system, KnownChunks chunks, MinorityReads minority) {
     this.chunks = chunks;
+    this.minority = minority;
     this.view = ClusterView.get(system);
     this.local = LocalReplicaInventory.get(system);
     this.callbacks = system.executionContext();
@@ -106,6 +108,9 @@ final class ChunkReads {
   /** Reads one chunk, from this node's replica or another one. */
   CompletionStage<ChunkRead> read(ReadRequest request, boolean isSealed, ReplyBudget budget) {
     count.increment();
+    if (minority.isInMinority()) {
+      return minority.read(request, budget);
+    }
     if (isSealed) {
       return readClosed(request, budget).thenCompose(found -> read(request, true, found, budget));
     }
@@ -214,7 +219,13 @@ final class ChunkReads {
   }
 
   private CompletionStage<ChunkRead> ask(PendingChunkRead read) {
-    return requests.ask(read).thenApply(this::withMissingNodes);
+    return requests
+        .ask(read)
+        .thenCompose(
+            outcome ->
+                outcome instanceof ChunkRead.Failed && minority.isInMinority()
+                    ? minority.read(read.request(), read.budget())
+                    : CompletableFuture.completedFuture(withMissingNodes(outcome)));
   }
 
   private ChunkRead withMissingNodes(ChunkRead outcome) {

@@ -107,6 +107,7 @@ final class ClusterClient extends StatusClient implements Extension {
   private final PolicyGate gate;
   private final Puts puts;
   private final Gets gets;
+  private final MinorityReads minority;
   private final Scans scans;
   private final BlobReader valueReader;
   private final TableClient tables;
@@ -127,7 +128,8 @@ final class ClusterClient extends StatusClient implements Extension {
     gate = new PolicyGate(catalog, view, requests);
     system.getWhenTerminated().thenRun(gate::onTerminated);
     puts = new Puts(system, chunks, limits, new ConditionalPuts(this));
-    ChunkReads reads = new ChunkReads(system, chunks);
+    minority = new MinorityReads(system, chunks);
+    ChunkReads reads = new ChunkReads(system, chunks, minority);
     SealedReads sealed =
         new SealedReads(new NodeLookups(system, chunks), reads, system.executionContext());
     gets = new Gets(chunks, reads, sealed, this);
@@ -392,10 +394,15 @@ final class ClusterClient extends StatusClient implements Extension {
   @Override
   public CompletionStage<ValuesResult<Value>> getVersion(
       DomainName domain, byte[] key, EntryId id, GetOptions options) {
+    return minority.values(Mode.FIRST, options, () -> findVersion(domain, key, id, options));
+  }
+
+  private CompletionStage<ValuesResult<Value>> findVersion(
+      DomainName domain, byte[] key, EntryId id, GetOptions options) {
     DomainName internalName = catalog.current(domain);
     return options.isRaw()
             || !catalog.policy(internalName).marksBucket()
-            || requests.check(key).isPresent()
+            || requests.checkRead(key).isPresent()
         ? super.getVersion(domain, key, id, options)
         : gate.lookUp(
             internalName,
@@ -427,6 +434,11 @@ final class ClusterClient extends StatusClient implements Extension {
 
   private CompletionStage<ValuesResult<Value>> getByName(
       DomainName domain, byte[] key, Mode mode, GetOptions options) {
+    return minority.values(mode, options, () -> findByName(domain, key, mode, options));
+  }
+
+  private CompletionStage<ValuesResult<Value>> findByName(
+      DomainName domain, byte[] key, Mode mode, GetOptions options) {
     return byName.send(
         domain,
         options.timeout(),
@@ -455,7 +467,7 @@ final class ClusterClient extends StatusClient implements Extension {
   private CompletionStage<ValuesResult<Value>> get(
       DomainName domain, byte[] key, Mode mode, GetOptions options) {
     return read(
-        requests.check(key).or(() -> chunks.checkIsDomain(domain)),
+        requests.checkRead(key).or(() -> chunks.checkIsDomain(domain)),
         Gets.FIRST_BYTES,
         options,
         ValuesResult.Failed::new,
@@ -472,7 +484,7 @@ final class ClusterClient extends StatusClient implements Extension {
         ValuesResult.Failed::new,
         internalName ->
             read(
-                requests.checkNodes().or(() -> chunks.checkIsDomain(internalName)),
+                requests.checkRead().or(() -> chunks.checkIsDomain(internalName)),
                 maxBytes,
                 options,
                 ValuesResult.Failed::new,
@@ -563,7 +575,7 @@ final class ClusterClient extends StatusClient implements Extension {
   private CompletionStage<KeysResult> keys(
       DomainName domain, Selection selection, int max, GetOptions options) {
     return read(
-        requests.checkNodes().or(() -> chunks.checkIsDomain(domain)),
+        requests.checkRead().or(() -> chunks.checkIsDomain(domain)),
         Gets.KEY_BYTES,
         options,
         KeysResult.SearchFailed::new,
@@ -604,7 +616,7 @@ final class ClusterClient extends StatusClient implements Extension {
       DomainName domain, Scan scan, int max, GetOptions options, boolean isRecorded) {
     return read(
         requests
-            .checkNodes()
+            .checkRead()
             .or(() -> chunks.checkIsDomain(domain))
             .or(() -> scan.domain().filter(read -> !read.equals(domain)).map(read -> WAS_DELETED)),
         LocalLog.MAX_READ_BYTES,
@@ -637,6 +649,7 @@ final class ClusterClient extends StatusClient implements Extension {
             : Optional.of(RequestSender.BUSY);
     return requests
         .admit(0, failure, refused, () -> start.apply(budget), load)
+        .thenApply(outcome -> minority.explain(outcome, refused))
         .whenComplete((outcome, error) -> budget.release());
   }
 

@@ -262,14 +262,12 @@ final class ClusterTable<K, V> implements Table<K, V> {
 
   @Override
   public Source<TableItem<K, V>, NotUsed> entries() {
-    return new TableScanStream(name, client, false, gets.timeout()).items().map(this::decodeItem);
+    return new TableScanStream(name, client, false, gets).items().map(this::decodeItem);
   }
 
   @Override
   public Source<TableItem<K, V>, NotUsed> entries(int partition) {
-    return new TableScanStream(name, client, false, gets.timeout())
-        .items(partition)
-        .map(this::decodeItem);
+    return new TableScanStream(name, client, false, gets).items(partition).map(this::decodeItem);
   }
 
   private TableItem<K, V> decodeItem(TableItem<byte[], byte[]> item) {
@@ -281,7 +279,7 @@ final class ClusterTable<K, V> implements Table<K, V> {
 
   @Override
   public Source<K, NotUsed> keys() {
-    return new TableScanStream(name, client, true, gets.timeout())
+    return new TableScanStream(name, client, true, gets)
         .items()
         .map(item -> TableScanStream.decode(keys, item.key(), "key", item.version()));
   }
@@ -330,7 +328,7 @@ final class ClusterTable<K, V> implements Table<K, V> {
     return Paged.keys(
             after.map(keys::encode).orElse(new byte[0]),
             (int) Math.min(KEY_PAGE_SIZE, max),
-            (last, limit) -> client.keys(name, Selection.keys(begin, last), limit, gets.timeout()))
+            (last, limit) -> client.keys(name, Selection.keys(begin, last), limit, gets))
         .take(max)
         .map(key -> TableScanStream.decode(keys, key, "key", 0));
   }
@@ -341,6 +339,6 @@ final class ClusterTable<K, V> implements Table<K, V> {
 
   @Override
   public CompletionStage<SizeResult> size() {
-    return new TableScanStream(name, client, true, gets.timeout()).size();
+    return new TableScanStream(name, client, true, gets).size();
   }
 }

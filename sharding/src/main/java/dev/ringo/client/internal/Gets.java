@@ -345,13 +345,12 @@ record Gets(KnownChunks chunks, ChunkReads reads, SealedReads sealed, ClusterCli
   /** Checks that a search is complete, unless the caller accepts less. */
   private <T> CompletionStage<Checked<T>> checked(
       ReadRequest request, CompletionStage<T> search, Predicate<T> mayBeIncomplete) {
-    GetOptions options = request.options();
-    boolean acceptsLess = options.allowsPartial() || options.read() == GetOptions.Read.ANY;
+
     return search.thenApply(
         result ->
             new Checked<>(
                 result,
-                acceptsLess || !mayBeIncomplete.test(result)
+                request.options().allowsStale() || !mayBeIncomplete.test(result)
                     ? Optional.empty()
                     : Optional.of(client.view.missing())));
   }

@@ -59,7 +59,11 @@ final class KnownTables {
   private CompletionStage<Partitions> lookUp(DomainName visibleName, Duration timeout) {
     return catalog
         .resolveName(visibleName, timeout)
-        .thenApply(ReadException::nameOrThrow)
+        .thenApply(
+            name ->
+                requests.isInMinority()
+                    ? catalog.current(visibleName)
+                    : ReadException.nameOrThrow(name))
         .thenCompose(table -> load(table, timeout));
   }
 
@@ -113,6 +117,9 @@ final class KnownTables {
 
   /** Returns the failure of a read, with the missing nodes. */
   ReadException failed(Reason reason, String message) {
-    return new ReadException(new Failure(reason, message).withMissing(view.missing()));
+    return new ReadException(
+        requests.isInMinority()
+            ? Failure.NO_MAJORITY
+            : new Failure(reason, message).withMissing(view.missing()));
   }
 }

@@ -24,6 +24,7 @@ import dev.ringo.objects.Bucket;
 import dev.ringo.objects.EntryKind;
 import dev.ringo.objects.ObjectHistory;
 import dev.ringo.objects.ObjectVersion;
+import dev.ringo.objects.Versioning;
 import dev.ringo.objects.search.DomainIndex;
 import dev.ringo.objects.search.EntrySummary;
 import dev.ringo.objects.search.KeyHistory;
@@ -51,8 +52,10 @@ import java.util.stream.Collectors;
  * not know yet that the domain is a bucket. Results from other domains pass unchanged.
  *
  * @param domain the internal name
+ * @param isInMinority whether only this node's entries decide which versions are live
  */
-record NativeView(ClusterClient client, DomainName domain, GetOptions options) {
+record NativeView(
+    ClusterClient client, DomainName domain, GetOptions options, boolean isInMinority) {
 
   /** The number of versions whose heads a get holds at a time. */
   private static final int PAGE_SIZE = 256;
@@ -63,13 +66,17 @@ record NativeView(ClusterClient client, DomainName domain, GetOptions options) {
           "a scan of a bucket with a fixed end would omit the objects that were overwritten later:"
               + " scan without an end, or allow a partial result");
 
+  NativeView(ClusterClient client, DomainName domain, GetOptions options) {
+    this(client, domain, options, client.isInMinority());
+  }
+
   private Bucket bucket() {
     return new Bucket(domain, client.catalog.policy(domain));
   }
 
   /** A version in the requested time span may have been removed outside it. */
   private ObjectLog log() {
-    return new ObjectLog(client, options.atAnyTime());
+    return new ObjectLog(client, (isInMinority ? options.allowingPartial() : options).atAnyTime());
   }
 
   private boolean hasAllTimes() {
@@ -115,6 +122,12 @@ record NativeView(ClusterClient client, DomainName domain, GetOptions options) {
   private CompletionStage<ValuesResult<Value>> convert(byte[] key, Mode mode, Found<Value> page) {
     if (page.values().stream().noneMatch(this::mayBeHidden)) {
       return continuePlain(key, page);
+    } else if (isInMinority
+        && mode == Mode.FIRST
+        && bucket().versioning() != Versioning.ENABLED
+        && !options.allowsStale()) {
+      // Each put replaces the key's value, so the first one is the newest.
+      return completedFuture(new ValuesResult.Failed<>(Failure.NO_MAJORITY));
     }
 
     if (mode == Mode.NEWEST && hasAllTimes()) {

@@ -135,6 +135,9 @@ final class NodeLookups {
   }
 
   private Candidates candidates() {
+    if (requests.isInMinority()) {
+      return new Candidates(self, List.of(), List.of());
+    }
     slowUntil.values().removeIf(until -> System.nanoTime() - until >= 0);
     List<NodeId> responsive = new ArrayList<>();
     List<NodeId> slow = new ArrayList<>();

@@ -92,6 +92,10 @@ public final class ObjectLog {
     return new ObjectLog(ClusterClient.get(system), GetOptions.within(timeout));
   }
 
+  public static ObjectLog of(ActorSystem<?> system, GetOptions options) {
+    return new ObjectLog(ClusterClient.get(system), options);
+  }
+
   /** Returns the options of raw reads. */
   public GetOptions options() {
     return options;

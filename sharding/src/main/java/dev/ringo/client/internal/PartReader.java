@@ -1,6 +1,7 @@
 package dev.ringo.client.internal;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import akka.NotUsed;
 import akka.actor.typed.ActorSystem;
@@ -83,6 +84,10 @@ public final class PartReader {
 
   private CompletionStage<Value> find(PartList.Item item) {
     return find(item, item.origin())
+        // A minority fails where it finds nothing.
+        .exceptionallyCompose(
+            thrown ->
+                client.isInMinority() ? completedFuture(Optional.empty()) : failedFuture(thrown))
         .thenCompose(
             found ->
                 found.isPresent()

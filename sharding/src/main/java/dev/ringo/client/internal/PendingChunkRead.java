@@ -112,6 +112,14 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
         .toList();
   }
 
+  ReadRequest request() {
+    return read;
+  }
+
+  ReplyBudget budget() {
+    return budget;
+  }
+
   @Override
   protected void send(long requestId, Messenger sender) {
     messenger = sender;

@@ -61,6 +61,9 @@ final class Refusals {
 
   /** Returns the failure of a request that was refused while removal is paused. */
   static Optional<Failure> ofPause(Catalog catalog) {
+    if (catalog.isInMinority()) {
+      return Optional.of(Failure.NO_MAJORITY);
+    }
     return catalog
         .removalPause()
         .map(reason -> new Failure(Reason.UNAVAILABLE, "nothing was changed: " + reason));

@@ -12,8 +12,10 @@ import akka.cluster.ClusterEvent.MemberRemoved;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
 import dev.ringo.catalog.Catalog;
+import dev.ringo.client.Failure;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
+import dev.ringo.cluster.MetadataLog;
 import dev.ringo.entity.Owners;
 import dev.ringo.replica.OwnedReadRequest;
 import dev.ringo.replica.OwnedReader;
@@ -40,7 +42,7 @@ import java.util.function.Function;
 
 /**
  * The actor that sends requests: batches them, resends them if no reply arrives, and fails them at
- * their deadlines.
+ * their deadlines, or as soon as this member is in a minority.
  */
 final class RequestActor extends AbstractBehavior<RequestActor.Command> implements Messenger {
 
@@ -98,6 +100,7 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
   private final Inbox inbox;
   private final Owners owners;
   private final ClusterView view;
+  private final MetadataLog metadata;
   private final Catalog catalog;
   private final DataTransport transport;
   private final ActorRef<Reply> replies;
@@ -127,6 +130,7 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
     this.settings = settings;
     this.owners = owners;
     this.view = ClusterView.get(context.getSystem());
+    this.metadata = MetadataLog.get(context.getSystem());
     this.catalog = Catalog.get(context.getSystem());
     this.transport = DataTransport.get(context.getSystem());
     this.callbacks = context.getExecutionContext();
@@ -322,6 +326,9 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
             ? settings.attemptTimeoutAfterLoss()
             : settings.attemptTimeout();
     for (Batcher<?, ?> batcher : batchers.values()) {
+      if (metadata.isInMinority()) {
+        batcher.failAll(Failure.NO_MAJORITY);
+      }
       batcher.tick(now, attemptTimeout);
       trySend(batcher);
     }
@@ -342,7 +349,7 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
 
   private <T> boolean expireOrResend(
       long requestId, SingleRequest<T> request, long now, Duration attemptTimeout) {
-    if (request.isOverdue(now)) {
+    if (request.isOverdue(now) || metadata.isInMinority()) {
       complete(request.completion(request.timedOut()));
       return true;
     }

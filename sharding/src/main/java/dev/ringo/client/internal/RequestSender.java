@@ -12,6 +12,7 @@ import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.MetadataLog;
 import dev.ringo.entity.CreateChunk;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
@@ -61,6 +62,7 @@ public final class RequestSender implements Extension {
               + " or max-reply-bytes in ringo.client): try again later");
 
   private final ClusterView view;
+  private final MetadataLog metadata;
   private final Catalog catalog;
   private final ClusterClock clock;
   private final LoadMeter meter;
@@ -77,6 +79,7 @@ public final class RequestSender implements Extension {
 
   private RequestSender(ActorSystem<?> system) {
     view = ClusterView.get(system);
+    metadata = MetadataLog.get(system);
     clock = ClusterClock.get(system);
     meter = LoadMeter.get(system);
     settings = RequestSettings.from(system.settings().config());
@@ -196,18 +199,40 @@ public final class RequestSender implements Extension {
     return EntryId.at(clock.now().getEpochSecond());
   }
 
-  /** Returns the failure of a request for a key, if the key is invalid or there is no node. */
+  boolean isInMinority() {
+    return metadata.isInMinority();
+  }
+
+  /**
+   * Returns the failure of a request for a key, if the key is invalid or as {@link #checkNodes}.
+   */
   public Optional<Failure> check(byte[] key) {
+    return checkKey(key).or(this::checkNodes);
+  }
+
+  /** Like {@link #check}, for a read that a minority can serve. */
+  Optional<Failure> checkRead(byte[] key) {
+    return checkKey(key).or(this::checkRead);
+  }
+
+  Optional<Failure> checkRead() {
+    return checkNodes().filter(failure -> !failure.equals(Failure.NO_MAJORITY));
+  }
+
+  private static Optional<Failure> checkKey(byte[] key) {
     return key.length >= 1 && key.length <= Frame.MAX_KEY_BYTES
-        ? checkNodes()
+        ? Optional.empty()
         : Optional.of(
             new Failure(
                 Reason.INVALID,
                 "a key must have 1 to " + Frame.MAX_KEY_BYTES + " bytes, not " + key.length));
   }
 
-  /** Returns the failure of every request while this member knows no node. */
+  /** Returns the failure of a request while this member is in a minority or knows no node. */
   public Optional<Failure> checkNodes() {
+    if (isInMinority()) {
+      return Optional.of(Failure.NO_MAJORITY);
+    }
     return view.membership().ring().isEmpty()
         ? Optional.of(
             new Failure(

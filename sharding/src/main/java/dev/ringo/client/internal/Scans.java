@@ -80,6 +80,8 @@ record Scans(KnownChunks chunks, ChunkReads reads, ClusterView view) {
               chunks.learn(context.domain(), last.chunks());
               if (last.chunks() > chunk + 1) {
                 return readToEndOf(context, last.chunks() - 1);
+              } else if (last.mayBeIncomplete() && context.scan().from().chunk() > chunk) {
+                return completedFuture(new ScanFailed(Failure.NO_REPLICA));
               }
               // A scan must reach an unresolved tail in order to report it.
               return seekAndRead(

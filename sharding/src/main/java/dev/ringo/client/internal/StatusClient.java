@@ -84,10 +84,15 @@ abstract class StatusClient extends AbstractRingoClient {
     Set<NodeId> reachable = view.membership().reachable();
     return forEachNode(
         node ->
-            (onlyReachable && !reachable.contains(node)
+            ((onlyReachable && !reachable.contains(node)) || isCutOff(node)
                     ? CompletableFuture.completedFuture(Optional.<R>empty())
                     : view.ask(node, name, request, timeout))
                 .thenApply(report -> new NodeReport<>(view.nameOf(node), report)));
+  }
+
+  /** A minority never removes its unreachable members, so each report would wait for them. */
+  private boolean isCutOff(NodeId node) {
+    return isInMinority() && !view.membership().reachable().contains(node);
   }
 
   private <T> CompletionStage<List<T>> forEachNode(Function<NodeId, CompletionStage<T>> ask) {
@@ -255,6 +260,9 @@ abstract class StatusClient extends AbstractRingoClient {
       ChunkSpan chunks,
       Optional<ChunkId> after,
       Duration timeout) {
+    if (isCutOff(node)) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
     return view.<ReplicaHost.Command, ReplicaList>ask(
             node,
             ReplicaHost.NAME,
@@ -343,7 +351,7 @@ abstract class StatusClient extends AbstractRingoClient {
   }
 
   private CompletionStage<ClusterHealth> healthNow(boolean isFresh, Duration timeout) {
-    if (view.isWaitingForMajority()) {
+    if (isInMinority() && view.self().isPresent() && view.membership().stores().isEmpty()) {
       return ownHealth(timeout);
     }
     Membership membership = view.membership();

@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
@@ -30,12 +31,14 @@ import dev.ringo.extension.OnePerSystem;
 import dev.ringo.format.Frame;
 import dev.ringo.replica.KeyPage;
 import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.ReplicaReader;
 import dev.ringo.replica.ReplicaReader.ReadReply;
 import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replica.TablePage;
 import dev.ringo.replica.TableReadRequest;
 import dev.ringo.replica.TableScanRequest;
+import dev.ringo.replica.TableValues;
 import dev.ringo.replica.TableWatchReply;
 import dev.ringo.replica.TableWatchRequest;
 import dev.ringo.replication.ChunkInfo;
@@ -52,6 +55,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
@@ -156,8 +160,28 @@ final class TableClient implements Extension {
       boolean keysOnly,
       int maxBytes,
       Optional<TablePage> previous,
-      Duration timeout) {
+      GetOptions options) {
     ChunkId chunk = table.chunks().get(partition);
+    Duration timeout = options.timeout();
+    long scanId = previous.map(TablePage::scan).orElse(0L);
+    int from = previous.map(TablePage::next).orElse(0);
+    if (requests.isInMinority()) {
+      return this.<TablePage>askOwnReplica(
+              chunk,
+              options,
+              (own, replyTo) ->
+                  new TableScanRequest(
+                      Optional.of(own.replica()),
+                      chunk,
+                      scanId,
+                      from,
+                      keysOnly,
+                      maxBytes,
+                      own.everCommitted(),
+                      0,
+                      replyTo))
+          .thenApply(this::requireOk);
+    }
     SingleRequest.Message message =
         (requestId, messenger) -> {
           Optional<ReplicaId> replica = previous.flatMap(TablePage::replica);
@@ -165,8 +189,8 @@ final class TableClient implements Extension {
               new TableScanRequest(
                   replica,
                   chunk,
-                  previous.map(TablePage::scan).orElse(0L),
-                  previous.map(TablePage::next).orElse(0),
+                  scanId,
+                  from,
                   keysOnly,
                   maxBytes,
                   0,
@@ -193,6 +217,21 @@ final class TableClient implements Extension {
                 .thenApply(this::requireOk));
   }
 
+  /** Reads in a minority; empty unless the options allow that, and this node has the partition. */
+  private <R> CompletionStage<Optional<R>> askOwnReplica(
+      ChunkId chunk,
+      GetOptions options,
+      BiFunction<PublishedReplica, ActorRef<R>, ReplicaReader.Command> request) {
+    return local
+        .ofTable(chunk)
+        .filter(own -> options.allowsStale() && own.everCommitted() > 0)
+        .map(
+            own ->
+                view.<ReplicaReader.Command, R>askLocal(
+                    ReplicaReader.NAME, replyTo -> request.apply(own, replyTo), options.timeout()))
+        .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
+  }
+
   private TablePage requireOk(Optional<TablePage> page) {
     if (page.isEmpty()) {
       throw tables.failed(Reason.TIMEOUT, "timed out waiting for the partition");
@@ -211,44 +250,57 @@ final class TableClient implements Extension {
   }
 
   /** Returns keys in order, or fails with a {@link ReadException}. */
-  CompletionStage<KeyPage> keys(DomainName table, Selection selection, int max, Duration timeout) {
+  CompletionStage<KeyPage> keys(
+      DomainName table, Selection selection, int max, GetOptions options) {
+    Duration timeout = options.timeout();
     return tables
         .newest(table, timeout)
         .thenCompose(
             known ->
                 RequestSender.all(
                     known.chunks().stream()
-                        .map(chunk -> keys(known, chunk, selection, max, timeout))
+                        .map(chunk -> keys(known, chunk, selection, max, options))
                         .toList()))
         .thenApply(pages -> KeyPage.merged(pages, max));
   }
 
   private CompletionStage<KeyPage> keys(
-      Partitions table, ChunkId chunk, Selection selection, int max, Duration timeout) {
-    return requests
-        .<ReadReply>ask(
-            deadline(timeout),
-            (requestId, messenger) ->
-                messenger.toOwner(
+      Partitions table, ChunkId chunk, Selection selection, int max, GetOptions options) {
+    CompletionStage<Optional<ReadReply>> asked =
+        requests.isInMinority()
+            ? askOwnReplica(
+                chunk,
+                options,
+                (own, replyTo) ->
                     ReplicaReader.Read.first(
-                        chunk,
-                        selection,
-                        max,
-                        table.bytesPerPartition(),
-                        requestId,
-                        messenger.replyTo())),
-            reply ->
-                reply.status() == ReadStatus.OK || tables.isDeleted(reply.status(), table.table()))
-        .thenApply(
-            response -> {
-              ReadReply reply =
-                  response.orElseThrow(
-                      () -> tables.failed(Reason.TIMEOUT, "timed out waiting for a partition"));
-              if (reply.status() != ReadStatus.OK) {
-                throw tables.failed(Reason.NO_SUCH_DOMAIN, "the table was deleted");
-              }
-              return KeyPage.of(reply);
-            });
+                            chunk, selection, max, table.bytesPerPartition(), 0, replyTo)
+                        .forReplica(own.replica(), own.everCommitted(), 0))
+            : requests.<ReadReply>ask(
+                deadline(options.timeout()),
+                (requestId, messenger) ->
+                    messenger.toOwner(
+                        ReplicaReader.Read.first(
+                            chunk,
+                            selection,
+                            max,
+                            table.bytesPerPartition(),
+                            requestId,
+                            messenger.replyTo())),
+                reply ->
+                    reply.status() == ReadStatus.OK
+                        || tables.isDeleted(reply.status(), table.table()));
+    return asked.thenApply(
+        response -> {
+          ReadReply reply =
+              response.orElseThrow(
+                  () -> tables.failed(Reason.TIMEOUT, "timed out waiting for a partition"));
+          if (reply.status() != ReadStatus.OK && !tables.isDeleted(reply.status(), table.table())) {
+            throw new ReadException(Failure.NO_MAJORITY);
+          } else if (reply.status() != ReadStatus.OK) {
+            throw tables.failed(Reason.NO_SUCH_DOMAIN, "the table was deleted");
+          }
+          return KeyPage.of(reply);
+        });
   }
 
   /** Returns the next changes of a partition; empty if it does not respond in time. */
@@ -311,6 +363,14 @@ final class TableClient implements Extension {
 
   CompletionStage<FetchResult<byte[]>> fetch(DomainName table, byte[] key, GetOptions options) {
     Optional<Failure> rejection = requests.check(key);
+    if (rejection.filter(Failure.NO_MAJORITY::equals).isPresent()) {
+      return requests.admit(
+          key.length,
+          Optional.empty(),
+          NotFetched::new,
+          () -> fetchInMinority(table, key, options),
+          countGet);
+    }
     boolean fromAnyReplica = options.read() == GetOptions.Read.ANY;
     Optional<FetchResult<byte[]>> localResult =
         fromAnyReplica && rejection.isEmpty() ? readLocal(table, key) : Optional.empty();
@@ -335,6 +395,34 @@ final class TableClient implements Extension {
               NotFetched::new);
         },
         countGet);
+  }
+
+  private CompletionStage<FetchResult<byte[]>> fetchInMinority(
+      DomainName table, byte[] key, GetOptions options) {
+    return tables
+        .partitionsOf(table, options.timeout())
+        .thenCompose(
+            known ->
+                this.<TableValues>askOwnReplica(
+                        known.chunkOf(key),
+                        options,
+                        (own, replyTo) ->
+                            TableReadRequest.now(0, own.info().id(), List.of(key), replyTo)
+                                .forReplica(own.replica(), own.everCommitted()))
+                    .thenApply(
+                        reply ->
+                            reply
+                                .filter(it -> it.status() == ReadStatus.OK)
+                                .map(
+                                    it ->
+                                        ReadBatcher.resultOf(
+                                            known.versions().of(it.values().get(0))))))
+        .exceptionally(unknownTable -> Optional.empty())
+        .thenApply(
+            found ->
+                found
+                    .filter(Present.class::isInstance)
+                    .orElse(new NotFetched<>(Failure.NO_MAJORITY)));
   }
 
   /** Reads this node's own replica, if it has one. */

@@ -6,6 +6,7 @@ import dev.ringo.client.Codec;
 import dev.ringo.client.CodecException;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
+import dev.ringo.client.GetOptions;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.SizeResult;
 import dev.ringo.client.SizeResult.NotCounted;
@@ -17,7 +18,6 @@ import dev.ringo.replica.TablePage;
 import dev.ringo.replica.TableValue;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.log.LocalLog;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -25,7 +25,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** A scan of a table, page by page, one partition after the other. */
-record TableScanStream(DomainName table, TableClient client, boolean keysOnly, Duration timeout) {
+record TableScanStream(DomainName table, TableClient client, boolean keysOnly, GetOptions options) {
 
   /** Returns the entries, or their keys with empty values. */
   Source<TableItem<byte[], byte[]>, NotUsed> items() {
@@ -47,14 +47,14 @@ record TableScanStream(DomainName table, TableClient client, boolean keysOnly, D
 
   private Source<TableItem<byte[], byte[]>, NotUsed> scan(
       Function<Partitions, CompletionStage<Paged<List<TableValue>>>> firstPage) {
-    return Paged.all(() -> client.tables().newest(table, timeout).thenCompose(firstPage))
+    return Paged.all(() -> client.tables().newest(table, options.timeout()).thenCompose(firstPage))
         .mapConcat(values -> values.stream().map(TableScanStream::item).toList());
   }
 
   private CompletionStage<Paged<List<TableValue>>> page(
       Partitions known, int partition, int end, Optional<TablePage> previous) {
     return client
-        .page(known, partition, keysOnly, LocalLog.MAX_READ_BYTES, previous, timeout)
+        .page(known, partition, keysOnly, LocalLog.MAX_READ_BYTES, previous, options)
         .thenApply(
             page -> {
               Optional<PageRequest<List<TableValue>>> nextPage = Optional.empty();
@@ -76,12 +76,12 @@ record TableScanStream(DomainName table, TableClient client, boolean keysOnly, D
   CompletionStage<SizeResult> size() {
     return client
         .tables()
-        .newest(table, timeout)
+        .newest(table, options.timeout())
         .thenCompose(
             known ->
                 RequestSender.all(
                     IntStream.range(0, known.chunks().size())
-                        .mapToObj(i -> client.page(known, i, true, 0, Optional.empty(), timeout))
+                        .mapToObj(i -> client.page(known, i, true, 0, Optional.empty(), options))
                         .toList()))
         .handle(
             (pages, failure) ->

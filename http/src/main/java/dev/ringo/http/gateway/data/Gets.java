@@ -76,8 +76,8 @@ final class Gets {
 
   HttpResponse all(Call call, ValuesResult<Value> result) {
     return call.wantsJson()
-        ? reply(result, Optional.empty(), this::lines)
-        : reply(result, Optional.of(NO_VALUES), this::framed);
+        ? reply(result, Optional.empty(), found -> withCaveat(lines(found), found))
+        : reply(result, Optional.of(NO_VALUES), found -> withCaveat(framed(found), found));
   }
 
   /**
@@ -112,7 +112,7 @@ final class Gets {
         ? Replies.withResult(
             none.orElseGet(() -> ErrorCode.NO_SUCH_KEY.reply("The key has no values.")),
             "no-such-key")
-        : withCaveat(withValues.apply(found), found);
+        : withValues.apply(found);
   }
 
   private static HttpResponse withCaveat(HttpResponse reply, Found<Value> found) {

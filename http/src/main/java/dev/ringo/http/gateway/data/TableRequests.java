@@ -96,7 +96,8 @@ public final class TableRequests {
           from(call, TableCursor::parse, "'start', or the id of an event of a table");
       return () -> streams.watch(client.table(name).withGets(options), from);
     }
-    Supplier<Table<byte[], byte[]>> table = () -> client.table(name).withGets(options);
+    GetOptions reads = call.getOptions();
+    Supplier<Table<byte[], byte[]>> table = () -> client.table(name).withGets(reads);
     if (parameters.flag("size")) {
       return () -> table.get().size().thenApply(TableReplies::counted);
     } else if (parameters.flag("keys")) {

@@ -6,11 +6,13 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import akka.http.javadsl.model.HttpResponse;
 import dev.ringo.bucket.ObjectStore;
+import dev.ringo.client.GetOptions;
 import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.s3.exchange.S3Handler;
 import dev.ringo.http.s3.exchange.S3Operation;
 import dev.ringo.http.s3.exchange.S3Request;
 import dev.ringo.objects.Bucket;
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -30,12 +32,14 @@ public final class S3Api implements S3Handler {
   private final LockRequests locks;
   private final AclRequests acls;
 
-  public S3Api(GatewayContext context) {
+  /** Creates the API with the options of its reads, given their timeout. */
+  S3Api(GatewayContext context, Function<Duration, GetOptions> options) {
     ActorSystem<?> system = Adapter.toTyped(context.materializer().system());
-    ObjectStore writer = new ObjectStore(system, context.timeouts().put());
-    this.store = new ObjectStore(system, context.timeouts().get());
+    ObjectStore writer = new ObjectStore(system, options.apply(context.timeouts().put()));
+    this.store = new ObjectStore(system, options.apply(context.timeouts().get()));
     this.buckets =
-        new BucketRequests(context, new ObjectStore(system, context.timeouts().create()));
+        new BucketRequests(
+            context, new ObjectStore(system, options.apply(context.timeouts().create())));
     this.listings = new ListRequests(store, context.budgets().replies());
     this.reads = new ObjectReads(context, store);
     this.writes = new ObjectWrites(context, writer);

@@ -118,10 +118,15 @@ public final class DomainCommands {
   }
 
   private static Optional<Map<?, ?>> find(String path, String query, GatewayClient gateway) {
-    for (Map<?, ?> domain : gateway.get(Paths.DOMAINS + query).list("domains")) {
+    Request request = gateway.get(Paths.DOMAINS + query);
+    for (Map<?, ?> domain : request.list("domains")) {
       if (path.equals(domain.get("path"))) {
         return Optional.of(domain);
       }
+    }
+    if (request.header("Ringo-Stale") != null) {
+      throw CommandFailure.failed(
+          "the node cannot tell whether " + path + " exists: see 'ringo status'");
     }
     return Optional.empty();
   }

@@ -14,4 +14,9 @@ public final class PartialOption {
   public String query() {
     return isAllowed ? "&partial" : "";
   }
+
+  /** Like {@link #query}, for a path without other parameters. */
+  public String onlyQuery() {
+    return query().replace('&', '?');
+  }
 }

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
@@ -41,6 +42,9 @@ public final class Request {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
   private static final int MAX_ERROR_BYTES = 4096;
   private static final int UPLOAD_BUFFER_BYTES = 1 << 16;
+
+  /** A command warns once, however many requests it sends. */
+  private static final AtomicBoolean HAS_WARNED = new AtomicBoolean();
 
   private final GatewayTransport transport;
   private final URI base;
@@ -173,6 +177,10 @@ public final class Request {
   public InputStream body() {
     if (response().status() / 100 != 2) {
       throw refused();
+    }
+    if (header("Ringo-Stale") != null && !HAS_WARNED.getAndSet(true)) {
+      System.err.println(
+          "warning: the node cannot reach a majority, so this may be incomplete or out of date");
     }
     return new Body(response());
   }

@@ -7,6 +7,7 @@ import dev.ringo.node.cli.StandardOutput;
 import dev.ringo.node.cli.remote.DomainCommands;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.KeyOptions;
+import dev.ringo.node.cli.remote.PartialOption;
 import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.node.cli.remote.Reply;
 import dev.ringo.node.cli.remote.Request;
@@ -125,10 +126,11 @@ public final class TableCommand {
       @Parameters(paramLabel = "KEY", description = "The key.") String key,
       @Option(names = "--raw", description = "The bytes of the value and nothing else.")
           boolean raw,
+      @Mixin PartialOption partial,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json)
       throws IOException {
-    Request request = gateway.get(Paths.tableItem(table, key));
+    Request request = gateway.get(Paths.tableItem(table, key) + partial.onlyQuery());
     if (json.isEnabled()) {
       request.with("Accept", "application/json");
     }
@@ -227,10 +229,12 @@ public final class TableCommand {
       @Parameters(arity = "0..1", paramLabel = "PREFIX", description = KeyOptions.PREFIX)
           String prefix,
       @Mixin KeyOptions keys,
+      @Mixin PartialOption partial,
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json)
       throws IOException {
-    DomainCommands.printKeys(gateway.get(Paths.table(table) + keys.query(prefix)), json);
+    DomainCommands.printKeys(
+        gateway.get(Paths.table(table) + keys.query(prefix) + partial.query()), json);
   }
 
   @Command(
@@ -241,10 +245,13 @@ public final class TableCommand {
       footer = {"  ringo table cat sessions", "  ringo table cat sessions | jq -r .value"})
   static void cat(
       @Parameters(paramLabel = "TABLE", description = A_TABLE) String table,
+      @Mixin PartialOption partial,
       @Mixin GatewayClient gateway)
       throws IOException {
     try (OutputStream out = StandardOutput.open()) {
-      gateway.get(Paths.table(table)).list("entries", entry -> EntryLine.write(entry, out));
+      gateway
+          .get(Paths.table(table) + partial.onlyQuery())
+          .list("entries", entry -> EntryLine.write(entry, out));
     }
   }
 }

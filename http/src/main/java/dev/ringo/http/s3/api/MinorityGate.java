@@ -1,0 +1,96 @@
+package dev.ringo.http.s3.api;
+
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import akka.http.javadsl.model.HttpResponse;
+import dev.ringo.client.Failure;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.RingoClient;
+import dev.ringo.http.exchange.GatewayContext;
+import dev.ringo.http.exchange.Replies;
+import dev.ringo.http.s3.exchange.S3Error;
+import dev.ringo.http.s3.exchange.S3Exception;
+import dev.ringo.http.s3.exchange.S3Handler;
+import dev.ringo.http.s3.exchange.S3Operation;
+import dev.ringo.http.s3.exchange.S3Request;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Passes requests to the {@link S3Api}. While this node is in a minority, it passes only reads,
+ * which the node's own replicas then serve. Thread-safe.
+ */
+public final class MinorityGate implements S3Handler {
+  private static final S3Exception NO_MAJORITY = S3Exception.of(Failure.NO_MAJORITY);
+
+  private final RingoClient client;
+  private final boolean allowsStaleReads;
+  private final S3Api confirmed;
+  private final S3Api local;
+
+  public MinorityGate(GatewayContext context, boolean allowsStaleReads) {
+    this.client = context.client();
+    this.allowsStaleReads = allowsStaleReads;
+    this.confirmed = new S3Api(context, GetOptions::within);
+    this.local = new S3Api(context, timeout -> GetOptions.within(timeout).allowingPartial());
+  }
+
+  @Override
+  public S3Operation route(S3Request request) {
+    S3Operation operation = confirmed.route(request);
+    return new S3Operation(
+        operation.name(), operation.permission(), authorized -> serve(operation, authorized));
+  }
+
+  private CompletionStage<HttpResponse> serve(S3Operation operation, S3Request request) {
+    if (client.isInMinority()) {
+      return serveLocally(request);
+    }
+    return operation
+        .action()
+        .apply(request)
+        .exceptionallyCompose(
+            failure ->
+                isRead(request) && client.isInMinority()
+                    ? serveLocally(request)
+                    : failedFuture(failure));
+  }
+
+  private CompletionStage<HttpResponse> serveLocally(S3Request request) {
+    boolean mayBeStale =
+        allowsStaleReads || request.header("ringo-read").filter("any"::equals).isPresent();
+    if (!isRead(request) || !(mayBeStale || readsImmutableData(request))) {
+      return failedFuture(NO_MAJORITY);
+    }
+    return local
+        .route(request)
+        .action()
+        .apply(request)
+        .thenApply(reply -> reply.addHeader(Replies.STALE))
+        .exceptionallyCompose(
+            failure -> failedFuture(needsMajority(failure) ? NO_MAJORITY : failure));
+  }
+
+  private static boolean isRead(S3Request request) {
+    return request.method().equals("GET") || request.method().equals("HEAD");
+  }
+
+  /** Each put without versioning replaces the version "null". */
+  private static boolean readsImmutableData(S3Request request) {
+    return switch (S3Route.of(request)) {
+      case GET_OBJECT, HEAD_OBJECT, GET_OBJECT_ATTRIBUTES ->
+          request
+              .parameter("versionId")
+              .filter(id -> !id.isEmpty() && !id.equals("null"))
+              .isPresent();
+      case HEAD_BUCKET, GET_BUCKET_LOCATION -> true;
+      default -> false;
+    };
+  }
+
+  private static boolean needsMajority(Throwable failure) {
+    return S3Exception.causing(failure)
+        .filter(
+            known -> known.error().status() == 404 || known.error() == S3Error.SERVICE_UNAVAILABLE)
+        .isPresent();
+  }
+}
