@@ -77,7 +77,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: Most nodes are missing, so nothing is deleted, erased or expired.
+          summary: Most nodes are missing, or a recovery is unconfirmed, so nothing is deleted, erased or expired.
           runbook: docs/run/keep.md
       - alert: RingoDamage
         expr: ringo_damaged_regions > 0 or ringo_disk_error > 0

@@ -820,6 +820,19 @@ paths:
             text/plain: {}
         default:
           $ref: '#/components/responses/Error'
+  /mon/ring/recovery:
+    post:
+      summary: Confirms a recovery from a minority, so that data is deleted, erased and expired again
+      parameters:
+        - $ref: '#/components/parameters/command'
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: The recovery is confirmed
+          content:
+            text/plain: {}
+        default:
+          $ref: '#/components/responses/Error'
   /mon/ring/scrub:
     get:
       summary: Returns the scrub progress of all nodes

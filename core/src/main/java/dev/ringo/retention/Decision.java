@@ -28,6 +28,8 @@ public enum Decision {
 
   /** The name is in use, or the policy has changed since the sender read it. */
   CONFLICT,
+  /** A recovery may have lost a lock or hold that forbids the change, and is not confirmed yet. */
+  PAUSED,
 
   /** No majority of the nodes answered, and nothing was changed. */
   UNAVAILABLE,

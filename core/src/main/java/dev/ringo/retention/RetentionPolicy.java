@@ -106,6 +106,14 @@ public record RetentionPolicy(
     return heldBytes < MAX_HOLD_BYTES ? Decision.DONE : Decision.TOO_MANY_HOLDS;
   }
 
+  /** Whether changes shorten the lock, release a hold, or expire a chunk. */
+  public boolean isWeakenedBy(List<PolicyChange> changes) {
+    RetentionPolicy after = with(changes);
+    return after.lockEnd().isBefore(lockEnd())
+        || !after.locks.heldKeys().containsAll(locks.heldKeys())
+        || !after.expired.equals(expired);
+  }
+
   /**
    * Returns whether the locks allow a replica count.
    *

@@ -5,7 +5,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
+import dev.ringo.client.Failure;
 import dev.ringo.client.GetOptions;
+import dev.ringo.client.ReadException;
 import dev.ringo.client.internal.Content;
 import dev.ringo.client.internal.Fences;
 import dev.ringo.client.internal.LockTime;
@@ -167,6 +169,7 @@ public final class ObjectStore {
         .thenCompose(
             writer -> {
               if (writer.bucket().versioning() == Versioning.OFF) {
+                refuseWhileUnconfirmed();
                 return writer
                     .deleteUnversioned()
                     .thenApply(any -> new Deleted(Optional.empty(), false));
@@ -218,7 +221,14 @@ public final class ObjectStore {
   CompletionStage<ObjectWriter> remover(Bucket bucket, String key, boolean mayDestroy) {
     return (mayDestroy ? buckets.forRemoval(bucket) : completedFuture(bucket))
         .thenCompose(ready -> writer(ready, key, WriteOptions.DEFAULT.withMayDestroy(mayDestroy)))
+        .whenComplete((writer, failure) -> refuseWhileUnconfirmed())
         .thenCompose(this::withLockTime);
+  }
+
+  private void refuseWhileUnconfirmed() {
+    if (Catalog.get(system).isRecoveryUnconfirmed()) {
+      throw new ReadException(Failure.REMOVAL_PAUSED);
+    }
   }
 
   private CompletionStage<ObjectWriter> writer(Bucket bucket, String key, WriteOptions options) {

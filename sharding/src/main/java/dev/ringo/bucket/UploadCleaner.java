@@ -65,7 +65,9 @@ public final class UploadCleaner {
         Collections.min(List.of(interval, MAX_FIRST_DELAY)),
         new Semaphore(0),
         () -> {
-          ClusterClock.get(system).trusted().ifPresent(cleaner::clean);
+          if (Catalog.get(system).removalPause().isEmpty()) {
+            ClusterClock.get(system).trusted().ifPresent(cleaner::clean);
+          }
           return interval;
         });
   }

@@ -101,7 +101,7 @@ public final class Catalog extends CatalogView implements Extension {
    * may still {@link #publish} it.
    */
   public boolean isAbsent(DomainName internalName) {
-    return find(internalName).isEmpty() && !log.image().cluster().isRecoveryUnconfirmed();
+    return find(internalName).isEmpty() && !isRecoveryUnconfirmed();
   }
 
   /**
@@ -270,12 +270,17 @@ public final class Catalog extends CatalogView implements Extension {
 
   /** Explains why the removal of data is paused and what to do; empty if it is not. */
   public Optional<String> removalPause() {
-    return nodes.reachesMajorityOfKnownNodes()
-        ? clock.status().flatMap(ClockStatus::problem)
-        : Optional.of(
-            "a majority of the nodes must be reachable to delete, erase or expire data, or to change"
-                + " a retention policy. Start the missing nodes, or run 'ringo forget' if they are"
-                + " lost");
+    if (log.isInMinority()) {
+      return Optional.of(MetadataLog.NO_MAJORITY);
+    }
+    return isRecoveryUnconfirmed()
+        ? Optional.of(MetadataLog.UNCONFIRMED_RECOVERY)
+        : clock.status().flatMap(ClockStatus::problem);
+  }
+
+  /** Whether locks and holds may be missing, so that nothing may be removed. */
+  public boolean isRecoveryUnconfirmed() {
+    return log.image().cluster().isRecoveryUnconfirmed();
   }
 
   /** Expires or retains a chunk in the background, unless the policy is no longer the one seen. */

@@ -32,6 +32,10 @@ public record Failure(Reason reason, String message) {
   public static final Failure NO_MAJORITY =
       new Failure(Reason.UNAVAILABLE, MetadataLog.NO_MAJORITY);
 
+  /** Nothing is removed until {@link RingoClient#confirmRecovery}. */
+  public static final Failure REMOVAL_PAUSED =
+      new Failure(Reason.UNAVAILABLE, "removal is paused: " + MetadataLog.UNCONFIRMED_RECOVERY);
+
   private static final int MAX_NAMES = 5;
 
   /**

@@ -279,6 +279,13 @@ public interface RingoClient {
    */
   CompletionStage<Boolean> confirmTime();
 
+  /**
+   * Resumes the removal of data, which pauses when a majority of the voters is forgotten. First
+   * repeat the locks and holds that may have been lost. Returns false if no majority confirms it in
+   * time. Idempotent, and never fails.
+   */
+  CompletionStage<Boolean> confirmRecovery(Duration timeout);
+
   /** Returns the progress of scrubbing, in ring order; only nodes with replicas on disk answer. */
   CompletionStage<List<NodeReport<Scrubber.Progress>>> scrubStatus(Duration timeout);
 

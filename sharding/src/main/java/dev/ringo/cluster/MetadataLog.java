@@ -48,6 +48,11 @@ public final class MetadataLog implements Extension {
       "this node reaches no majority of the cluster: start the missing nodes, use another node, or"
           + " run 'ringo forget' if they are lost";
 
+  /** Explains why nothing is removed after a recovery. */
+  public static final String UNCONFIRMED_RECOVERY =
+      "the cluster was recovered from a minority, and may lack recent locks, legal holds and token"
+          + " revocations. Repeat them, then run 'ringo confirm-recovery'";
+
   /** How long a member may rely on its image, from the start of a {@link #sync}. */
   public static final Duration LEASE = Duration.ofMillis(400);
 

@@ -2,9 +2,15 @@ package dev.ringo.testkit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ringo.bucket.ObjectStore;
 import dev.ringo.http.auth.Tokens;
 import dev.ringo.node.Main;
+import dev.ringo.objects.Bucket;
+import dev.ringo.objects.VersionId;
+import dev.ringo.objects.WriteOptions;
+import dev.ringo.ring.DomainName;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -14,6 +20,8 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -23,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tokens and the report on the metadata log, while a cluster shrinks to its last node. */
+/** Tokens, status and the pause of removals, while a cluster shrinks to its last node. */
 @Tag("system")
 final class RightsInAMinorityTest {
   private static final ConditionFactory EVENTUALLY =
@@ -51,20 +59,77 @@ final class RightsInAMinorityTest {
     assertThat(send(0, "DELETE", "/mon/tokens/reader", admin).statusCode()).isEqualTo(200);
     assertThat(send(1, "GET", "/mon/data", revoked).statusCode()).isEqualTo(401);
 
+    ringo("create", "letters");
+    ringo("put", "letters", "k", "v");
+    assertThat(send(1, "POST", "/mon/data/brief?create&keep=1s", admin).statusCode())
+        .isEqualTo(200);
+    cluster.awaitHealthy();
+
     cluster.crash(2);
     EVENTUALLY.untilAsserted(
         () -> assertThat(ringo("status")).contains("2 of 3 voters up", "  unreachable"));
     cluster.crash(0);
+    cluster.crash(1);
+    cluster.restart(1);
     EVENTUALLY.untilAsserted(
         () ->
             assertThat(ringo("status"))
                 .startsWith("unavailable: The metadata log has no leader")
                 .containsPattern("no leader; .*ringo forget"));
     assertThat(send(1, "GET", "/metrics", admin).body()).contains("metadata_has_leader 0.0");
+    assertThat(send(1, "GET", "/mon/data/letters/k?single", admin).body()).isEqualTo("v");
+    assertThat(send(1, "GET", "/mon/data/letters/k?single", "").statusCode()).isEqualTo(401);
     assertThat(send(1, "GET", "/mon/ring/health", "").statusCode()).isEqualTo(401);
     assertThat(send(1, "GET", "/mon/ring/health", revoked).body())
         .contains("does not know the token");
     assertThat(send(1, "GET", "/mon/tokens?backup", admin).statusCode()).isEqualTo(503);
+
+    assertThat(ringo("forget", nameOf(0), nameOf(2), "--yes"))
+        .contains("revoked token", "ringo confirm-recovery");
+    EVENTUALLY.untilAsserted(
+        () -> assertThat(ringo("put", "brief", "due", "v")).startsWith("stored"));
+    assertThat(send(1, "GET", "/mon/data", revoked).statusCode()).isEqualTo(401);
+    assertRemovalWaitsForTheOperator();
+  }
+
+  private void assertRemovalWaitsForTheOperator() throws Exception {
+    assertThat(ringo("status")).containsPattern("removal paused: .*ringo confirm-recovery");
+    assertThat(send(1, "POST", "/mon/retention/letters?hold=other", admin).statusCode())
+        .isEqualTo(200);
+    ringo("create", "empty");
+    for (String request :
+        List.of(
+            "DELETE /mon/data/empty",
+            "DELETE /mon/data/letters/k",
+            "POST /mon/retention/letters?release=other",
+            "POST /mon/replicas/letters?replicas=1")) {
+      String[] words = request.split(" ", 2);
+      assertThat(send(1, words[0], words[1], admin).body())
+          .as(request)
+          .contains("ringo confirm-recovery");
+    }
+    ObjectStore objects = new ObjectStore(cluster.system(1), Duration.ofMinutes(1));
+    DomainName name = DomainName.of("unversioned");
+    objects.buckets().create(name, List.of()).toCompletableFuture().get();
+    Bucket bucket = objects.buckets().find(name).toCompletableFuture().get();
+    for (Optional<VersionId> version :
+        List.of(Optional.<VersionId>empty(), Optional.of(VersionId.NULL))) {
+      assertThatThrownBy(
+              objects.delete(bucket, "k", version, WriteOptions.DEFAULT).toCompletableFuture()::get)
+          .hasMessageContaining("ringo confirm-recovery");
+    }
+    EVENTUALLY
+        .during(Duration.ofSeconds(5))
+        .until(() -> send(1, "GET", "/mon/data/brief/due?single", admin).statusCode() == 200);
+
+    assertThat(ringo("confirm-recovery")).startsWith("confirmed");
+    assertThat(ringo("status")).doesNotContain("removal paused");
+    assertThat(send(1, "DELETE", "/mon/data/empty", admin).statusCode()).isEqualTo(200);
+    EVENTUALLY.until(() -> send(1, "GET", "/mon/data/brief/due?single", admin).statusCode() == 404);
+  }
+
+  private String nameOf(int node) {
+    return "ringo-" + cluster.node(node).id() + "@127.0.0.1";
   }
 
   private HttpResponse<String> send(int node, String method, String path, String token)

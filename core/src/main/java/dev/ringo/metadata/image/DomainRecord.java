@@ -34,6 +34,12 @@ public sealed interface DomainRecord extends MetadataRecord {
         : Optional.empty();
   }
 
+  private static Decision unlessPaused(Decision decision, boolean removes, MetadataImage image) {
+    return decision == Decision.DONE && removes && image.cluster().isRecoveryUnconfirmed()
+        ? Decision.PAUSED
+        : decision;
+  }
+
   /** Takes a free name, and decides its parameters and first policy. */
   @CodecTag(16)
   record CreateDomain(ChunkInfo first, List<PolicyChange> policy) implements DomainRecord {
@@ -112,7 +118,13 @@ public sealed interface DomainRecord extends MetadataRecord {
       implements DomainRecord {
     @Override
     public Decision check(MetadataImage image) {
-      return image.domains().find(domain).map(this::checkAgainst).orElse(Decision.NO_SUCH_DOMAIN);
+      return image
+          .domains()
+          .find(domain)
+          .map(
+              found ->
+                  unlessPaused(checkAgainst(found), found.policy().isWeakenedBy(changes), image))
+          .orElse(Decision.NO_SUCH_DOMAIN);
     }
 
     private Decision checkAgainst(DomainImage found) {
@@ -137,7 +149,16 @@ public sealed interface DomainRecord extends MetadataRecord {
       implements DomainRecord {
     @Override
     public Decision check(MetadataImage image) {
-      return image.domains().find(domain).map(this::checkAgainst).orElse(Decision.NO_SUCH_DOMAIN);
+      return image
+          .domains()
+          .find(domain)
+          .map(
+              found ->
+                  unlessPaused(
+                      checkAgainst(found),
+                      count < found.policy().replicas().of(found.first()),
+                      image))
+          .orElse(Decision.NO_SUCH_DOMAIN);
     }
 
     private Decision checkAgainst(DomainImage found) {
@@ -166,11 +187,11 @@ public sealed interface DomainRecord extends MetadataRecord {
       implements DomainRecord {
     @Override
     public Decision check(MetadataImage image) {
-      Decision allowed =
-          image.domains().find(domain).map(this::checkAgainst).orElse(Decision.NO_SUCH_DOMAIN);
-      return allowed == Decision.DONE && image.cluster().isRecoveryUnconfirmed()
-          ? Decision.UNAVAILABLE
-          : allowed;
+      return image
+          .domains()
+          .find(domain)
+          .map(found -> unlessPaused(checkAgainst(found), true, image))
+          .orElse(Decision.NO_SUCH_DOMAIN);
     }
 
     private Decision checkAgainst(DomainImage found) {

@@ -42,6 +42,7 @@ public enum Route {
   HEALTH("/mon/ring/health", GET, HEAD),
   LEAVE("/mon/ring/leave", GET, HEAD, POST),
   FORGET("/mon/ring/forget", POST),
+  RECOVERY("/mon/ring/recovery", POST),
   SCRUB("/mon/ring/scrub", GET, HEAD, POST),
   CLOCK("/mon/ring/clock", GET, HEAD, POST),
   INVITATION("/mon/ring/invitation", GET, HEAD),
@@ -189,7 +190,7 @@ public enum Route {
       case TABLE -> ofName(call, Call.TABLES, ADMIN);
       case ENTRY -> ofName(call, Call.TABLES, WRITE);
       case MEMBERS, SHARDS, CLUSTER_EVENTS -> RequiredPermission.TOKEN;
-      case LEAVE, FORGET, SCRUB, CLOCK, MEMBER ->
+      case LEAVE, FORGET, RECOVERY, SCRUB, CLOCK, MEMBER ->
           call.isGet() ? RequiredPermission.TOKEN : RequiredPermission.forAll(ADMIN);
       case REPLICAS -> replicas(call);
       case REPLICAS_ON_NODE -> RequiredPermission.forAll(READ);

@@ -149,7 +149,9 @@ public final class Metrics {
           "Time since the start of the last backup without errors, +Inf if none is known");
   private final Map<Gauge, ToDoubleFunction<RemovalStatus>> removalGauges =
       Map.of(
-          gauge("ringo_removal_paused", "1 without a trusted clock or a majority of the nodes"),
+          gauge(
+              "ringo_removal_paused",
+              "1 without a trusted clock, a majority or a confirmed recovery"),
           status -> status.pause().isPresent() ? 1 : 0,
           gauge("ringo_clock_untrusted", "1 after an implausible jump of the clocks"),
           status -> status.clock().filter(clock -> !clock.trusted()).isPresent() ? 1 : 0);

@@ -93,6 +93,9 @@ public final class Monitoring {
           call.isGet()
               ? Operation.reply(new RemovalReplies(client).clock())
               : requireCommandHeader(call, "confirm", new RemovalReplies(client)::confirmTime);
+      case RECOVERY ->
+          requireCommandHeader(
+              call, "confirm", () -> new RemovalReplies(client).confirmRecovery(timeout));
       case SCRUB ->
           call.isGet()
               ? () -> status.scrubs(StatusCodes.OK, timeout)

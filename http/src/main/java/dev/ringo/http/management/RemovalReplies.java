@@ -1,11 +1,14 @@
 package dev.ringo.http.management;
 
 import akka.http.javadsl.model.HttpResponse;
+import dev.ringo.client.Failure;
 import dev.ringo.client.RemovalStatus;
 import dev.ringo.client.RingoClient;
 import dev.ringo.cluster.ClockStatus;
 import dev.ringo.http.exchange.ErrorCode;
+import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.Replies;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -42,6 +45,16 @@ record RemovalReplies(RingoClient client) {
                         "trusted", clock.trusted(),
                         "delay_seconds", clock.delay().toSeconds())))
         .orElse(NO_TIME);
+  }
+
+  CompletionStage<HttpResponse> confirmRecovery(Duration timeout) {
+    return client
+        .confirmRecovery(timeout)
+        .thenApply(
+            isConfirmed ->
+                isConfirmed
+                    ? Replies.ok(Map.of("confirmed", true))
+                    : Failures.coded(Failure.NO_MAJORITY));
   }
 
   CompletionStage<HttpResponse> confirmTime() {

@@ -60,9 +60,10 @@ final class RemovalSafety {
     if (risks.isEmpty()) {
       uncertainty(health).ifPresent(risks::add);
     }
-    if (2 * health.unreachable().size() >= health.nodes()) {
+    if (health.metadata().isInMinority() || 2 * health.unreachable().size() >= health.nodes()) {
       risks.add("this node reaches no majority, so the cluster splits if the others still run");
       risks.add("a recently revoked token may be valid again, and a new one may be lost");
+      risks.add("recent locks, legal holds and erasures may have to be repeated");
     }
     return risks;
   }

@@ -57,6 +57,7 @@ export function Health({ health }) {
         <p class="lead">${summary}</p>
         ${health.insecure && html`<p><b>Insecure:</b> anyone who can reach this node can read and change everything.</p>`}
       </div>
+      ${health.removal_paused && health.metadata?.leader && html`<p><b>Removal is paused:</b> ${health.removal_paused}.</p>`}
       <${Rebuild} rebuild=${health.rebuild} />
       <${Indexing} index=${health.index} />
       ${health.backup && html`<p><b>Last good backup:</b> ${ago(health.backup.time)}.</p>`}

@@ -88,6 +88,11 @@ abstract class FakeStatus extends AbstractRingoClient {
   }
 
   @Override
+  public CompletionStage<Boolean> confirmRecovery(Duration timeout) {
+    return done(false);
+  }
+
+  @Override
   public void scrub() {
     scrubs.incrementAndGet();
   }

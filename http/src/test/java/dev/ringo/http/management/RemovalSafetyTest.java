@@ -82,7 +82,7 @@ final class RemovalSafetyTest {
     nodes = 3;
     assertThat(down()).isEqualTo("safe");
     nodes = 2;
-    assertThat(down()).contains("no majority", "confirm=true");
+    assertThat(down()).contains("no majority", "revoked token", "locks", "confirm=true");
   }
 
   @Test

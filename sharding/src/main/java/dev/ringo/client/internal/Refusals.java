@@ -51,6 +51,7 @@ final class Refusals {
           new Failure(
               Reason.INVALID,
               "the replica count cannot be raised above the number of nodes, and only a table can be on all nodes");
+      case PAUSED -> Failure.REMOVAL_PAUSED;
       case UNAVAILABLE -> Failure.NO_MAJORITY;
       case UNKNOWN ->
           new Failure(

@@ -25,7 +25,9 @@ import dev.ringo.entity.HandOver;
 import dev.ringo.maintenance.erasure.Eraser;
 import dev.ringo.maintenance.repair.Scrubber;
 import dev.ringo.membership.StoreId;
+import dev.ringo.metadata.image.ClusterRecord;
 import dev.ringo.metadata.image.StoreRegistration;
+import dev.ringo.metadata.log.ProposalOutcome;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.DomainSize;
 import dev.ringo.monitoring.HealthHost;
@@ -156,6 +158,14 @@ abstract class StatusClient extends AbstractRingoClient {
   @Override
   public final CompletionStage<Boolean> confirmTime() {
     return ClusterClock.get(system).confirm();
+  }
+
+  @Override
+  public final CompletionStage<Boolean> confirmRecovery(Duration timeout) {
+    MetadataLog log = MetadataLog.get(system);
+    return log.propose(new ClusterRecord.ConfirmRecovery(), timeout)
+        .thenCompose(
+            outcome -> log.awaitLeases().thenApply(any -> outcome == ProposalOutcome.APPLIED));
   }
 
   @Override

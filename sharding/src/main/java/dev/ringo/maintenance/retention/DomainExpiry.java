@@ -209,7 +209,7 @@ final class DomainExpiry {
           && (replica.info().number() < policy.first() || isOpenTooLong(replica, policy));
     }
     firstEntrySeconds.remove(replica.info().id());
-    if (!view.reachesMajorityOfKnownNodes()) {
+    if (!view.reachesMajorityOfKnownNodes() || catalog.isRecoveryUnconfirmed()) {
       effects.examineAfter(RECHECK_INTERVAL);
     } else if (hasPassed(policy.lockEnd(), TrustedTime::reached)) {
       expire(replica, policy);

@@ -1,5 +1,6 @@
 package dev.ringo.node.cli.remote;
 
+import dev.ringo.cluster.MetadataLog;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
@@ -288,6 +289,16 @@ public final class ClusterCommands {
   }
 
   @Command(
+      name = "confirm-recovery",
+      description =
+          "Resumes deletion, erasure and expiry after a majority was forgotten. First repeat"
+              + " recent locks, legal holds and token revocations, which may have been lost.",
+      footer = "  ringo confirm-recovery")
+  static void confirmRecovery(@Mixin GatewayClient gateway, @Mixin JsonOption json) {
+    json.report("confirmed", gateway.post("/mon/ring/recovery").with(COMMAND, "confirm").map());
+  }
+
+  @Command(
       name = "forget",
       description =
           "Forgets nodes that are permanently lost. Domains and tables continue from their"
@@ -339,6 +350,9 @@ public final class ClusterCommands {
         .with(COMMAND, "forget")
         .text();
     System.out.println("The cluster continues without them.");
+    if (health.get("metadata") instanceof Map<?, ?> log && !log.containsKey("leader")) {
+      System.out.println("Removal is paused: " + MetadataLog.UNCONFIRMED_RECOVERY + ".");
+    }
     missingNodes.stream()
         .filter(node -> !nodes.contains(String.valueOf(node)))
         .forEach(node -> System.out.println("Still missing: " + node));
