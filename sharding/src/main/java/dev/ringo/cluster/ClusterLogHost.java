@@ -1,6 +1,9 @@
 package dev.ringo.cluster;
 
 import akka.actor.Address;
+import akka.actor.AddressFromURIString;
+import akka.actor.RootActorPath;
+import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.Cluster;
 import akka.cluster.Member;
@@ -12,6 +15,7 @@ import dev.ringo.metadata.log.LogHost;
 import dev.ringo.metadata.log.LogSettings;
 import dev.ringo.metadata.log.MetadataReplica;
 import dev.ringo.metadata.storage.LogStorage;
+import dev.ringo.rpc.DataTransport;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -22,12 +26,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Connects a {@link MetadataReplica} to Akka's remoting, and to the node's disk or memory. Not
  * thread-safe.
  */
 final class ClusterLogHost implements LogHost {
+  private static final Logger LOG = LoggerFactory.getLogger(MetadataLog.class);
+  private static final long WARNING_INTERVAL_MILLIS = 60_000;
+
+  private final ActorSystem<?> system;
   private final Cluster cluster;
   private final Optional<LogFiles> files;
   private final LogMemory memory;
@@ -35,9 +45,11 @@ final class ClusterLogHost implements LogHost {
 
   private final Set<String> configuredSeeds = new LinkedHashSet<>();
   private Optional<List<MetadataRecord>> applied = Optional.empty();
+  private long nextWarningMillis = Long.MIN_VALUE;
 
   ClusterLogHost(ActorSystem<?> system) {
     Config config = system.settings().config();
+    this.system = system;
     cluster = Cluster.get(system);
     memory = system.settings().setup().get(LogMemory.class).orElseGet(LogMemory::new);
     files =
@@ -46,7 +58,7 @@ final class ClusterLogHost implements LogHost {
             .map(any -> new LogFiles(Path.of(config.getString("ringo.journal.directory"))));
     addSeeds(
         config.getStringList("akka.cluster.seed-nodes").stream()
-            .map(akka.actor.AddressFromURIString::parse)
+            .map(AddressFromURIString::parse)
             .toList());
   }
 
@@ -79,6 +91,10 @@ final class ClusterLogHost implements LogHost {
   /** Whether the node's directory has ever had a log. */
   boolean belongsToCluster() {
     return files.flatMap(LogFiles::clusterId).isPresent();
+  }
+
+  void markForgotten(String reason) {
+    files.ifPresent(it -> it.markForgotten(reason));
   }
 
   void saveClusterId(Incarnation incarnation) {
@@ -130,10 +146,29 @@ final class ClusterLogHost implements LogHost {
     cluster
         .system()
         .actorSelection(
-            akka.actor.RootActorPath.apply(Members.addressOf(cluster, address), "/")
+            RootActorPath.apply(Members.addressOf(cluster, address), "/")
                 .child("system")
                 .child(LogActor.NAME))
         .tell(message, akka.actor.ActorRef.noSender());
+  }
+
+  @Override
+  public void sendToFormer(String address, byte[] message) {
+    send(address, message);
+    String path = Members.addressOf(cluster, address) + "/system/" + LogActor.NAME;
+    DataTransport.get(system)
+        .tellFormer(ActorRefResolver.get(system).resolveActorRef(path), message);
+  }
+
+  @Override
+  public void onForeignMessage(String address) {
+    if (nowMillis() >= nextWarningMillis) {
+      nextWarningMillis = nowMillis() + WARNING_INTERVAL_MILLIS;
+      LOG.warn(
+          "{} belongs to another cluster, and is ignored. If they should be one, restart the nodes of"
+              + " the newer cluster with empty directories and --join",
+          address);
+    }
   }
 
   @Override

@@ -39,8 +39,12 @@ final class LogActor {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataLog.class);
   private static final long REOPEN_MILLIS = 1000;
 
-  /** The interval at which a member of the Akka cluster looks for a leader. */
+  /**
+   * How often and how long a member without a leader looks for one after the members have changed.
+   */
   private static final long SEARCH_MILLIS = 100;
+
+  private static final long SEARCH_DURATION_MILLIS = 5000;
 
   /** Runs on the actor's thread, before the replica advances. */
   record Call(Consumer<MetadataReplica> action) {}
@@ -60,6 +64,7 @@ final class LogActor {
   private MetadataReplica replica;
   private MetadataSnapshot published = MetadataSnapshot.NONE;
   private long tickMillis = Long.MAX_VALUE;
+  private long searchEndMillis = Long.MIN_VALUE;
   private boolean hasFailed;
   private boolean isStopped;
 
@@ -133,18 +138,19 @@ final class LogActor {
       onTick();
     } else if (message instanceof ProcessExited exited) {
       onExit(exited.member());
+      search();
     } else if (message instanceof ClusterEvent.MemberDowned downed) {
       onExit(downed.member().uniqueAddress());
     } else if (message instanceof AddSeeds added) {
       host.addSeeds(added.seeds());
-      replica.findLeader();
+      search();
     } else if (message instanceof Stop stop) {
       isStopped = true;
       replica.stop();
       stop.done().complete(Done.done());
     } else {
       // The members of the Akka cluster have changed.
-      replica.findLeader();
+      search();
     }
   }
 
@@ -158,8 +164,13 @@ final class LogActor {
     }
   }
 
+  private void search() {
+    searchEndMillis = host.nowMillis() + SEARCH_DURATION_MILLIS;
+    replica.findLeader();
+  }
+
   private boolean isSearching() {
-    return replica.status().isEmpty() && !replica.isInMinority() && isMember();
+    return replica.status().isEmpty() && host.nowMillis() < searchEndMillis && isMember();
   }
 
   private boolean isMember() {
@@ -220,6 +231,9 @@ final class LogActor {
 
   private void shutDown(String reason) {
     isStopped = true;
+    if (replica.isForgotten()) {
+      host.markForgotten(reason);
+    }
     LOG.error("The cluster refuses this node: {}", reason);
     CoordinatedShutdown.get(cluster.system()).runAll(new MetadataLog.Refused(reason));
   }

@@ -36,6 +36,9 @@ public final class LogFiles {
    */
   private static final String CLUSTER_ID = "cluster-id";
 
+  /** Keeps forgotten nodes from electing a leader among themselves. */
+  private static final String FORGOTTEN = "forgotten";
+
   private final Path node;
   private final JournalLock lock;
   private final Map<String, FileLogStorage> open = new HashMap<>();
@@ -48,6 +51,9 @@ public final class LogFiles {
       throw new JournalException("ringo.journal.directory: " + node + " is not a directory", null);
     }
     try {
+      if (Files.exists(node.resolve(FORGOTTEN))) {
+        throw new JournalException(Files.readString(node.resolve(FORGOTTEN)), null);
+      }
       clusterId =
           Files.exists(node.resolve(CLUSTER_ID))
               ? Optional.of(
@@ -97,6 +103,14 @@ public final class LogFiles {
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  void markForgotten(String reason) {
+    try {
+      Disk.replace(node.resolve(FORGOTTEN), reason.getBytes(StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      LOG.warn("{} cannot be written: {}", node.resolve(FORGOTTEN), e.toString());
     }
   }
 

@@ -178,6 +178,10 @@ public final class HandOver implements Extension {
           chunks().size(),
           timeout.toSeconds(),
           waitingFor());
+      if (view.isInMemory() && view.image().stores().size() == 2) {
+        // It may be the only voter, and cannot return.
+        unregister();
+      }
     } else if (isWatched && isReason(CoordinatedShutdown.clusterLeavingReason())) {
       LockSupport.parkNanos(WATCHER_GRACE.toNanos());
     }

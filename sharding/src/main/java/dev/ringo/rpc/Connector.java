@@ -9,12 +9,17 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.cluster.ClusterEvent.MemberRemoved;
+import akka.cluster.ClusterEvent.MemberUp;
 import akka.cluster.ClusterEvent.UnreachableMember;
 import akka.cluster.Member;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
 import dev.ringo.rpc.Connection.Route;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -30,9 +35,15 @@ final class Connector extends AbstractBehavior<Connector.Command> {
 
   static final String NAME = "ringo-transport";
 
-  sealed interface Command permits Open, Accepted, GetPort, Port, MemberGone {}
+  sealed interface Command permits Open, Accepted, Learn, TellFormer, GetPort, Port, MemberGone {}
 
   record Open(Connection connection) implements Command {}
+
+  /** Asks a member for its port, in order to reach it after its removal. */
+  private record Learn(Address member) implements Command {}
+
+  /** Sends a message to a process that was removed from the cluster. */
+  record TellFormer(ActorRef<?> to, Object message) implements Command {}
 
   /**
    * Asks another member for its port.
@@ -48,9 +59,14 @@ final class Connector extends AbstractBehavior<Connector.Command> {
 
   private record MemberGone(Member member) implements Command {}
 
+  private static final int MAX_KNOWN = 1_000;
+
   private final Listener listener;
   private final Frames frames;
   private final Map<Route, Connection> connections;
+
+  /** The ports of present and former members, oldest first. */
+  private final Map<Address, Port> known = new LinkedHashMap<>();
 
   private final Cluster cluster;
 
@@ -66,6 +82,13 @@ final class Connector extends AbstractBehavior<Connector.Command> {
     this.cluster = Cluster.get(context.getSystem());
     ActorRef<Command> self = context.getSelf();
     listener.onAccepted((member, channel) -> self.tell(new Accepted(member, channel)));
+    cluster
+        .subscriptions()
+        .tell(
+            Subscribe.create(
+                context.messageAdapter(
+                    MemberUp.class, event -> new Learn(event.member().address())),
+                MemberUp.class));
     cluster
         .subscriptions()
         .tell(
@@ -95,6 +118,8 @@ final class Connector extends AbstractBehavior<Connector.Command> {
     return newReceiveBuilder()
         .onMessage(Open.class, this::onOpen)
         .onMessage(Accepted.class, this::onAccepted)
+        .onMessage(Learn.class, this::onLearn)
+        .onMessage(TellFormer.class, this::onTellFormer)
         .onMessage(GetPort.class, this::onGetPort)
         .onMessage(Port.class, this::onPort)
         .onMessage(MemberGone.class, this::onMemberGone)
@@ -132,6 +157,26 @@ final class Connector extends AbstractBehavior<Connector.Command> {
         .tell(new GetPort(member, getContext().getSelf().narrow()));
   }
 
+  private Behavior<Command> onLearn(Learn request) {
+    askForPort(request.member());
+    return this;
+  }
+
+  /** Opens a connection for this message alone, because former members rarely get messages. */
+  private Behavior<Command> onTellFormer(TellFormer message) {
+    Port port = known.get(message.to().path().address());
+    if (port != null && !isMember(port.member())) {
+      ByteBuf frame = frames.write(message.to(), message.message()).writeTo(Unpooled.buffer());
+      listener.connect(
+          port.member().host().getOrElse(() -> ""),
+          port.port(),
+          port.token(),
+          channel -> channel.writeAndFlush(frame).addListener(ChannelFutureListener.CLOSE),
+          unreachable -> frame.release());
+    }
+    return this;
+  }
+
   private boolean isMember(Address address) {
     for (Member member : cluster.state().getMembers()) {
       if (member.address().equals(address)) {
@@ -153,6 +198,10 @@ final class Connector extends AbstractBehavior<Connector.Command> {
   }
 
   private Behavior<Command> onPort(Port port) {
+    known.put(port.member(), port);
+    if (known.size() > MAX_KNOWN) {
+      known.remove(known.keySet().iterator().next());
+    }
 
     for (Route route : Route.allTo(port.member())) {
       Connection connection = connections.get(route);

@@ -82,6 +82,14 @@ public final class DataTransport implements Extension {
     return ID.apply(system);
   }
 
+  /**
+   * Sends a message to an actor of a former member. Akka's remoting carries none between processes
+   * that removed each other.
+   */
+  public void tellFormer(ActorRef<?> to, Object message) {
+    connector.ifPresent(actor -> actor.tell(new Connector.TellFormer(to, message)));
+  }
+
   /** Sends a message to any actor, over Akka's remoting if {@link #tellDirectly} cannot send it. */
   public <T> void tell(ActorRef<T> to, T message) {
     if (!tellDirectly(to, message)) {

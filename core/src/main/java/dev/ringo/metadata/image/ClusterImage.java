@@ -31,8 +31,8 @@ public record ClusterImage(
   /** Enough for every member to act on a downing before it is dropped. */
   private static final int MAX_DOWNED = 1000;
 
-  /** A store, and the last host of its node. */
-  public record ForgottenStore(StoreId store, String host) {
+  /** A store, with its last host and cluster address, which is empty if it was not registered. */
+  public record ForgottenStore(StoreId store, String host, String address) {
     public NodeName name() {
       return new NodeName(store.node(), host);
     }
@@ -149,7 +149,12 @@ public record ClusterImage(
     List<ForgottenStore> added =
         lost.stream()
             .filter(it -> !isForgotten(it))
-            .map(it -> new ForgottenStore(it, nameOf(it.node()).host()))
+            .map(
+                it ->
+                    new ForgottenStore(
+                        it,
+                        nameOf(it.node()).host(),
+                        find(it).map(old -> old.location().address()).orElse("")))
             .toList();
     return new ClusterImage(
         stores, union(forgottenStores, added), downed, version, isRecoveryUnconfirmed);

@@ -34,12 +34,13 @@ public sealed interface ClusterRecord extends MetadataRecord {
       implements ClusterRecord {
     @Override
     public Optional<ClusterImage> applyTo(ClusterImage cluster, long offset) {
+      boolean isNew = checkpoint == 0 && cluster.find(store.node()).isEmpty();
       Optional<StoreRegistration> before = cluster.find(store);
       Predicate<StoreRegistration> isReplaced =
           old ->
               old.store().node().equals(store.node())
                   || (old.location().address().equals(location.address())
-                      && (old.location().isInMemory() || cluster.find(store.node()).isEmpty()));
+                      && (old.location().isInMemory() || isNew));
       if (cluster.isForgotten(store)
           || cluster.stores().stream().filter(isReplaced).anyMatch(old -> old.offset() > basedOn)) {
         return Optional.empty();

@@ -26,6 +26,14 @@ public interface LogHost {
   /** Sends a message without blocking. It may be lost, delayed or duplicated, but not altered. */
   void send(String address, byte[] message);
 
+  /** Like {@link #send}, to a process that has downed this one, and that this one has downed. */
+  default void sendToFormer(String address, byte[] message) {
+    send(address, message);
+  }
+
+  /** Reports a message from a member of another cluster, or of a rival incarnation. */
+  default void onForeignMessage(String address) {}
+
   /**
    * Reports a record that has changed the image. Those that arrive within a snapshot are not
    * reported.

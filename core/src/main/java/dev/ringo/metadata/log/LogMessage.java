@@ -194,4 +194,18 @@ sealed interface LogMessage {
       to.onExit(from.address());
     }
   }
+
+  /** Tells a store that a later incarnation has forgotten it. */
+  @CodecTag(15)
+  record Forgotten(StoreId store) implements LogMessage {
+    @Override
+    public boolean crossesIncarnations() {
+      return true;
+    }
+
+    @Override
+    public void deliver(Sender from, MetadataReplica to) {
+      to.onForgotten(from, store);
+    }
+  }
 }

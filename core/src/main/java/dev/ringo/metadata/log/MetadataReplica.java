@@ -43,6 +43,9 @@ public final class MetadataReplica {
   /** The heartbeats without a leader after which any member is. */
   private static final int ELECTION_HEARTBEATS = 15;
 
+  /** The least number of heartbeats between two notices to a forgotten store. */
+  private static final int MIN_NOTICE_HEARTBEATS = 10;
+
   private static final BinaryCodec<Envelope> CODEC = BinaryCodec.of(Envelope.class);
 
   private record Envelope(Sender from, LogMessage message) {}
@@ -160,6 +163,11 @@ public final class MetadataReplica {
   /** Returns why the cluster refuses this store. The replica is then closed. */
   public Optional<String> refusal() {
     return refusal;
+  }
+
+  /** Whether the {@link #refusal} is forever, so that the store must not be opened again. */
+  public boolean isForgotten() {
+    return refusal.equals(Optional.of(Recovery.FORGOTTEN));
   }
 
   /**
@@ -294,6 +302,7 @@ public final class MetadataReplica {
       duplicate.map(DuplicateReport::reporter).ifPresent(this::fetchFrom);
       sources().forEach(this::fetchFrom);
       probeAbsentStore(now);
+      notifyForgottenStore(now);
     }
     step(isHeartbeatDue);
     while (!isClosed && !outbox.isEmpty()) {
@@ -352,10 +361,7 @@ public final class MetadataReplica {
         .distinct();
   }
 
-  /**
-   * A majority that was forgotten while it was partitioned away learns of that only from a store
-   * that it misses.
-   */
+  /** Finds a store that has lost its log, and with it all addresses. */
   private void probeAbsentStore(long now) {
     List<StoreRegistration> stores = current().cluster().stores();
     if (leadership().isPresent() && !stores.isEmpty()) {
@@ -364,6 +370,25 @@ public final class MetadataReplica {
       if (!peers.wasHeardWithin(next.voter().id(), LogSettings.SILENCE_MILLIS)) {
         fetchFrom(next.location().address());
       }
+    }
+  }
+
+  /**
+   * A majority that was forgotten while it was partitioned away has its own leader, and asks
+   * nobody.
+   */
+  private void notifyForgottenStore(long now) {
+    List<ClusterImage.ForgottenStore> all = current().cluster().forgottenStores();
+    int turn =
+        Math.floorMod(
+            now / LogSettings.HEARTBEAT_MILLIS, Math.max(MIN_NOTICE_HEARTBEATS, all.size()));
+    if (leadership().isPresent()
+        && current().incarnation().founders().size() > 1
+        && turn < all.size()
+        && !all.get(turn).address().isEmpty()) {
+      host.sendToFormer(
+          all.get(turn).address(),
+          CODEC.encode(new Envelope(self(), new LogMessage.Forgotten(all.get(turn).store()))));
     }
   }
 
@@ -390,6 +415,9 @@ public final class MetadataReplica {
   private void handle(Sender from, LogMessage message) {
     Incarnation own = current().incarnation();
     if (isForeign(from)) {
+      if (!current().incarnation().equals(Incarnation.NONE)) {
+        host.onForeignMessage(from.address());
+      }
       return;
     }
     Optional<LogMessage> rejection = rejectionOf(from);
@@ -504,6 +532,13 @@ public final class MetadataReplica {
   private void onCopyChanged() {
     voter.alignWith(copy);
     Recovery.refusal(current(), self()).ifPresent(this::refuse);
+  }
+
+  void onForgotten(Sender from, StoreId store) {
+    if (self().store().equals(Optional.of(store))
+        && from.incarnation().continues(current().incarnation())) {
+      refuse(Recovery.FORGOTTEN);
+    }
   }
 
   void onRefused(Sender from, LogMessage.Refused refused) {

@@ -17,9 +17,11 @@ import java.util.stream.Stream;
  * @param running the stores that were heard recently, the latest last
  */
 record Recovery(MetadataSnapshot current, List<StoreId> lost, List<Sender> running) {
-  static final String REMEDY =
+  private static final String REMEDY =
       "Its data is untouched: import what only it has with 'ringo salvage DIR', and start it"
           + " with an empty directory";
+
+  static final String FORGOTTEN = "an operator has forgotten this node, which is final. " + REMEDY;
 
   /** Returns what prevents the recovery, and what to do about it. */
   Optional<String> obstacle() {
@@ -81,7 +83,7 @@ record Recovery(MetadataSnapshot current, List<StoreId> lost, List<Sender> runni
   /** Returns why a member must never rejoin a cluster in this state. */
   static Optional<String> refusal(MetadataSnapshot current, Sender member) {
     if (member.store().filter(current.cluster()::isForgotten).isPresent()) {
-      return Optional.of("an operator has forgotten this node, which is final. " + REMEDY);
+      return Optional.of(FORGOTTEN);
     }
     boolean isOfOldIncarnation =
         member.isRegistered() && !member.incarnation().continues(current.incarnation());

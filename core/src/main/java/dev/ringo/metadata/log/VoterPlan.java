@@ -39,7 +39,14 @@ record VoterPlan(
    */
   private int wanted() {
     long present = image.stores().stream().filter(it -> running.contains(it.voter().id())).count();
-    return votersAmong(Math.min(image.stores().size(), Math.max(present, current.voters().size())));
+    // A voter that leaves must not hand the majority to stores that cannot return.
+    boolean isAnyLeaving =
+        current.voters().stream().anyMatch(it -> running.contains(it) && image.find(it).isEmpty());
+    long registered =
+        image.stores().stream()
+            .filter(it -> !isAnyLeaving || image.mayVote(it.voter().id()))
+            .count();
+    return votersAmong(Math.min(registered, Math.max(present, current.voters().size())));
   }
 
   static int votersAmong(long stores) {

@@ -23,8 +23,8 @@ public final class MembershipRule {
   /** The time for Akka's gossip to show a member that the log already has. */
   private static final long GOSSIP_MILLIS = 5000;
 
-  /** The time for a store that has joined to register. One with another log never does. */
-  private static final long REGISTRATION_MILLIS = 30_000;
+  /** How long a store may be a member without following the log. */
+  private static final long FOLLOWING_MILLIS = 30_000;
 
   /** The time after which a process gives up on a cluster that may not know it. */
   private static final long ISOLATION_MILLIS = 60_000;
@@ -106,7 +106,7 @@ public final class MembershipRule {
     boolean isInCluster = !view.members().isEmpty();
     if (image.hasJoined(uid)) {
       return isInCluster
-          ? downUnreachable(image, status, view).or(() -> downUnregistered(image, view))
+          ? downUnreachable(image, status, view).or(() -> downWithoutLog(image, status, view))
           : Optional.of(join(List.of(), 0));
     }
     boolean isRegistered = image.findProcess(uid).isPresent();
@@ -169,13 +169,26 @@ public final class MembershipRule {
         .map(lost -> down(image, lost, List.of(), stableMillis));
   }
 
-  /** Of two logs in one Akka cluster, that of the older members stays. */
-  private Optional<Step> downUnregistered(ClusterImage image, MembershipView view) {
-    return view.members().stream()
-        .dropWhile(it -> it != uid)
-        .filter(it -> view.stores().contains(it) && !identified.contains(it))
-        .findFirst()
-        .map(it -> down(image, List.of(it), List.of(), REGISTRATION_MILLIS));
+  /**
+   * Downs the reachable stores that do not follow the log: their disks have failed, or they have
+   * another one. Then the larger group stays, or else the older.
+   */
+  private Optional<Step> downWithoutLog(
+      ClusterImage image, QuorumStatus status, MembershipView view) {
+    List<Long> stores = view.members().stream().filter(view.stores()::contains).toList();
+    List<Long> silent =
+        stores.stream()
+            .filter(
+                it ->
+                    image
+                        .findProcess(it)
+                        .map(store -> !status.isRunning(store.store()))
+                        .orElse(!identified.contains(it)))
+            .toList();
+    int excess = stores.size() - 2 * silent.size();
+    return Optional.of(silent)
+        .filter(it -> !it.isEmpty() && (excess > 0 || (excess == 0 && !it.contains(stores.get(0)))))
+        .map(it -> down(image, it, List.of(), FOLLOWING_MILLIS));
   }
 
   private Optional<Step> ifIsolatedClient(ClusterImage image, MembershipView view) {

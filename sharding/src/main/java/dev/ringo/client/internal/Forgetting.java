@@ -43,7 +43,12 @@ record Forgetting(MetadataLog log, ClusterView view, List<StoreId> stores, long 
   private CompletionStage<Optional<String>> attempt() {
     Optional<String> pending =
         Optional.of("the nodes have not confirmed it yet: see 'ringo status'");
-    if (!log.isInMinority()) {
+    Optional<StoreId> running =
+        log.status().flatMap(status -> stores.stream().filter(status::isRunning).findAny());
+    if (running.isPresent()) {
+      return completedFuture(
+          running.map(it -> "node " + it.node() + " is running: stop it, or do not forget it"));
+    } else if (!log.isInMinority()) {
       return log.propose(new ClusterRecord.ForgetStores(stores), remaining())
           .thenApply(outcome -> pending.filter(any -> outcome != ProposalOutcome.APPLIED));
     }

@@ -413,6 +413,8 @@ abstract class StatusClient extends AbstractRingoClient {
         .thenCompose(
             health ->
                 health.forgettable().containsAll(nodes)
+                        && nodes.stream()
+                            .noneMatch(node -> storesOf(List.of(node), health).isEmpty())
                     ? new Forgetting(
                             MetadataLog.get(system), view, storesOf(nodes, health), deadline)
                         .run()

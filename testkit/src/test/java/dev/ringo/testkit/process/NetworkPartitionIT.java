@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.jr.ob.JSON;
 import com.typesafe.config.ConfigFactory;
+import dev.ringo.node.cli.ExitCode;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -310,6 +311,24 @@ final class NetworkPartitionIT {
         assertThat(
                 send(HttpRequest.newBuilder(node.gateway().resolve("/mon/data/split/k")).build()))
             .isEqualTo("8 ok majority");
+      }
+
+      // Both sides have downed each other by the time they are in contact again.
+      List<ProcessNode> forgotten = nodes.subList(1, 3);
+      forgotten.forEach(other -> harness.refuse(isolated, other));
+      String[] names =
+          forgotten.stream()
+              .map(it -> "ringo-" + it.id() + "@" + it.gateway().getHost())
+              .toArray(String[]::new);
+      Awaitility.await()
+          .atMost(LIMIT)
+          .ignoreExceptionsInstanceOf(IOException.class)
+          .untilAsserted(() -> isolated.forget(names));
+      new RetryingWriter(List.of(isolated.gateway())).put("/mon/data/split/alone", "alone", 0);
+      harness.heal();
+      for (ProcessNode node : forgotten) {
+        assertThat(node.awaitExit(HEALED)).isEqualTo(ExitCode.FAILED);
+        assertThat(node.log()).contains("an operator has forgotten this node");
       }
     }
   }

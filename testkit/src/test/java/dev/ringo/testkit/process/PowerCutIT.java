@@ -57,6 +57,11 @@ final class PowerCutIT {
           .allSatisfy(
               (file, size) -> assertThat(file.toFile().length()).isGreaterThanOrEqualTo(size));
       write(running, "later");
+
+      cluster.nodes().forEach(ProcessNode::kill);
+      ProcessNode alone = cluster.launch(off);
+      assertThat(alone.awaitExit(LIMIT)).isEqualTo(ExitCode.FAILED);
+      assertThat(alone.log()).contains("an operator has forgotten this node");
     }
   }
 
