@@ -128,6 +128,7 @@ export default defineConfig({
         'docs/run/disk-full',
         'docs/run/damaged-data',
         'docs/run/minority',
+        'docs/run/salvage',
         'docs/run/most-nodes-lost',
         'docs/run/backup',
         'docs/run/erase',

@@ -46,7 +46,7 @@ public final class FileSnapshots extends SnapshotStore {
   static final String PREFIX = "snapshot-";
   private static final Pattern NAME = Pattern.compile(PREFIX + "(\\d+)-(\\d+)");
 
-  private record Stored(Path file, long sequenceNumber, long timestamp) {
+  record Stored(Path file, long sequenceNumber, long timestamp) {
 
     static Optional<Stored> of(Path file) {
       Matcher matcher = NAME.matcher(file.getFileName().toString());
@@ -145,7 +145,7 @@ public final class FileSnapshots extends SnapshotStore {
   }
 
   /** Returns the snapshots of a persistent actor, the newest first. */
-  private static List<Stored> stored(Path directory) throws IOException {
+  static List<Stored> stored(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       return List.of();
     }

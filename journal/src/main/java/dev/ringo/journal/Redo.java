@@ -103,6 +103,28 @@ final class Redo implements AutoCloseable {
     }
   }
 
+  /**
+   * Returns the names of the directories in {@code files} that lack records of the log in {@code
+   * root}.
+   */
+  static Set<String> findIncomplete(Path root, Path files) throws IOException {
+    Set<String> names = new HashSet<>(deferred(root));
+    try (Redo redo = new Redo(root, false)) {
+      redo.forEach(
+          (log, start, record) -> {
+            Path data = files.resolve(record.name()).resolve(DataFile.NAME);
+            if (!names.contains(record.name()) && Files.exists(data)) {
+              try (FileChannel file = FileChannel.open(data)) {
+                if (!has(file, record.offset(), record.bytes())) {
+                  names.add(record.name());
+                }
+              }
+            }
+          });
+    }
+    return names;
+  }
+
   /** Writes all records again after a failed fsync, because some may not be on the disk. */
   static void rewriteAll(Path root) throws IOException {
     try (Redo redo = new Redo(root, true)) {

@@ -94,6 +94,20 @@ final class SnapshotFile {
     }
   }
 
+  /** Like {@link #read}, for a snapshot in parts whose serializer is known. */
+  static Object readParts(Path file, PartSerializer serializer) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+      FrameReader frames = new FrameReader(channel, 0, channel.size());
+      FieldReader in = new FieldReader(next(file, frames));
+      if ((in.int32() & WITH_METADATA) != 0) {
+        Serialized.read(in);
+      }
+      return serializer.join(new Parts(file, frames), Serialized.readLast(in).manifest());
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
   private static byte[] next(Path file, FrameReader frames) throws IOException {
     if (!frames.next() || frames.skippedDamage() || !frames.frame().has(Frame.SNAPSHOT)) {
       throw damaged(file);

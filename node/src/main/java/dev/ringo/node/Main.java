@@ -4,6 +4,7 @@ import dev.ringo.node.backup.BackupCommand;
 import dev.ringo.node.backup.ErasureCommands;
 import dev.ringo.node.backup.ReadBackupCommands;
 import dev.ringo.node.backup.RestoreCommand;
+import dev.ringo.node.backup.SalvageCommand;
 import dev.ringo.node.bulk.ExportCommand;
 import dev.ringo.node.bulk.ImportCommand;
 import dev.ringo.node.bulk.ReadCommands;
@@ -75,7 +76,7 @@ public final class Main {
       List.of(
           ("start start-nodes create-node invite config create replicas retention delete put get head versions ls keys status"
                   + " erase erasures prove check-proof ring leave forget confirm-recovery scrub clock domains table token cat tail import export"
-                  + " backup backups verify-backup restore verify info completion")
+                  + " backup backups verify-backup restore salvage verify info completion")
               .split(" ", -1));
 
   public static void main(String[] args) {
@@ -126,6 +127,7 @@ public final class Main {
       case "export" -> ExportCommand.class;
       case "backup" -> BackupCommand.class;
       case "restore" -> RestoreCommand.class;
+      case "salvage" -> SalvageCommand.class;
       case "prove" -> ProveCommand.class;
       case "check-proof" -> CheckProofCommand.class;
       case "verify" -> VerifyCommand.class;

@@ -123,6 +123,11 @@ public final class TailQuarantine {
     return FileJournal.QUARANTINE_PREFIX + chunk.id() + "." + suffix;
   }
 
+  /** Whether a quarantined directory has a tail, rather than a whole replica. */
+  public static boolean isTail(Path directory) {
+    return directory.getFileName().toString().contains(MARKER);
+  }
+
   /** Returns the readable entries, numbered from 1. Owners limit the size of uncommitted ones. */
   private List<Batch> userEntriesAfter(PublishedReplica replica, long keep) {
     List<Batch> tail = new ArrayList<>();

@@ -1,5 +1,6 @@
 package dev.ringo.reader;
 
+import dev.ringo.format.file.CatalogFile;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.format.file.DirectoryFormat;
 import dev.ringo.format.file.EventReader;

@@ -159,6 +159,14 @@ public record ErasureLedger(
     return erasuresOf(creation, key, entry).findAny().isPresent();
   }
 
+  /**
+   * Like {@link #isErasedIn}, but also under the ids that a restore may have given to the entry.
+   */
+  public boolean mayBeErasedIn(String creation, byte[] key, EntryId entry) {
+    return isErasedIn(creation, key, entry)
+        || erasuresOfAliases(creation, key, entry).findAny().isPresent();
+  }
+
   /** Returns the ids of the erasures that cover an entry. */
   private Stream<String> erasuresOf(String creation, byte[] key, EntryId entry) {
     if (seconds.isEmpty() || creation.isEmpty()) {

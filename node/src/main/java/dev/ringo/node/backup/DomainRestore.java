@@ -1,8 +1,6 @@
 package dev.ringo.node.backup;
 
 import dev.ringo.format.EntryId;
-import dev.ringo.format.file.MetadataCodec;
-import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.backup.Backup.Piece;
 import dev.ringo.node.bulk.DomainEntries;
@@ -14,7 +12,6 @@ import dev.ringo.node.cli.Progress;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.node.cli.remote.Reply;
-import dev.ringo.node.cli.remote.Request;
 import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -138,15 +135,8 @@ final class DomainRestore {
     Entry entry = next.get();
     if (!erased.test(entry)) {
       count(entries);
-      String key = PercentEncoding.encode(entry.key());
-      Request request =
-          gateway
-              .post(path + "/" + key + "?restore=" + entry.id())
-              .with("Content-Type", "application/octet-stream");
-      if (!entry.metadata().isEmpty()) {
-        request.with("Ringo-Metadata", MetadataCodec.toBase64(entry.metadata()));
-      }
-      Reply.ok(request.send(entry.value(), entry.length()).text());
+      new RestoredPuts(gateway, path)
+          .single(entry.id(), entry.key(), entry.metadata(), entry.value(), entry.length());
     }
     next = entries.next();
   }
@@ -161,11 +151,7 @@ final class DomainRestore {
 
   /** Puts the entries up to the next blob in one request. */
   private void sendBatch(BackupEntries entries) {
-    gateway
-        .post(path + "?restore")
-        .with("Content-Type", "application/octet-stream")
-        .send(-1, out -> write(entries, out))
-        .text();
+    new RestoredPuts(gateway, path).batch(out -> write(entries, out));
   }
 
   private void write(BackupEntries entries, OutputStream out) throws IOException {

@@ -47,9 +47,13 @@ final class Listing {
 
   /** Lists once, without retries. */
   Listing(GatewayClient gateway) throws IOException {
+    this(gateway, PATH);
+  }
+
+  private Listing(GatewayClient gateway, String query) throws IOException {
     this.gateway = gateway;
     isConfirmed =
-        Boolean.TRUE.equals(gateway.get(PATH).list("domains", this::add).get("confirmed"));
+        Boolean.TRUE.equals(gateway.get(query).list("domains", this::add).get("confirmed"));
   }
 
   static Listing of(GatewayClient gateway) throws IOException {
@@ -66,6 +70,19 @@ final class Listing {
         return listing;
       }
     }
+  }
+
+  /** Lists only the domain or table with a path. Fails unless the cluster confirms the list. */
+  static Listing ofName(GatewayClient gateway, String path) throws IOException {
+    return new Retries()
+        .retry(
+            () -> {
+              Listing listing = new Listing(gateway, PATH + "&name=" + path);
+              if (!listing.isConfirmed) {
+                throw CommandFailure.temporary("a majority of the nodes must be reachable");
+              }
+              return listing;
+            });
   }
 
   private void add(Map<?, ?> line) {
@@ -103,6 +120,14 @@ final class Listing {
     return datasets().stream()
         .filter(line -> !line.containsKey("table"))
         .map(line -> Reply.text(line, "creation"));
+  }
+
+  boolean has(Part part) {
+    return datasets.containsKey(part.identity());
+  }
+
+  boolean hasExpiredChunks() {
+    return !expiries.isEmpty();
   }
 
   Expiry expiryOf(Part part) {

@@ -1,10 +1,9 @@
-package dev.ringo.reader;
+package dev.ringo.format.file;
 
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigSyntax;
-import dev.ringo.format.file.CheckedFile;
 import dev.ringo.ring.DomainName;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,10 +12,10 @@ import java.util.List;
 import java.util.Map;
 
 /** A node's file {@code catalog}; see {@code docs/disk-format.md}. Takes internal names. */
-record CatalogFile(Map<String, Object> fields) {
+public record CatalogFile(Map<String, Object> fields) {
 
   /** Reads the file in a node's directory; a missing one is empty. */
-  static CatalogFile of(Path node) throws IOException {
+  public static CatalogFile of(Path node) throws IOException {
     Path file = node.resolve("catalog");
     String json = Files.exists(file) ? CheckedFile.read(file) : "{}";
     try {
@@ -30,17 +29,17 @@ record CatalogFile(Map<String, Object> fields) {
     }
   }
 
-  boolean isDeleted(DomainName name) {
+  public boolean isDeleted(DomainName name) {
     return fields.get("deletions") instanceof Map<?, ?> all
         && all.get(name.baseName().latin1()) instanceof Number deletions
         && name.deletions() < deletions.intValue();
   }
 
-  boolean isBucket(DomainName name) {
+  public boolean isBucket(DomainName name) {
     return fields.get("buckets") instanceof List<?> all && all.contains(name.latin1());
   }
 
-  boolean isExpired(DomainName name, long chunk) {
+  public boolean isExpired(DomainName name, long chunk) {
     return fields.get("expired") instanceof Map<?, ?> all
         && all.get(name.latin1()) instanceof Map<?, ?> expired
         && chunk < ((Number) expired.get("first")).longValue()

@@ -1,0 +1,62 @@
+package dev.ringo.journal;
+
+import dev.ringo.format.file.InfoFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** Reads the files of a journal without an actor system, and without changing them. */
+public final class OfflineJournal {
+
+  /** A snapshot of the events up to a sequence number. */
+  public record Snapshot(long sequenceNumber, Object state) {}
+
+  private OfflineJournal() {}
+
+  /**
+   * Copies the directories whose last writes are only in the commit log, as after a power cut, and
+   * completes the copies. Omits their large values. Does nothing while the journal runs.
+   *
+   * @param copies an empty directory
+   */
+  public static void replayIntoCopies(Path root, Path copies) throws IOException {
+    if (JournalLock.isHeld(root)) {
+      return;
+    }
+    copy(root, "commit*", copies);
+    for (String name : Redo.findIncomplete(copies, root)) {
+      copy(
+          root.resolve(name),
+          "{%s,%s,%s*}".formatted(DataFile.NAME, InfoFile.NAME, FileSnapshots.PREFIX),
+          Files.createDirectory(copies.resolve(name)));
+      Redo.complete(copies.resolve(name));
+    }
+    Redo.rewriteAll(copies);
+  }
+
+  /** Copies without permissions, because the originals may be read-only. */
+  private static void copy(Path from, String glob, Path to) throws IOException {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(from, glob)) {
+      for (Path file : files) {
+        try (InputStream in = Files.newInputStream(file)) {
+          Files.copy(in, to.resolve(file.getFileName()));
+        }
+      }
+    }
+  }
+
+  /** Reads the newest snapshot in a directory, which must be in parts. Fails if it is damaged. */
+  public static Optional<Snapshot> readSnapshot(Path directory, PartSerializer serializer)
+      throws IOException {
+    Optional<FileSnapshots.Stored> newest = FileSnapshots.stored(directory).stream().findFirst();
+    return newest.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Snapshot(
+                newest.get().sequenceNumber(),
+                SnapshotFile.readParts(newest.get().file(), serializer)));
+  }
+}

@@ -1,0 +1,231 @@
+package dev.ringo.node.backup;
+
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
+import dev.ringo.format.file.EntryReader.Entry;
+import dev.ringo.format.file.MetadataCodec;
+import dev.ringo.format.file.StoredBlob;
+import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.node.backup.SalvageReport.Outcome;
+import dev.ringo.node.backup.SalvageSource.Replica;
+import dev.ringo.node.bulk.EntryStream;
+import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.remote.GatewayClient;
+import dev.ringo.node.cli.remote.Paths;
+import dev.ringo.node.cli.remote.Retries;
+import dev.ringo.objects.EntryKind;
+import dev.ringo.objects.ObjectEntry;
+import dev.ringo.objects.Upload;
+import dev.ringo.replication.ChunkInfo;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Restores the entries that a domain lacks, in order and with their ids. An entry is appended only
+ * if it continues its key's history in the cluster. So it never hides a later write, and a removed
+ * version stays removed, because compaction keeps the entry that ended it.
+ */
+final class DomainSalvage {
+
+  private static final int BATCH_ENTRIES = 5_000;
+  private static final int BATCH_BYTES = 8 << 20;
+
+  /** Makes native reads apply the deletions and overwrites of the S3 API. */
+  private static final String BUCKET_SETTINGS = "used:1,removals:1";
+
+  private final GatewayClient gateway;
+  private final String name;
+  private final SalvageSource source;
+  private final StoredIds stored;
+  private final Predicate<Frame> isErased;
+  private final SalvageReport report;
+
+  /** The multipart uploads of which a part was not imported. */
+  private final Set<EntryId> brokenUploads = new HashSet<>();
+
+  private boolean isMarkedAsBucket;
+
+  DomainSalvage(
+      GatewayClient gateway,
+      String name,
+      SalvageSource source,
+      StoredIds stored,
+      Predicate<Frame> isErased,
+      SalvageReport report) {
+    this.gateway = gateway;
+    this.name = name;
+    this.source = source;
+    this.stored = stored;
+    this.isErased = isErased;
+    this.report = report;
+  }
+
+  /** Imports the chunks' newest logs first, and then the entries that only other replicas have. */
+  void run(Collection<List<Replica>> chunks) throws IOException {
+    stored.refresh(key -> {});
+    List<SalvagedChunk.Fork> forks = new ArrayList<>();
+    for (List<Replica> replicas : chunks) {
+      forks.addAll(importAfter(0, replicas));
+    }
+    for (SalvagedChunk.Fork fork : forks) {
+      stored.beginLog();
+      importAfter(fork.common(), List.of(fork.replica()));
+    }
+  }
+
+  private List<SalvagedChunk.Fork> importAfter(long index, List<Replica> replicas)
+      throws IOException {
+    ChunkInfo info = replicas.get(0).info();
+    try (SalvagedChunk chunk = new SalvagedChunk(replicas, it -> report.add(Outcome.DAMAGED, it))) {
+      List<Entry> batch = new ArrayList<>();
+      long bytes = 0;
+      for (Optional<Entry> next = chunk.next(); next.isPresent(); next = chunk.next()) {
+        Entry entry = next.get();
+        if (entry.index() <= index) {
+          stored.markReached(entry.key(), describe(entry).origin());
+        } else if (isErased.test(entry.frame())) {
+          report.add(Outcome.ERASED, entry.key());
+        } else {
+          batch.add(entry);
+          bytes += entry.frame().length() + entry.metadata().size();
+          if (isLarge(entry) || batch.size() == BATCH_ENTRIES || bytes >= BATCH_BYTES) {
+            importBatch(info, batch);
+            batch.clear();
+            bytes = 0;
+          }
+        }
+      }
+      importBatch(info, batch);
+      return chunk.forks();
+    }
+  }
+
+  private static boolean isLarge(Entry entry) {
+    return entry.external().isPresent() || entry.frame().length() > EntryStream.MAX_IN_MEMORY;
+  }
+
+  private static ObjectEntry describe(Entry entry) {
+    return new ObjectEntry(entry.id(), entry.chunk(), 0, entry.metadata());
+  }
+
+  /**
+   * Imports entries of which only the last may be large. Each attempt first reads what has changed.
+   */
+  private void importBatch(ChunkInfo chunk, List<Entry> batch) throws IOException {
+    List<Entry> missing = selectMissing(batch);
+    if (missing.isEmpty()) {
+      return;
+    }
+    Entry last = missing.get(missing.size() - 1);
+    Optional<StoredBlob> blob =
+        last.external().isPresent()
+            ? source.findIntact(chunk, last.external().get())
+            : Optional.empty();
+    if (last.external().isPresent() && blob.isEmpty()) {
+      skip(missing.remove(missing.size() - 1), Outcome.DAMAGED);
+    }
+    for (Retries retries = new Retries(); ; ) {
+      stored.refresh(key -> {});
+      missing = selectMissing(missing);
+      try {
+        send(missing, blob);
+        break;
+      } catch (CommandFailure e) {
+        retries.backOff(e);
+      }
+    }
+    onImported(missing);
+  }
+
+  /** Returns the entries to import, and reports the others. */
+  private List<Entry> selectMissing(List<Entry> entries) throws IOException {
+    List<Entry> missing = new ArrayList<>();
+    Set<ByteBuffer> continued = new HashSet<>();
+    for (Entry entry : entries) {
+      byte[] key = entry.key();
+      ObjectEntry described = describe(entry);
+      EntryId id = described.origin();
+      boolean mayAppend = continued.contains(ByteBuffer.wrap(key)) || stored.mayAppend(key, id);
+      if (stored.contains(key, id) || (!mayAppend && stored.containsAlias(key, id))) {
+        stored.markReached(key, id);
+        report.add(Outcome.PRESENT, key);
+      } else if (!mayAppend) {
+        skip(entry, Outcome.CONFLICTING);
+      } else if (described.kind() == EntryKind.MANIFEST
+          && Upload.idOf(described).filter(brokenUploads::contains).isPresent()) {
+        skip(entry, Outcome.DAMAGED);
+      } else {
+        continued.add(ByteBuffer.wrap(key));
+        missing.add(entry);
+      }
+    }
+    return missing;
+  }
+
+  private void skip(Entry entry, Outcome reason) {
+    report.add(reason, entry.key());
+    if (describe(entry).kind() == EntryKind.PART) {
+      Upload.idOf(describe(entry)).ifPresent(brokenUploads::add);
+    }
+  }
+
+  private void send(List<Entry> entries, Optional<StoredBlob> blob) throws IOException {
+    if (!isMarkedAsBucket
+        && entries.stream().anyMatch(it -> !describe(it).attributes().isNative())) {
+      gateway
+          .post(Paths.RETENTION + name + "?bucket=" + PercentEncoding.encode(BUCKET_SETTINGS))
+          .text();
+      isMarkedAsBucket = true;
+    }
+    RestoredPuts puts = new RestoredPuts(gateway, Paths.DOMAINS + "/" + name);
+    List<Entry> small = entries.stream().filter(it -> !isLarge(it)).toList();
+    if (!small.isEmpty()) {
+      puts.batch(
+          out -> {
+            for (Entry entry : small) {
+              out.write(MetadataCodec.toFrame(entry.metadata()));
+              out.write(Frame.encode(entry.id(), 0, entry.key(), entry.value()));
+            }
+          });
+    }
+    for (Entry large : entries.subList(small.size(), entries.size())) {
+      puts.single(
+          large.id(),
+          large.key(),
+          large.metadata(),
+          blob.isPresent() ? blob.get().open() : new ByteArrayInputStream(large.value()),
+          blob.isPresent() ? blob.get().length() : large.value().length);
+    }
+  }
+
+  /** Restored puts have no conditions, so a concurrent put can only be reported. */
+  private void onImported(List<Entry> entries) throws IOException {
+    Map<ByteBuffer, Integer> expected = new HashMap<>();
+    for (Entry entry : entries) {
+      stored.markReached(entry.key(), describe(entry).origin());
+      report.add(Outcome.IMPORTED, entry.key());
+      expected.merge(ByteBuffer.wrap(entry.key()), 1, Integer::sum);
+    }
+    stored.refresh(
+        key -> expected.computeIfPresent(ByteBuffer.wrap(key), (same, count) -> count - 1));
+    expected.forEach(
+        (key, count) -> {
+          if (count < 0) {
+            report.notice(
+                "key "
+                    + PercentEncoding.encode(key.array())
+                    + " was written during its import: check its newest value");
+          }
+        });
+  }
+}

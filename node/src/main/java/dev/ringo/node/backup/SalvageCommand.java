@@ -1,0 +1,236 @@
+package dev.ringo.node.backup;
+
+import dev.ringo.format.Frame;
+import dev.ringo.format.backup.ErasureLedger;
+import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.node.backup.Backup.Part;
+import dev.ringo.node.backup.SalvageReport.Outcome;
+import dev.ringo.node.backup.SalvageSource.Replica;
+import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.ExitCode;
+import dev.ringo.node.cli.Json;
+import dev.ringo.node.cli.JsonOption;
+import dev.ringo.node.cli.remote.GatewayClient;
+import dev.ringo.node.cli.remote.Paths;
+import dev.ringo.node.cli.remote.Retries;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.ring.ChunkId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "salvage",
+    description = {
+      "Imports the values that only node directories or their quarantined replicas have.",
+      "Never changes the directories. Run the same command again to resume. Exits with 6 if"
+          + " values were skipped because they could undo later writes."
+    },
+    footer = {
+      "  ringo salvage old/4ad594cc5efbab13f5ff471b5d16b9c6",
+      "  ringo salvage old/*/ --only archive --as old-archive"
+    })
+public final class SalvageCommand implements Callable<Integer> {
+
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "DIR",
+      description = "Directories of nodes of one cluster, or quarantined replicas in them.")
+  private List<Path> directories;
+
+  @Option(names = "--only", paramLabel = "NAME", description = "Imports only this domain or table.")
+  private Optional<String> only = Optional.empty();
+
+  @Option(names = "--as", paramLabel = "NAME", description = "Imports it under another name.")
+  private Optional<String> newName = Optional.empty();
+
+  @Option(
+      names = "--absent-keys",
+      description = "Adds the keys that an existing table lacks, even if they were deleted.")
+  private boolean addsAbsentKeys;
+
+  @Option(
+      names = "--temp",
+      paramLabel = "DIR",
+      defaultValue = "${sys:java.io.tmpdir}",
+      description = "Where to keep temporary files: about 200 bytes per entry of a domain.")
+  private Path temp;
+
+  @Mixin private GatewayClient gateway;
+  @Mixin private JsonOption json;
+
+  private final SalvageSource source = new SalvageSource();
+
+  @Override
+  public Integer call() throws IOException {
+    if (newName.isPresent() && only.isEmpty()) {
+      throw CommandFailure.usage("--as " + newName.get() + ": requires --only NAME");
+    }
+    Path scratch = Files.createTempDirectory(temp, "ringo-salvage");
+    try {
+      for (Path directory : directories) {
+        source.add(directory.toRealPath(), scratch);
+      }
+      salvageAll(scratch);
+      return ExitCode.OK;
+    } finally {
+      try (Stream<Path> files = Files.walk(scratch)) {
+        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(file);
+        }
+      }
+    }
+  }
+
+  private void salvageAll(Path scratch) throws IOException {
+    List<List<Replica>> datasets =
+        source.datasets().stream()
+            .filter(it -> only.map(PercentEncoding::encode).map(pathOf(it)::equals).orElse(true))
+            .toList();
+    source.unreadable().forEach(SalvageCommand::printNotice);
+    if (datasets.isEmpty() && only.isPresent()) {
+      throw CommandFailure.notFound("the directories have no replica of " + only.get());
+    }
+    boolean isIncomplete = !source.unreadable().isEmpty();
+    long conflicts = 0;
+    for (List<Replica> replicas : datasets) {
+      SalvageReport report = new SalvageReport(pathOf(replicas), SalvageCommand::printNotice);
+      Listing listing = Listing.ofName(gateway, pathOf(replicas));
+      try {
+        salvage(replicas, listing, report, scratch);
+      } catch (CommandFailure e) {
+        report.notice(e.getMessage());
+        isIncomplete = true;
+      }
+      report.print(json);
+      isIncomplete |= report.count(Outcome.DAMAGED) > 0;
+      conflicts += report.count(Outcome.CONFLICTING);
+    }
+    if (isIncomplete) {
+      throw CommandFailure.failed("not everything could be imported: keep the directories");
+    } else if (conflicts > 0) {
+      throw CommandFailure.conflict(
+          conflicts
+              + " entries were skipped, because they could undo later writes: copy them with"
+              + " --only NAME --as COPY, or add --absent-keys for keys that a table lacks");
+    }
+  }
+
+  private static String pathOf(List<Replica> replicas) {
+    return PercentEncoding.encode(replicas.get(0).info().domain().baseName().bytes());
+  }
+
+  private void salvage(List<Replica> replicas, Listing listing, SalvageReport report, Path scratch)
+      throws IOException {
+    ChunkInfo info = replicas.get(0).info();
+    Part original = describe(info, pathOf(replicas));
+    if (source.isDeleted(info.domain()) || listing.wasDeleted(original)) {
+      report.notice("skipped, because it was deleted");
+      return;
+    }
+    String name = newName.map(PercentEncoding::encode).orElse(original.path());
+    Listing target = Listing.ofName(gateway, name);
+    // The chunks of a rebuilt domain have other numbers, and its name has another count of
+    // deletions.
+    if (!target.has(original)
+        && (target.hasExpiredChunks() || Listing.deletionsOf(name, gateway) > 0)) {
+      throw CommandFailure.failed(
+          "values of another " + name + " were deleted or have expired: use --as with a new name");
+    }
+    boolean isNew = target.datasets().isEmpty();
+    if (isNew) {
+      new Retries()
+          .retry(
+              () ->
+                  gateway
+                      .post(
+                          (info.isTable() ? Paths.TABLES : Paths.DOMAINS + "/")
+                              + name
+                              + original.createQuery())
+                      .text());
+      report.notice(
+          "created "
+              + name
+              + (info.isTable() ? "" : ", without a retention policy, locks or bucket settings"));
+    }
+    TreeMap<Long, List<Replica>> chunks =
+        replicas.stream()
+            .collect(
+                Collectors.groupingBy(it -> it.info().number(), TreeMap::new, Collectors.toList()));
+    long absent = info.at(chunks.lastKey()).minChunkCount() - chunks.size();
+    if (absent > 0 && !target.has(original)) {
+      report.notice(absent + " chunks have expired, or are in other directories");
+    }
+    if (chunks
+        .keySet()
+        .removeIf(it -> listing.expiryOf(original).has(it) || source.isExpired(info.at(it)))) {
+      report.notice("skipped the expired chunks");
+    }
+    if (info.isTable()) {
+      for (List<Replica> partition : chunks.values()) {
+        new TableSalvage(gateway, name, isNew || addsAbsentKeys, report).run(partition);
+      }
+    } else {
+      Predicate<Frame> isErased =
+          erasedIn(
+                  Stream.of(Stream.of(original.creation()), listing.creations(), target.creations())
+                      .flatMap(it -> it))
+              .or(entry -> source.isErased(info, entry));
+      try (StoredIds stored = new StoredIds(gateway, Paths.DOMAINS + "/" + name, scratch)) {
+        new DomainSalvage(gateway, name, source, stored, isErased, report).run(chunks.values());
+      }
+    }
+  }
+
+  /** Returns a domain or table as the gateway would list it. */
+  private static Part describe(ChunkInfo info, String path) {
+    return new Part(
+        Json.object(
+            "path",
+            path,
+            "id",
+            ChunkId.of(0, info.domain()).toString(),
+            "creation",
+            Long.toHexString(info.creation()),
+            "replicas",
+            info.nrepl() == ChunkInfo.ALL ? "all" : info.replicationFactor(),
+            "keycache",
+            info.keycache(),
+            "noindex",
+            info.noindex(),
+            "table",
+            info.isTable(),
+            "chunks",
+            info.partitions()),
+        List.of());
+  }
+
+  /**
+   * Matches the entries that the cluster has erased in any of the domains with these creation ids.
+   */
+  private Predicate<Frame> erasedIn(Stream<String> creations) throws IOException {
+    ErasureLedger ledger =
+        new Retries()
+            .retry(() -> ClusterErasures.read(gateway))
+            .toLedger(gateway, Optional.empty());
+    List<String> all = creations.distinct().toList();
+    return entry ->
+        all.stream().anyMatch(creation -> ledger.mayBeErasedIn(creation, entry.key(), entry.id()));
+  }
+
+  private static void printNotice(String notice) {
+    System.err.println("ringo salvage: " + notice);
+  }
+}

@@ -1,0 +1,69 @@
+package dev.ringo.node.backup;
+
+import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.node.cli.Json;
+import dev.ringo.node.cli.JsonOption;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.function.Consumer;
+
+/** What became of the entries of one domain or table. Not thread-safe. */
+final class SalvageReport {
+
+  enum Outcome {
+    IMPORTED,
+    PRESENT,
+    ERASED,
+    /** Not imported, because that could undo a later write. */
+    CONFLICTING,
+    DAMAGED;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** The number of conflicting entries, and of damaged ones, that are named. */
+  private static final int MAX_NAMED = 20;
+
+  private final Map<Outcome, Long> counts = new EnumMap<>(Outcome.class);
+  private final String path;
+  private final Consumer<String> notices;
+
+  SalvageReport(String path, Consumer<String> notices) {
+    this.path = path;
+    this.notices = notices;
+  }
+
+  void add(Outcome outcome, byte[] key) {
+    add(outcome, "key " + PercentEncoding.encode(key));
+  }
+
+  void add(Outcome outcome, String subject) {
+    if (counts.merge(outcome, 1L, Long::sum) <= MAX_NAMED
+        && (outcome == Outcome.CONFLICTING || outcome == Outcome.DAMAGED)) {
+      notice(outcome + ": " + subject);
+    }
+  }
+
+  void notice(String message) {
+    notices.accept(path + ": " + message);
+  }
+
+  long count(Outcome outcome) {
+    return counts.getOrDefault(outcome, 0L);
+  }
+
+  void print(JsonOption json) {
+    Map<String, Object> fields = Json.object("salvaged", path);
+    StringJoiner text = new StringJoiner(", ", path + ": ", "");
+    for (Outcome outcome : Outcome.values()) {
+      fields.put(outcome.toString(), count(outcome));
+      text.add(count(outcome) + " " + outcome);
+    }
+    json.report(text.toString(), fields);
+  }
+}

@@ -1,0 +1,165 @@
+package dev.ringo.node.backup;
+
+import dev.ringo.cluster.LogFiles;
+import dev.ringo.format.Frame;
+import dev.ringo.format.file.CatalogFile;
+import dev.ringo.format.file.ChunkFile;
+import dev.ringo.format.file.DirectoryFormat;
+import dev.ringo.format.file.ErasureFile;
+import dev.ringo.format.file.EventReader;
+import dev.ringo.format.file.InfoFile;
+import dev.ringo.format.file.StoredBlob;
+import dev.ringo.journal.FileJournal;
+import dev.ringo.journal.OfflineJournal;
+import dev.ringo.metadata.image.ErasuresImage;
+import dev.ringo.metadata.image.MetadataImage;
+import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.replica.TableReplica;
+import dev.ringo.replica.TailQuarantine;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.ring.BuiltInTables;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.storage.log.TableFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The replicas in some node directories, and the removals that these directories know of. */
+final class SalvageSource {
+
+  /** A replica of a chunk or partition. Its {@code directory} may be a temporary copy. */
+  record Replica(Path directory, ChunkInfo info) {
+    boolean isQuarantined() {
+      return SalvageSource.isQuarantined(directory);
+    }
+
+    /** Whether it has only discarded entries, whose indexes mean nothing. */
+    boolean isTail() {
+      return TailQuarantine.isTail(directory);
+    }
+  }
+
+  private final List<Path> nodes = new ArrayList<>();
+  private final List<Replica> replicas = new ArrayList<>();
+  private final List<MetadataImage> images = new ArrayList<>();
+  private final List<CatalogFile> catalogs = new ArrayList<>();
+  private final List<String> unreadable = new ArrayList<>();
+  private ErasuresImage erased = ErasuresImage.EMPTY;
+
+  /**
+   * Adds a node's directory, or only one quarantined replica in it. Writes to {@code scratch} only.
+   */
+  void add(Path path, Path scratch) throws IOException {
+    Path node = isQuarantined(path) ? path.getParent() : path;
+    if (Files.notExists(node.resolve(DirectoryFormat.FILE))) {
+      throw CommandFailure.usage(node + " is not a node directory");
+    }
+    DirectoryFormat.check(node);
+    nodes.add(node);
+    // These two files can lag behind the metadata log, but outlast its loss.
+    catalogs.add(CatalogFile.of(node));
+    new ErasureFile(node).read(erasure -> erased = erased.with(erasure));
+    LogFiles.readImage(node).ifPresent(images::add);
+    Path copies = Files.createTempDirectory(scratch, "node");
+    OfflineJournal.replayIntoCopies(node, copies);
+    try (Stream<Path> files = isQuarantined(path) ? Stream.of(path) : Files.list(node)) {
+      for (Path directory : files.filter(SalvageSource::isReplica).sorted().toList()) {
+        Path copy = copies.resolve(directory.getFileName());
+        try {
+          addReplica(Files.exists(copy) ? copy : directory);
+        } catch (IOException | RuntimeException e) {
+          unreadable.add(directory + " cannot be read: " + e.getMessage());
+        }
+      }
+    }
+  }
+
+  private static boolean isQuarantined(Path directory) {
+    return String.valueOf(directory.getFileName()).startsWith(FileJournal.QUARANTINE_PREFIX);
+  }
+
+  private static boolean isReplica(Path directory) {
+    String name = directory.getFileName().toString();
+    return EventReader.existsIn(directory)
+        && (isQuarantined(directory)
+            || ChunkId.ofDirectory(name).or(() -> TableReplica.chunkOf(name)).isPresent());
+  }
+
+  private void addReplica(Path directory) throws IOException {
+    String id = InfoFile.persistenceId(directory).orElse(directory.getFileName().toString());
+    boolean isTable = TableReplica.chunkOf(id).isPresent();
+    Optional<ChunkInfo> info =
+        isTable
+            ? Optional.ofNullable(TableFile.read(directory).log().info())
+            : ChunkFile.infoOf(directory);
+    if (info.isPresent()) {
+      replicas.add(new Replica(directory, info.get()));
+    } else if (!isTable) {
+      try (ChunkFile file = ChunkFile.read(directory, bytes -> {})) {
+        if (!file.damage().isEmpty() || file.trailingBytes() > 0) {
+          throw new IOException("no intact event names its domain");
+        }
+      }
+    }
+  }
+
+  /** Returns a message for each replica that belongs to no known domain or table. */
+  List<String> unreadable() {
+    return unreadable;
+  }
+
+  /** Returns the replicas of each domain and table. Omits those whose name was used again. */
+  List<List<Replica>> datasets() {
+    Map<DomainName, Integer> deletions = new HashMap<>();
+    replicas.stream()
+        .map(it -> it.info().domain())
+        .forEach(name -> deletions.merge(name.baseName(), name.deletions(), Math::max));
+    Map<String, List<Replica>> datasets = new TreeMap<>();
+    for (Replica replica : replicas) {
+      DomainName name = replica.info().domain();
+      if (name.deletions() == deletions.get(name.baseName())
+          && !BuiltInTables.ALL.contains(name.baseName())) {
+        datasets
+            .computeIfAbsent(
+                name.latin1() + " " + replica.info().creation(), any -> new ArrayList<>())
+            .add(replica);
+      }
+    }
+    return List.copyOf(datasets.values());
+  }
+
+  boolean isDeleted(DomainName internalName) {
+    return images.stream().anyMatch(image -> image.domains().isDeleted(internalName))
+        || catalogs.stream().anyMatch(it -> it.isDeleted(internalName));
+  }
+
+  boolean isExpired(ChunkInfo chunk) {
+    return images.stream()
+            .anyMatch(image -> image.domains().policy(chunk.domain()).isExpired(chunk.number()))
+        || catalogs.stream().anyMatch(it -> it.isExpired(chunk.domain(), chunk.number()));
+  }
+
+  boolean isErased(ChunkInfo chunk, Frame entry) {
+    return erased.isErased(chunk, entry)
+        || images.stream().anyMatch(image -> image.erasures().isErased(chunk, entry));
+  }
+
+  /** Finds an intact copy of a large value. Quarantine leaves these in the chunk's directory. */
+  Optional<StoredBlob> findIntact(ChunkInfo chunk, StoredBlob blob) throws IOException {
+    for (Path node : nodes) {
+      StoredBlob copy = blob.in(node.resolve(chunk.id().directoryName()));
+      if (copy.damage().isEmpty()) {
+        return Optional.of(copy);
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,94 @@
+package dev.ringo.node.backup;
+
+import dev.ringo.format.Frame;
+import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.node.backup.SalvageReport.Outcome;
+import dev.ringo.node.backup.SalvageSource.Replica;
+import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.ExitCode;
+import dev.ringo.node.cli.remote.Connections;
+import dev.ringo.node.cli.remote.GatewayClient;
+import dev.ringo.node.cli.remote.Paths;
+import dev.ringo.node.cli.remote.Retries;
+import dev.ringo.replication.ReplicaLog;
+import dev.ringo.storage.log.TableEntry;
+import dev.ringo.storage.log.TableFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Compares the keys of a table's replicas with the cluster's table. Never overwrites a key.
+ *
+ * @param addsKeys whether to import absent keys. A table does not remember which were deleted
+ */
+record TableSalvage(GatewayClient gateway, String name, boolean addsKeys, SalvageReport report) {
+
+  /** The state of a replica's log. */
+  private record Candidate(Replica replica, ReplicaLog log, boolean isComplete) {}
+
+  private static final Comparator<Candidate> BY_AGE =
+      Comparator.comparing((Candidate it) -> !it.replica().isQuarantined())
+          .thenComparing(Candidate::isComplete)
+          .thenComparing(it -> it.log().replicaSet().forced())
+          .thenComparing(it -> it.log().log().lastPosition());
+
+  /** Imports a partition's newest log, and reports the writes that only other replicas have. */
+  void run(List<Replica> replicas) throws IOException {
+    List<Candidate> candidates = new ArrayList<>();
+    for (Replica replica : replicas) {
+      TableFile file = TableFile.read(replica.directory());
+      candidates.add(new Candidate(replica, file.log(), file.entries().isComplete()));
+    }
+    candidates.sort(BY_AGE.reversed());
+    Candidate newest = candidates.remove(0);
+    importAfter(0, newest.replica());
+    // The newest log may have deleted the keys of the others.
+    TableSalvage comparison = new TableSalvage(gateway, name, false, report);
+    for (Candidate other : candidates) {
+      long common = other.replica().isTail() ? 0 : other.log().log().commonWith(newest.log().log());
+      if (common < other.log().log().last()) {
+        comparison.importAfter(common, other.replica());
+      }
+    }
+  }
+
+  private void importAfter(long version, Replica replica) throws IOException {
+    Retries retries = new Retries();
+    Iterator<TableEntry> entries = TableFile.read(replica.directory()).entries().map().live();
+    try (Connections<Map.Entry<byte[], Outcome>> connections =
+        new Connections<>(done -> report.add(done.getValue(), done.getKey()))) {
+      while (entries.hasNext()) {
+        TableEntry entry = entries.next();
+        if (entry.version() > version) {
+          Frame frame = entry.frame();
+          connections.send(
+              () -> Map.entry(frame.key(), retries.inParallel().retry(() -> importKey(frame))));
+        }
+      }
+      connections.awaitAll();
+    }
+  }
+
+  private Outcome importKey(Frame entry) throws IOException {
+    String item = Paths.TABLES + name + "/" + PercentEncoding.encode(entry.key());
+    if (addsKeys && TableRestore.putIfAbsent(gateway, item, entry.value())) {
+      return Outcome.IMPORTED;
+    }
+    try (InputStream value = gateway.get(item).body()) {
+      return Arrays.equals(value.readAllBytes(), entry.value())
+          ? Outcome.PRESENT
+          : Outcome.CONFLICTING;
+    } catch (CommandFailure e) {
+      if (e.exitCode() != ExitCode.NOT_FOUND) {
+        throw e;
+      }
+      return Outcome.CONFLICTING;
+    }
+  }
+}

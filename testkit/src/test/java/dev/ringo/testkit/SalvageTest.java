@@ -1,0 +1,356 @@
+package dev.ringo.testkit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import dev.ringo.bucket.MultipartUploads;
+import dev.ringo.bucket.ObjectStore;
+import dev.ringo.client.Codec;
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.Domain;
+import dev.ringo.client.EraseResult;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult;
+import dev.ringo.client.Table;
+import dev.ringo.client.TableOptions;
+import dev.ringo.client.Version;
+import dev.ringo.client.internal.Content;
+import dev.ringo.format.Metadata;
+import dev.ringo.format.file.ChunkFile;
+import dev.ringo.node.Main;
+import dev.ringo.node.cli.ExitCode;
+import dev.ringo.objects.Attributes;
+import dev.ringo.objects.Bucket;
+import dev.ringo.objects.Upload;
+import dev.ringo.objects.UploadedPart;
+import dev.ringo.objects.WriteOptions;
+import dev.ringo.retention.PolicyChange;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.testkit.harness.Directories;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("system")
+final class SalvageTest {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final DomainName EVENTS = DomainName.of("events");
+  private static final DomainName BUCKET = DomainName.of("bucket");
+  private static final DomainName DELETED = DomainName.of("deleted");
+  private static final Metadata TYPED = Metadata.NONE.withType("a/b");
+  private static final String LARGE = "large ".repeat(UploadedPart.MIN_BYTES / 5);
+
+  @TempDir private Path root;
+  @AutoClose private RingoCluster cluster;
+
+  private static <T> T await(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().orTimeout(2, TimeUnit.MINUTES).join();
+  }
+
+  private Domain<String, String> domain(String name) {
+    return cluster
+        .client(0)
+        .domain(name, Codec.utf8(), Codec.utf8())
+        .withPuts(PutOptions.within(TIMEOUT).withMetadata(TYPED));
+  }
+
+  private Table<String, String> table() {
+    return cluster.client(0).table("table", Codec.utf8(), Codec.utf8());
+  }
+
+  private void put(String key, String value) {
+    assertThat(await(domain("events").put(key, value))).isInstanceOf(PutResult.Stored.class);
+  }
+
+  private <T> List<T> all(Source<T, ?> source) {
+    return await(source.runWith(Sink.seq(), cluster.system(0)));
+  }
+
+  private List<String> entries(String domain) {
+    return all(
+        domain(domain)
+            .entries()
+            .map(it -> it.key() + "=" + (it.value().equals(LARGE) ? "LARGE" : it.value())));
+  }
+
+  private List<Version> versions(String key) {
+    return all(
+        cluster
+            .client(0)
+            .versions(EVENTS, key.getBytes(UTF_8), Optional.empty(), GetOptions.within(TIMEOUT)));
+  }
+
+  private List<DomainName> names() {
+    return await(cluster.client(0).domains(Optional.empty(), 10, TIMEOUT)).stream()
+        .map(it -> it.domain().baseName())
+        .toList();
+  }
+
+  private List<String> rows() {
+    return all(table().entries().map(it -> it.key() + "=" + it.value()));
+  }
+
+  private ObjectStore store() {
+    return new ObjectStore(cluster.system(0), TIMEOUT);
+  }
+
+  private Bucket bucket() {
+    return await(store().buckets().find(BUCKET));
+  }
+
+  private void putObject(String key, String value) {
+    await(
+        store().put(bucket(), key, Content.of(value.getBytes(UTF_8)), TYPED, WriteOptions.DEFAULT));
+  }
+
+  private void deleteObject(String key) {
+    await(store().delete(bucket(), key, Optional.empty(), WriteOptions.DEFAULT));
+  }
+
+  private void upload(String key) {
+    MultipartUploads uploads = store().uploads(bucket());
+    Upload upload = await(uploads.index().require(key, await(uploads.create(key, TYPED))));
+    SortedMap<Integer, String> etags = new TreeMap<>();
+    for (String part :
+        List.of(
+            LARGE.substring(0, UploadedPart.MIN_BYTES), LARGE.substring(UploadedPart.MIN_BYTES))) {
+      int number = etags.size() + 1;
+      etags.put(
+          number,
+          await(
+              uploads.putPart(upload, number, Content.of(part.getBytes(UTF_8)), Attributes.NONE)));
+    }
+    await(
+        uploads.complete(
+            key, upload.id(), etags, (it, parts) -> it.attributes(), WriteOptions.DEFAULT));
+  }
+
+  private void erase(String key) {
+    assertThat(await(cluster.client(0).erase(EVENTS, key.getBytes(UTF_8), TIMEOUT)))
+        .isInstanceOf(EraseResult.Erased.class);
+  }
+
+  private void start(int nodes, String... settings) {
+    cluster = RingoCluster.startOnDisk(nodes, settings);
+    await(cluster.client(0).create(EVENTS, CreateOptions.within(TIMEOUT)));
+    await(store().buckets().create(BUCKET, List.of()));
+    await(table().create(TableOptions.within(TIMEOUT).withPartitions(2)));
+  }
+
+  private Path directory(int node) {
+    return cluster.node(node).directory().orElseThrow();
+  }
+
+  /** Stops a node, and returns a copy of its directory. */
+  private Path stopAndCopy(int node, String name) throws IOException {
+    cluster.crash(node);
+    try (Stream<Path> files = Files.walk(directory(node))) {
+      for (Path file : files.toList()) {
+        Files.copy(file, root.resolve(name).resolve(directory(node).relativize(file)));
+      }
+    }
+    return root.resolve(name);
+  }
+
+  private static List<String> fingerprint(Path directory) throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
+      return files
+          .map(Path::toFile)
+          .map(it -> it + " " + it.length() + " " + it.lastModified())
+          .sorted()
+          .toList();
+    }
+  }
+
+  private int salvage(Object... options) {
+    String[] arguments =
+        Stream.concat(Stream.of("salvage", "--url", cluster.node(0).gateway()), Stream.of(options))
+            .map(Object::toString)
+            .toArray(String[]::new);
+    return Main.ringo(arguments).execute(arguments);
+  }
+
+  @Test
+  void lostWritesComeBackButUndoNothing() throws IOException {
+    // The small window gives the imported entries new ids.
+    start(
+        1,
+        "ringo.domain.deduplication-window=2",
+        "ringo.compaction.delay=300ms",
+        "ringo.compaction.seal-garbage=250000");
+    await(cluster.client(0).create(DELETED, CreateOptions.within(TIMEOUT)));
+    put("continued", "1");
+    putObject("removed", LARGE);
+    await(table().put("deleted", "1"));
+    Path before = stopAndCopy(0, "before");
+    cluster.restart(0);
+    put("continued", "2");
+    put("overwritten", "old");
+    put("erased", "secret");
+    put("large", LARGE);
+    put("continued", "3");
+    upload("parts");
+    await(table().put("live", "old"));
+    await(table().put("lost", "1"));
+    Path lost = stopAndCopy(0, "lost");
+    Directories.delete(directory(0));
+    Files.move(before, directory(0));
+    cluster.restart(0);
+    put("overwritten", "new");
+    put("later", "1");
+    put("later", "2");
+    erase("erased");
+    deleteObject("removed");
+    await(table().put("live", "new"));
+    await(table().delete("deleted"));
+    await(cluster.client(0).delete(DELETED, TIMEOUT));
+    Awaitility.await("the removed object to be compacted")
+        .atMost(TIMEOUT)
+        .until(
+            () ->
+                ChunkFile.of(directory(0), BUCKET, 0)
+                        .toFile()
+                        .list((in, name) -> name.startsWith("value-"))
+                        .length
+                    == 0);
+    // After a power cut, the last writes are only in the commit log.
+    try (FileChannel data =
+        FileChannel.open(ChunkFile.of(lost, EVENTS, 0).resolve("data"), StandardOpenOption.WRITE)) {
+      data.truncate(data.size() - 500);
+    }
+    List<String> files = fingerprint(lost);
+
+    for (int run = 0; run < 2; run++) {
+      assertThat(salvage(lost)).isEqualTo(ExitCode.CONFLICT);
+      assertThat(entries("events"))
+          .containsExactly(
+              "continued=1",
+              "overwritten=new",
+              "later=1",
+              "later=2",
+              "continued=2",
+              "large=LARGE",
+              "continued=3");
+      assertThat(entries("bucket")).containsExactly("parts=LARGE");
+      assertThat(rows()).containsExactly("live=new");
+    }
+    assertThat(names()).doesNotContain(DELETED);
+    assertThat(salvage(lost, "--only", "table", "--absent-keys")).isEqualTo(ExitCode.CONFLICT);
+    assertThat(rows()).containsExactlyInAnyOrder("live=new", "lost=1", "deleted=1");
+    assertThat(salvage(lost, "--only", "events", "--as", "copy")).isZero();
+    assertThat(entries("copy"))
+        .containsExactly(
+            "continued=1", "continued=2", "overwritten=old", "large=LARGE", "continued=3");
+    assertThat(fingerprint(lost)).isEqualTo(files);
+  }
+
+  @Test
+  void aClusterIsRebuiltFromItsReplicasAlone() throws IOException {
+    start(3, "ringo.domain.chunk-size=1MiB", "ringo.table.compaction-threshold=1KiB");
+    put("key", "rotten");
+    put("erased", "secret");
+    put("key", LARGE);
+    putObject("removed", "1");
+    putObject("object", "1");
+    await(table().put("deleted", "1"));
+    await(cluster.client(0).create(DELETED, CreateOptions.within(TIMEOUT)));
+    Path stale = stopAndCopy(2, "stale");
+    await(cluster.client(0).delete(DELETED, TIMEOUT));
+    for (int i = 0; i < 100; i++) {
+      put("key", "" + i);
+      await(table().put("key" + i % 7, "" + i));
+    }
+    IntStream.range(0, 300)
+        .mapToObj(i -> domain("events").put("key" + i, "v"))
+        .toList()
+        .forEach(SalvageTest::await);
+    put("key", LARGE);
+    put("key", "last");
+    erase("erased");
+    deleteObject("removed");
+    putObject("object", "2");
+    upload("parts");
+    await(table().delete("deleted"));
+    List<String> entries = entries("events");
+    List<Version> versions = versions("key");
+    List<String> rows = rows();
+    Path one = stopAndCopy(1, "one");
+    Path other = stopAndCopy(0, "other");
+    cluster.close();
+    Stream.of(stale, one, other).forEach(node -> Directories.delete(node.resolve("metadata")));
+    // No directory has everything. Only the stale one has the first entry, and the erased value.
+    Directories.delete(ChunkFile.of(one, EVENTS, 0));
+    Directories.delete(ChunkFile.of(other, EVENTS, 1));
+    Path data = ChunkFile.of(other, EVENTS, 0).resolve("data");
+    Files.writeString(
+        data,
+        Files.readString(data, StandardCharsets.ISO_8859_1).replace("rotten", "ROTTEN"),
+        StandardCharsets.ISO_8859_1);
+    cluster = RingoCluster.startOnDisk(1, "ringo.domain.chunk-size=2MiB");
+
+    for (int run = 0; run < 2; run++) {
+      assertThat(salvage(stale, one, other)).isZero();
+      assertThat(entries("events")).isEqualTo(entries).hasSize(404);
+      assertThat(versions("key")).isEqualTo(versions);
+      assertThat(entries("bucket")).containsExactly("object=2", "parts=LARGE");
+      assertThat(rows()).containsExactlyInAnyOrderElementsOf(rows).hasSize(7);
+      assertThat(names()).doesNotContain(DELETED);
+    }
+  }
+
+  @Test
+  void aQuarantinedReplicaIsImportedFromARunningNodeUntilItsChunkExpires() throws IOException {
+    start(1);
+    put("key", "1");
+    Path before = stopAndCopy(0, "before");
+    cluster.restart(0);
+    put("key", "2");
+    put("other", "old");
+    put("large", LARGE);
+    Path lost = stopAndCopy(0, "lost");
+    Directories.delete(directory(0));
+    Files.move(before, directory(0));
+    Files.move(
+        ChunkFile.of(lost, EVENTS, 0),
+        directory(0).resolve("damaged." + ChunkId.of(0, EVENTS) + ".1"));
+    cluster.restart(0);
+    put("other", "new");
+
+    assertThat(salvage(directory(0))).as("the large value is missing").isEqualTo(ExitCode.FAILED);
+    assertThat(entries("events")).containsExactly("key=1", "other=new", "key=2");
+
+    await(
+        cluster
+            .client(0)
+            .changePolicy(
+                EVENTS, List.of(PolicyChange.retentionTime(Duration.ofSeconds(1))), TIMEOUT));
+    Awaitility.await("the chunk to expire")
+        .atMost(TIMEOUT)
+        .ignoreExceptions()
+        .until(() -> entries("events").isEmpty());
+    assertThat(salvage(directory(0))).isZero();
+    assertThat(entries("events")).isEmpty();
+  }
+}
