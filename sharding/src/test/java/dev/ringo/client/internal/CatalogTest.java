@@ -9,9 +9,12 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.client.ChunkStatus;
+import dev.ringo.client.Codec;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult.AlreadyExists;
 import dev.ringo.client.CreateResult.Created;
+import dev.ringo.client.Domain;
+import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.PutOptions;
@@ -19,21 +22,32 @@ import dev.ringo.client.PutResult;
 import dev.ringo.client.PutResult.NotStored;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Value;
+import dev.ringo.client.ValueResult;
+import dev.ringo.client.ValuesResult;
 import dev.ringo.client.ValuesResult.Failed;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.monitoring.HealthHost;
 import dev.ringo.monitoring.LoadHost;
 import dev.ringo.monitoring.LoadSpan;
+import dev.ringo.replica.NodeDirectory;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.PolicyChange;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The catalog, which includes domains whose replicas are all lost. */
 @Tag("system")
@@ -140,6 +154,68 @@ final class CatalogTest {
                     .client(1)
                     .put(name, bytes("k"), bytes("v"), PutOptions.within(AWAIT_TIMEOUT))))
         .isInstanceOf(PutResult.Stored.class);
+  }
+
+  /** Two replicas of chunk 0 have missed its fence, and form its majority after the power cut. */
+  @Test
+  void anotherMajorityKnowsThatADomainHasContinued(@TempDir Path root) throws Exception {
+    List<NodeDirectory> nodes = new ArrayList<>();
+    ChunkId first = ChunkId.of(0, DOMAIN);
+    try (LocalCluster cluster =
+        LocalCluster.start(0, 0, Map.of("ringo.replication.forced-recovery-after", "3 s"))) {
+      for (int i = 0; i < 5; i++) {
+        nodes.add(NodeDirectory.create(root, NodeId.random()));
+        cluster.join(nodes.get(i));
+      }
+      cluster.create("events", CREATE);
+      put(cluster.client(0), "old");
+      nodes.sort(
+          Comparator.comparing(node -> Files.exists(node.path().resolve(first.directoryName()))));
+      nodes.subList(3, 5).forEach(node -> cluster.crash(cluster.indexOf(node.node())));
+      Awaitility.await("the next chunk")
+          .atMost(AWAIT_TIMEOUT)
+          .until(
+              () -> {
+                await(cluster.client(0).get(DOMAIN, bytes("k"), GetOptions.within(BRIEF)));
+                return Catalog.get(cluster.system(0)).chunks().contains(ChunkId.of(1, DOMAIN));
+              });
+      put(cluster.client(0), "continued");
+    }
+
+    try (LocalCluster cluster =
+        LocalCluster.start(0, 0, Map.of("ringo.replication.forced-recovery-after", "3 s"))) {
+      Stream.of(3, 4, 0).map(nodes::get).forEach(cluster::join);
+      RingoClient client = cluster.client(0);
+      Awaitility.await()
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> await(Catalog.get(cluster.system(0)).sync()));
+      Domain<String, String> domain =
+          client
+              .domain(DOMAIN, Codec.utf8(), Codec.utf8())
+              .withGets(GetOptions.within(AWAIT_TIMEOUT));
+      assertThat(await(domain.getLatest("k"))).isNotEqualTo(new ValueResult.Found<>("old"));
+      assertThat(put(client, "new").chunk()).isNotEqualTo(first);
+
+      DomainName other = DomainName.of("other");
+      assertThat(FailedResult.isNoSuchDomain(await(client.domain(other).get(bytes("k"))))).isTrue();
+      assertThat(await(client.create(other, CREATE.withReplicas(1)))).isInstanceOf(Created.class);
+
+      cluster.join(nodes.get(1));
+      Awaitility.await()
+          .atMost(AWAIT_TIMEOUT)
+          .untilAsserted(
+              () ->
+                  assertThat(await(domain.get("k")))
+                      .isEqualTo(
+                          new ValuesResult.Found<>(
+                              List.of("old", "continued", "new"), Optional.empty())));
+    }
+  }
+
+  private static PutResult.Stored put(RingoClient client, String value) throws Exception {
+    PutOptions options = PutOptions.within(AWAIT_TIMEOUT).withAck(PutOptions.Ack.ALL);
+    return (PutResult.Stored)
+        FailedResult.orThrow(await(client.put(DOMAIN, bytes("k"), bytes(value), options)));
   }
 
   @Test

@@ -167,6 +167,7 @@ final class MetadataLedger {
   private static boolean succeeds(MetadataSnapshot now, MetadataSnapshot before) {
     return now.incarnation().equals(before.incarnation())
         ? now.position().offset() > before.position().offset()
+            && DomainChanges.succeeds(now.image().domains(), before.image().domains())
             && Set.copyOf(now.cluster().forgotten()).containsAll(before.cluster().forgotten())
         : now.incarnation().continues(before.incarnation());
   }

@@ -90,6 +90,9 @@ final class MetadataScenario {
     for (int fault = 0; fault < FAULTS; fault++) {
       any().run(world.ledger::propose);
       any().run(world.ledger::sync);
+      if (fault % 2 == 0) {
+        any().run(replica -> DomainChanges.propose(replica, random.nextLong()));
+      }
       if (fault % 10 == 0) {
         any().run(world.ledger::enableTokens);
       }
