@@ -53,10 +53,6 @@
     </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>
-      <artifactId>akka-distributed-data_${scala.binary.version}</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-persistence_${scala.binary.version}</artifactId>
     </dependency>
     <dependency>

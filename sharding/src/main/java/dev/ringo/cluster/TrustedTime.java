@@ -14,10 +14,6 @@ import java.util.List;
  */
 public record TrustedTime(Instant clock, Duration delay, Instant resumed) {
 
-  public TrustedTime plus(Duration elapsed) {
-    return new TrustedTime(clock.plus(elapsed), delay, resumed);
-  }
-
   /** Returns the time that has certainly been reached. */
   public Instant reached() {
     return clock.minus(delay);

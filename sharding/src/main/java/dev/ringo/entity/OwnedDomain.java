@@ -233,7 +233,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
 
   /**
    * Reads all committed entries. The next chunk accepts puts before this log records it, so between
-   * the seal and that record, a majority of the catalog has to say whether it exists.
+   * the seal and that record, the metadata log has to say whether it exists.
    */
   private void readConfirmed(Read get) {
     if (!ownership.isSealCommitted() || ownership.isClosed()) {

@@ -70,7 +70,9 @@ final class ClockGuardTest {
     assertThat(timeAfterRestartAt(8).reached()).isEqualTo(tolerated);
     assertThat(timeAfterRestartAt(16).reached()).isEqualTo(tolerated);
 
-    TrustedTime later = timeAfterRestartAt(16).plus(Duration.ofHours(2));
+    TrustedTime start = timeAfterRestartAt(16);
+    TrustedTime later =
+        new TrustedTime(start.clock().plus(Duration.ofHours(2)), start.delay(), start.resumed());
     assertThat(later.reachedSince(hour(-1))).isEqualTo(tolerated.plus(Duration.ofHours(2)));
     assertThat(later.reachedSince(hour(8))).isEqualTo(hour(10));
     assertThat(later.reachedSince(hour(17))).isEqualTo(hour(18));

@@ -36,8 +36,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The {@link Expiry} of one domain on this node. Looks only at the replicas of expired chunks, of
@@ -61,8 +59,6 @@ final class DomainExpiry {
     /** Reports that {@link #mustClose} has become true for a chunk. */
     void close(ChunkId chunk);
   }
-
-  private static final Logger LOG = LoggerFactory.getLogger(Expiry.class);
 
   /** The time for all nodes to learn that a chunk has expired, before its replicas are dropped. */
   private static final Duration GRACE = Duration.ofSeconds(10);

@@ -258,15 +258,6 @@ final class ChunksTest {
     }
   }
 
-  private static PutReply putInto(ChunkId chunk, String key) {
-    EntryId id = EntryId.at(System.currentTimeMillis() / 1_000);
-    byte[] entry = Frame.encode(id, 0, bytes(key), value(0, 10));
-    TestProbe<PutReply> probe = TestProbe.create(cluster.system(0));
-    Owners.get(cluster.system(0))
-        .tell(new PutBatch(1, chunk, false, Origin.WRITER, entry, probe.ref()));
-    return probe.receiveMessage(AWAIT_TIMEOUT);
-  }
-
   @Test
   void aDomainContinuesWithTheNextChunkAndGetsFindAllChunksInTheirOrder() throws Exception {
     DomainName domain = cluster.create("long", CREATE);

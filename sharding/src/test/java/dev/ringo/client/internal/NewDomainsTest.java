@@ -4,16 +4,33 @@ import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.client.CreateOptions;
+import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("system")
 final class NewDomainsTest {
+
+  /** As after a recovery from an image that lacks them. */
+  @Test
+  void theChunksThatReplicasPublishReachTheLog() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
+      Catalog catalog = Catalog.get(cluster.system(0));
+      for (int i = 0; i < 100; i++) {
+        ChunkInfo first = new ChunkInfo(DomainName.of("d" + i), 0, 0, false, false, i);
+        Stream.of(first.at(1), first).forEach(catalog::publish);
+      }
+      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> catalog.chunks().size() == 200);
+    }
+  }
 
   @Test
   void theNodeThatCreatedADomainListsItImmediately() throws Exception {
