@@ -3,6 +3,7 @@ package dev.ringo.testkit.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.node.Main;
+import dev.ringo.node.cli.ExitCode;
 import dev.ringo.testkit.harness.NodeSpec;
 import dev.ringo.testkit.harness.ProcessHarness;
 import dev.ringo.testkit.harness.ProcessNode;
@@ -80,13 +81,17 @@ final class LastReplicaIT {
     assertThat(run("status").out()).contains("Add nodes").doesNotContain("Missing", "Restart");
 
     target.kill();
-    returnAsMajority(lost);
+    List<ProcessNode> returned = returnAsMajority(lost);
     target = harness.start(spec.withId(survivor.id()));
+    for (ProcessNode node : returned) {
+      assertThat(node.awaitExit(LIMIT)).isEqualTo(ExitCode.FAILED);
+      assertThat(node.log()).contains("an operator has forgotten this node");
+    }
+    List<ProcessNode> added = harness.start(2, spec);
     harness.awaitHealthy(LIMIT);
     assertRecovered(version, revoked);
-    assertThat(target.get("/mon/ring/health").path("quarantined").asInt()).isPositive();
 
-    replaceDisksBeforeForgetting(lost, survivor);
+    replaceDisksBeforeForgetting(added, survivor);
     assertRecovered(version, revoked);
   }
 
@@ -115,6 +120,9 @@ final class LastReplicaIT {
     awaitStatus("unavailable tables: prices", "ringo forget");
     await("GET", "/ready", "", 503);
     await("GET", PRICE, "", 503);
+    assertThat(await("GET", PRICE + "?partial", "", 200).body()).isEqualTo("old");
+    assertThat(ringo("get", "letters", "last", "--single")).startsWith("xxx");
+    await("GET", "/mon/data/letters/mistake?partial", "", 503);
     assertThat(ringo("forget", name(lost.get(0)), name(lost.get(1))))
         .contains("last writes: prices", "revoked token", "Nothing has been changed");
     assertThat(start).isNotDone();
@@ -128,6 +136,7 @@ final class LastReplicaIT {
     assertThat(ringo("get", "letters", "first")).startsWith("xxx");
     ringo("put", "letters", "after", "the loss");
     ringo("token", "revoke", "reader");
+    ringo("confirm-recovery");
     ringo("erase", "letters", "private");
     ringo("prove", "letters", "--since", root.resolve("before").toString());
     ringo("table", "create", "stock", "--partitions", "1");
@@ -135,19 +144,20 @@ final class LastReplicaIT {
   }
 
   /** The forgotten nodes form a cluster of their own, and continue the old log in new epochs. */
-  private void returnAsMajority(List<ProcessNode> lost) {
-    target = harness.start(lost.stream().map(node -> spec.withId(node.id())).toList()).get(0);
+  private List<ProcessNode> returnAsMajority(List<ProcessNode> lost) {
+    List<ProcessNode> returned =
+        harness.start(lost.stream().map(node -> spec.withId(node.id())).toList());
+    target = returned.get(0);
     setPrice("stale");
+    return returned;
   }
 
-  /** Loses the disks again. This time the survivor keeps running, and new stores join first. */
+  /** Loses the disks again. This time the survivor keeps running, and new stores start first. */
   private void replaceDisksBeforeForgetting(List<ProcessNode> lost, ProcessNode survivor)
       throws IOException {
-    List<ProcessNode> others =
-        harness.nodes().stream().filter(node -> !node.id().equals(survivor.id())).toList();
-    others.forEach(ProcessNode::kill);
+    lost.forEach(ProcessNode::kill);
     NodeSpec empty = spec.withData(Files.createDirectory(root.resolve("new")));
-    harness.start(List.of(empty.withId(lost.get(0).id()), empty));
+    List.of(empty.withId(lost.get(0).id()), empty).forEach(harness::launch);
     target = survivor;
     awaitStatus("unavailable tables: prices", name(lost.get(0)), name(lost.get(1)));
     ringo("forget", name(lost.get(0)), name(lost.get(1)), "--yes");
