@@ -292,7 +292,7 @@ final class NetworkPartitionIT {
       GatewayClient.of(harness, "split", new DomainHistory(), LIMIT).create("nrepl=2");
       harness.awaitHealthy();
 
-      nodes.subList(1, 3).forEach(other -> harness.refuse(isolated, other));
+      refuseFirst(harness, nodes);
       new RetryingWriter(List.of(nodes.get(1).gateway())).put("/mon/data/split/k", "majority", 0);
       Awaitility.await("a refusal")
           .atMost(LIMIT)
@@ -315,7 +315,7 @@ final class NetworkPartitionIT {
 
       // Both sides have downed each other by the time they are in contact again.
       List<ProcessNode> forgotten = nodes.subList(1, 3);
-      forgotten.forEach(other -> harness.refuse(isolated, other));
+      refuseFirst(harness, nodes);
       String[] names =
           forgotten.stream()
               .map(it -> "ringo-" + it.id() + "@" + it.gateway().getHost())
@@ -331,6 +331,13 @@ final class NetworkPartitionIT {
         assertThat(node.log()).contains("an operator has forgotten this node");
       }
     }
+  }
+
+  /** Pauses the nodes meanwhile, so that the links break together. */
+  private static void refuseFirst(ProcessHarness harness, List<ProcessNode> nodes) {
+    nodes.forEach(ProcessNode::stop);
+    nodes.stream().skip(1).forEach(other -> harness.refuse(nodes.get(0), other));
+    nodes.forEach(ProcessNode::resume);
   }
 
   /** Returns a name whose first chunk the ring places on some nodes, the owner's first. */

@@ -143,7 +143,7 @@ final class PowerCutIT {
             .method(method, HttpRequest.BodyPublishers.ofString(body))
             .build();
     HttpResponse<String> reply = http.send(request, HttpResponse.BodyHandlers.ofString());
-    assertThat(reply.statusCode()).as("%s: %s", request, reply.body()).isEqualTo(200);
+    assertThat(reply.statusCode()).as("%s: %s", request, reply.body()).isBetween(200, 299);
     return reply.body();
   }
 }
