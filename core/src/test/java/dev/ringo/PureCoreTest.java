@@ -22,7 +22,7 @@ class PureCoreTest {
   private static final String[] CORE = {
     "dev.ringo.ring..",
     "dev.ringo.format",
-    "dev.ringo.membership..",
+    "dev.ringo.metadata.membership..",
     "dev.ringo.replication..",
     "dev.ringo.lookup.."
   };

@@ -17,7 +17,6 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.extension.PermanentActor;
-import dev.ringo.membership.StoreId;
 import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.metadata.image.VoterId;
@@ -25,6 +24,7 @@ import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
 import dev.ringo.ring.NodeProfile;
 import dev.ringo.ring.Ring;
+import dev.ringo.ring.StoreId;
 import dev.ringo.rpc.ControlMessage;
 import java.time.Duration;
 import java.util.HashMap;
@@ -243,8 +243,9 @@ public final class ClusterView implements Extension {
     return image().forgottenStores().stream().map(it -> it.name().toString()).toList();
   }
 
-  public boolean reachesMajorityOfKnownNodes() {
-    return !log.isInMinority();
+  /** See {@link MetadataLog#isInMinority}. */
+  public boolean isInMinority() {
+    return log.isInMinority();
   }
 
   /**

@@ -1,8 +1,8 @@
 package dev.ringo.cluster;
 
-import dev.ringo.membership.StoreId;
 import dev.ringo.metadata.log.MetadataSnapshot;
 import dev.ringo.metadata.log.QuorumStatus;
+import dev.ringo.ring.StoreId;
 import java.util.List;
 import java.util.Optional;
 

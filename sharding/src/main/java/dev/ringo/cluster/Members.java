@@ -3,7 +3,7 @@ package dev.ringo.cluster;
 import akka.actor.Address;
 import akka.cluster.Cluster;
 import akka.cluster.Member;
-import dev.ringo.membership.StoreId;
+import dev.ringo.ring.StoreId;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;

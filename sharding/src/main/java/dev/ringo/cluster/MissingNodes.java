@@ -1,9 +1,9 @@
 package dev.ringo.cluster;
 
-import dev.ringo.membership.StoreId;
 import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.metadata.image.StoreRegistration;
+import dev.ringo.ring.StoreId;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

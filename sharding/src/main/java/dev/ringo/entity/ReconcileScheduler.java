@@ -7,7 +7,6 @@ import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
 import dev.ringo.entity.ChunkOwner.Reconcile;
 import dev.ringo.maintenance.retention.Expiry;
-import dev.ringo.membership.StoreId;
 import dev.ringo.replica.BackgroundTask;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
@@ -21,6 +20,7 @@ import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
+import dev.ringo.ring.StoreId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -168,7 +168,7 @@ final class ReconcileScheduler {
             view.awaitedStores(),
             view.image().forgottenStores().size(),
             catalog.countsVersion(),
-            catalog.countsVersion() > 0 && view.reachesMajorityOfKnownNodes(),
+            catalog.countsVersion() > 0 && !view.isInMinority(),
             mayRebalance());
     if (!state.equals(examinedState) || now() >= nextPass) {
       examineAll(state);

@@ -2,7 +2,6 @@ package dev.ringo.entity;
 
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
-import dev.ringo.membership.StoreId;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ReconcileQueue.Need;
@@ -10,6 +9,7 @@ import dev.ringo.replication.ReconcileQueue.Role;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaPlan;
 import dev.ringo.ring.NodeId;
+import dev.ringo.ring.StoreId;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

@@ -2,11 +2,11 @@ package dev.ringo.monitoring;
 
 import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.cluster.ClusterView;
-import dev.ringo.membership.StoreId;
 import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
+import dev.ringo.ring.StoreId;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;

@@ -7,7 +7,6 @@ import static dev.ringo.entity.ClosedReplicas.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.cluster.Membership;
-import dev.ringo.membership.StoreId;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ReconcileQueue.Need;
@@ -15,6 +14,7 @@ import dev.ringo.replication.ReconcileQueue.Role;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
+import dev.ringo.ring.StoreId;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

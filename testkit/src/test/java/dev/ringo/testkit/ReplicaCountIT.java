@@ -202,9 +202,7 @@ final class ReplicaCountIT {
                 .containsPattern("replica count: down to 1, \\d+ chunks? left"));
 
     cluster.crash(1);
-    eventually(
-        () ->
-            assertThat(ClusterView.get(cluster.system(0)).reachesMajorityOfKnownNodes()).isFalse());
+    eventually(() -> assertThat(ClusterView.get(cluster.system(0)).isInMinority()).isTrue());
     assertThat(
             join(cluster.client(0).setReplicaCount(DomainName.of("up"), 1, Duration.ofSeconds(1))))
         .isInstanceOfSatisfying(

@@ -1,9 +1,9 @@
 package dev.ringo.metadata.image;
 
-import dev.ringo.membership.StoreId;
 import dev.ringo.metadata.image.StoreRegistration.State;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
+import dev.ringo.ring.StoreId;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;

@@ -1,8 +1,8 @@
 package dev.ringo.metadata.image;
 
 import dev.ringo.format.CodecTag;
-import dev.ringo.membership.StoreId;
 import dev.ringo.metadata.image.StoreRegistration.State;
+import dev.ringo.ring.StoreId;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;

@@ -1,8 +1,8 @@
 package dev.ringo.metadata.image;
 
 import dev.ringo.format.CodecTag;
-import dev.ringo.membership.StoreId;
 import dev.ringo.ring.NodeName;
+import dev.ringo.ring.StoreId;
 
 /**
  * A store that belongs to the cluster, whether it is running or not.

@@ -1,8 +1,8 @@
 package dev.ringo.metadata.log;
 
 import dev.ringo.format.CodecTag;
-import dev.ringo.membership.StoreId;
 import dev.ringo.metadata.image.VoterId;
+import dev.ringo.ring.StoreId;
 import java.util.List;
 
 /** A message between members. It may be lost, delayed, duplicated or reordered. */

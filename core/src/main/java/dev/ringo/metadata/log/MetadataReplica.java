@@ -3,7 +3,6 @@ package dev.ringo.metadata.log;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.ringo.format.codec.BinaryCodec;
-import dev.ringo.membership.StoreId;
 import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.Incarnation;
 import dev.ringo.metadata.image.MetadataImage;
@@ -11,6 +10,7 @@ import dev.ringo.metadata.image.MetadataRecord;
 import dev.ringo.metadata.image.StoreLocation;
 import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.metadata.image.VoterId;
+import dev.ringo.ring.StoreId;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,9 +1,9 @@
 package dev.ringo.metadata.log;
 
-import dev.ringo.membership.StoreId;
 import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.VoterId;
 import dev.ringo.metadata.raft.VoterSet;
+import dev.ringo.ring.StoreId;
 import java.util.List;
 import java.util.OptionalLong;
 

@@ -1,9 +1,9 @@
 package dev.ringo.metadata.log;
 
-import dev.ringo.membership.StoreId;
 import dev.ringo.metadata.image.ClusterRecord;
 import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.metadata.image.StoreRegistration;
+import dev.ringo.ring.StoreId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

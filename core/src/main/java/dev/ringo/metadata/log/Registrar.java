@@ -2,13 +2,13 @@ package dev.ringo.metadata.log;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.ringo.membership.StoreId;
 import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.ClusterRecord;
 import dev.ringo.metadata.image.StoreLocation;
 import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.metadata.image.VoterId;
 import dev.ringo.metadata.image.VoterProgress;
+import dev.ringo.ring.StoreId;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,8 +1,8 @@
 package dev.ringo.metadata.log;
 
-import dev.ringo.membership.StoreId;
 import dev.ringo.metadata.image.Incarnation;
 import dev.ringo.metadata.image.VoterProgress;
+import dev.ringo.ring.StoreId;
 import java.util.Optional;
 
 /**

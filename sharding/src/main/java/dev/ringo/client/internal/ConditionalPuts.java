@@ -162,7 +162,7 @@ record ConditionalPuts(ClusterClient client) {
       if (read.page().mayBeIncomplete(Mode.ALL) && !missing.isEmpty()) {
         // A get can ignore the unacknowledged entries that such a node may bring back.
         return completedFuture(failed(Failure.MAY_HAVE_VALUES.withMissing(missing)));
-      } else if (!client.view.reachesMajorityOfKnownNodes()) {
+      } else if (client.view.isInMinority()) {
         return completedFuture(failed(NO_MAJORITY.withMissing(missing)));
       }
       last = last.onCondition(new PutCondition(read.chunk(), read.index(), true));

@@ -109,7 +109,7 @@ public record VersionRemovals(ObjectLog log, ClusterView view, DomainName domain
     removal.check().accept(version);
     if (version.isEmpty()) {
       return completedFuture(version);
-    } else if (!view.reachesMajorityOfKnownNodes()) {
+    } else if (view.isInMinority()) {
       throw new ReadException(NO_MAJORITY.withMissing(view.missing()));
     }
     return log.append(

@@ -205,7 +205,7 @@ final class DomainExpiry {
           && (replica.info().number() < policy.first() || isOpenTooLong(replica, policy));
     }
     firstEntrySeconds.remove(replica.info().id());
-    if (!view.reachesMajorityOfKnownNodes() || catalog.isRecoveryUnconfirmed()) {
+    if (view.isInMinority() || catalog.isRecoveryUnconfirmed()) {
       effects.examineAfter(RECHECK_INTERVAL);
     } else if (hasPassed(policy.lockEnd(), TrustedTime::reached)) {
       expire(replica, policy);

@@ -1,6 +1,5 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.membership.StoreId;
 import dev.ringo.metadata.image.ClusterRecord;
 import dev.ringo.metadata.image.Incarnation;
 import dev.ringo.metadata.image.MetadataRecord;
@@ -12,6 +11,7 @@ import dev.ringo.metadata.log.MetadataSnapshot;
 import dev.ringo.metadata.log.ProposalOutcome;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
+import dev.ringo.ring.StoreId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,5 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.membership.StoreId;
 import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.Incarnation;
 import dev.ringo.metadata.image.MetadataRecord;
@@ -11,6 +10,7 @@ import dev.ringo.metadata.storage.LogStorage;
 import dev.ringo.metadata.storage.MemoryLogStorage;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
+import dev.ringo.ring.StoreId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;

@@ -1,10 +1,10 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.membership.StoreId;
 import dev.ringo.metadata.image.ClusterRecord;
 import dev.ringo.metadata.image.Incarnation;
 import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.metadata.log.MetadataReplica;
+import dev.ringo.ring.StoreId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

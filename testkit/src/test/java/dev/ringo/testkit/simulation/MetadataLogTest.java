@@ -2,13 +2,13 @@ package dev.ringo.testkit.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.membership.StoreId;
 import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.ClusterRecord;
 import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.metadata.image.VoterId;
 import dev.ringo.metadata.log.MetadataReplica;
 import dev.ringo.metadata.log.ProposalOutcome;
+import dev.ringo.ring.StoreId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

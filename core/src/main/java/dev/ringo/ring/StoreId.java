@@ -1,7 +1,6 @@
-package dev.ringo.membership;
+package dev.ringo.ring;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import dev.ringo.ring.NodeId;
 import java.util.Comparator;
 
 /**

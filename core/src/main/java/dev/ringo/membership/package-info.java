@@ -1,4 +1,0 @@
-/**
- * The membership protocol as pure state machines, which both the actors and the simulation drive.
- */
-package dev.ringo.membership;
