@@ -18,6 +18,8 @@ import dev.ringo.client.Table;
 import dev.ringo.client.TableOptions;
 import dev.ringo.client.Version;
 import dev.ringo.client.internal.Content;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.embedded.RingoStore;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.node.Main;
@@ -65,19 +67,22 @@ final class SalvageTest {
   @TempDir private Path root;
   @AutoClose private RingoCluster cluster;
 
+  /** The node that receives the requests. */
+  private int via;
+
   private static <T> T await(CompletionStage<T> stage) {
     return stage.toCompletableFuture().orTimeout(2, TimeUnit.MINUTES).join();
   }
 
   private Domain<String, String> domain(String name) {
     return cluster
-        .client(0)
+        .client(via)
         .domain(name, Codec.utf8(), Codec.utf8())
         .withPuts(PutOptions.within(TIMEOUT).withMetadata(TYPED));
   }
 
   private Table<String, String> table() {
-    return cluster.client(0).table("table", Codec.utf8(), Codec.utf8());
+    return cluster.client(via).table("table", Codec.utf8(), Codec.utf8());
   }
 
   private void put(String key, String value) {
@@ -85,7 +90,7 @@ final class SalvageTest {
   }
 
   private <T> List<T> all(Source<T, ?> source) {
-    return await(source.runWith(Sink.seq(), cluster.system(0)));
+    return await(source.runWith(Sink.seq(), cluster.system(via)));
   }
 
   private List<String> entries(String domain) {
@@ -98,12 +103,12 @@ final class SalvageTest {
   private List<Version> versions(String key) {
     return all(
         cluster
-            .client(0)
+            .client(via)
             .versions(EVENTS, key.getBytes(UTF_8), Optional.empty(), GetOptions.within(TIMEOUT)));
   }
 
   private List<DomainName> names() {
-    return await(cluster.client(0).domains(Optional.empty(), 10, TIMEOUT)).stream()
+    return await(cluster.client(via).domains(Optional.empty(), 10, TIMEOUT)).stream()
         .map(it -> it.domain().baseName())
         .toList();
   }
@@ -113,7 +118,7 @@ final class SalvageTest {
   }
 
   private ObjectStore store() {
-    return new ObjectStore(cluster.system(0), TIMEOUT);
+    return new ObjectStore(cluster.system(via), TIMEOUT);
   }
 
   private Bucket bucket() {
@@ -148,13 +153,13 @@ final class SalvageTest {
   }
 
   private void erase(String key) {
-    assertThat(await(cluster.client(0).erase(EVENTS, key.getBytes(UTF_8), TIMEOUT)))
+    assertThat(await(cluster.client(via).erase(EVENTS, key.getBytes(UTF_8), TIMEOUT)))
         .isInstanceOf(EraseResult.Erased.class);
   }
 
   private void start(int nodes, String... settings) {
     cluster = RingoCluster.startOnDisk(nodes, settings);
-    await(cluster.client(0).create(EVENTS, CreateOptions.within(TIMEOUT)));
+    await(cluster.client(via).create(EVENTS, CreateOptions.within(TIMEOUT)));
     await(store().buckets().create(BUCKET, List.of()));
     await(table().create(TableOptions.within(TIMEOUT).withPartitions(2)));
   }
@@ -186,26 +191,27 @@ final class SalvageTest {
 
   private int salvage(Object... options) {
     String[] arguments =
-        Stream.concat(Stream.of("salvage", "--url", cluster.node(0).gateway()), Stream.of(options))
+        Stream.concat(
+                Stream.of("salvage", "--url", cluster.node(via).gateway()), Stream.of(options))
             .map(Object::toString)
             .toArray(String[]::new);
     return Main.ringo(arguments).execute(arguments);
   }
 
   @Test
-  void lostWritesComeBackButUndoNothing() throws IOException {
+  void theWritesOfForgottenNodesComeBackButUndoNothing() throws IOException {
     // The small window gives the imported entries new ids.
     start(
-        1,
+        3,
         "ringo.domain.deduplication-window=2",
         "ringo.compaction.delay=300ms",
         "ringo.compaction.seal-garbage=250000");
-    await(cluster.client(0).create(DELETED, CreateOptions.within(TIMEOUT)));
+    await(cluster.client(via).create(DELETED, CreateOptions.within(TIMEOUT)));
     put("continued", "1");
     putObject("removed", LARGE);
     await(table().put("deleted", "1"));
-    Path before = stopAndCopy(0, "before");
-    cluster.restart(0);
+    cluster.awaitHealthy();
+    cluster.crash(2);
     put("continued", "2");
     put("overwritten", "old");
     put("erased", "secret");
@@ -214,10 +220,17 @@ final class SalvageTest {
     upload("parts");
     await(table().put("live", "old"));
     await(table().put("lost", "1"));
+    cluster.crash(1);
     Path lost = stopAndCopy(0, "lost");
-    Directories.delete(directory(0));
-    Files.move(before, directory(0));
-    cluster.restart(0);
+    via = 2;
+    cluster.restart(via);
+    List<String> missing =
+        Awaitility.await()
+            .atMost(TIMEOUT)
+            .until(ClusterView.get(cluster.system(via))::missing, it -> it.size() == 2);
+    assertThat(await(cluster.client(via).forget(missing, TIMEOUT))).isTrue();
+    Awaitility.await().atMost(TIMEOUT).until(() -> await(RingoStore.isReady(cluster.system(via))));
+    await(cluster.client(via).confirmRecovery(TIMEOUT));
     put("overwritten", "new");
     put("later", "1");
     put("later", "2");
@@ -225,12 +238,12 @@ final class SalvageTest {
     deleteObject("removed");
     await(table().put("live", "new"));
     await(table().delete("deleted"));
-    await(cluster.client(0).delete(DELETED, TIMEOUT));
+    await(cluster.client(via).delete(DELETED, TIMEOUT));
     Awaitility.await("the removed object to be compacted")
         .atMost(TIMEOUT)
         .until(
             () ->
-                ChunkFile.of(directory(0), BUCKET, 0)
+                ChunkFile.of(directory(via), BUCKET, 0)
                         .toFile()
                         .list((in, name) -> name.startsWith("value-"))
                         .length
@@ -275,9 +288,9 @@ final class SalvageTest {
     putObject("removed", "1");
     putObject("object", "1");
     await(table().put("deleted", "1"));
-    await(cluster.client(0).create(DELETED, CreateOptions.within(TIMEOUT)));
+    await(cluster.client(via).create(DELETED, CreateOptions.within(TIMEOUT)));
     Path stale = stopAndCopy(2, "stale");
-    await(cluster.client(0).delete(DELETED, TIMEOUT));
+    await(cluster.client(via).delete(DELETED, TIMEOUT));
     for (int i = 0; i < 100; i++) {
       put("key", "" + i);
       await(table().put("key" + i % 7, "" + i));
@@ -343,7 +356,7 @@ final class SalvageTest {
 
     await(
         cluster
-            .client(0)
+            .client(via)
             .changePolicy(
                 EVENTS, List.of(PolicyChange.retentionTime(Duration.ofSeconds(1))), TIMEOUT));
     Awaitility.await("the chunk to expire")
