@@ -94,7 +94,7 @@ public class Ownership extends OwnershipState {
   /** See {@link #onReplicaCount}. */
   private int highestCount;
 
-  /** Whether a replica that is gone may have been dropped after a move to an absent node. */
+  /** Whether a replica that is gone may be on an absent store, as after a move. */
   private Predicate<ReplicaId> mayHaveMoved = replica -> false;
 
   /**

@@ -242,7 +242,7 @@ public final class ReplicaReconciler {
     present.removeIf(ownership::isGone);
     ownership.markAway(
         present.stream().filter(nodes::isAway).filter(nodes::mayReturn).collect(Collectors.toSet()),
-        replica -> isOnMember(replica) && nodes.absentNodes() > 0);
+        this::mayBeOnAbsentStore);
     List<ReplicaId> absent = present.stream().filter(this::mayAbandon).toList();
     if (absent.isEmpty()) {
       return;
@@ -252,6 +252,13 @@ public final class ReplicaReconciler {
     if (!ownership.replicas().hasMajority(present)) {
       absent.forEach(ownership::markGone);
     }
+  }
+
+  /** Whether a replica that its node denies having may have moved, or be on its earlier disk. */
+  private boolean mayBeOnAbsentStore(ReplicaId replica) {
+    return isOnMember(replica)
+        ? nodes.absentNodes() > 0
+        : nodes.stores().containsKey(replica.node()) && nodes.mayReturn(replica);
   }
 
   private boolean isOnMember(ReplicaId replica) {

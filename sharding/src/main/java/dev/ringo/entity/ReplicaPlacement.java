@@ -148,15 +148,18 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   }
 
   /**
-   * Whether most members of a domain's replica set have died. The others may lack entries, and a
-   * firewall can fake an exit, so they continue only once those nodes are forgotten or replaced.
+   * Whether a store that looks lost may alone have entries of a domain's chunk, and may still
+   * return: a firewall can fake an exit, and a disk that was replaced may only be unmounted.
    */
   private boolean awaitsOperator(ReplicaId replica) {
     StoreId store = new StoreId(replica.node(), replica.store());
     return !info.isTable()
         && !ownership.isKnownComplete()
-        && ownership.replicas().reachedByMajority(member -> isDead(member) ? 1 : 0) > 0
-        && view.image().find(store).isPresent();
+        && ownership
+                .replicas()
+                .reachedByMajority(it -> isRemoved(it) || ownership.isGone(it) ? 1 : 0)
+            > 0
+        && (settings.onDisk() ? !isDeclaredLost(replica) : view.image().find(store).isPresent());
   }
 
   @Override

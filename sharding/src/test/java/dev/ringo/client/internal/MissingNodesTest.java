@@ -78,20 +78,28 @@ final class MissingNodesTest {
   private static final PutOptions PUT = PutOptions.within(AWAIT_TIMEOUT);
   private static final PutOptions KEYED = PUT.withIdempotencyKey("two");
   private static final Map<String, Object> SOON =
-      Map.of("ringo.replication.forced-recovery-after", "3 s", "ringo.ring.rebalance-delay", "1 s");
+      Map.of(
+          "ringo.replication.forced-recovery-after",
+          "3 s",
+          "ringo.ring.rebalance-delay",
+          "1 s",
+          "ringo.replication.replace-after",
+          "1 h");
 
   @TempDir private Path root;
 
   /**
-   * Leaves a chunk with one of its three replicas, which is missing the key {@code two}. Member 1
+   * Leaves a chunk with one of its three replicas, which is missing the key {@code two}. Member 3
    * has this replica. Returns the directory of a missing node that has the key.
    */
   private NodeDirectory loseMajority(LocalCluster cluster, CreateOptions options) throws Exception {
-    List<NodeDirectory> directories = new ArrayList<>();
-    for (int i = 0; i < 3; i++) {
-      directories.add(NodeDirectory.create(root, NodeId.random()));
+    Map<NodeId, NodeDirectory> nodes = new HashMap<>();
+    for (int i = 0; i < 5; i++) {
+      NodeDirectory node = NodeDirectory.create(root, NodeId.random());
+      nodes.put(node.node(), node);
+      cluster.join(node);
     }
-    directories.forEach(cluster::join);
+    List<NodeId> holders = awaitFiveVoters(cluster).placement(CHUNK, 3);
     RingoClient client = cluster.client(0);
     await(client.create(DOMAIN, options));
     assertThat(await(client.put(DOMAIN, bytes("all"), bytes("v"), PUT.withAck(PutOptions.Ack.ALL))))
@@ -100,16 +108,68 @@ final class MissingNodesTest {
     assertThat(
             await(client.put(DOMAIN, bytes("next"), bytes("v"), PUT.withAck(PutOptions.Ack.ALL))))
         .isInstanceOf(Stored.class);
-    cluster.crash(1);
-    assertThat(await(client.put(DOMAIN, bytes("two"), bytes("v"), KEYED)))
-        .isInstanceOf(Stored.class);
-    cluster.crash(1, 1);
-    cluster.join(directories.get(0));
+    cluster.crash(cluster.indexOf(holders.get(0)));
+    Awaitility.await("a put without the first replica")
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> await(client.put(DOMAIN, bytes("two"), bytes("v"), KEYED)) instanceof Stored);
+    cluster.crash(cluster.indexOf(holders.get(1)));
+    cluster.crash(cluster.indexOf(holders.get(2)));
+    cluster.join(nodes.get(holders.get(0)));
     // A put that was resent to the old chunk has an unknown outcome.
     Awaitility.await("the domain to continue")
         .atMost(AWAIT_TIMEOUT)
         .until(() -> await(client.put(DOMAIN, bytes("one"), bytes("v"), PUT)) instanceof Stored);
-    return directories.get(1);
+    return nodes.get(holders.get(1));
+  }
+
+  private static Ring awaitFiveVoters(LocalCluster cluster) {
+    MetadataLog log = MetadataLog.get(cluster.system(0));
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> log.status().filter(it -> it.voters().voters().size() == 5).isPresent());
+    return Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(
+            () -> ClusterView.get(cluster.system(0)).membership().ring(),
+            it -> it.nodes().size() == 5);
+  }
+
+  /** The old disks may only be unmounted. */
+  @Test
+  void emptyDisksDoNotMakeSuchAValueAbsent(@TempDir Path empty) throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(0, 1, SOON)) {
+      loseMajority(cluster, CreateOptions.within(AWAIT_TIMEOUT));
+      for (String node : ClusterView.get(cluster.system(1)).missing()) {
+        cluster.join(NodeDirectory.create(empty, NodeName.parse(node).id()));
+      }
+      assertWaitsForForget(cluster.client(1));
+    }
+  }
+
+  /** A firewall can fake the exits. */
+  @Test
+  void provenExitsOfMostReplicasDoNotMakeAValueAbsent() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(5, 0, SOON)) {
+      List<NodeId> lost = awaitFiveVoters(cluster).placement(CHUNK, 3).subList(0, 2);
+      await(cluster.client(0).create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT)));
+      await(
+          cluster.client(0).put(DOMAIN, bytes("all"), bytes("v"), PUT.withAck(PutOptions.Ack.ALL)));
+      for (NodeId node : lost) {
+        cluster.suspend(cluster.indexOf(node), ReplicaHost.NAME);
+      }
+      lost.forEach(node -> cluster.crash(cluster.indexOf(node)));
+      assertWaitsForForget(cluster.client(0));
+    }
+  }
+
+  private static void assertWaitsForForget(RingoClient client) throws Exception {
+    Awaitility.await("the tail to stay unresolved")
+        .during(ONE_GET.multipliedBy(2))
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> get(client, "two").toString().contains("may have some"));
+    List<String> lost = await(client.health(AWAIT_TIMEOUT)).forgettable();
+    assertThat(await(client.forget(lost, AWAIT_TIMEOUT))).isTrue();
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> get(client, "two") instanceof Found);
   }
 
   private static ValuesResult<Value> get(RingoClient client, String key) throws Exception {
@@ -136,13 +196,13 @@ final class MissingNodesTest {
         }
       }
       // The node that is back cannot return its values while its replicas cannot be read.
-      Runnable merge = cluster.suspend(cluster.join(missing), ReplicaReader.NAME);
+      Runnable resume = cluster.suspend(cluster.join(missing), ReplicaReader.NAME);
       Awaitility.await("no node to be missing")
           .atMost(AWAIT_TIMEOUT)
           .until(() -> await(client.health(AWAIT_TIMEOUT)).missingNodes().isEmpty());
       ValuesResult<Value> none = new Found<>(List.of(), Optional.empty());
       assertThat(get(client, "two")).isNotEqualTo(none);
-      merge.run();
+      resume.run();
       ValuesResult<Value> first =
           Awaitility.await("the value to be back")
               .atMost(AWAIT_TIMEOUT)
@@ -232,7 +292,7 @@ final class MissingNodesTest {
     small.put("ringo.domain.chunk-size", 20_000);
     try (LocalCluster cluster = LocalCluster.start(0, 1, small)) {
       loseMajority(cluster, new CreateOptions(OptionalInt.empty(), true, false, AWAIT_TIMEOUT));
-      RingoClient client = cluster.client(1);
+      RingoClient client = cluster.client(3);
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
           .until(() -> !await(client.health(AWAIT_TIMEOUT)).missingNodes().isEmpty());
@@ -269,7 +329,7 @@ final class MissingNodesTest {
   @Test
   void aTableContinuesFromItsLastReplicaOnlyOnceAllLostNodesAreForgotten() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(5, 0, SOON)) {
-      Ring ring = ClusterView.get(cluster.system(0)).membership().ring();
+      Ring ring = awaitFiveVoters(cluster);
       Function<DomainName, List<Integer>> holdersOf =
           it ->
               ring.placement(ChunkId.of(0, it), 3).stream().map(cluster::indexOf).sorted().toList();
@@ -287,10 +347,6 @@ final class MissingNodesTest {
       FailedResult.orThrow(
           await(table.create(TableOptions.within(AWAIT_TIMEOUT).withPartitions(1))));
       FailedResult.orThrow(await(table.put("k", "v")));
-      MetadataLog log = MetadataLog.get(cluster.system(0));
-      Awaitility.await()
-          .atMost(AWAIT_TIMEOUT)
-          .until(() -> log.status().filter(it -> it.voters().voters().size() == 5).isPresent());
 
       // Otherwise the table could move off the nodes while they shut down.
       cluster.suspend(holders.get(1), ReplicaHost.NAME);
