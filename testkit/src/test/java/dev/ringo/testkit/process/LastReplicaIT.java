@@ -100,7 +100,8 @@ final class LastReplicaIT {
     harness.awaitHealthy(LIMIT);
     // Unlike the token of the harness, this one exists only in the metadata log.
     token = ringo("token", "create", "operator", "--admin", "*").strip();
-    ringo("create", "letters");
+    // Unlike the command, this also succeeds if an attempt that timed out has created it.
+    await("POST", "/mon/data/letters?create", "", 200);
     for (String key : List.of("first", "private", "mistake", "last")) {
       ringo("put", "letters", key, "x".repeat(12_000));
     }
