@@ -140,10 +140,7 @@ public final class Buckets {
   public CompletionStage<Bucket> change(Bucket bucket, List<PolicyChange> changes) {
     List<PolicyChange> all =
         Stream.concat(Stream.of(PolicyChange.MARK_BUCKET), changes.stream()).distinct().toList();
-    return client
-        .changePolicy(bucket.name(), all, timeout)
-        .thenApply(FailedResult::orThrow)
-        .thenCompose(any -> refresh(bucket));
+    return log.changePolicy(bucket.name(), all).thenCompose(any -> refresh(bucket));
   }
 
   /** Enables or suspends versioning. */

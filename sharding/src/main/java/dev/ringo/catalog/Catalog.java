@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,11 @@ public final class Catalog extends CatalogView implements Extension {
 
   /** The timeout of requests that their callers repeat. */
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(5);
+
+  /** The time for another creator of a name to finish, before it is taken for dead. */
+  private static final Duration CREATION_GRACE = Duration.ofSeconds(3);
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   private final MetadataLog log;
   private final ClusterView nodes;
@@ -127,6 +133,50 @@ public final class Catalog extends CatalogView implements Extension {
   }
 
   /**
+   * Like {@link #resolveName}, for a creator. Waits until no member uses a deleted predecessor.
+   *
+   * @param isAcceptable whether to join an incomplete creation. Any other is aborted unless it
+   *     completes soon
+   */
+  public CompletionStage<Optional<DomainName>> resolveNewName(
+      DomainName visibleName, Predicate<DomainImage> isAcceptable, Duration timeout) {
+    long abortAt = System.nanoTime() + Math.min(CREATION_GRACE.toNanos(), timeout.toNanos() / 2);
+    return sync(timeout)
+        .thenCompose(
+            isSynced ->
+                isSynced
+                    ? awaitOrAbortCreation(
+                        current(visibleName), isAcceptable, abortAt, timeout.dividedBy(2))
+                    : completedFuture(false))
+        .thenCompose(
+            isDecided -> {
+              Optional<DomainName> name =
+                  Optional.of(current(visibleName)).filter(any -> isDecided);
+              return name.filter(it -> it.deletions() > 0 && image().holderOf(it).isEmpty())
+                      .isPresent()
+                  ? log.awaitLeases().thenApply(any -> name)
+                  : completedFuture(name);
+            });
+  }
+
+  /** Returns false if the log does not respond. */
+  private CompletionStage<Boolean> awaitOrAbortCreation(
+      DomainName internalName,
+      Predicate<DomainImage> isAcceptable,
+      long abortAtNanos,
+      Duration timeout) {
+    if (image().findIncomplete(internalName).stream().allMatch(isAcceptable)) {
+      return completedFuture(true);
+    }
+    return System.nanoTime() - abortAtNanos < 0
+        ? nodes.after(
+            POLL_INTERVAL,
+            () -> awaitOrAbortCreation(internalName, isAcceptable, abortAtNanos, timeout))
+        : log.propose(new DomainRecord.AbortCreation(internalName), timeout)
+            .thenApply(ChunkPublisher::isDecided);
+  }
+
+  /**
    * Proposes the parameters and the first policy of a domain or table. Returns {@link
    * Decision#DONE} once the log has decided between all creators of the name.
    */
@@ -136,19 +186,27 @@ public final class Catalog extends CatalogView implements Extension {
         .thenApply(outcome -> outcome == Decision.CONFLICT ? Decision.DONE : outcome);
   }
 
-  /** Records a chunk of which this node has a replica, in the background, if the log lacks it. */
+  /** Records a chunk that has or had replicas, in the background, if the log lacks it. */
   public void publish(ChunkInfo chunk) {
     publisher.add(new AddChunk(chunk));
   }
 
-  /** Records a chunk if the log lacks it, and syncs. Returns false if either fails. */
+  /**
+   * Records a chunk if the log lacks it, and syncs. Returns false if either fails, or if the chunk
+   * belongs to another creation of its name.
+   */
   public CompletionStage<Boolean> publishAndSync(ChunkInfo chunk) {
     AddChunk record = new AddChunk(chunk);
     CompletionStage<Boolean> synced =
         record.check(log.image()) == Decision.DONE
             ? log.propose(record, ATTEMPT_TIMEOUT).thenApply(ChunkPublisher::isDecided)
             : sync();
-    return synced.thenApply(isSynced -> isSynced && find(chunk.domain()).isPresent());
+    return synced.thenApply(
+        isSynced ->
+            isSynced
+                && find(chunk.domain())
+                    .filter(it -> it.creation() == chunk.creation())
+                    .isPresent());
   }
 
   /**
@@ -167,7 +225,7 @@ public final class Catalog extends CatalogView implements Extension {
   public CompletionStage<Decision> delete(
       DomainName visibleName, boolean isTable, Duration timeout) {
     return decide(
-        visibleName,
+        () -> current(visibleName),
         timeout,
         (found, remaining) -> delete(found.name(), isTable, Optional.empty(), remaining));
   }
@@ -188,7 +246,7 @@ public final class Catalog extends CatalogView implements Extension {
   public CompletionStage<Decision> deleteIfEmpty(
       DomainName internalName, Duration timeout, Supplier<CompletionStage<Boolean>> isEmpty) {
     return decide(
-            internalName,
+            () -> internalName,
             timeout,
             (found, remaining) ->
                 moveFence(internalName, found.policy().fence().close(), remaining))
@@ -223,7 +281,7 @@ public final class Catalog extends CatalogView implements Extension {
   public CompletionStage<Decision> setReplicaCount(
       DomainName visibleName, int count, Duration timeout) {
     return decide(
-        visibleName,
+        () -> current(visibleName),
         timeout,
         (found, remaining) ->
             exceedsNodes(found.first(), count)
@@ -248,9 +306,9 @@ public final class Catalog extends CatalogView implements Extension {
    * Changes a domain's policy, or only brings {@link #policy} up to date if there are no changes.
    */
   public CompletionStage<Decision> changePolicy(
-      DomainName visibleName, List<PolicyChange> changes, Duration timeout) {
+      DomainName internalName, List<PolicyChange> changes, Duration timeout) {
     return decide(
-        visibleName,
+        () -> internalName,
         timeout,
         (found, remaining) -> {
           DomainRecord record = new ChangePolicy(found.name(), changes, found.policyOffset());
@@ -264,8 +322,8 @@ public final class Catalog extends CatalogView implements Extension {
    * Waits until no member uses a bucket's policy from before a completed change. Returns at once
    * for other domains.
    */
-  public CompletionStage<?> awaitLeases(DomainName name) {
-    return policy(current(name)).marksBucket() ? log.awaitLeases() : completedFuture(null);
+  public CompletionStage<?> awaitLeases(DomainName internalName) {
+    return policy(internalName).marksBucket() ? log.awaitLeases() : completedFuture(null);
   }
 
   /** Explains why the removal of data is paused and what to do; empty if it is not. */
@@ -281,6 +339,13 @@ public final class Catalog extends CatalogView implements Extension {
   /** Whether locks and holds may be missing, so that nothing may be removed. */
   public boolean isRecoveryUnconfirmed() {
     return log.image().cluster().isRecoveryUnconfirmed();
+  }
+
+  /** Syncs, and returns whether a policy is still current and removal is not paused. */
+  public CompletionStage<Boolean> mayRemoveUnder(DomainName internalName, RetentionPolicy seen) {
+    return sync()
+        .thenApply(
+            isSynced -> isSynced && policy(internalName).equals(seen) && removalPause().isEmpty());
   }
 
   /** Expires or retains a chunk in the background, unless the policy is no longer the one seen. */
@@ -313,25 +378,25 @@ public final class Catalog extends CatalogView implements Extension {
 
   /** Syncs and makes an attempt, and starts over while it conflicts with other changes. */
   private CompletionStage<Decision> decide(
-      DomainName visibleName, Duration timeout, Attempt attempt) {
+      Supplier<DomainName> internalName, Duration timeout, Attempt attempt) {
     long start = System.nanoTime();
     Supplier<Duration> remaining = () -> timeout.minusNanos(System.nanoTime() - start);
-    return resolveName(visibleName, timeout)
+    return sync(timeout)
         .thenCompose(
-            name -> {
+            isSynced -> {
               Duration left = remaining.get();
-              if (name.isEmpty() || left.isNegative()) {
+              if (!isSynced || left.isNegative()) {
                 return completedFuture(Decision.UNAVAILABLE);
               }
               return image()
-                  .find(name.get())
+                  .find(internalName.get())
                   .map(found -> attempt.run(found, left))
                   .orElse(completedFuture(Decision.NO_SUCH_DOMAIN));
             })
         .thenCompose(
             outcome ->
                 outcome == Decision.CONFLICT && !remaining.get().isNegative()
-                    ? decide(visibleName, remaining.get(), attempt)
+                    ? decide(internalName, remaining.get(), attempt)
                     : completedFuture(outcome));
   }
 

@@ -12,6 +12,7 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,11 +22,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The domains in this member's metadata image, with an index by chunk. Thread-safe. */
 class CatalogView {
+  private static final Logger LOG = LoggerFactory.getLogger(CatalogView.class);
+
   private final AtomicLong countsVersion = new AtomicLong();
   private final Map<ChunkId, DomainName> byChunk = new ConcurrentHashMap<>();
   private final List<Consumer<ChunkId>> chunkListeners = new ArrayList<>();
@@ -40,10 +46,38 @@ class CatalogView {
         .map(CatalogView::namesIn)
         .orElseGet(() -> Stream.concat(namesIn(before), namesIn(domains)))
         .distinct()
-        .forEach(name -> update(name, before));
+        .forEach(name -> update(name, before, delta.records().isEmpty()));
+    for (DomainName name : restoredBy(delta)) {
+      LOG.warn(
+          "{} was restored from its replicas without its policy: set its retention, locks, legal"
+              + " holds, bucket settings and replica count again",
+          name);
+    }
     if (delta.records().isEmpty()) {
       countsVersion.incrementAndGet();
     }
+  }
+
+  /** Returns the domains that a change adds without the record of their creation. */
+  static List<DomainName> restoredBy(MetadataDelta delta) {
+    Set<ChunkInfo> known = new HashSet<>();
+    List<DomainName> restored = new ArrayList<>();
+    for (MetadataRecord record : delta.records().orElse(List.of())) {
+      if (record instanceof DomainRecord.CreateDomain created) {
+        known.add(created.first());
+      } else if (record instanceof DomainRecord.AddChunk added) {
+        delta
+            .before()
+            .domains()
+            .holderOf(added.domain())
+            .map(DomainImage::first)
+            .ifPresent(known::add);
+        if (known.add(added.chunk().at(0))) {
+          restored.add(added.domain());
+        }
+      }
+    }
+    return restored;
   }
 
   private static Stream<DomainName> namesIn(List<MetadataRecord> records) {
@@ -57,12 +91,18 @@ class CatalogView {
         .map(DomainName::new);
   }
 
-  /** Handles each generation of a name from the earlier image to the current one. */
-  private void update(DomainName name, DomainsImage before) {
+  /**
+   * Handles each generation of a name from the earlier image to the current one. A snapshot may
+   * span any number of them, so it skips those that neither image has.
+   */
+  private void update(DomainName name, DomainsImage before, boolean isSnapshot) {
     int from = before.deletions().getOrDefault(name.latin1(), 0);
-    int was = before.current(name).deletions();
     int now = current(name).deletions();
-    for (int generation = Math.min(from, now); generation <= Math.max(was, now); generation++) {
+    IntStream generations =
+        isSnapshot
+            ? IntStream.of(before.current(name).deletions(), now).distinct()
+            : IntStream.rangeClosed(from, now);
+    for (int generation : generations.toArray()) {
       DomainName internalName = name.after(generation);
       Optional<DomainImage> old = before.find(internalName);
       Optional<DomainImage> updated = domains.find(internalName);

@@ -285,7 +285,8 @@ final class ReconcileScheduler {
     }
     // A recovery may have lost the record. A failed creation leaves an empty log.
     if (replica.log().last() > 0) {
-      catalog.publish(info);
+      // A closed chunk proves that the next one existed, even if no replica of that is left.
+      catalog.publish(replica.isClosed() ? info.at(info.number() + 1) : info);
     }
     if (!isMember()) {
       return Optional.empty();

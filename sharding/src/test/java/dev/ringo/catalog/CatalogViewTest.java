@@ -2,6 +2,7 @@ package dev.ringo.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.metadata.image.DomainRecord;
 import dev.ringo.metadata.image.DomainRecord.AddChunk;
 import dev.ringo.metadata.image.DomainRecord.ChangePolicy;
 import dev.ringo.metadata.image.DomainRecord.DeleteDomain;
@@ -89,6 +90,29 @@ final class CatalogViewTest {
     view.apply(new MetadataDelta(image, older, Optional.empty()));
     assertThat(view.chunks()).isEqualTo(before);
     assertThat(events).hasSize(6);
+  }
+
+  @Test
+  void aSnapshotSkipsPastGenerations() {
+    List<DomainName> events = new ArrayList<>();
+    view.subscribe(events::add);
+    MetadataImage later = new AddChunk(chunk(NAME.after(1000), 0)).applyTo(image, 0).orElseThrow();
+    view.apply(new MetadataDelta(image, later, Optional.empty()));
+    assertThat(events).containsExactly(NAME, NAME.after(1000));
+  }
+
+  @Test
+  void onlyADomainWithoutARecordOfItsCreationCountsAsRestored() {
+    MetadataRecord create = new DomainRecord.CreateDomain(chunk(NAME, 0), List.of());
+    MetadataRecord add = new AddChunk(chunk(NAME, 1));
+    assertThat(restoredBy(add)).containsExactly(NAME);
+    assertThat(restoredBy(create, add)).isEmpty();
+    apply(create);
+    assertThat(restoredBy(add)).isEmpty();
+  }
+
+  private List<DomainName> restoredBy(MetadataRecord... records) {
+    return CatalogView.restoredBy(new MetadataDelta(image, image, Optional.of(List.of(records))));
   }
 
   @Test

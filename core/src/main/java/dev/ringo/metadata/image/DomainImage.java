@@ -16,7 +16,10 @@ public record DomainImage(ChunkInfo first, long chunks, RetentionPolicy policy, 
     return first.domain();
   }
 
-  /** Whether requests can see it. Otherwise the next creator of its name completes its creation. */
+  /**
+   * Whether requests can see it. Otherwise the next creator of its name completes or aborts its
+   * creation.
+   */
   public boolean isCreated() {
     return chunks > 0;
   }

@@ -64,6 +64,24 @@ public sealed interface DomainRecord extends MetadataRecord {
   }
 
   /**
+   * Frees a name whose creation is incomplete. It counts as a deletion, which fences the creator
+   * and drops its empty replicas. After a recovery, they may not be empty.
+   */
+  @CodecTag(21)
+  record AbortCreation(DomainName domain) implements DomainRecord {
+    @Override
+    public Decision check(MetadataImage image) {
+      boolean isIncomplete = image.domains().findIncomplete(domain).isPresent();
+      return unlessPaused(isIncomplete ? Decision.DONE : Decision.CONFLICT, true, image);
+    }
+
+    @Override
+    public DomainsImage change(DomainsImage domains, long offset) {
+      return domains.without(domain);
+    }
+  }
+
+  /**
    * Records that a chunk and all before it have replicas, so that they are never created again. A
    * table's first partition stands for all of them.
    *
@@ -92,7 +110,9 @@ public sealed interface DomainRecord extends MetadataRecord {
     }
 
     private boolean extendsDomain(DomainImage known) {
-      return !chunk.isTable() && !known.first().isTable() && chunk.number() >= known.chunks();
+      return !chunk.isTable()
+          && known.first().equals(chunk.at(0))
+          && chunk.number() >= known.chunks();
     }
 
     @Override

@@ -29,6 +29,11 @@ public record DomainsImage(
     return holderOf(internalName).filter(it -> it.isCreated() && it.name().equals(internalName));
   }
 
+  /** Returns a domain or table whose creation has begun, but whose first chunk is not recorded. */
+  public Optional<DomainImage> findIncomplete(DomainName internalName) {
+    return holderOf(internalName).filter(it -> !it.isCreated() && it.name().equals(internalName));
+  }
+
   /** Returns the policy of a domain; the default one if there is no such domain. */
   public RetentionPolicy policy(DomainName internalName) {
     return find(internalName).map(DomainImage::policy).orElse(RetentionPolicy.NONE);

@@ -1,5 +1,6 @@
 package dev.ringo.objects.search;
 
+import dev.ringo.format.EntryId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,8 +31,12 @@ public final class IndexSearch {
     Optional<byte[]> read(IndexedEntry entry, boolean onlyHead);
   }
 
-  /** A page of keys, which is not empty if more follow. */
-  public record Keys(List<byte[]> list, boolean hasMore) {}
+  /**
+   * A page of keys, which is not empty if more follow.
+   *
+   * @param ids of one entry of each key that is not known to be erased
+   */
+  public record Keys(List<byte[]> list, List<EntryId> ids, boolean hasMore) {}
 
   /** The number of records that one request may pass, which takes some milliseconds. */
   private static final int MAX_WORK = 1 << 16;
@@ -68,18 +73,23 @@ public final class IndexSearch {
     boolean startsAtPrefix = Arrays.compareUnsigned(prefix, after) > 0;
     seek(startsAtPrefix ? prefix : after, startsAtPrefix ? 0 : Long.MAX_VALUE);
     List<byte[]> keys = new ArrayList<>();
+    List<EntryId> ids = new ArrayList<>();
     while (current != null && startsWith(current.key(), prefix)) {
       if (!keys.isEmpty() && (keys.size() == max || isExhausted())) {
-        return new Keys(keys, true);
+        return new Keys(keys, ids, true);
       }
       byte[] key = current.key();
-      if (mayBeLive(key) || isExhausted()) {
+      long id = current.summary().id();
+      if (index.isErased(current)) {
+        step();
+      } else if (mayBeLive(key) || isExhausted()) {
+        ids.add(new EntryId(id));
         keys.add(key);
         bytesLeft -= key.length;
         skipTo(key, Long.MAX_VALUE);
       }
     }
-    return new Keys(keys, false);
+    return new Keys(keys, ids, false);
   }
 
   private static boolean startsWith(byte[] key, byte[] prefix) {

@@ -82,6 +82,25 @@ final class DomainRecordTest {
   }
 
   @Test
+  void onlyAnIncompleteCreationIsAbortedAndItsCreatorIsFenced() {
+    apply(new CreateDomain(FIRST, List.of(PolicyChange.complianceLock(END))));
+    apply(new DomainRecord.AbortCreation(NAME));
+    assertRejected(new AddChunk(FIRST), Decision.NO_SUCH_DOMAIN);
+    ChunkInfo next = chunkOf(NAME.successor(), 8);
+    apply(new CreateDomain(next, List.of()));
+    assertRejected(new DomainRecord.AbortCreation(NAME), Decision.CONFLICT);
+    apply(new AddChunk(next));
+    assertRejected(new DomainRecord.AbortCreation(next.domain()), Decision.CONFLICT);
+  }
+
+  @Test
+  void aChunkOfAnotherCreationDoesNotExtendADomain() {
+    create();
+    assertRejected(new AddChunk(chunkOf(NAME, 8).at(1)), Decision.CONFLICT);
+    apply(new AddChunk(FIRST.at(1)));
+  }
+
+  @Test
   void lateRecordsNeitherReviveADomainNorAffectItsSuccessor() {
     create();
     DomainRecord keep = change(PolicyChange.retentionBytes(1));

@@ -245,7 +245,8 @@ public final class Tokens implements Extension {
     return log.propose(new TokenRecord.RevokeToken(name), timeout)
         .thenCompose(
             outcome ->
-                outcome == ProposalOutcome.APPLIED
+                // An earlier attempt may have removed the token a moment ago.
+                outcome == ProposalOutcome.APPLIED || outcome == ProposalOutcome.REJECTED
                     ? log.awaitLeases().thenApply(expired -> outcome)
                     : completedFuture(outcome));
   }

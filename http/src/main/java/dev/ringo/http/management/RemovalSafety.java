@@ -62,8 +62,10 @@ final class RemovalSafety {
     }
     if (health.metadata().isInMinority() || 2 * health.unreachable().size() >= health.nodes()) {
       risks.add("this node reaches no majority, so the cluster splits if the others still run");
-      risks.add("a recently revoked token may be valid again, and a new one may be lost");
+      risks.add(
+          "a recently revoked token may be valid until you revoke it again, and a new one may be lost");
       risks.add("recent locks, legal holds and erasures may have to be repeated");
+      risks.add("a recently created domain may lose its policy, object lock and bucket settings");
     }
     return risks;
   }

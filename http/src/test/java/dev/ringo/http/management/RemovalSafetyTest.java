@@ -82,7 +82,8 @@ final class RemovalSafetyTest {
     nodes = 3;
     assertThat(down()).isEqualTo("safe");
     nodes = 2;
-    assertThat(down()).contains("no majority", "revoked token", "locks", "confirm=true");
+    assertThat(down())
+        .contains("no majority", "revoked token", "locks", "object lock", "confirm=true");
   }
 
   @Test

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.IntFunction;
 
 /**
  * Selects the entries that a read returns.
@@ -36,7 +37,10 @@ public record Selection(
     @CodecTag(1)
     ALL,
 
-    /** A frame without value for each key, in the order of their unsigned bytes, each key once. */
+    /**
+     * A frame without value for each key, in the order of their unsigned bytes, each key once. In a
+     * domain, it has the id of one of the key's entries.
+     */
     @CodecTag(2)
     KEYS,
 
@@ -89,7 +93,7 @@ public record Selection(
       return new Found(List.of(Matches.toFrame(search.run(searches))), 0);
     }
     IndexSearch.Keys keys = search.keys(key, after, maxKeys);
-    Found page = page(keys.list().iterator(), maxKeys, maxBytes);
+    Found page = page(keys.list().iterator(), keys.ids()::get, maxKeys, maxBytes);
     return keys.hasMore() ? new Found(page.frames(), 1) : page;
   }
 
@@ -111,12 +115,17 @@ public record Selection(
    * @param sorted keys from {@link #lowerBound} on
    */
   public Found page(Iterator<byte[]> sorted, int maxEntries, int maxBytes) {
+    return page(sorted, any -> NO_ENTRY, maxEntries, maxBytes);
+  }
+
+  private Found page(
+      Iterator<byte[]> sorted, IntFunction<EntryId> ids, int maxEntries, int maxBytes) {
     List<byte[]> frames = new ArrayList<>();
     long bytes = 0;
     while (sorted.hasNext()) {
       byte[] next = sorted.next();
       if (hasKey(next)) {
-        byte[] frame = Frame.encode(NO_ENTRY, 0, next, NOTHING);
+        byte[] frame = Frame.encode(ids.apply(frames.size()), 0, next, NOTHING);
         bytes += frame.length;
         if (!frames.isEmpty() && (frames.size() == maxEntries || bytes > maxBytes)) {
           return new Found(frames, 1);

@@ -6,10 +6,12 @@ import dev.ringo.client.ScanCursor;
 import dev.ringo.client.ScanResult;
 import dev.ringo.client.Value;
 import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
 import dev.ringo.lookup.ChunkHits;
 import dev.ringo.objects.search.KeySearch;
+import dev.ringo.objects.search.Match;
 import dev.ringo.objects.search.Matches;
 import dev.ringo.replica.KeyPage;
 import dev.ringo.replica.ReplicaReader.ReadReply;
@@ -156,10 +158,14 @@ sealed interface ChunkRead {
             case ALL -> decodeEntries(read, reply, isErased);
             case SEARCHES ->
                 new Searched(
-                    Matches.fromFrame(reply.frames().get(0)),
+                    matchesOf(read, reply.frames(), isErased),
                     reply.chunks(),
                     reply.mayBeIncomplete());
-            case KEYS -> new Keys(KeyPage.of(reply), reply.chunks(), reply.mayBeIncomplete());
+            case KEYS ->
+                new Keys(
+                    keysOf(reply.frames(), reply.next() > 0, isErased),
+                    reply.chunks(),
+                    reply.mayBeIncomplete());
           });
     } catch (DamagedEntryException e) {
       return Optional.empty();
@@ -173,6 +179,25 @@ sealed interface ChunkRead {
       values.add(valueOf(read, scanOf(bytes, isErased)));
     }
     return values;
+  }
+
+  /** Like {@link #valuesOf}, for a listing. */
+  static KeyPage keysOf(List<byte[]> frames, boolean hasMore, Predicate<Frame> isErased) {
+    frames.forEach(frame -> checkNotErased(Frame.at(frame, 0), isErased));
+    return KeyPage.ofFrames(frames, hasMore);
+  }
+
+  /** Like {@link #valuesOf}, for searches. */
+  static List<Matches> matchesOf(ReadRequest read, List<byte[]> frames, Predicate<Frame> isErased) {
+    List<Matches> results = Matches.fromFrame(frames.get(0));
+    for (int i = 0; i < results.size(); i++) {
+      byte[] key = read.selection().searches().get(i).key();
+      for (Match match : results.get(i).list()) {
+        byte[] entry = Frame.encode(new EntryId(match.summary().id()), 0, key, new byte[0]);
+        checkNotErased(Frame.at(entry, 0), isErased);
+      }
+    }
+    return results;
   }
 
   private static ChunkRead decodeValues(
@@ -205,10 +230,14 @@ sealed interface ChunkRead {
   private static EntryScan scanOf(byte[] bytes, Predicate<Frame> isErased) {
     EntryScan scan = new EntryScan(bytes, 0);
     scan.next();
-    if (isErased.test(scan.frame())) {
+    checkNotErased(scan.frame(), isErased);
+    return scan;
+  }
+
+  private static void checkNotErased(Frame entry, Predicate<Frame> isErased) {
+    if (isErased.test(entry)) {
       throw new DamagedEntryException(0, "it is erased");
     }
-    return scan;
   }
 
   private static Value valueOf(ReadRequest read, EntryScan scan) {

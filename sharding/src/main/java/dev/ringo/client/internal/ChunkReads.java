@@ -5,8 +5,11 @@ import akka.actor.typed.DispatcherSelector;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.Value;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.objects.search.Matches;
 import dev.ringo.replica.ErasedKeys;
+import dev.ringo.replica.KeyPage;
 import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.LookupReply;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.ReplicaReader;
 import dev.ringo.replica.ReplicaReader.ReadReply;
@@ -198,6 +201,14 @@ final class ChunkReads {
   /** See {@link ChunkRead#valuesOf}. */
   List<Value> valuesOf(ReadRequest request, List<byte[]> entries) {
     return ChunkRead.valuesOf(request, entries, chunks.erasedIn(request.domain()));
+  }
+
+  KeyPage keysOf(ReadRequest request, LookupReply.Keys reply) {
+    return ChunkRead.keysOf(reply.frames(), reply.hasMore(), chunks.erasedIn(request.domain()));
+  }
+
+  List<Matches> matchesOf(ReadRequest request, LookupReply.Keys reply) {
+    return ChunkRead.matchesOf(request, reply.frames(), chunks.erasedIn(request.domain()));
   }
 
   private Optional<ChunkRead> decode(ReadRequest request, ReadReply reply) {

@@ -18,6 +18,7 @@ import dev.ringo.client.CreateResult.CreateFailed;
 import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.EraseResult;
 import dev.ringo.client.ErasureReport;
+import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.GetOptions;
@@ -46,6 +47,7 @@ import dev.ringo.format.Frame;
 import dev.ringo.format.Metadata;
 import dev.ringo.lookup.ChunkRange;
 import dev.ringo.lookup.ValueSearch.Mode;
+import dev.ringo.metadata.image.DomainImage;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.DefaultRetention;
 import dev.ringo.objects.search.KeySearch;
@@ -55,7 +57,6 @@ import dev.ringo.replica.BlobReader;
 import dev.ringo.replica.ErasedKeys;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.retention.Decision;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -167,26 +168,28 @@ final class ClusterClient extends StatusClient implements Extension {
         requests.checkNew(visibleName),
         CreateFailed::new,
         () ->
-            catalog
-                .resolveName(visibleName, options.timeout())
-                .thenCompose(
-                    internalName ->
-                        internalName.isPresent()
-                            ? createAs(internalName.get(), options, deadline)
-                            : completedFuture(
-                                new CreateFailed(Refusals.of(Decision.UNAVAILABLE)))));
+            DomainChanges.withNewName(
+                catalog,
+                visibleName,
+                other -> hasOptions(other, options),
+                deadline,
+                CreateFailed::new,
+                internalName -> createAs(internalName, options, deadline)));
+  }
+
+  private boolean hasOptions(DomainImage domain, CreateOptions options) {
+    return domain.first().equals(firstChunk(domain.name(), options, domain.first().creation()))
+        && domain.policy().equals(RetentionPolicy.NONE.with(options.policy()));
+  }
+
+  private ChunkInfo firstChunk(DomainName domain, CreateOptions options, long creation) {
+    int nrepl = ChunkInfo.nreplOf(options.replicas().orElse(replicas));
+    return new ChunkInfo(domain, 0, nrepl, options.keycache(), options.noindex(), creation);
   }
 
   private CompletionStage<CreateResult> createAs(
       DomainName domain, CreateOptions options, long deadline) {
-    ChunkInfo info =
-        new ChunkInfo(
-            domain,
-            0,
-            ChunkInfo.nreplOf(options.replicas().orElse(replicas)),
-            options.keycache(),
-            options.noindex(),
-            ThreadLocalRandom.current().nextLong());
+    ChunkInfo info = firstChunk(domain, options, ThreadLocalRandom.current().nextLong());
     return new DomainChanges(this, catalog)
         .create(
             info,
@@ -394,21 +397,33 @@ final class ClusterClient extends StatusClient implements Extension {
   @Override
   public CompletionStage<ValuesResult<Value>> getVersion(
       DomainName domain, byte[] key, EntryId id, GetOptions options) {
-    return minority.values(Mode.FIRST, options, () -> findVersion(domain, key, id, options));
+    return minority.values(
+        Mode.FIRST,
+        options,
+        () -> lookUp(domain, options, internalName -> findVersion(internalName, key, id, options)));
+  }
+
+  /** Runs a read with the domain's current internal name and policy. */
+  private <T> CompletionStage<ValuesResult<T>> lookUp(
+      DomainName visibleName,
+      GetOptions options,
+      Function<DomainName, CompletionStage<ValuesResult<T>>> read) {
+    return byName.send(
+        visibleName,
+        options.timeout(),
+        ValuesResult.Failed::new,
+        internalName ->
+            gate.lookUp(
+                internalName, options, ValuesResult.Failed::new, () -> read.apply(internalName)));
   }
 
   private CompletionStage<ValuesResult<Value>> findVersion(
-      DomainName domain, byte[] key, EntryId id, GetOptions options) {
-    DomainName internalName = catalog.current(domain);
+      DomainName internalName, byte[] key, EntryId id, GetOptions options) {
     return options.isRaw()
             || !catalog.policy(internalName).marksBucket()
             || requests.checkRead(key).isPresent()
-        ? super.getVersion(domain, key, id, options)
-        : gate.lookUp(
-            internalName,
-            options,
-            ValuesResult.Failed::new,
-            () -> new NativeView(this, internalName, options).version(key, id));
+        ? super.getVersion(internalName, key, id, options)
+        : new NativeView(this, internalName, options).version(key, id);
   }
 
   /**
@@ -417,7 +432,24 @@ final class ClusterClient extends StatusClient implements Extension {
   @Override
   public Source<Version, NotUsed> versions(
       DomainName domain, byte[] key, Optional<EntryId> after, GetOptions options) {
-    DomainName internalName = catalog.current(domain);
+    return Paged.all(
+            () ->
+                confirmName(domain, options).thenApply(name -> new Paged<>(name, Optional.empty())))
+        .flatMapConcat(internalName -> versionsIn(internalName, key, after, options));
+  }
+
+  /** Returns the current internal name, or fails with a {@link ReadException}. */
+  private CompletionStage<DomainName> confirmName(DomainName visibleName, GetOptions options) {
+    return lookUp(
+            visibleName,
+            options,
+            any -> completedFuture(new ValuesResult.Found<>(List.of(), Optional.empty())))
+        .thenApply(FailedResult::orThrow)
+        .thenApply(confirmed -> catalog.current(visibleName));
+  }
+
+  private Source<Version, NotUsed> versionsIn(
+      DomainName internalName, byte[] key, Optional<EntryId> after, GetOptions options) {
     boolean isIndexed =
         catalog
             .find(internalName)
@@ -429,7 +461,7 @@ final class ClusterClient extends StatusClient implements Extension {
             && view.missing().isEmpty()
             && requests.check(key).isEmpty()
         ? new NativeView(this, internalName, options).versions(key, after)
-        : super.versions(domain, key, after, options);
+        : super.versions(internalName, key, after, options);
   }
 
   private CompletionStage<ValuesResult<Value>> getByName(

@@ -6,12 +6,14 @@ import dev.ringo.client.CreateResult.CreateFailed;
 import dev.ringo.client.DeleteResult;
 import dev.ringo.client.DeleteResult.Deleted;
 import dev.ringo.client.DeleteResult.NotDeleted;
+import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure;
 import dev.ringo.client.PolicyResult;
 import dev.ringo.client.ReplicaCountResult;
 import dev.ringo.client.ReplicaCountResult.Count;
 import dev.ringo.client.ReplicaCountResult.CountFailed;
 import dev.ringo.cluster.ClusterClock;
+import dev.ringo.metadata.image.DomainImage;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.PolicyChange;
@@ -24,10 +26,46 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Validates creations, deletions and policy changes, and maps their outcomes to results. */
 record DomainChanges(StatusClient client, Catalog catalog) {
+
+  /**
+   * Runs the creation of a domain or table under its next internal name. If another creator aborts
+   * it, it joins that one, so that two creators never keep aborting each other.
+   *
+   * @param isSame whether an incomplete creation has the requested parameters and policy
+   */
+  static <T> CompletionStage<T> withNewName(
+      Catalog catalog,
+      DomainName visibleName,
+      Predicate<DomainImage> isSame,
+      long deadline,
+      Function<Failure, T> failed,
+      Function<DomainName, CompletionStage<T>> creation) {
+    return catalog
+        .resolveNewName(visibleName, isSame, Erasures.remaining(deadline))
+        .thenCompose(
+            name -> {
+              if (name.isEmpty()) {
+                return CompletableFuture.completedFuture(
+                    failed.apply(Refusals.of(Decision.UNAVAILABLE)));
+              }
+              return creation
+                  .apply(name.get())
+                  .thenCompose(
+                      result ->
+                          result instanceof FailedResult
+                                  && catalog.isDeleted(name.get())
+                                  && deadline - System.nanoTime() > 0
+                              ? withNewName(
+                                  catalog, visibleName, any -> true, deadline, failed, creation)
+                              : CompletableFuture.completedFuture(result));
+            });
+  }
 
   /** Runs the creation of a domain, which gets all of a policy or is not created. */
   CompletionStage<CreateResult> create(
@@ -72,6 +110,19 @@ record DomainChanges(StatusClient client, Catalog catalog) {
                     : new NotDeleted(Refusals.ofDeletion(outcome, catalog, catalog.current(name))));
   }
 
+  CompletionStage<PolicyResult> changePolicyByName(
+      DomainName visibleName, List<PolicyChange> changes, Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    return catalog
+        .resolveName(visibleName, timeout)
+        .thenCompose(
+            name ->
+                name.isPresent()
+                    ? changePolicy(name.get(), changes, Erasures.remaining(deadline))
+                    : policyAfter(Decision.UNAVAILABLE, visibleName, deadline));
+  }
+
+  /** Takes an internal name, and never changes a successor. */
   CompletionStage<PolicyResult> changePolicy(
       DomainName domain, List<PolicyChange> changes, Duration timeout) {
     Optional<Failure> invalid = validate(changes);
@@ -86,7 +137,7 @@ record DomainChanges(StatusClient client, Catalog catalog) {
                 outcome == Decision.DONE && !changes.isEmpty()
                     ? catalog.awaitLeases(domain).thenApply(any -> outcome)
                     : CompletableFuture.completedFuture(outcome))
-        .thenCompose(outcome -> policyAfter(outcome, catalog.current(domain), deadline));
+        .thenCompose(outcome -> policyAfter(outcome, domain, deadline));
   }
 
   private CompletionStage<PolicyResult> policyAfter(

@@ -103,7 +103,7 @@ record Erasures(StatusClient client) {
   CompletionStage<EraseResult> erase(DomainName domain, byte[] key, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
     Target target = new Target(key, Optional.empty(), 0);
-    return checkLocks(domain, key, List.of(), deadline)
+    return checkLocks(client.changePolicy(domain, List.of(), timeout), key)
         .thenCompose(
             allowed -> {
               Duration half = remaining(deadline).dividedBy(2);
@@ -129,7 +129,7 @@ record Erasures(StatusClient client) {
       DomainName domain, byte[] key, EntryId version, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
     Target target = new Target(key, Optional.of(version), version.seconds());
-    return checkLocks(domain, key, List.of(), deadline)
+    return checkLocks(client.changePolicy(domain, List.of(), timeout), key)
         .thenCompose(allowed -> client.newestChunk(domain, remaining(deadline)))
         .thenCompose(
             newest ->
@@ -172,15 +172,18 @@ record Erasures(StatusClient client) {
 
   /** Fails if the policy forbids the erasure of a key, after it has applied some changes. */
   private CompletionStage<PolicyResult.Found> checkLocks(
-      DomainName domain, byte[] key, List<PolicyChange> changes, long deadline) {
-    return client
-        .changePolicy(domain, changes, remaining(deadline))
-        .thenApply(
-            result -> {
-              PolicyResult.Found found = (PolicyResult.Found) FailedResult.orThrow(result);
-              checkLocks(found, key);
-              return found;
-            });
+      DomainName internalName, byte[] key, List<PolicyChange> changes, long deadline) {
+    return checkLocks(client.changePolicyOf(internalName, changes, remaining(deadline)), key);
+  }
+
+  private CompletionStage<PolicyResult.Found> checkLocks(
+      CompletionStage<PolicyResult> policy, byte[] key) {
+    return policy.thenApply(
+        result -> {
+          PolicyResult.Found found = (PolicyResult.Found) FailedResult.orThrow(result);
+          checkLocks(found, key);
+          return found;
+        });
   }
 
   private void checkLocks(PolicyResult.Found found, byte[] key) {

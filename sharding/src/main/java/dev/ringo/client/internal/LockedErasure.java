@@ -178,7 +178,7 @@ final class LockedErasure {
     }
     long second = Math.max(now, newestSecond);
     return client
-        .changePolicy(
+        .changePolicyOf(
             domain, List.of(WriteFence.refuseIdsUpTo(second)), Erasures.remaining(deadline))
         .thenApply(FailedResult::orThrow)
         .thenCompose(stored -> new Fences(client).enforce(domain, deadline))

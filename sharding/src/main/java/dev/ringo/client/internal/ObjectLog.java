@@ -39,6 +39,7 @@ import dev.ringo.objects.search.Matches;
 import dev.ringo.objects.search.Positions;
 import dev.ringo.replica.KeyPage;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.List;
@@ -104,6 +105,13 @@ public final class ObjectLog {
   /** Returns the parameters of a domain or table, from its owner if the catalog lacks them. */
   public CompletionStage<ChunkInfo> info(DomainName domain) {
     return client.infoOf(domain, options.timeout());
+  }
+
+  /** Changes a domain's policy. Fails if it was deleted, even if its name is in use again. */
+  public CompletionStage<?> changePolicy(DomainName domain, List<PolicyChange> changes) {
+    return client
+        .changePolicyOf(domain, changes, options.timeout())
+        .thenApply(FailedResult::orThrow);
   }
 
   /** Describes a value of a raw read. Computes the entity tag of a native one. */

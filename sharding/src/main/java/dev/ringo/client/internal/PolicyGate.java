@@ -93,6 +93,30 @@ final class PolicyGate {
                 : put.apply(options.withTimeout(Erasures.remaining(deadline))));
   }
 
+  /** Sends a write to a table, in order. The request gets the reason to fail, if there is one. */
+  <T> CompletionStage<T> writeTable(
+      DomainName table,
+      int bytes,
+      Duration timeout,
+      Function<Optional<Failure>, CompletionStage<T>> write) {
+    return puts.isEmpty() && catalog.isLeased(table)
+        ? write.apply(Optional.empty())
+        : await(puts, table, bytes, timeout, write.compose(PolicyGate::ignoreAbsence));
+  }
+
+  /** Like {@link #writeTable}, for a fetch. One that may be stale does not wait. */
+  <T> CompletionStage<T> readTable(
+      DomainName table, GetOptions options, Function<Optional<Failure>, CompletionStage<T>> read) {
+    return options.read() == GetOptions.Read.ANY || catalog.isLeased(table)
+        ? read.apply(Optional.empty())
+        : await(reads, table, 0, options.timeout(), read.compose(PolicyGate::ignoreAbsence));
+  }
+
+  /** A request to a table resolves the name in its turn, and may find a successor. */
+  private static Optional<Failure> ignoreAbsence(Optional<Failure> refusal) {
+    return refusal.filter(failure -> !failure.equals(Failure.NO_SUCH_DOMAIN));
+  }
+
   /** Sends a get or a key listing. One that may be stale does not wait if the domain is known. */
   <T> CompletionStage<T> lookUp(
       DomainName domain,

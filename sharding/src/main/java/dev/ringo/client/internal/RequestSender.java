@@ -172,16 +172,18 @@ public final class RequestSender implements Extension {
   }
 
   /**
-   * Creates a chunk of a domain or a table; empty if no owner responds in time. Resending is safe:
-   * the owner recognises a retry by its creation id.
+   * Creates a chunk of a domain or a table; empty if no owner responds in time, or if it was
+   * deleted. Resending is safe: the owner recognises a retry by its creation id.
    */
   public CompletionStage<Optional<CreateReply>> create(ChunkInfo info, long deadlineNanos) {
     CompletionStage<Optional<CreateReply>> response =
-        ask(
-            deadlineNanos,
-            (requestId, messenger) ->
-                messenger.toOwner(new CreateChunk(requestId, info, messenger.replyTo())),
-            reply -> reply.status() != CreateStatus.UNAVAILABLE);
+        this.<CreateReply>ask(
+                deadlineNanos,
+                (requestId, messenger) ->
+                    messenger.toOwner(new CreateChunk(requestId, info, messenger.replyTo())),
+                reply ->
+                    reply.status() != CreateStatus.UNAVAILABLE || catalog.isDeleted(info.domain()))
+            .thenApply(reply -> reply.filter(it -> it.status() != CreateStatus.UNAVAILABLE));
     // The caller's next request may look for it in this member's image.
     return response.thenCompose(
         reply ->

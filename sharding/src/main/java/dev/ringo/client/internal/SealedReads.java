@@ -128,7 +128,7 @@ record SealedReads(NodeLookups nodes, ChunkReads reads, Executor executor) {
             live ->
                 new LookupRequest.Keys(
                     template.selection(), live.bounds(), max, template.maxBytes()),
-            result -> pageOf((LookupReply.Keys) result),
+            result -> reads.keysOf(template, (LookupReply.Keys) result),
             budget.deadlineNanos())
         .thenCompose(
             replies -> {
@@ -143,10 +143,6 @@ record SealedReads(NodeLookups nodes, ChunkReads reads, Executor executor) {
             });
   }
 
-  private static KeyPage pageOf(LookupReply.Keys keys) {
-    return KeyPage.ofFrames(keys.frames(), keys.hasMore());
-  }
-
   /** Returns the matches of the first searches of a selection. */
   CompletionStage<ChunkRead.Searched> search(
       ReadRequest template, ChunkRange range, ReplyBudget budget) {
@@ -157,7 +153,7 @@ record SealedReads(NodeLookups nodes, ChunkReads reads, Executor executor) {
             range,
             live ->
                 new LookupRequest.Keys(template.selection(), live.bounds(), 0, template.maxBytes()),
-            result -> Matches.fromFrame(((LookupReply.Keys) result).frames().get(0)),
+            result -> reads.matchesOf(template, (LookupReply.Keys) result),
             budget.deadlineNanos())
         .thenCompose(
             replies ->

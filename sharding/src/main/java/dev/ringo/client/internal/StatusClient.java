@@ -213,7 +213,13 @@ abstract class StatusClient extends AbstractRingoClient {
   @Override
   public final CompletionStage<PolicyResult> changePolicy(
       DomainName domain, List<PolicyChange> changes, Duration timeout) {
-    return new DomainChanges(this, catalog).changePolicy(domain, changes, timeout);
+    return new DomainChanges(this, catalog).changePolicyByName(domain, changes, timeout);
+  }
+
+  /** Like {@link #changePolicy}, but fails if the domain was deleted and created again. */
+  final CompletionStage<PolicyResult> changePolicyOf(
+      DomainName internalName, List<PolicyChange> changes, Duration timeout) {
+    return new DomainChanges(this, catalog).changePolicy(internalName, changes, timeout);
   }
 
   @Override

@@ -29,6 +29,7 @@ import dev.ringo.entity.OwnerSettings;
 import dev.ringo.entity.TableWrite;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.format.Frame;
+import dev.ringo.metadata.image.DomainImage;
 import dev.ringo.replica.KeyPage;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
@@ -43,7 +44,6 @@ import dev.ringo.replica.TableWatchReply;
 import dev.ringo.replica.TableWatchRequest;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ReplicaId;
-import dev.ringo.retention.Decision;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.log.LocalLog;
@@ -58,6 +58,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** The client for all tables of one actor system. */
@@ -83,6 +84,7 @@ final class TableClient implements Extension {
   private final int partitions;
   private final ActorSystem<?> system;
   private final KnownTables tables;
+  private final PolicyGate gate;
   private final ObjLongConsumer<FetchResult<byte[]>> countGet;
   private final KeyUpdates updates = new KeyUpdates(this);
 
@@ -94,6 +96,8 @@ final class TableClient implements Extension {
     catalog = Catalog.get(system);
     requests = RequestSender.get(system);
     tables = new KnownTables(requests, catalog, view);
+    gate = new PolicyGate(catalog, view, requests);
+    system.getWhenTerminated().thenRun(gate::onTerminated);
     countGet =
         requests.getRecorder(
             true, found -> found instanceof Present<byte[]> present ? present.value().length : 0);
@@ -115,6 +119,9 @@ final class TableClient implements Extension {
     int partitionCount = options.partitions().orElseGet(this::defaultPartitions);
     int replicationFactor = options.replicas().orElse(replicas);
     long deadline = deadline(options.timeout());
+    int nrepl = ChunkInfo.nreplOf(replicationFactor);
+    Predicate<DomainImage> isSame =
+        other -> other.first().equals(ChunkInfo.ofTable(other.name(), 0, nrepl, partitionCount));
     Function<DomainName, TableCreation> creation =
         internalName ->
             new TableCreation(
@@ -123,14 +130,13 @@ final class TableClient implements Extension {
         requests.checkNew(name),
         TableNotCreated::new,
         () ->
-            catalog
-                .resolveName(name, options.timeout())
-                .thenCompose(
-                    internalName ->
-                        internalName.isPresent()
-                            ? creation.apply(internalName.get()).begin()
-                            : CompletableFuture.completedFuture(
-                                new TableNotCreated(Refusals.of(Decision.UNAVAILABLE)))));
+            DomainChanges.withNewName(
+                catalog,
+                name,
+                isSame,
+                deadline,
+                TableNotCreated::new,
+                creation.andThen(TableCreation::begin)));
   }
 
   /** Returns the default number of partitions, which lets each node own one. */
@@ -333,36 +339,56 @@ final class TableClient implements Extension {
   CompletionStage<WriteResult> write(
       DomainName table, byte[] key, Optional<byte[]> value, long condition, Duration timeout) {
     int bytes = key.length + value.map(present -> present.length).orElse(0);
-    return requests.admit(
-        bytes,
-        requests.check(key).or(() -> checkValue(value)),
-        NotWritten::new,
-        () -> {
-          long deadline = deadline(timeout);
-          return send(
-              table,
-              () ->
-                  new PendingWrite<>(
-                      UnknownWrite::new,
-                      requests.newId(),
-                      value.isPresent() ? 0 : Frame.SKIP | Frame.TOMBSTONE,
-                      EMPTY,
-                      key,
-                      value.orElse(EMPTY),
-                      0,
-                      condition,
-                      deadline),
-              key,
-              deadline,
-              TableWriteBatcher.class,
-              TableWriteBatcher::new,
-              NotWritten::new);
-        },
-        requests.putRecorder(Written.class, bytes));
+    long deadline = deadline(timeout);
+    Function<Optional<Failure>, CompletionStage<WriteResult>> write =
+        refusal ->
+            requests.admit(
+                bytes,
+                refusal,
+                NotWritten::new,
+                () ->
+                    send(
+                        table,
+                        () ->
+                            new PendingWrite<>(
+                                UnknownWrite::new,
+                                requests.newId(),
+                                value.isPresent() ? 0 : Frame.SKIP | Frame.TOMBSTONE,
+                                EMPTY,
+                                key,
+                                value.orElse(EMPTY),
+                                0,
+                                condition,
+                                deadline),
+                        key,
+                        deadline,
+                        TableWriteBatcher.class,
+                        TableWriteBatcher::new,
+                        NotWritten::new),
+                requests.putRecorder(Written.class, bytes));
+    Optional<Failure> rejection = requests.check(key).or(() -> checkValue(value));
+    return rejection.isPresent()
+        ? write.apply(rejection)
+        : gate.writeTable(catalog.current(table), bytes, timeout, write);
   }
 
   CompletionStage<FetchResult<byte[]>> fetch(DomainName table, byte[] key, GetOptions options) {
+    long deadline = deadline(options.timeout());
     Optional<Failure> rejection = requests.check(key);
+    return rejection.isPresent()
+        ? fetch(table, key, options, deadline, rejection)
+        : gate.readTable(
+            catalog.current(table),
+            options,
+            refusal -> fetch(table, key, options, deadline, refusal));
+  }
+
+  private CompletionStage<FetchResult<byte[]>> fetch(
+      DomainName table,
+      byte[] key,
+      GetOptions options,
+      long deadline,
+      Optional<Failure> rejection) {
     if (rejection.filter(Failure.NO_MAJORITY::equals).isPresent()) {
       return requests.admit(
           key.length,
@@ -383,17 +409,15 @@ final class TableClient implements Extension {
         key.length,
         rejection,
         NotFetched::new,
-        () -> {
-          long deadline = deadline(options.timeout());
-          return send(
-              table,
-              () -> new KeyRead<>(key, deadline),
-              key,
-              deadline,
-              fromAnyReplica ? AnyReadBatcher.class : ReadBatcher.class,
-              fromAnyReplica ? AnyReadBatcher::new : ReadBatcher::new,
-              NotFetched::new);
-        },
+        () ->
+            send(
+                table,
+                () -> new KeyRead<>(key, deadline),
+                key,
+                deadline,
+                fromAnyReplica ? AnyReadBatcher.class : ReadBatcher.class,
+                fromAnyReplica ? AnyReadBatcher::new : ReadBatcher::new,
+                NotFetched::new),
         countGet);
   }
 

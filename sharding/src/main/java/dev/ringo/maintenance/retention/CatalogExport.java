@@ -3,14 +3,17 @@ package dev.ringo.maintenance.retention;
 import akka.actor.typed.ActorSystem;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.jr.ob.JSON;
-import dev.ringo.catalog.Catalog;
+import dev.ringo.cluster.MetadataLog;
 import dev.ringo.format.file.CheckedFile;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.metadata.image.DomainImage;
+import dev.ringo.metadata.image.DomainRecord;
 import dev.ringo.metadata.image.DomainsImage;
+import dev.ringo.metadata.image.MetadataDelta;
 import dev.ringo.replica.BackgroundTask;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.ring.DomainName;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +35,8 @@ public final class CatalogExport {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogExport.class);
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
+
+  private static final Duration MIN_INTERVAL = Duration.ofMillis(100);
 
   private record Content(
       Map<String, Integer> deletions, List<String> buckets, Map<String, Expired> expired) {}
@@ -44,6 +50,9 @@ public final class CatalogExport {
 
   private DomainsImage examined = DomainsImage.EMPTY;
 
+  /** The image after the last change to an exported field. */
+  private volatile DomainsImage latest = DomainsImage.EMPTY;
+
   private CatalogExport(Path file) {
     this.file = file;
   }
@@ -52,16 +61,43 @@ public final class CatalogExport {
   public static void start(ActorSystem<?> system) {
     if (!LocalReplicaInventory.get(system).areInMemory()) {
       CatalogExport export = new CatalogExport(FileJournal.directory(system).resolve("catalog"));
-      Catalog catalog = Catalog.get(system);
+
       Semaphore changes = new Semaphore(1);
-      catalog.subscribe(domain -> changes.release());
+      MetadataLog.get(system)
+          .subscribe(
+              delta -> {
+                if (isAffectedBy(delta)) {
+                  export.latest = delta.after().domains();
+                  changes.release();
+                }
+              });
       BackgroundTask.repeat(
           system,
           "ringo-catalog-export",
           RETRY_INTERVAL,
           changes,
-          () -> export.update(catalog.image()));
+          () -> {
+            export.update(export.latest);
+            LockSupport.parkNanos(MIN_INTERVAL.toNanos());
+          });
     }
+  }
+
+  static boolean isAffectedBy(MetadataDelta delta) {
+    return delta.records().isEmpty()
+        || delta.records().get().stream()
+            .filter(DomainRecord.class::isInstance)
+            .map(record -> ((DomainRecord) record).domain())
+            .anyMatch(
+                name ->
+                    !fieldsOf(name, delta.before().domains())
+                        .equals(fieldsOf(name, delta.after().domains())));
+  }
+
+  private static List<?> fieldsOf(DomainName name, DomainsImage image) {
+    RetentionPolicy policy =
+        image.holderOf(name).map(DomainImage::policy).orElse(RetentionPolicy.NONE);
+    return List.of(image.isDeleted(name), policy.marksBucket(), policy.expired());
   }
 
   private void update(DomainsImage image) {

@@ -402,6 +402,10 @@ final class DomainExpiry {
   /** Removes the objects that need a chunk of a bucket, and returns whether all were due. */
   private boolean removeDependents(PublishedReplica replica, RetentionPolicy policy) {
     boolean isTooLarge = isDueBySize(replica, policy);
+    // Unlike the expiry itself, these removals are not checked by the metadata log.
+    if (!catalog.mayRemoveUnder(domain, policy).toCompletableFuture().join()) {
+      return false;
+    }
     return dependents
         .computeIfAbsent(replica.info().id(), chunk -> hook.dependentsOf(replica))
         .remove(

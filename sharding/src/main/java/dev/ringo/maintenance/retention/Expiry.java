@@ -67,6 +67,8 @@ public final class Expiry {
 
   private final AtomicLong examined = new AtomicLong();
 
+  private long countsVersion;
+
   private Expiry(ActorSystem<?> system, Consumer<ChunkId> onMustClose) {
     this.system = system;
     this.catalog = Catalog.get(system);
@@ -106,6 +108,15 @@ public final class Expiry {
   private void run() {
     BackgroundTask.drain(changedChunks, chunk -> domainOf(chunk).ifPresent(this::schedule));
     BackgroundTask.drain(changedDomains, this::schedule);
+    if (countsVersion != catalog.countsVersion()) {
+      countsVersion = catalog.countsVersion();
+      // A snapshot raises no event for a domain that was both created and deleted since the last
+      // image.
+      local.after(Optional.empty()).stream()
+          .map(replica -> replica.info().domain())
+          .filter(catalog::isDeleted)
+          .forEach(this::schedule);
+    }
     clock
         .trusted()
         .map(TrustedTime::clock)

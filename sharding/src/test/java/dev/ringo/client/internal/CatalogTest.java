@@ -5,12 +5,16 @@ import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ringo.bucket.Buckets;
+import dev.ringo.bucket.ObjectStore;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.client.ChunkStatus;
 import dev.ringo.client.Codec;
 import dev.ringo.client.CreateOptions;
+import dev.ringo.client.CreateResult;
 import dev.ringo.client.CreateResult.AlreadyExists;
 import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.Domain;
@@ -20,6 +24,7 @@ import dev.ringo.client.GetOptions;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult;
 import dev.ringo.client.PutResult.NotStored;
+import dev.ringo.client.ReadException;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValueResult;
@@ -29,9 +34,11 @@ import dev.ringo.cluster.ClusterView;
 import dev.ringo.monitoring.HealthHost;
 import dev.ringo.monitoring.LoadHost;
 import dev.ringo.monitoring.LoadSpan;
+import dev.ringo.objects.Bucket;
 import dev.ringo.replica.NodeDirectory;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.PolicyChange;
+import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -144,7 +151,8 @@ final class CatalogTest {
         catalog.beginCreation(first, List.of(PolicyChange.hold(bytes("k"), true)), AWAIT_TIMEOUT));
     assertThat(catalog.find(name)).isEmpty();
 
-    assertThat(await(cluster.client(0).create(name, CREATE))).isInstanceOf(AlreadyExists.class);
+    CreateOptions same = CREATE.withReplicas(1).withPolicy(PolicyChange.hold(bytes("k"), true));
+    assertThat(await(cluster.client(0).create(name, same))).isInstanceOf(AlreadyExists.class);
 
     assertThat(catalog.find(name).map(CatalogEntry::firstChunk)).contains(first);
     assertThat(catalog.policy(name).holds()).hasSize(1);
@@ -154,6 +162,59 @@ final class CatalogTest {
                     .client(1)
                     .put(name, bytes("k"), bytes("v"), PutOptions.within(AWAIT_TIMEOUT))))
         .isInstanceOf(PutResult.Stored.class);
+  }
+
+  @Test
+  void creatorsWithOtherOptionsAbortAnInterruptedCreation() throws Exception {
+    LocalCluster cluster = LocalCluster.shared();
+    DomainName name = DomainName.of("abandoned");
+    Catalog catalog = Catalog.get(cluster.system(0));
+    ChunkInfo first = new ChunkInfo(name, 0, 0, false, false, 7);
+    await(catalog.beginCreation(first, List.of(PolicyChange.retentionBytes(1)), AWAIT_TIMEOUT));
+
+    List<CreateResult> results =
+        await(
+            RequestSender.all(
+                Stream.of(0, 1, 0, 1).map(i -> cluster.client(i).create(name, CREATE)).toList()));
+
+    assertThat(results).filteredOn(Created.class::isInstance).hasSize(1);
+    assertThat(results).filteredOn(AlreadyExists.class::isInstance).hasSize(3);
+    assertThat(catalog.policy(catalog.current(name))).isEqualTo(RetentionPolicy.NONE);
+    // The first creator, had it only been slow, would not wait for its timeout.
+    long deadline = System.nanoTime() + 2 * AWAIT_TIMEOUT.toNanos();
+    assertThat(await(RequestSender.get(cluster.system(0)).create(first, deadline))).isEmpty();
+  }
+
+  @Test
+  void aChangeOfADeletedBucketLeavesItsSuccessorAlone() throws Exception {
+    LocalCluster cluster = LocalCluster.shared();
+    DomainName name = cluster.create("succeeded", CREATE);
+    Buckets buckets = new ObjectStore(cluster.system(0), AWAIT_TIMEOUT).buckets();
+    Bucket deleted = await(buckets.find(name));
+    await(cluster.client(0).delete(name, AWAIT_TIMEOUT));
+    await(cluster.client(0).create(name, CREATE));
+
+    assertThatThrownBy(() -> await(buckets.change(deleted, List.of(PolicyChange.OBJECT_LOCK))))
+        .hasCauseInstanceOf(ReadException.class);
+    assertThat(await(buckets.find(name)).policy()).isEqualTo(RetentionPolicy.NONE);
+  }
+
+  @Test
+  void nothingIsRemovedUnderAnOutdatedPolicy() throws Exception {
+    LocalCluster cluster = LocalCluster.shared();
+    DomainName name =
+        cluster.create("extended", CREATE.withPolicy(PolicyChange.retentionBytes(1 << 20)));
+    Catalog catalog = Catalog.get(cluster.system(0));
+    await(catalog.sync(AWAIT_TIMEOUT));
+    RetentionPolicy seen = catalog.policy(name);
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> await(catalog.mayRemoveUnder(name, seen)));
+
+    await(
+        cluster
+            .client(1)
+            .changePolicy(name, List.of(PolicyChange.retentionBytes(1 << 30)), AWAIT_TIMEOUT));
+
+    assertThat(await(catalog.mayRemoveUnder(name, seen))).isFalse();
   }
 
   /** Two replicas of chunk 0 have missed its fence, and form its majority after the power cut. */

@@ -17,6 +17,7 @@ import dev.ringo.client.FetchResult;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.PolicyResult;
 import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Table;
@@ -24,7 +25,9 @@ import dev.ringo.client.TableOptions;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.client.WriteResult;
 import dev.ringo.client.WriteResult.Written;
+import dev.ringo.format.EntryId;
 import dev.ringo.replica.NodeDirectory;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.ChunkId;
@@ -41,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -161,6 +165,41 @@ final class DeletedTest {
       }
       resume.run();
       assertOnlyValue(get(member), "new");
+    }
+  }
+
+  @Test
+  void aMemberWithoutALeaseWaitsAndThenUsesTheSuccessor() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(1, 1, Map.of())) {
+      RingoClient node = cluster.client(0);
+      RingoClient member = cluster.client(1);
+      Table<byte[], byte[]> table = cluster.table(1, TABLE);
+      byte[] key = bytes("k");
+      await(member.create(NAME, CREATE.withReplicas(1).withPolicy(PolicyChange.MARK_BUCKET)));
+      await(table.create());
+      await(table.put(key, bytes(OLD)));
+      Runnable resume = cluster.suspend(1, "ringo-metadata-log");
+      await(node.delete(NAME, AWAIT_TIMEOUT));
+      await(node.create(NAME, CREATE.withReplicas(1)));
+      EntryId id =
+          ((PutResult.Stored)
+                  await(node.put(NAME, key, bytes("new"), PutOptions.within(AWAIT_TIMEOUT))))
+              .entry();
+
+      CompletionStage<ValuesResult<Value>> version =
+          member.getVersion(NAME, key, id, GetOptions.within(AWAIT_TIMEOUT));
+      List<CompletionStage<WriteResult>> writes =
+          IntStream.range(0, 20).mapToObj(i -> table.put(key, bytes("v" + i))).toList();
+      assertReason(
+          await(table.withGets(GetOptions.within(Duration.ofMillis(300))).fetch(key)),
+          Reason.UNAVAILABLE);
+      assertThat(writes).noneMatch(write -> write.toCompletableFuture().isDone());
+      resume.run();
+
+      assertOnlyValue(await(version), "new");
+      assertThat(await(RequestSender.all(writes))).hasOnlyElementsOfType(Written.class);
+      assertThat(((FetchResult.Present<byte[]>) await(table.fetch(key))).value())
+          .isEqualTo(bytes("v19"));
     }
   }
 

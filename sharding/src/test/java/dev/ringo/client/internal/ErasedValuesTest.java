@@ -4,6 +4,7 @@ import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.ActorSelection;
 import akka.actor.InternalActorRef;
@@ -15,9 +16,11 @@ import dev.ringo.client.EraseResult.Erased;
 import dev.ringo.client.ErasureReport;
 import dev.ringo.client.FailedResult;
 import dev.ringo.client.GetOptions;
+import dev.ringo.client.KeysResult;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult;
 import dev.ringo.client.PutResult.Stored;
+import dev.ringo.client.ReadException;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Scan;
 import dev.ringo.client.ScanCursor;
@@ -107,6 +110,8 @@ final class ErasedValuesTest {
         assertNoValue(client, CONFIRMED);
         assertNoValue(client, CONFIRMED.since(Instant.EPOCH.plusSeconds(1)));
         assertNoValue(client, CONFIRMED.withRead(GetOptions.Read.ANY));
+        KeysResult listing = await(client.keys(NAME, bytes(""), bytes(""), 9, CONFIRMED));
+        assertThat(((KeysResult.Keys) listing).page().keys()).isEmpty();
       }
     }
   }
@@ -130,6 +135,13 @@ final class ErasedValuesTest {
         LocalErasures.add(
             cluster.system(1), new Erasure(NAME, Erasure.hash(creation, key), Long.MAX_VALUE, 1));
         assertThat(await(client.get(NAME, key, brief))).isInstanceOf(FailedResult.class);
+        assertThat(await(client.keys(NAME, key, bytes(""), 9, brief)))
+            .isInstanceOf(FailedResult.class);
+        assertThatThrownBy(
+                () ->
+                    await(
+                        client.versions(NAME, key, Optional.empty(), brief).run(cluster.system(1))))
+            .hasCauseInstanceOf(ReadException.class);
       }
       assertThat(await(client.entries(NAME, Scan.of(ScanCursor.START), 1, brief)))
           .isInstanceOf(FailedResult.class);

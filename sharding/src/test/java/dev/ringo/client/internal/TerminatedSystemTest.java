@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
@@ -65,8 +66,8 @@ final class TerminatedSystemTest {
       var put = cluster.client(1).domain(domain).put(KEY, KEY, PutOptions.within(LIMIT));
       var write = table.put(KEY, KEY);
       var updates = Stream.generate(() -> table.update(KEY, KEY, old -> old)).limit(3).toList();
-      assertThat(Stream.of(put, write, updates.get(0)))
-          .noneMatch(stage -> stage.toCompletableFuture().isDone());
+      assertThat(Stream.of(put, write, updates.get(0)).map(CompletionStage::toCompletableFuture))
+          .noneMatch(CompletableFuture::isDone);
       terminate(cluster, 1);
 
       assertThat(LocalCluster.await(put)).isInstanceOf(PutResult.Unknown.class);

@@ -5,18 +5,22 @@ import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.catalog.Catalog;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.EraseResult.Erased;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.RingoClient;
 import dev.ringo.journal.FileJournal;
+import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
+import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.Replica;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import java.io.RandomAccessFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.awaitility.Awaitility;
@@ -48,6 +52,40 @@ final class UnlistedDomainsTest {
       cluster.join(node);
       assertThat(await(client.erase(NAME, bytes("k"), AWAIT_TIMEOUT)))
           .isInstanceOfSatisfying(Erased.class, erased -> assertThat(erased.values()).isOne());
+    }
+  }
+
+  /** The node gets a metadata log that lacks the domain, as in a recovery. */
+  @Test
+  void aClosedChunkRevealsItsLostSuccessor(@TempDir Path root) throws Exception {
+    NodeDirectory old = NodeDirectory.create(root, NodeId.random());
+    NodeDirectory survivor = NodeDirectory.create(root, NodeId.random());
+    ChunkId first = ChunkId.of(0, NAME);
+    try (LocalCluster cluster =
+        LocalCluster.start(0, 0, Map.of("ringo.domain.chunk-size", 20_000))) {
+      cluster.join(old);
+      cluster.create("letters", CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1));
+      await(
+          cluster
+              .client(0)
+              .put(NAME, bytes("k"), new byte[30_000], PutOptions.within(AWAIT_TIMEOUT)));
+      LocalReplicaInventory local = LocalReplicaInventory.get(cluster.system(0));
+      Awaitility.await()
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> local.replicaOf(first).filter(PublishedReplica::isClosed).isPresent());
+      await(FileJournal.clearCommitLog(cluster.system(0)));
+    }
+    try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
+      cluster.crash(cluster.join(survivor));
+      Files.move(
+          old.path().resolve(first.directoryName()),
+          survivor.path().resolve(first.directoryName()));
+      cluster.join(survivor);
+
+      Catalog catalog = Catalog.get(cluster.system(0));
+      Awaitility.await()
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> catalog.chunks().contains(ChunkId.of(1, NAME)));
     }
   }
 
