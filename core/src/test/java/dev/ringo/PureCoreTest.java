@@ -20,11 +20,7 @@ import java.util.concurrent.ThreadLocalRandom;
 class PureCoreTest {
 
   private static final String[] CORE = {
-    "dev.ringo.ring..",
-    "dev.ringo.format",
-    "dev.ringo.metadata.membership..",
-    "dev.ringo.replication..",
-    "dev.ringo.lookup.."
+    "dev.ringo.ring..", "dev.ringo.format", "dev.ringo.replication..", "dev.ringo.lookup.."
   };
 
   @ArchTest
@@ -66,7 +62,10 @@ class PureCoreTest {
       noClasses()
           .that()
           .resideInAnyPackage(
-              "dev.ringo.metadata.image", "dev.ringo.metadata.log", "dev.ringo.metadata.raft")
+              "dev.ringo.metadata.image",
+              "dev.ringo.metadata.log",
+              "dev.ringo.metadata.membership",
+              "dev.ringo.metadata.raft")
           .should()
           .dependOnClassesThat(
               resideInAnyPackage(

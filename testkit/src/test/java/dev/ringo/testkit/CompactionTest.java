@@ -159,6 +159,26 @@ final class CompactionTest {
   }
 
   @Test
+  void spaceReturnsWhileANodeIsMissingAndOnItAfterItsReturn() {
+    Bucket bucket = create("missing");
+    put(bucket, "large", BLOB_BYTES);
+    cluster.crash(2);
+    try {
+      put(bucket, "unseen", BLOB_BYTES / 10);
+      delete(bucket, "unseen");
+      put(bucket, "large", BLOB_BYTES + 1);
+      eventually(() -> assertThat(BlobFiles.blobsIn(firstChunk(bucket, 0))).hasSize(1));
+    } finally {
+      cluster.restart(2);
+      cluster.awaitHealthy();
+    }
+
+    eventually(() -> assertBlobs(bucket, 1));
+    assertThat(get(bucket, "large")).contains(content(BLOB_BYTES + 1));
+    assertThat(get(bucket, "unseen")).isEmpty();
+  }
+
+  @Test
   void aLockAndAHoldKeepDeadValuesUntilTheyEnd() throws IOException {
     Bucket locked = create("locked");
     Bucket held = create("held");

@@ -185,12 +185,10 @@ final class BucketCompaction {
     return catalog.policy(bucket).holds().stream().map(ByteBuffer::wrap).toList();
   }
 
-  /** A missing node may have entries that change what is dead. */
   private boolean mayRemove() {
     Instant reached =
         ClusterClock.get(actors.system()).trusted().map(TrustedTime::reached).orElse(Instant.EPOCH);
-    return view.missing().isEmpty()
-        && catalog.removalPause().isEmpty()
+    return catalog.removalPause().isEmpty()
         && !catalog.isDeleted(bucket)
         && !reached.isBefore(catalog.policy(bucket).lockEnd());
   }
@@ -314,7 +312,7 @@ final class BucketCompaction {
     return true;
   }
 
-  /** Whether all nodes agree, and the current policy allows it. */
+  /** Whether all running nodes agree, and the current policy allows it. */
   private boolean isApproved(long chunk, Plan plan) {
     return Compactor.propose(view, bucket, chunk, plan.end())
         && ReplicaActors.await(catalog.sync())
