@@ -53,9 +53,11 @@ final class LossIT {
       long both = System.nanoTime();
       holders.get(0).kill();
       holders.get(1).kill();
-      report("the owner's node and another with a replica killed simultaneously", both, client);
-      checkAll(client);
+
+      // A firewall can fake both exits, so reads are incomplete until the nodes are replaced.
       cluster.start(List.of(again(holders.get(0)), again(holders.get(1))));
+      report("the owner's node and another with a replica killed and restarted", both, client);
+      checkAll(client);
 
       holders(cluster);
       long first = System.nanoTime();
@@ -69,6 +71,16 @@ final class LossIT {
       report("10 s later the next owner's node killed", second, client);
       checkAll(client);
 
+      // The killed nodes still count as two of five voters.
+      ProcessNode any = cluster.nodes().get(0);
+      any.forget(
+          any.get("/mon/ring/health")
+              .path("missing_nodes")
+              .findValuesAsText("node")
+              .toArray(String[]::new));
+      Awaitility.await("three voters")
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> any.get("/mon/ring/health").path("metadata").path("voters").asInt() == 3);
       for (ProcessNode forgets : holders(cluster)) {
         forgets.kill();
         cluster.start(again(forgets));
