@@ -10,6 +10,7 @@ import dev.ringo.client.Codec;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.Domain;
+import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.KeysResult;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -97,6 +99,7 @@ final class FindKeysIT {
       assertThat(found).isSorted().doesNotHaveDuplicates().containsAll(before);
 
       cluster.crash(1);
+      Awaitility.await().atMost(AWAIT_TIMEOUT).until(cluster.client(0)::isInMinority);
       GetOptions soon = GetOptions.within(Duration.ofSeconds(5));
       KeysResult alone =
           join(cluster.client(0).keys(domain.name(), new byte[0], new byte[0], 10, soon));
@@ -105,7 +108,7 @@ final class FindKeysIT {
               KeysResult.SearchFailed.class,
               failed -> {
                 assertThat(failed.failure().reason()).isEqualTo(Reason.UNAVAILABLE);
-                assertThat(failed.failure().message()).contains("missing nodes: ringo-");
+                assertThat(failed.failure().message()).contains(Failure.NO_MAJORITY.message());
               });
     }
   }

@@ -77,7 +77,7 @@ final class FreeingSpaceIT {
     for (int node = 0; node < NODES; node++) {
       Path disk = Files.createDirectory(root.resolve("disk" + node));
       assumeTrue(
-          run("mount", "-t", "tmpfs", "-o", "size=36m", "ringo-test", disk.toString()),
+          run("mount", "-t", "tmpfs", "-o", "size=40m", "ringo-test", disk.toString()),
           "a file system can be mounted");
       disks.add(disk);
       onDisk.add(Optional.of(disk));

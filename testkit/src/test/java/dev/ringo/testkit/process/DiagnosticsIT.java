@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -48,7 +47,7 @@ final class DiagnosticsIT {
   }
 
   @Test
-  void aNodeOnAClonedDirectorySaysWhyItWaits(@TempDir Path copy) throws Exception {
+  void aNodeOnAClonedDirectorySaysWhyItIsRefused(@TempDir Path copy) throws Exception {
     node.stop();
     try {
       SystemCommand.run(
@@ -56,10 +55,6 @@ final class DiagnosticsIT {
     } finally {
       node.resume();
     }
-    // With two absent members, the clone cannot form its own cluster if the node is slow.
-    Files.writeString(
-        copy.resolve(node.id() + "/members"),
-        "[\"" + node.cluster() + "\",\"127.0.0.1:1\",\"127.0.0.1:2\"]");
     Path log = LOGS.resolve("clone.log");
     List<String> start =
         List.of(
@@ -79,7 +74,7 @@ final class DiagnosticsIT {
                       .content()
                       .contains(
                           "This directory was last used at " + node.cluster(),
-                          "The member at " + node.cluster() + " has the same node id",
+                          "the member at " + node.cluster() + " is node " + node.id() + " too",
                           "start with an empty one"));
     } finally {
       clone.destroyForcibly().waitFor();

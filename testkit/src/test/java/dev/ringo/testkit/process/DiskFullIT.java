@@ -117,7 +117,7 @@ final class DiskFullIT {
   void largeValuesGoToAnotherNodeIfTheyNoLongerFit(@TempDir Path spacious) throws Exception {
     String directory = data.toString();
     assumeTrue(
-        run("mount", "-t", "tmpfs", "-o", "size=64m", "ringo-test", directory),
+        run("mount", "-t", "tmpfs", "-o", "size=68m", "ringo-test", directory),
         "a file system can be mounted");
     String[] settings = {
       "ringo.store.min-free-space=62MiB",

@@ -240,48 +240,6 @@ final class NetworkPartitionIT {
     }
   }
 
-  @Test
-  void noGetMissesAValueOnceTwoSidesThatBothContinuedHaveReunited() throws Exception {
-    try (ProcessHarness harness = ProcessHarness.inNamespaces(Path.of("target", "refused"))) {
-      assumeTrue(harness.canPartition(), "support for network partitions");
-      List<ProcessNode> nodes = harness.start(2, NodeSpec.SMALL);
-      GatewayClient.of(harness, "split", new DomainHistory(), LIMIT).create("nrepl=1");
-      harness.awaitHealthy();
-
-      harness.refuse(nodes.get(0), nodes.get(1));
-      List<String> keys = nodes.stream().map(node -> "/mon/data/split/" + node.id()).toList();
-      for (int i = 0; i < nodes.size(); i++) {
-        ProcessNode node = nodes.get(i);
-        Awaitility.await().atMost(LIMIT).until(() -> node.log().contains("voted to remove"));
-        new RetryingWriter(List.of(node.gateway())).put(keys.get(i), keys.get(i), 0);
-      }
-      harness.heal();
-      awaitLog(nodes, "Rejoined the cluster");
-
-      for (ProcessNode node : nodes) {
-        keys.forEach(key -> assertThat(firstAnswer(node, key)).contains(key));
-      }
-      awaitLog(nodes, "both sides of the split cluster are merged");
-    }
-  }
-
-  private static void awaitLog(List<ProcessNode> nodes, String text) {
-    Awaitility.await(text)
-        .atMost(LIMIT)
-        .until(() -> nodes.stream().anyMatch(node -> node.log().contains(text)));
-  }
-
-  /** Repeats a get while it is refused. The reply for a key without values has status 200, too. */
-  private String firstAnswer(ProcessNode node, String path) {
-    HttpRequest get = HttpRequest.newBuilder(node.gateway().resolve(path)).build();
-    return Awaitility.await("an answer for " + path)
-        .pollDelay(Duration.ZERO)
-        .atMost(LIMIT)
-        .ignoreExceptionsInstanceOf(IOException.class)
-        .until(() -> http.send(get, BodyHandlers.ofString()), reply -> reply.statusCode() == 200)
-        .body();
-  }
-
   /** Each side finds proof that the other has exited. The isolated node is the leader. */
   @Test
   void behindAFirewallThatRefusesConnectionsOnlyTheMajorityWrites() throws Exception {

@@ -73,7 +73,7 @@ final class StartNodesIT {
       assertThat(nodes).hasSize(3).allMatch(ProcessHandle::isAlive);
 
       signal("STOP", nodes.get(2).pid());
-      fleet.awaitErr("The remaining nodes voted to remove");
+      fleet.awaitErr("a majority has continued without it");
       signal("CONT", nodes.get(2).pid());
       fleet.awaitErr("Rejoined the cluster");
       nodes.get(1).destroyForcibly();
