@@ -48,10 +48,16 @@ final class KilledOnDiskTest {
 
   @Test
   void aReplicaOnDiskIsAwaitedAfterItsProcessExits() throws Exception {
-    Map<String, Object> settings = Map.of("ringo.replication.forced-recovery-after", "10 minutes");
+    Map<String, Object> settings =
+        Map.of(
+            "ringo.replication.forced-recovery-after",
+            "10 minutes",
+            "ringo.replication.continue-after",
+            "10 minutes");
     try (LocalCluster cluster = LocalCluster.start(0, 1, settings)) {
       List<NodeDirectory> directories =
           List.of(
+              NodeDirectory.create(root, NodeId.random()),
               NodeDirectory.create(root, NodeId.random()),
               NodeDirectory.create(root, NodeId.random()));
       directories.forEach(cluster::join);

@@ -25,12 +25,14 @@ import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
 import dev.ringo.cluster.MetadataLog;
 import dev.ringo.embedded.RingoStore;
+import dev.ringo.monitoring.MetadataHealth;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
 import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
+import dev.ringo.ring.NodeName;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -245,6 +247,27 @@ public final class LocalCluster implements AutoCloseable {
                 systems.stream()
                     .allMatch(
                         system -> Cluster.get(system).state().members().size() == systems.size()));
+  }
+
+  /** Waits until running stores have replaced the crashed voters, so that another may crash. */
+  void awaitVoters() {
+    Awaitility.await("all voters to be running")
+        .atMost(AWAIT_TIMEOUT)
+        .until(
+            () -> MetadataHealth.of(MetadataLog.get(system(0))),
+            log -> {
+              List<NodeId> running =
+                  systems.stream()
+                      .flatMap(it -> ClusterView.get(it).self().stream())
+                      .map(NodeName::id)
+                      .toList();
+              return log.leader().isPresent()
+                  && log.copies().stream()
+                      .allMatch(
+                          it ->
+                              it.role() == MetadataHealth.Role.OBSERVER
+                                  || running.contains(it.node().id()));
+            });
   }
 
   /** Waits until a number of nodes are missing, and forgets them. */

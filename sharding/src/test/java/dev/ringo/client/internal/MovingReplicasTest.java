@@ -130,6 +130,7 @@ final class MovingReplicasTest {
       cluster.crash(3);
       awaitBalanced(cluster.client(0), 3);
       checkAll(cluster.client(1));
+      cluster.awaitVoters();
       // With this crash, two nodes are lost. The first three replicas could tolerate only one loss.
       cluster.crash(2);
       awaitBalanced(cluster.client(0), 2);

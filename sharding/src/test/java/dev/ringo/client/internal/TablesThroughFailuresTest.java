@@ -229,6 +229,7 @@ final class TablesThroughFailuresTest {
       for (int round = 0; round < 3; round++) {
         // Tables do not survive a second loss before the first replica is replaced.
         awaitThreeEqualReplicas(cluster);
+        cluster.awaitVoters();
         setAndDelete(cluster.table(0, NAME), random, expected);
         cluster.crash(ownerOf(cluster, round % 2));
         setAndDelete(cluster.table(0, NAME), random, expected);

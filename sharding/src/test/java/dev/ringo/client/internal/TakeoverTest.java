@@ -158,6 +158,7 @@ final class TakeoverTest {
       }
       // Both nodes crash simultaneously, before either failure is detected.
       cluster.crash(cluster.indexOf(created.owner().id()), 1);
+      cluster.forgetMissing(0, 2);
       RingoClient left = cluster.client(0);
       assertThat(await(left.put(DOMAIN, bytes("more"), bytes("w"), PUT)))
           .isInstanceOf(Stored.class);

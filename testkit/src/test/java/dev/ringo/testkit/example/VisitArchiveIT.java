@@ -221,7 +221,11 @@ final class VisitArchiveIT {
           .atMost(AWAIT_TIMEOUT)
           .until(
               () -> await(client.health(Duration.ofSeconds(5))),
-              health -> health.state() == State.OK && health.nodes() == 3 && health.chunks() >= 5);
+              health ->
+                  health.state() == State.OK
+                      && health.nodes() == 3
+                      && health.metadata().votersUp() == 3
+                      && health.chunks() >= 5);
       archiveThrough(applications.subList(1, 3), () -> end(applications.get(0)));
     } finally {
       applications.forEach(VisitArchiveIT::end);
