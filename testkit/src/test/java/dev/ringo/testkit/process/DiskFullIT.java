@@ -1,6 +1,7 @@
 package dev.ringo.testkit.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.ringo.testkit.harness.GatewayClient;
@@ -11,8 +12,13 @@ import dev.ringo.testkit.history.DomainChecker;
 import dev.ringo.testkit.history.DomainHistory;
 import dev.ringo.testkit.history.DomainHistory.Outcome;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -104,6 +110,10 @@ final class DiskFullIT {
       assertThat(patient.get("key").orElseThrow()).contains("before");
       assertThat(diskErrorOf(again)).contains("ringo.store.min-free-space");
 
+      assertThatThrownBy(() -> Files.write(filler, new byte[64 << 20], StandardOpenOption.APPEND))
+          .hasMessageContaining("No space");
+      assertThatTheMetadataLogContinues(again);
+
       Files.delete(filler);
       assertThat(patient.put("key", "after")).isEqualTo(Outcome.STORED);
       Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> diskErrorOf(again).isEmpty());
@@ -140,6 +150,18 @@ final class DiskFullIT {
               Outcome.STORED::equals);
     } finally {
       assertThat(run("umount", "-l", directory)).isTrue();
+    }
+  }
+
+  /** Commits enough records for a snapshot. */
+  private static void assertThatTheMetadataLogContinues(ProcessNode node) throws Exception {
+    HttpClient http = HttpClient.newHttpClient();
+    for (int days = 1; days <= 200; days++) {
+      URI change = node.gateway().resolve("/mon/retention/other?keep=" + days + "d");
+      HttpRequest request =
+          HttpRequest.newBuilder(change).POST(HttpRequest.BodyPublishers.noBody()).build();
+      assertThat(http.send(request, HttpResponse.BodyHandlers.ofString()).body())
+          .contains(days + "d");
     }
   }
 
