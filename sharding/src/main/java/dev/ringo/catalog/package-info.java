@@ -1,2 +1,2 @@
-/** The list of domains and tables with their retention policies, on Akka Distributed Data. */
+/** The list of domains and tables with their retention policies, in the metadata log. */
 package dev.ringo.catalog;

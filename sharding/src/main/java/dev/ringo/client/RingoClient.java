@@ -104,10 +104,9 @@ public interface RingoClient {
   CompletionStage<ReplicaCountResult> replicaCount(DomainName name, Duration timeout);
 
   /**
-   * Changes the replica count of a domain or table. Completes when a majority of the known nodes
-   * has stored it. Replicas are then added or removed in the background, which {@link #health}
-   * shows. A decrease is refused with {@link Failure.Reason#LOCKED} under a compliance lock or
-   * object lock.
+   * Changes the replica count of a domain or table. Completes when the metadata log has committed
+   * it. Replicas are then added or removed in the background, which {@link #health} shows. A
+   * decrease is refused with {@link Failure.Reason#LOCKED} under a compliance lock or object lock.
    *
    * @param replicas 1 to 100, or for a table {@link TableOptions#ALL_NODES}. Other counts, and an
    *     increase above the number of nodes, are refused with {@link Failure.Reason#INVALID}

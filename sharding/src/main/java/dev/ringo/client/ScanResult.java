@@ -34,11 +34,18 @@ public sealed interface ScanResult {
    *
    * @param later the scan that continues after these entries, including those that are put later
    * @param more the rest of this scan; empty at its end
+   * @param isStale whether a node without a majority read the page from its own replicas, so that
+   *     the result may be incomplete or out of date
    */
-  record Page(List<Entry> entries, Scan later, Optional<Scan> more) implements ScanResult {
+  record Page(List<Entry> entries, Scan later, Optional<Scan> more, boolean isStale)
+      implements ScanResult {
 
     public Page {
       entries = List.copyOf(entries);
+    }
+
+    public Page(List<Entry> entries, Scan later, Optional<Scan> more) {
+      this(entries, later, more, false);
     }
 
     /** Returns the position after the entries. */

@@ -18,12 +18,19 @@ public sealed interface ValuesResult<V> {
    *     no more values
    * @param incomplete present if missing nodes may have further values, and names them. Once a page
    *     has it, so does the last one
+   * @param isStale whether a node without a majority read the page from its own replicas, so that
+   *     the result may be incomplete or out of date
    */
-  record Found<V>(List<V> values, Optional<Cursor> more, Optional<Failure> incomplete)
+  record Found<V>(
+      List<V> values, Optional<Cursor> more, Optional<Failure> incomplete, boolean isStale)
       implements ValuesResult<V> {
 
     public Found {
       values = List.copyOf(values);
+    }
+
+    public Found(List<V> values, Optional<Cursor> more, Optional<Failure> incomplete) {
+      this(values, more, incomplete, false);
     }
 
     public Found(List<V> values, Optional<Cursor> more) {

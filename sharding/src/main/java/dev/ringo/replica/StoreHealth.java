@@ -153,11 +153,6 @@ public final class StoreHealth implements Extension {
     listed.complete(null);
   }
 
-  /** Whether the node has listed its replicas, and has read all of them. */
-  boolean hasReadAll(Predicate<ChunkId> isPublished) {
-    return listed.isDone() && unread.stream().allMatch(isPublished);
-  }
-
   /**
    * Whether a chunk has a replica here, read or not. Completes once the node has listed its
    * replicas.

@@ -618,6 +618,11 @@ final class ClusterClient extends StatusClient implements Extension {
   @Override
   public CompletionStage<ScanResult> entries(
       DomainName domain, Scan scan, int max, GetOptions options) {
+    return minority.entries(() -> scanByName(domain, scan, max, options));
+  }
+
+  private CompletionStage<ScanResult> scanByName(
+      DomainName domain, Scan scan, int max, GetOptions options) {
     long startNanos = System.nanoTime();
     return byName.send(
         domain,

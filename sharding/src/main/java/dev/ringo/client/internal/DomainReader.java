@@ -111,22 +111,24 @@ record DomainReader<K, V>(
     if (result instanceof Failed<Value> failed) {
       return completedFuture(new Failed<>(failed.failure()));
     }
-    List<Value> found = ((Found<Value>) result).values();
-    Optional<Cursor> more = ((Found<Value>) result).more();
-    Optional<Failure> incomplete = ((Found<Value>) result).incomplete();
+    Found<Value> page = (Found<Value>) result;
+    List<Value> found = page.values();
+    Optional<Cursor> more = page.more();
     int first = indexOfBlob(found, 0);
     int end = first == found.size() ? first : indexOfBlob(found, first + 1);
     List<Value> remaining = found.subList(end, found.size());
     Optional<Cursor> continuation =
         remaining.isEmpty()
             ? more
-            : Optional.of(() -> completedFuture(new Found<>(remaining, more, incomplete)));
+            : Optional.of(
+                () ->
+                    completedFuture(
+                        new Found<>(remaining, more, page.incomplete(), page.isStale())));
     CompletionStage<ValueResult<byte[]>> blobBytes =
         first < found.size()
             ? bytes(found.get(first), options.timeout())
             : completedFuture(new ValueResult.Missing<>());
-    return blobBytes.thenApply(
-        bytes -> values(found.subList(0, end), bytes, continuation, incomplete));
+    return blobBytes.thenApply(bytes -> values(found.subList(0, end), bytes, continuation, page));
   }
 
   /** Returns the position of the next blob, or the end of the list. */
@@ -139,10 +141,7 @@ record DomainReader<K, V>(
   }
 
   private ValuesResult<V> values(
-      List<Value> some,
-      ValueResult<byte[]> blobBytes,
-      Optional<Cursor> more,
-      Optional<Failure> incomplete) {
+      List<Value> some, ValueResult<byte[]> blobBytes, Optional<Cursor> more, Found<Value> page) {
     List<V> decoded = new ArrayList<>(some.size());
     for (Value value : some) {
       ValueResult<V> one =
@@ -152,7 +151,7 @@ record DomainReader<K, V>(
       }
       decoded.add(((ValueResult.Found<V>) one).value());
     }
-    return new Found<>(decoded, more, incomplete);
+    return new Found<>(decoded, more, page.incomplete(), page.isStale());
   }
 
   private CompletionStage<ValueResult<V>> first(ValuesResult<Value> result) {

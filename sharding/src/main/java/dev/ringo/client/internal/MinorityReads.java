@@ -7,6 +7,7 @@ import akka.actor.typed.DispatcherSelector;
 import dev.ringo.client.FailedResult;
 import dev.ringo.client.Failure;
 import dev.ringo.client.GetOptions;
+import dev.ringo.client.ScanResult;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.cluster.ClusterView;
@@ -131,12 +132,22 @@ final class MinorityReads {
               } else if (isMiss(result)) {
                 return new ValuesResult.Failed<>(Failure.NO_MAJORITY);
               }
-              // The mark fails a stream of all values at its end, which is what these options turn
-              // off.
+              // Being incomplete fails a stream at its end, which these options turn off.
               return explain(
-                  mode == Mode.ALL && options.allowsStale() ? result : marked(result),
+                  marked(result, mode != Mode.ALL || !options.allowsStale()),
                   ValuesResult.Failed::new);
             });
+  }
+
+  /** Reads a page of a scan, and marks it in a minority. */
+  CompletionStage<ScanResult> entries(Supplier<CompletionStage<ScanResult>> scan) {
+    boolean wasInMinority = isInMinority();
+    return scan.get()
+        .thenApply(
+            result ->
+                (wasInMinority || isInMinority()) && result instanceof ScanResult.Page page
+                    ? new ScanResult.Page(page.entries(), page.later(), page.more(), true)
+                    : result);
   }
 
   private static boolean isMiss(ValuesResult<Value> result) {
@@ -145,12 +156,14 @@ final class MinorityReads {
         : ((FailedResult) result).failure().reason() == Failure.Reason.INCOMPLETE;
   }
 
-  private static ValuesResult<Value> marked(ValuesResult<Value> result) {
+  private static ValuesResult<Value> marked(ValuesResult<Value> result, boolean isIncomplete) {
     return result instanceof ValuesResult.Found<Value> page
         ? new ValuesResult.Found<>(
             page.values(),
-            page.more().map(more -> () -> more.next().thenApply(MinorityReads::marked)),
-            Optional.of(INCOMPLETE))
+            page.more()
+                .map(more -> () -> more.next().thenApply(next -> marked(next, isIncomplete))),
+            isIncomplete ? Optional.of(INCOMPLETE) : page.incomplete(),
+            true)
         : result;
   }
 

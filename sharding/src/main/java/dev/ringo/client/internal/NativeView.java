@@ -32,6 +32,8 @@ import dev.ringo.objects.search.KeySearch;
 import dev.ringo.objects.search.LiveEntry;
 import dev.ringo.objects.search.Match;
 import dev.ringo.objects.search.Positions;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.PublishedReplica;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.log.LocalLog;
 import java.util.Arrays;
@@ -45,6 +47,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /**
  * Turns raw reads of a bucket into what the native API shows: the live versions with content, as
@@ -122,12 +125,8 @@ record NativeView(
   private CompletionStage<ValuesResult<Value>> convert(byte[] key, Mode mode, Found<Value> page) {
     if (page.values().stream().noneMatch(this::mayBeHidden)) {
       return continuePlain(key, page);
-    } else if (isInMinority
-        && mode == Mode.FIRST
-        && bucket().versioning() != Versioning.ENABLED
-        && !options.allowsStale()) {
-      // Each put replaces the key's value, so the first one is the newest.
-      return completedFuture(new ValuesResult.Failed<>(Failure.NO_MAJORITY));
+    } else if (isInMinority && mode == Mode.FIRST && !options.allowsStale()) {
+      return firstInMinority(key, page.values().get(0));
     }
 
     if (mode == Mode.NEWEST && hasAllTimes()) {
@@ -146,6 +145,31 @@ record NativeView(
       return completedFuture(liveAmong(page));
     }
     return log().query(domain, key, history -> search(history, mode, Positions.ALL));
+  }
+
+  /** Returns the first live value, unless a chunk that this node lacks may have an earlier one. */
+  private CompletionStage<ValuesResult<Value>> firstInMinority(byte[] key, Value firstEntry) {
+    ValuesResult<Value> refused = new ValuesResult.Failed<>(Failure.NO_MAJORITY);
+    if (bucket().versioning() != Versioning.ENABLED) {
+      // Each put replaces the key's value, so the first one is the newest.
+      return completedFuture(refused);
+    }
+    return log()
+        .query(domain, key, history -> search(history, Mode.FIRST, Positions.ALL))
+        .thenApply(
+            result ->
+                result instanceof Found<Value> live
+                        && live.values().stream().anyMatch(it -> hasGapBetween(firstEntry, it))
+                    ? refused
+                    : result);
+  }
+
+  private boolean hasGapBetween(Value earlier, Value later) {
+    Map<Long, PublishedReplica> local = LocalReplicaInventory.get(client.system).ofDomain(domain);
+    return LongStream.range(earlier.chunkNumber(), later.chunkNumber())
+        .filter(chunk -> !bucket().policy().isExpired(chunk))
+        .mapToObj(local::get)
+        .anyMatch(replica -> replica == null || !replica.isClosed());
   }
 
   /** Returns the value with an entry id, if it is live. */

@@ -6,6 +6,7 @@ import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.stream.javadsl.Sink;
+import dev.ringo.bucket.ObjectStore;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.DomainEntry;
 import dev.ringo.client.FailedResult;
@@ -17,12 +18,15 @@ import dev.ringo.client.ReadException;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Scan;
 import dev.ringo.client.ScanCursor;
+import dev.ringo.client.ScanResult;
 import dev.ringo.client.Table;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValueResult;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.cluster.MetadataLog;
 import dev.ringo.format.EntryId;
+import dev.ringo.objects.VersionId;
+import dev.ringo.objects.WriteOptions;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.ring.DomainName;
@@ -61,6 +65,9 @@ final class MinorityReadsTest {
   /** A domain with one replica of each chunk. */
   private static DomainName spread;
 
+  /** A domain whose first value is removed, and whose next local one follows an absent chunk. */
+  private static DomainName gapped;
+
   private static final List<PutResult.Stored> SPREAD_PUTS = new ArrayList<>();
   private static CompletionStage<PutResult> putInFlight;
   private static CompletionStage<ValuesResult<Value>> getInFlight;
@@ -89,6 +96,7 @@ final class MinorityReadsTest {
         .noneMatch(MinorityReadsTest::isHeld)) {
       SPREAD_PUTS.add((PutResult.Stored) await(put(node, spread, new byte[30_000])));
     }
+    createGapped();
     Awaitility.await("the last commits")
         .atMost(AWAIT_TIMEOUT)
         .until(
@@ -107,6 +115,31 @@ final class MinorityReadsTest {
     Awaitility.await("a minority")
         .atMost(AWAIT_TIMEOUT)
         .until(() -> node.isInMinority() && cluster.client(1).isInMinority());
+  }
+
+  private static void createGapped() throws Exception {
+    PutResult.Stored put;
+    int attempt = 0;
+    do {
+      gapped =
+          cluster.create("gapped" + attempt++, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1));
+      put = (PutResult.Stored) await(put(node, gapped, bytes("removed")));
+    } while (!isHeld(put));
+    ObjectStore store = new ObjectStore(cluster.system(0), AWAIT_TIMEOUT);
+    await(
+        store.delete(
+            await(store.buckets().find(gapped)),
+            "key",
+            Optional.of(new VersionId(put.entry())),
+            WriteOptions.DEFAULT));
+    while (isHeld(put)) {
+      put =
+          (PutResult.Stored)
+              await(node.put(gapped, bytes("filler"), new byte[30_000], PutOptions.within(NEVER)));
+    }
+    while (!isHeld(put)) {
+      put = (PutResult.Stored) await(put(node, gapped, new byte[30_000]));
+    }
   }
 
   private static LocalReplicaInventory replicas() {
@@ -148,6 +181,26 @@ final class MinorityReadsTest {
     }
     assertThat(await(node.table(TABLE).withGets(PARTIAL).get(KEY)))
         .isInstanceOf(ValueResult.Found.class);
+  }
+
+  @Test
+  void partialPagesAreMarkedWithoutAFailure() throws Exception {
+    ValuesResult.Found<byte[]> values =
+        (ValuesResult.Found<byte[]>) await(node.domain(whole).withGets(PARTIAL).get(KEY));
+    ScanResult.Page entries =
+        (ScanResult.Page) await(node.entries(whole, Scan.of(ScanCursor.START), 1, PARTIAL));
+
+    assertThat(values.isStale()).isTrue();
+    assertThat(values.incomplete()).isEmpty();
+    assertThat(entries.isStale()).isTrue();
+  }
+
+  @Test
+  void aFirstLiveValueAfterAnAbsentChunkNeedsStaleReads() throws Exception {
+    assertRefused(node.getOne(gapped, KEY, CONFIRMED));
+    assertThat(found(node.getOne(gapped, KEY, PARTIAL)).values())
+        .map(Value::length)
+        .containsExactly(30_000L);
   }
 
   @Test

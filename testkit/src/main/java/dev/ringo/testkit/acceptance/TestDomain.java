@@ -98,10 +98,4 @@ final class TestDomain {
       }
     }
   }
-
-  /** Returns the number of keys with a value, as the gateway of a node sees them. */
-  long countAt(ProcessNode node) {
-    GatewayClient client = clientOf(node);
-    return keys.stream().filter(key -> !client.peek(key, "").orElseThrow().isEmpty()).count();
-  }
 }
