@@ -189,6 +189,18 @@ final class SalvageTest {
     }
   }
 
+  private void awaitCompaction() {
+    Awaitility.await("the removed object to be compacted")
+        .atMost(TIMEOUT)
+        .until(
+            () ->
+                ChunkFile.of(directory(via), BUCKET, 0)
+                        .toFile()
+                        .list((in, name) -> name.startsWith("value-"))
+                        .length
+                    == 0);
+  }
+
   private int salvage(Object... options) {
     String[] arguments =
         Stream.concat(
@@ -239,15 +251,7 @@ final class SalvageTest {
     await(table().put("live", "new"));
     await(table().delete("deleted"));
     await(cluster.client(via).delete(DELETED, TIMEOUT));
-    Awaitility.await("the removed object to be compacted")
-        .atMost(TIMEOUT)
-        .until(
-            () ->
-                ChunkFile.of(directory(via), BUCKET, 0)
-                        .toFile()
-                        .list((in, name) -> name.startsWith("value-"))
-                        .length
-                    == 0);
+    awaitCompaction();
     // After a power cut, the last writes are only in the commit log.
     try (FileChannel data =
         FileChannel.open(ChunkFile.of(lost, EVENTS, 0).resolve("data"), StandardOpenOption.WRITE)) {
@@ -331,6 +335,88 @@ final class SalvageTest {
       assertThat(rows()).containsExactlyInAnyOrderElementsOf(rows).hasSize(7);
       assertThat(names()).doesNotContain(DELETED);
     }
+
+    Directories.delete(ChunkFile.of(stale, EVENTS, 0));
+    assertThat(salvage(stale, one, "--only", "events", "--as", "partial"))
+        .as("the first chunk is missing")
+        .isEqualTo(ExitCode.FAILED);
+    Files.writeString(one.resolve("erased"), "damaged line\n");
+    assertThat(salvage(one, "--only", "bucket", "--as", "refused")).isEqualTo(ExitCode.FAILED);
+    assertThat(names()).doesNotContain(DomainName.of("refused"));
+  }
+
+  @Test
+  void anErasedRetryStaysErasedAndLostErasuresAreReported() throws IOException {
+    start(1);
+    put("erased", "secret");
+    Path before = stopAndCopy(0, "before");
+    cluster.restart(0);
+    put("retried", "secret");
+    erase("erased");
+    Path lost = rollBackTo(before);
+    // The directory's metadata log replaces these files.
+    Files.writeString(lost.resolve("erased"), "damaged line\n");
+    Files.writeString(lost.resolve("catalog"), "damaged line\n");
+    put("retried", "secret");
+    assertThat(
+            await(
+                cluster
+                    .client(via)
+                    .eraseVersion(
+                        EVENTS,
+                        "retried".getBytes(UTF_8),
+                        versions("retried").get(0).id(),
+                        TIMEOUT)))
+        .isInstanceOf(EraseResult.Erased.class);
+
+    assertThat(salvage(lost)).as("the cluster lacks an erasure").isEqualTo(ExitCode.FAILED);
+    erase("erased");
+    assertThat(salvage(lost)).isEqualTo(ExitCode.CONFLICT);
+    assertThat(entries("events")).isEmpty();
+  }
+
+  @Test
+  void onlyCommittedDeletionsAreImported() throws IOException {
+    start(1);
+    putObject("deleted", "1");
+    putObject("overwritten", "1");
+    Path before = stopAndCopy(0, "before");
+    cluster.restart(0);
+    deleteObject("deleted");
+    putObject("overwritten", "2");
+    // Its append records the commit of the others.
+    putObject("new", "1");
+    Path lost = rollBackTo(before);
+    Path tail = Files.createDirectory(lost.resolve("damaged." + ChunkId.of(0, BUCKET) + ".1-tail"));
+    Files.copy(ChunkFile.of(lost, BUCKET, 0).resolve("data"), tail.resolve("data"));
+
+    assertThat(salvage(tail)).isEqualTo(ExitCode.CONFLICT);
+    assertThat(entries("bucket")).containsExactly("deleted=1", "overwritten=1", "new=1");
+    Directories.delete(tail);
+    assertThat(salvage(lost)).isZero();
+    assertThat(entries("bucket")).containsExactly("new=1", "overwritten=2");
+  }
+
+  @Test
+  void aCompactedVersionThatTheDirectoryHasOverwrittenIsNoConflict() throws IOException {
+    start(1, "ringo.compaction.delay=2s", "ringo.compaction.seal-garbage=250000");
+    putObject("object", LARGE);
+    putObject("object", "2");
+    Path copy = stopAndCopy(0, "copy");
+    cluster.restart(0);
+    awaitCompaction();
+
+    assertThat(salvage(copy)).isZero();
+    assertThat(entries("bucket")).containsExactly("object=2");
+  }
+
+  /** Restarts the only node from an earlier copy, and returns a copy of what it had. */
+  private Path rollBackTo(Path before) throws IOException {
+    Path lost = stopAndCopy(0, "lost");
+    Directories.delete(directory(0));
+    Files.move(before, directory(0));
+    cluster.restart(0);
+    return lost;
   }
 
   @Test

@@ -167,6 +167,19 @@ public record ErasureLedger(
         || erasuresOfAliases(creation, key, entry).findAny().isPresent();
   }
 
+  /**
+   * Whether a version of the key was erased after an entry was written, and may be a retry of its
+   * put.
+   */
+  public boolean mayHaveErasedRetry(String creation, byte[] key, EntryId entry) {
+    if (seconds.isEmpty() || creation.isEmpty()) {
+      return false;
+    }
+    String hash = hash(creation, key);
+    return seconds.subMap(hash, hash + Character.MAX_VALUE).values().stream()
+        .anyMatch(upTo -> entry.seconds() <= upTo);
+  }
+
   /** Returns the ids of the erasures that cover an entry. */
   private Stream<String> erasuresOf(String creation, byte[] key, EntryId entry) {
     if (seconds.isEmpty() || creation.isEmpty()) {

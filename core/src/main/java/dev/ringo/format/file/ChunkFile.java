@@ -154,7 +154,7 @@ public final class ChunkFile implements AutoCloseable {
       batches.add(header.with(isUserData ? NOT_READ : events.read(offset, header.length())));
       offset += header.length();
     }
-    return new Appended(headers.keep(), batches);
+    return new Appended(headers.keep(), batches, EventCodec.committed(events.rest()));
   }
 
   private void truncateAfter(long index) {

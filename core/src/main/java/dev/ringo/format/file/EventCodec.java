@@ -70,6 +70,13 @@ public final class EventCodec {
         : Optional.empty();
   }
 
+  /** Returns the commit index of an {@link Appended}. */
+  static long committed(byte[] rest) {
+    WireReader in = WireReader.of(rest);
+    BinaryCodec.of(Headers.class).read(in);
+    return in.suffix();
+  }
+
   public static Event read(String manifest, byte[] rest, byte[] entries) {
     if (manifest.equals(CLAIMED)) {
       return BinaryCodec.of(Claimed.class).read(rest);

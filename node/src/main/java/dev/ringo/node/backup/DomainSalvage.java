@@ -2,6 +2,7 @@ package dev.ringo.node.backup;
 
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
+import dev.ringo.format.backup.ErasureLedger;
 import dev.ringo.format.file.EntryReader.Entry;
 import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.format.file.StoredBlob;
@@ -16,6 +17,7 @@ import dev.ringo.node.cli.remote.Retries;
 import dev.ringo.objects.EntryKind;
 import dev.ringo.objects.ObjectEntry;
 import dev.ringo.objects.Upload;
+import dev.ringo.objects.search.Positions;
 import dev.ringo.replication.ChunkInfo;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -28,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /**
  * Restores the entries that a domain lacks, in order and with their ids. An entry is appended only
@@ -43,40 +44,67 @@ final class DomainSalvage {
   /** Makes native reads apply the deletions and overwrites of the S3 API. */
   private static final String BUCKET_SETTINGS = "used:1,removals:1";
 
+  /**
+   * The domain that receives the entries.
+   *
+   * @param isOriginal false for a copy or a rebuilt domain
+   * @param erasures those of the cluster and of the directories
+   * @param creations the creation ids of the domains whose erasures apply
+   */
+  record Target(String name, boolean isOriginal, ErasureLedger erasures, List<String> creations) {
+    boolean isErased(Entry entry) {
+      return creations.stream().anyMatch(it -> erasures.mayBeErasedIn(it, entry.key(), entry.id()));
+    }
+
+    boolean mayHaveErasedRetry(Entry entry) {
+      return creations.stream()
+          .anyMatch(it -> erasures.mayHaveErasedRetry(it, entry.key(), entry.id()));
+    }
+  }
+
   private final GatewayClient gateway;
-  private final String name;
+  private final Target target;
   private final SalvageSource source;
   private final StoredIds stored;
-  private final Predicate<Frame> isErased;
+  private final Collection<List<Replica>> chunks;
   private final SalvageReport report;
 
   /** The multipart uploads of which a part was not imported. */
   private final Set<EntryId> brokenUploads = new HashSet<>();
 
   private boolean isMarkedAsBucket;
+  private boolean hasMarkedEnded;
+
+  /** The index up to which the log being read is known to be committed. */
+  private long committed;
+
+  /** Whether the log being read is a fork or a saved tail. */
+  private boolean isDiscarded;
 
   DomainSalvage(
       GatewayClient gateway,
-      String name,
+      Target target,
       SalvageSource source,
       StoredIds stored,
-      Predicate<Frame> isErased,
+      Collection<List<Replica>> chunks,
       SalvageReport report) {
     this.gateway = gateway;
-    this.name = name;
+    this.target = target;
     this.source = source;
     this.stored = stored;
-    this.isErased = isErased;
+    this.chunks = chunks;
     this.report = report;
   }
 
   /** Imports the chunks' newest logs first, and then the entries that only other replicas have. */
-  void run(Collection<List<Replica>> chunks) throws IOException {
+  void run() throws IOException {
     stored.refresh(key -> {});
     List<SalvagedChunk.Fork> forks = new ArrayList<>();
     for (List<Replica> replicas : chunks) {
+      isDiscarded = replicas.stream().allMatch(Replica::isTail);
       forks.addAll(importAfter(0, replicas));
     }
+    isDiscarded = true;
     for (SalvagedChunk.Fork fork : forks) {
       stored.beginLog();
       importAfter(fork.common(), List.of(fork.replica()));
@@ -87,13 +115,14 @@ final class DomainSalvage {
       throws IOException {
     ChunkInfo info = replicas.get(0).info();
     try (SalvagedChunk chunk = new SalvagedChunk(replicas, it -> report.add(Outcome.DAMAGED, it))) {
+      committed = chunk.committed();
       List<Entry> batch = new ArrayList<>();
       long bytes = 0;
       for (Optional<Entry> next = chunk.next(); next.isPresent(); next = chunk.next()) {
         Entry entry = next.get();
         if (entry.index() <= index) {
-          stored.markReached(entry.key(), describe(entry).origin());
-        } else if (isErased.test(entry.frame())) {
+          stored.markReached(entry.key(), describe(entry));
+        } else if (target.isErased(entry)) {
           report.add(Outcome.ERASED, entry.key());
         } else {
           batch.add(entry);
@@ -151,25 +180,91 @@ final class DomainSalvage {
   private List<Entry> selectMissing(List<Entry> entries) throws IOException {
     List<Entry> missing = new ArrayList<>();
     Set<ByteBuffer> continued = new HashSet<>();
+    Set<ByteBuffer> overwritten = new HashSet<>();
     for (Entry entry : entries) {
       byte[] key = entry.key();
       ObjectEntry described = describe(entry);
       EntryId id = described.origin();
-      boolean mayAppend = continued.contains(ByteBuffer.wrap(key)) || stored.mayAppend(key, id);
+      boolean mayAppend = mayAppend(entry, continued, overwritten);
       if (stored.contains(key, id) || (!mayAppend && stored.containsAlias(key, id))) {
-        stored.markReached(key, id);
+        stored.markReached(key, described);
         report.add(Outcome.PRESENT, key);
       } else if (!mayAppend) {
-        skip(entry, Outcome.CONFLICTING);
+        skip(entry, isEndedInSource(entry) ? Outcome.PRESENT : Outcome.CONFLICTING);
       } else if (described.kind() == EntryKind.MANIFEST
           && Upload.idOf(described).filter(brokenUploads::contains).isPresent()) {
         skip(entry, Outcome.DAMAGED);
       } else {
         continued.add(ByteBuffer.wrap(key));
+        if (StoredIds.endsNullVersion(described)) {
+          overwritten.add(ByteBuffer.wrap(key));
+        }
         missing.add(entry);
       }
     }
     return missing;
+  }
+
+  /**
+   * Whether an entry can neither undo a later write or an erasure, nor destroy a version by
+   * mistake.
+   *
+   * @param continued the keys of the entries that this batch imports before it
+   * @param overwritten those of them that get a null version or a deletion
+   */
+  private boolean mayAppend(Entry entry, Set<ByteBuffer> continued, Set<ByteBuffer> overwritten)
+      throws IOException {
+    byte[] key = entry.key();
+    ObjectEntry described = describe(entry);
+    boolean followsInBatch = continued.contains(ByteBuffer.wrap(key));
+    boolean isCommitted = entry.index() <= committed;
+    // A copy or a rebuilt domain needs the committed versions that an erasure has left.
+    if ((target.isOriginal() || !isCommitted)
+        && described.kind().hasContent()
+        && target.mayHaveErasedRetry(entry)) {
+      return false;
+    } else if (!followsInBatch && !stored.hasKey(key)) {
+      return true;
+    }
+    boolean followsInLog = followsInBatch || stored.hasReachedNewest(key);
+    boolean endsNullVersion =
+        StoredIds.endsNullVersion(described)
+            && (overwritten.contains(ByteBuffer.wrap(key)) || stored.mayHaveNullVersion(key));
+    if (endsNullVersion
+        || described.kind() == EntryKind.REMOVAL
+        || described.kind() == EntryKind.DELETION) {
+      // A copy or a rebuilt domain takes all of the newest log, as an election would.
+      return followsInLog
+          && stored.hasReachedNullVersion(key)
+          && (isCommitted || (!target.isOriginal() && !isDiscarded));
+    }
+    return followsInLog || stored.isLaterThanNewest(key, described.origin());
+  }
+
+  /** Whether the newest logs have ended a version themselves. The first call reads them all. */
+  private boolean isEndedInSource(Entry entry) throws IOException {
+    if (isDiscarded) {
+      return false;
+    }
+    if (!hasMarkedEnded) {
+      for (List<Replica> replicas : chunks) {
+        markEnded(replicas);
+      }
+      hasMarkedEnded = true;
+    }
+    return stored.isEnded(entry.key(), describe(entry), positionOf(entry));
+  }
+
+  private void markEnded(List<Replica> replicas) throws IOException {
+    try (SalvagedChunk chunk = new SalvagedChunk(replicas, damage -> {})) {
+      for (Optional<Entry> next = chunk.next(); next.isPresent(); next = chunk.next()) {
+        stored.markEndedBy(next.get().key(), describe(next.get()), positionOf(next.get()));
+      }
+    }
+  }
+
+  private static long positionOf(Entry entry) {
+    return Positions.of(entry.chunk(), entry.index());
   }
 
   private void skip(Entry entry, Outcome reason) {
@@ -183,11 +278,15 @@ final class DomainSalvage {
     if (!isMarkedAsBucket
         && entries.stream().anyMatch(it -> !describe(it).attributes().isNative())) {
       gateway
-          .post(Paths.RETENTION + name + "?bucket=" + PercentEncoding.encode(BUCKET_SETTINGS))
+          .post(
+              Paths.RETENTION
+                  + target.name()
+                  + "?bucket="
+                  + PercentEncoding.encode(BUCKET_SETTINGS))
           .text();
       isMarkedAsBucket = true;
     }
-    RestoredPuts puts = new RestoredPuts(gateway, Paths.DOMAINS + "/" + name);
+    RestoredPuts puts = new RestoredPuts(gateway, Paths.DOMAINS + "/" + target.name());
     List<Entry> small = entries.stream().filter(it -> !isLarge(it)).toList();
     if (!small.isEmpty()) {
       puts.batch(
@@ -212,7 +311,7 @@ final class DomainSalvage {
   private void onImported(List<Entry> entries) throws IOException {
     Map<ByteBuffer, Integer> expected = new HashMap<>();
     for (Entry entry : entries) {
-      stored.markReached(entry.key(), describe(entry).origin());
+      stored.markReached(entry.key(), describe(entry));
       report.add(Outcome.IMPORTED, entry.key());
       expected.merge(ByteBuffer.wrap(entry.key()), 1, Integer::sum);
     }

@@ -1,7 +1,7 @@
 package dev.ringo.node.backup;
 
-import dev.ringo.format.Frame;
 import dev.ringo.format.backup.ErasureLedger;
+import dev.ringo.format.file.Erasure;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.backup.SalvageReport.Outcome;
@@ -15,16 +15,20 @@ import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.node.cli.remote.Retries;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -72,6 +76,7 @@ public final class SalvageCommand implements Callable<Integer> {
   @Mixin private JsonOption json;
 
   private final SalvageSource source = new SalvageSource();
+  private boolean isIncomplete;
 
   @Override
   public Integer call() throws IOException {
@@ -96,14 +101,13 @@ public final class SalvageCommand implements Callable<Integer> {
 
   private void salvageAll(Path scratch) throws IOException {
     List<List<Replica>> datasets =
-        source.datasets().stream()
-            .filter(it -> only.map(PercentEncoding::encode).map(pathOf(it)::equals).orElse(true))
-            .toList();
+        source.datasets().stream().filter(it -> isSelected(pathOf(it))).toList();
     source.unreadable().forEach(SalvageCommand::printNotice);
     if (datasets.isEmpty() && only.isPresent()) {
       throw CommandFailure.notFound("the directories have no replica of " + only.get());
     }
-    boolean isIncomplete = !source.unreadable().isEmpty();
+    isIncomplete = !source.unreadable().isEmpty();
+    reportLostErasures();
     long conflicts = 0;
     for (List<Replica> replicas : datasets) {
       SalvageReport report = new SalvageReport(pathOf(replicas), SalvageCommand::printNotice);
@@ -128,8 +132,39 @@ public final class SalvageCommand implements Callable<Integer> {
     }
   }
 
+  private boolean isSelected(String path) {
+    return only.map(PercentEncoding::encode).map(path::equals).orElse(true);
+  }
+
   private static String pathOf(List<Replica> replicas) {
-    return PercentEncoding.encode(replicas.get(0).info().domain().baseName().bytes());
+    return pathOf(replicas.get(0).info().domain());
+  }
+
+  private static String pathOf(DomainName domain) {
+    return PercentEncoding.encode(domain.baseName().bytes());
+  }
+
+  /** Reports the erasures that a domain of the cluster lacks. Repeating them takes their keys. */
+  private void reportLostErasures() throws IOException {
+    Map<String, Long> known = clusterErasures().seconds();
+    Map<DomainName, List<Erasure>> lost =
+        source
+            .erasures()
+            .filter(it -> known.getOrDefault(it.id(), -1L) < it.upTo())
+            .collect(Collectors.groupingBy(Erasure::domain));
+    for (DomainName domain : lost.keySet()) {
+      String path = pathOf(domain);
+      Optional<ChunkInfo> info = source.find(domain);
+      if (isSelected(path)
+          && info.isPresent()
+          && Listing.ofName(gateway, path).has(describe(info.get(), path))) {
+        long first = lost.get(domain).stream().mapToLong(Erasure::timeMillis).min().orElseThrow();
+        printNotice(
+            "%s: the cluster lacks %d erasures since %s: repeat them with 'ringo erase'"
+                .formatted(path, lost.get(domain).size(), Instant.ofEpochMilli(first)));
+        isIncomplete = true;
+      }
+    }
   }
 
   private void salvage(List<Replica> replicas, Listing listing, SalvageReport report, Path scratch)
@@ -169,13 +204,15 @@ public final class SalvageCommand implements Callable<Integer> {
         replicas.stream()
             .collect(
                 Collectors.groupingBy(it -> it.info().number(), TreeMap::new, Collectors.toList()));
-    long absent = info.at(chunks.lastKey()).minChunkCount() - chunks.size();
-    if (absent > 0 && !target.has(original)) {
-      report.notice(absent + " chunks have expired, or are in other directories");
+    Predicate<Long> isExpired =
+        it -> listing.expiryOf(original).has(it) || source.isExpired(info.at(it));
+    long absent = target.has(original) ? 0 : absentFrom(chunks).filter(isExpired.negate()).count();
+    if (absent > 0) {
+      report.notice(absent + " chunks are in none of the directories");
+      // A copy beside its original is usually partial.
+      isIncomplete |= !listing.has(original);
     }
-    if (chunks
-        .keySet()
-        .removeIf(it -> listing.expiryOf(original).has(it) || source.isExpired(info.at(it)))) {
+    if (chunks.keySet().removeIf(isExpired)) {
       report.notice("skipped the expired chunks");
     }
     if (info.isTable()) {
@@ -183,15 +220,33 @@ public final class SalvageCommand implements Callable<Integer> {
         new TableSalvage(gateway, name, isNew || addsAbsentKeys, report).run(partition);
       }
     } else {
-      Predicate<Frame> isErased =
-          erasedIn(
-                  Stream.of(Stream.of(original.creation()), listing.creations(), target.creations())
-                      .flatMap(it -> it))
-              .or(entry -> source.isErased(info, entry));
+      ErasureLedger erasures = clusterErasures();
+      erasures.addErasures(
+          source
+              .erasures()
+              .filter(it -> it.domain().equals(info.domain()))
+              .collect(Collectors.toMap(Erasure::id, Erasure::upTo)));
+      List<String> creations =
+          Stream.of(Stream.of(original.creation()), listing.creations(), target.creations())
+              .flatMap(it -> it)
+              .distinct()
+              .toList();
+      DomainSalvage.Target domain =
+          new DomainSalvage.Target(name, target.has(original), erasures, creations);
       try (StoredIds stored = new StoredIds(gateway, Paths.DOMAINS + "/" + name, scratch)) {
-        new DomainSalvage(gateway, name, source, stored, isErased, report).run(chunks.values());
+        new DomainSalvage(gateway, domain, source, stored, chunks.values(), report).run();
       }
     }
+  }
+
+  /** Returns the numbers of the other chunks that must have existed. */
+  private static Stream<Long> absentFrom(TreeMap<Long, List<Replica>> chunks) {
+    List<Replica> last = chunks.lastEntry().getValue();
+    ChunkInfo info = last.get(0).info();
+    boolean hasSuccessor = !info.isTable() && last.stream().anyMatch(Replica::hasSuccessor);
+    return LongStream.range(0, info.minChunkCount() + (hasSuccessor ? 1 : 0))
+        .boxed()
+        .filter(it -> !chunks.containsKey(it));
   }
 
   /** Returns a domain or table as the gateway would list it. */
@@ -217,17 +272,10 @@ public final class SalvageCommand implements Callable<Integer> {
         List.of());
   }
 
-  /**
-   * Matches the entries that the cluster has erased in any of the domains with these creation ids.
-   */
-  private Predicate<Frame> erasedIn(Stream<String> creations) throws IOException {
-    ErasureLedger ledger =
-        new Retries()
-            .retry(() -> ClusterErasures.read(gateway))
-            .toLedger(gateway, Optional.empty());
-    List<String> all = creations.distinct().toList();
-    return entry ->
-        all.stream().anyMatch(creation -> ledger.mayBeErasedIn(creation, entry.key(), entry.id()));
+  private ErasureLedger clusterErasures() throws IOException {
+    return new Retries()
+        .retry(() -> ClusterErasures.read(gateway))
+        .toLedger(gateway, Optional.empty());
   }
 
   private static void printNotice(String notice) {

@@ -1,16 +1,17 @@
 package dev.ringo.node.backup;
 
 import dev.ringo.cluster.LogFiles;
-import dev.ringo.format.Frame;
 import dev.ringo.format.file.CatalogFile;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.format.file.DirectoryFormat;
+import dev.ringo.format.file.Erasure;
 import dev.ringo.format.file.ErasureFile;
 import dev.ringo.format.file.EventReader;
 import dev.ringo.format.file.InfoFile;
 import dev.ringo.format.file.StoredBlob;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.OfflineJournal;
+import dev.ringo.metadata.image.DomainImage;
 import dev.ringo.metadata.image.ErasuresImage;
 import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.node.cli.CommandFailure;
@@ -41,6 +42,15 @@ final class SalvageSource {
       return SalvageSource.isQuarantined(directory);
     }
 
+    /** Whether its log says that the domain has another chunk. False if it is unreadable. */
+    boolean hasSuccessor() {
+      try (ChunkFile file = ChunkFile.read(directory, bytes -> {})) {
+        return file.log().end().next() > 0;
+      } catch (IOException | RuntimeException reportedByImport) {
+        return false;
+      }
+    }
+
     /** Whether it has only discarded entries, whose indexes mean nothing. */
     boolean isTail() {
       return TailQuarantine.isTail(directory);
@@ -64,10 +74,7 @@ final class SalvageSource {
     }
     DirectoryFormat.check(node);
     nodes.add(node);
-    // These two files can lag behind the metadata log, but outlast its loss.
-    catalogs.add(CatalogFile.of(node));
-    new ErasureFile(node).read(erasure -> erased = erased.with(erasure));
-    LogFiles.readImage(node).ifPresent(images::add);
+    addRemovals(node);
     Path copies = Files.createTempDirectory(scratch, "node");
     OfflineJournal.replayIntoCopies(node, copies);
     try (Stream<Path> files = isQuarantined(path) ? Stream.of(path) : Files.list(node)) {
@@ -78,6 +85,24 @@ final class SalvageSource {
         } catch (IOException | RuntimeException e) {
           unreadable.add(directory + " cannot be read: " + e.getMessage());
         }
+      }
+    }
+  }
+
+  private void addRemovals(Path node) throws IOException {
+    Optional<MetadataImage> image = LogFiles.readImage(node);
+    image.ifPresent(images::add);
+    image.ifPresent(it -> erased = erased.withAll(it.erasures().all().toList()));
+    try {
+      // These two files can lag behind the metadata log, but outlast its loss.
+      new ErasureFile(node).read(erasure -> erased = erased.with(erasure));
+      catalogs.add(CatalogFile.of(node));
+    } catch (IOException e) {
+      if (image.isEmpty()) {
+        throw CommandFailure.failed(
+            CommandFailure.reason(e)
+                + ". Replace the file with that of another node, or move it away, which can bring"
+                + " back deleted, expired or erased values");
       }
     }
   }
@@ -147,9 +172,18 @@ final class SalvageSource {
         || catalogs.stream().anyMatch(it -> it.isExpired(chunk.domain(), chunk.number()));
   }
 
-  boolean isErased(ChunkInfo chunk, Frame entry) {
-    return erased.isErased(chunk, entry)
-        || images.stream().anyMatch(image -> image.erasures().isErased(chunk, entry));
+  Stream<Erasure> erasures() {
+    return erased.all();
+  }
+
+  /** Returns a chunk of a domain, even if the directories have no replica of it. */
+  Optional<ChunkInfo> find(DomainName internalName) {
+    return Stream.concat(
+            images.stream()
+                .flatMap(it -> it.domains().find(internalName).stream())
+                .map(DomainImage::first),
+            replicas.stream().map(Replica::info).filter(it -> it.domain().equals(internalName)))
+        .findFirst();
   }
 
   /** Finds an intact copy of a large value. Quarantine leaves these in the chunk's directory. */

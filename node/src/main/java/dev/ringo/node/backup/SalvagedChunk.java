@@ -28,6 +28,7 @@ final class SalvagedChunk implements AutoCloseable {
   private static final class Cursor {
     final Replica replica;
     final EpochRuns log;
+    final long committed;
     final EntryReader reader;
     final Deque<EntryReader.Gap> gaps = new ArrayDeque<>();
     long common;
@@ -38,6 +39,7 @@ final class SalvagedChunk implements AutoCloseable {
     Cursor(Replica replica, ChunkFile file) throws IOException {
       this.replica = replica;
       this.log = file.epochRuns();
+      this.committed = file.log().isClosed() ? log.last() : file.log().everCommitted();
       this.reader = EntryReader.of(file, message -> {});
     }
 
@@ -87,6 +89,15 @@ final class SalvagedChunk implements AutoCloseable {
     last = newest.log.last();
     cursors.forEach(it -> it.common = it.replica.isTail() ? 0 : it.log.commonWith(newest.log));
     newest.common = last;
+  }
+
+  /** Returns the index up to which a replica knew the newest log to be committed. */
+  long committed() {
+    return cursors.stream()
+        .filter(it -> !it.replica.isTail())
+        .mapToLong(it -> Math.min(it.committed, it.common))
+        .max()
+        .orElse(0);
   }
 
   List<Fork> forks() {

@@ -12,7 +12,8 @@ import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Reply;
 import dev.ringo.node.cli.remote.Retries;
-import dev.ringo.objects.Attributes;
+import dev.ringo.objects.EntryKind;
+import dev.ringo.objects.ObjectEntry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -33,7 +34,12 @@ final class StoredIds implements AutoCloseable {
     ID,
     MOVED_ID,
     NEWEST,
-    REACHED
+    REACHED,
+    NEWEST_OVERWRITE,
+    REACHED_OVERWRITE,
+    REMOVED,
+    LAST_DELETION,
+    LAST_OVERWRITE
   }
 
   private final MessageDigest digest = Digests.sha256();
@@ -61,7 +67,7 @@ final class StoredIds implements AutoCloseable {
                     line -> {
                       if (line.containsKey("id")) {
                         byte[] key = PercentEncoding.decodeText(Reply.text(line, "path"));
-                        add(key, originIn(line));
+                        add(key, describe(line));
                         keys.accept(key);
                         retries.reset();
                       }
@@ -69,20 +75,23 @@ final class StoredIds implements AutoCloseable {
                     }));
   }
 
-  private static EntryId originIn(Map<?, ?> line) {
+  private static ObjectEntry describe(Map<?, ?> line) {
     Metadata metadata =
         line.get("metadata") instanceof Map<?, ?> fields
             ? MetadataCodec.fromJson(Json.text(fields))
             : Metadata.NONE;
-    return Attributes.of(metadata)
-        .origin()
-        .orElse(new EntryId(Long.parseUnsignedLong(Reply.text(line, "id"), 16)));
+    return new ObjectEntry(
+        new EntryId(Long.parseUnsignedLong(Reply.text(line, "id"), 16)), 0, 0, metadata);
   }
 
-  private void add(byte[] key, EntryId id) throws IOException {
+  private void add(byte[] key, ObjectEntry entry) throws IOException {
+    EntryId id = entry.origin();
     map.put(hash(Field.ID, key, id.value()), 1);
     map.put(hash(Field.MOVED_ID, key, id.movedTo(0).value()), 1);
     map.put(hash(Field.NEWEST, key, 0), id.value());
+    if (endsNullVersion(entry)) {
+      map.put(hash(Field.NEWEST_OVERWRITE, key, 0), id.value());
+    }
   }
 
   boolean contains(byte[] key, EntryId id) throws IOException {
@@ -104,18 +113,63 @@ final class StoredIds implements AutoCloseable {
   }
 
   /** Records that the salvaged log was read up to an entry that the cluster has. */
-  void markReached(byte[] key, EntryId id) throws IOException {
-    map.put(hash(Field.REACHED, key, log), id.value());
+  void markReached(byte[] key, ObjectEntry entry) throws IOException {
+    map.put(hash(Field.REACHED, key, log), entry.origin().value());
+    if (endsNullVersion(entry)) {
+      map.put(hash(Field.REACHED_OVERWRITE, key, log), entry.origin().value());
+    }
   }
 
-  /**
-   * Whether the key's newest entry precedes the log's next one: in that log, or clearly in time.
-   */
-  boolean mayAppend(byte[] key, EntryId id) throws IOException {
-    EntryId newest = new EntryId(map.get(hash(Field.NEWEST, key, 0)));
-    return newest.value() == 0
-        || newest.seconds() + MAX_SKEW_SECONDS < id.seconds()
-        || newest.mayBeAliasOf(new EntryId(map.get(hash(Field.REACHED, key, log))));
+  boolean mayHaveNullVersion(byte[] key) throws IOException {
+    return map.get(hash(Field.NEWEST_OVERWRITE, key, 0)) != 0;
+  }
+
+  /** Whether the salvaged log has passed the key's null version or its deletion, if it has any. */
+  boolean hasReachedNullVersion(byte[] key) throws IOException {
+    return map.get(hash(Field.NEWEST_OVERWRITE, key, 0))
+        == map.get(hash(Field.REACHED_OVERWRITE, key, log));
+  }
+
+  boolean hasKey(byte[] key) throws IOException {
+    return newest(key).value() != 0;
+  }
+
+  /** Whether the salvaged log was read up to the key's newest entry. */
+  boolean hasReachedNewest(byte[] key) throws IOException {
+    return newest(key).mayBeAliasOf(new EntryId(map.get(hash(Field.REACHED, key, log))));
+  }
+
+  /** Whether an id is clearly later in time than the key's newest entry. */
+  boolean isLaterThanNewest(byte[] key, EntryId id) throws IOException {
+    return newest(key).seconds() + MAX_SKEW_SECONDS < id.seconds();
+  }
+
+  private EntryId newest(byte[] key) throws IOException {
+    return new EntryId(map.get(hash(Field.NEWEST, key, 0)));
+  }
+
+  /** Records which versions an entry of the salvaged log ends. Positions must ascend. */
+  void markEndedBy(byte[] key, ObjectEntry entry, long position) throws IOException {
+    if (entry.kind() == EntryKind.REMOVAL && entry.attributes().target().isPresent()) {
+      map.put(hash(Field.REMOVED, key, entry.attributes().target().get().value()), position);
+    } else if (entry.kind() == EntryKind.DELETION) {
+      map.put(hash(Field.LAST_DELETION, key, 0), position);
+    }
+    if (endsNullVersion(entry)) {
+      map.put(hash(Field.LAST_OVERWRITE, key, 0), position);
+    }
+  }
+
+  /** Whether a later entry of the salvaged log has removed or replaced this one. */
+  boolean isEnded(byte[] key, ObjectEntry entry, long position) throws IOException {
+    return position < map.get(hash(Field.REMOVED, key, entry.origin().value()))
+        || (endsNullVersion(entry) && position < map.get(hash(Field.LAST_OVERWRITE, key, 0)))
+        || (entry.attributes().isNative() && position < map.get(hash(Field.LAST_DELETION, key, 0)));
+  }
+
+  static boolean endsNullVersion(ObjectEntry entry) {
+    return entry.kind() == EntryKind.DELETION
+        || (entry.kind().isVersion() && entry.attributes().isNullVersion());
   }
 
   private long hash(Field field, byte[] key, long number) {
