@@ -1,10 +1,12 @@
 package dev.ringo.testkit.process;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
+import dev.ringo.testkit.bench.RequestSigner;
 import dev.ringo.testkit.harness.FreePorts;
 import dev.ringo.testkit.harness.NodeSpec;
 import dev.ringo.testkit.harness.ProcessHarness;
@@ -133,15 +135,23 @@ final class PowerCutIT {
   }
 
   private String s3(String method, String path, String body) throws Exception {
-    return send(URI.create("http://127.0.0.1:" + s3Port), method, path, body);
+    String host = "127.0.0.1:" + s3Port;
+    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + host + path));
+    new RequestSigner("key", "secret")
+        .headers(method, host, path, body.getBytes(UTF_8))
+        .lines()
+        .map(line -> line.split(": ", 2))
+        .forEach(header -> request.header(header[0], header[1]));
+    return send(request, method, body);
   }
 
   private String send(URI gateway, String method, String path, String body) throws Exception {
+    return send(HttpRequest.newBuilder(gateway.resolve(path)), method, body);
+  }
+
+  private String send(HttpRequest.Builder target, String method, String body) throws Exception {
     HttpRequest request =
-        HttpRequest.newBuilder(gateway.resolve(path))
-            .timeout(LIMIT)
-            .method(method, HttpRequest.BodyPublishers.ofString(body))
-            .build();
+        target.timeout(LIMIT).method(method, HttpRequest.BodyPublishers.ofString(body)).build();
     HttpResponse<String> reply = http.send(request, HttpResponse.BodyHandlers.ofString());
     assertThat(reply.statusCode()).as("%s: %s", request, reply.body()).isBetween(200, 299);
     return reply.body();
