@@ -161,6 +161,11 @@ final class ClusterLogHost implements LogHost {
   }
 
   @Override
+  public void onDowned(long uid) {
+    cluster.system().eventStream().publish(new MembershipActor.Downed(uid));
+  }
+
+  @Override
   public void onForeignMessage(String address) {
     if (nowMillis() >= nextWarningMillis) {
       nextWarningMillis = nowMillis() + WARNING_INTERVAL_MILLIS;

@@ -41,6 +41,9 @@ final class MembershipActor implements MembershipRule.Effects {
   private static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
   private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(2);
 
+  /** The notice of the log's leader, on the system's event stream. */
+  record Downed(long uid) {}
+
   private enum Check {
     INSTANCE
   }
@@ -88,6 +91,7 @@ final class MembershipActor implements MembershipRule.Effects {
         classic, ClusterEvent.MemberEvent.class, ClusterEvent.ReachabilityEvent.class);
     actor.cluster.system().eventStream().subscribe(classic, ThisActorSystemQuarantinedEvent.class);
     actor.cluster.system().eventStream().subscribe(classic, ProcessExited.class);
+    actor.cluster.system().eventStream().subscribe(classic, Downed.class);
     actor.log.subscribe(
         delta -> {
           if (delta.changesMembers()) {
@@ -100,6 +104,8 @@ final class MembershipActor implements MembershipRule.Effects {
                 message -> {
                   if (message instanceof ThisActorSystemQuarantinedEvent event) {
                     actor.onQuarantined(event.remoteAddress().address());
+                  } else if (message.equals(new Downed(actor.uid))) {
+                    actor.down(actor.uid, MembershipRule.DOWNED);
                   }
                   Duration pause = actor.check();
                   timers.startSingleTimer(
@@ -149,7 +155,7 @@ final class MembershipActor implements MembershipRule.Effects {
     return CoordinatedShutdown.get(cluster.system()).getShutdownReason().isPresent();
   }
 
-  /** A node that has removed this process drops its messages, so the log cannot tell it. */
+  /** Only this tells a client member that a node has removed it. Akka does not always send it. */
   private void onQuarantined(Address remote) {
     String address = Members.hostPort(remote);
     if (!isShuttingDown()

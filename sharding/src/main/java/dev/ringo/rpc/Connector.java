@@ -8,6 +8,7 @@ import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
+import akka.cluster.ClusterEvent.MemberJoined;
 import akka.cluster.ClusterEvent.MemberRemoved;
 import akka.cluster.ClusterEvent.MemberUp;
 import akka.cluster.ClusterEvent.UnreachableMember;
@@ -89,6 +90,13 @@ final class Connector extends AbstractBehavior<Connector.Command> {
                 context.messageAdapter(
                     MemberUp.class, event -> new Learn(event.member().address())),
                 MemberUp.class));
+    cluster
+        .subscriptions()
+        .tell(
+            Subscribe.create(
+                context.messageAdapter(
+                    MemberJoined.class, event -> new Learn(event.member().address())),
+                MemberJoined.class));
     cluster
         .subscriptions()
         .tell(

@@ -26,10 +26,13 @@ public interface LogHost {
   /** Sends a message without blocking. It may be lost, delayed or duplicated, but not altered. */
   void send(String address, byte[] message);
 
-  /** Like {@link #send}, to a process that has downed this one, and that this one has downed. */
+  /** Like {@link #send}, to a process that was downed. */
   default void sendToFormer(String address, byte[] message) {
     send(address, message);
   }
+
+  /** Reports the notice that the process with an Akka uid was downed. It may be an earlier one. */
+  default void onDowned(long uid) {}
 
   /** Reports a message from a member of another cluster, or of a rival incarnation. */
   default void onForeignMessage(String address) {}

@@ -208,4 +208,13 @@ sealed interface LogMessage {
       to.onForgotten(from, store);
     }
   }
+
+  /** Tells a process that it was downed. Akka drops its fetches from then on. */
+  @CodecTag(16)
+  record Downed(long uid) implements LogMessage {
+    @Override
+    public void deliver(Sender from, MetadataReplica to) {
+      to.onDowned(uid);
+    }
+  }
 }

@@ -43,8 +43,8 @@ public final class MetadataReplica {
   /** The heartbeats without a leader after which any member is. */
   private static final int ELECTION_HEARTBEATS = 15;
 
-  /** The least number of heartbeats between two notices to a forgotten store. */
-  private static final int MIN_NOTICE_HEARTBEATS = 10;
+  /** The number of forgotten stores that get notices, one per heartbeat. */
+  private static final int MAX_NOTIFIED = 10;
 
   private static final BinaryCodec<Envelope> CODEC = BinaryCodec.of(Envelope.class);
 
@@ -302,7 +302,7 @@ public final class MetadataReplica {
       duplicate.map(DuplicateReport::reporter).ifPresent(this::fetchFrom);
       sources().forEach(this::fetchFrom);
       probeAbsentStore(now);
-      notifyForgottenStore(now);
+      leadership().ifPresent(any -> notifyFormerMembers(now));
     }
     step(isHeartbeatDue);
     while (!isClosed && !outbox.isEmpty()) {
@@ -374,22 +374,24 @@ public final class MetadataReplica {
   }
 
   /**
-   * A majority that was forgotten while it was partitioned away has its own leader, and asks
-   * nobody.
+   * Those that were only partitioned away cannot ask, and a forgotten majority even has its own
+   * leader.
    */
-  private void notifyForgottenStore(long now) {
-    List<ClusterImage.ForgottenStore> all = current().cluster().forgottenStores();
-    int turn =
-        Math.floorMod(
-            now / LogSettings.HEARTBEAT_MILLIS, Math.max(MIN_NOTICE_HEARTBEATS, all.size()));
-    if (leadership().isPresent()
-        && current().incarnation().founders().size() > 1
-        && turn < all.size()
-        && !all.get(turn).address().isEmpty()) {
-      host.sendToFormer(
-          all.get(turn).address(),
-          CODEC.encode(new Envelope(self(), new LogMessage.Forgotten(all.get(turn).store()))));
+  private void notifyFormerMembers(long now) {
+    ClusterImage cluster = current().cluster();
+    cluster.stores().stream()
+        .map(StoreRegistration::location)
+        .filter(it -> cluster.downed().contains(it.uid()) && !it.address().equals(address))
+        .forEach(it -> sendToFormer(it.address(), new LogMessage.Downed(it.uid())));
+    List<ClusterImage.ForgottenStore> all = cluster.forgottenStores();
+    int turn = all.size() - 1 - Math.floorMod(now / LogSettings.HEARTBEAT_MILLIS, MAX_NOTIFIED);
+    if (turn >= 0 && !all.get(turn).address().isEmpty()) {
+      sendToFormer(all.get(turn).address(), new LogMessage.Forgotten(all.get(turn).store()));
     }
+  }
+
+  private void sendToFormer(String to, LogMessage message) {
+    host.sendToFormer(to, CODEC.encode(new Envelope(self(), message)));
   }
 
   private void fetchFrom(String source) {
@@ -532,6 +534,10 @@ public final class MetadataReplica {
   private void onCopyChanged() {
     voter.alignWith(copy);
     Recovery.refusal(current(), self()).ifPresent(this::refuse);
+  }
+
+  void onDowned(long uid) {
+    host.onDowned(uid);
   }
 
   void onForgotten(Sender from, StoreId store) {

@@ -17,6 +17,9 @@ import java.util.stream.Stream;
  * actor systems, and loses no data. Deterministic, and not thread-safe.
  */
 public final class MembershipRule {
+  /** The reason for downing a process that the log has downed. */
+  public static final String DOWNED = "a majority has continued without it";
+
   /** The time for a new leader to hear from all running stores, and to report them. */
   private static final long REPORT_MILLIS = 1500;
 
@@ -83,7 +86,7 @@ public final class MembershipRule {
     Stream.concat(view.members().stream(), Stream.of(uid))
         .distinct()
         .filter(image.downed()::contains)
-        .forEach(member -> effects.down(member, "a majority has continued without it"));
+        .forEach(member -> effects.down(member, DOWNED));
     image.stores().forEach(it -> identified.add(it.location().uid()));
     identified.retainAll(view.members());
 

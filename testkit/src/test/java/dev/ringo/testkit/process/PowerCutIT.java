@@ -96,8 +96,7 @@ final class PowerCutIT {
     for (int i = 0; i < BUCKETS; i++) {
       assertThat(s3("GET", "/before-" + i + "/object", "")).isEqualTo("before");
       s3("PUT", "/before-" + i + "/second", "after");
-      assertThat(s3("GET", "/before-" + i + "?list-type=2", ""))
-          .contains("<Key>object</Key>", "<Key>second</Key>");
+      assertThat(s3("GET", "/before-" + i, "")).contains("<Key>object</Key>", "<Key>second</Key>");
     }
     assertThat(s3("GET", "/", "")).contains("before-0", "after-0");
     send(node.gateway(), "POST", "/mon/data/before/key", "after");
@@ -140,7 +139,7 @@ final class PowerCutIT {
     new RequestSigner("key", "secret")
         .headers(method, host, path, body.getBytes(UTF_8))
         .lines()
-        .map(line -> line.split(": ", 2))
+        .map(line -> line.split(":", 2))
         .forEach(header -> request.header(header[0], header[1]));
     return send(request, method, body);
   }
