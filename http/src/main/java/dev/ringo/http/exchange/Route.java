@@ -162,7 +162,7 @@ public enum Route {
               || call.parameters().flag("watch")
               || call.parameters().flag("confirmed");
       case VERSIONS, RETENTION, REPLICA_COUNT, STATE, PROOF, ERASURES, TOKENS, TOKEN, READY -> true;
-      case LEAVE, CLOCK, MEMBER -> !call.isGet();
+      case LEAVE, CLOCK -> !call.isGet();
       default -> false;
     };
   }
