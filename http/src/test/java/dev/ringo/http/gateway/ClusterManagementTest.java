@@ -11,6 +11,8 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ringo.client.CreateOptions;
+import dev.ringo.ring.DomainName;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -76,6 +78,10 @@ final class ClusterManagementTest {
       JsonNode members = JSON.readTree(get(path).text());
       assertThat(members.at("/members/0/node").asText()).isEqualTo(address.toString());
     }
+    node.client()
+        .create(DomainName.of("listed"), CreateOptions.within(Duration.ofMinutes(1)))
+        .toCompletableFuture()
+        .join();
     assertThat(get("/cluster/shards/domain").text()).contains("numEntities");
     assertRefused(get("/cluster/shards/other"), 404, "other");
   }

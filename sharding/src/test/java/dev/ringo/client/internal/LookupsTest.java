@@ -272,7 +272,7 @@ final class LookupsTest {
             ((KeysResult.Keys) await(client.keys(domain, bytes("k"), EMPTY, 9, GET))).page().keys())
         .containsExactly(bytes("k0"), KEY, bytes("k2"));
     awaitConstantCost(() -> client.keys(domain, bytes("k"), EMPTY, 9, GET));
-    awaitConstantCost(() -> client.get(domain, KEY, GET));
+    awaitCost(1, 0, () -> client.get(domain, KEY, GET));
     assertThat(lengths(client.get(domain, KEY, GET))).isEmpty();
     assertThat(lengths(client.getLatest(domain, KEY, GET))).isEmpty();
   }
