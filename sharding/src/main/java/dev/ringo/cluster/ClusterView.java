@@ -110,6 +110,7 @@ public final class ClusterView implements Extension {
         self().isPresent() && !system.settings().config().getBoolean("ringo.store.on-disk");
     this.missing = new MissingNodes(Members.storeOf(cluster.selfMember()));
     this.listener = PermanentActor.start(system, listener(), NAME, Props.empty());
+    log.onMinorityChanged(() -> listener.tell(Refresh.INSTANCE));
     log.subscribe(
         delta -> {
           if (delta.changesMembers()) {

@@ -75,6 +75,7 @@ public final class MetadataLog implements Extension {
   private final ActorRef<Object> actor;
   private final Semaphore queued = new Semaphore(MAX_QUEUED);
   private final List<Consumer<MetadataDelta>> listeners = new ArrayList<>();
+  private volatile Runnable minorityListener = () -> {};
   private volatile LogState state = LogState.INITIAL;
   private final AtomicLong syncedNanos = new AtomicLong(System.nanoTime() - LEASE.toNanos());
   private final AtomicBoolean isRenewing = new AtomicBoolean();
@@ -167,9 +168,18 @@ public final class MetadataLog implements Extension {
     listener.accept(new MetadataDelta(MetadataImage.EMPTY, image(), Optional.empty()));
   }
 
+  /** Sets the one listener for changes of {@link #isInMinority}. It must not block. */
+  void onMinorityChanged(Runnable listener) {
+    minorityListener = listener;
+  }
+
   private synchronized void publish(LogState next, Optional<List<MetadataRecord>> records) {
     MetadataSnapshot before = state.snapshot();
+    boolean wasInMinority = isInMinority();
     state = next;
+    if (wasInMinority != next.isInMinority()) {
+      minorityListener.run();
+    }
     if (!before.position().equals(next.snapshot().position())) {
       MetadataDelta delta = new MetadataDelta(before.image(), image(), records);
       for (Consumer<MetadataDelta> listener : listeners) {
