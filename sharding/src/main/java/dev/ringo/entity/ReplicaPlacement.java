@@ -31,7 +31,6 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
 
   private final Ownership ownership;
   private final ChunkInfo info;
-  private final NodeId self;
   private final ClusterView view;
   private final Connectivity connectivity;
   private final OwnerSettings.Reconciliation settings;
@@ -53,7 +52,6 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   ReplicaPlacement(ChunkContext chunk) {
     this.ownership = chunk.ownership();
     this.info = chunk.info();
-    this.self = chunk.self().id();
     this.view = chunk.view();
     this.connectivity = Connectivity.get(chunk.actor().getSystem());
     this.settings = chunk.settings().reconciliation();
