@@ -32,6 +32,10 @@
       <artifactId>ringo-sharding</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.pcollections</groupId>
+      <artifactId>pcollections</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-actor_${scala.binary.version}</artifactId>
     </dependency>

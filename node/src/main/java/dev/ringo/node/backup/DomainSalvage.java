@@ -320,9 +320,11 @@ final class DomainSalvage {
     expected.forEach(
         (key, count) -> {
           if (count < 0) {
+            byte[] bytes = new byte[key.remaining()];
+            key.get(0, bytes);
             report.notice(
                 "key "
-                    + PercentEncoding.encode(key.array())
+                    + PercentEncoding.encode(bytes)
                     + " was written during its import: check its newest value");
           }
         });

@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -240,7 +241,7 @@ public final class SalvageCommand implements Callable<Integer> {
   }
 
   /** Returns the numbers of the other chunks that must have existed. */
-  private static Stream<Long> absentFrom(TreeMap<Long, List<Replica>> chunks) {
+  private static Stream<Long> absentFrom(NavigableMap<Long, List<Replica>> chunks) {
     List<Replica> last = chunks.lastEntry().getValue();
     ChunkInfo info = last.get(0).info();
     boolean hasSuccessor = !info.isTable() && last.stream().anyMatch(Replica::hasSuccessor);

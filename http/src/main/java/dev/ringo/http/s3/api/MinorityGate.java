@@ -20,7 +20,6 @@ import java.util.concurrent.CompletionStage;
  * which the node's own replicas then serve. Thread-safe.
  */
 public final class MinorityGate implements S3Handler {
-  private static final S3Exception NO_MAJORITY = S3Exception.of(Failure.NO_MAJORITY);
 
   private final RingoClient client;
   private final boolean allowsStaleReads;
@@ -59,7 +58,7 @@ public final class MinorityGate implements S3Handler {
     boolean mayBeStale =
         allowsStaleReads || request.header("ringo-read").filter("any"::equals).isPresent();
     if (!isRead(request) || !(mayBeStale || readsImmutableData(request))) {
-      return failedFuture(NO_MAJORITY);
+      return failedFuture(S3Exception.of(Failure.NO_MAJORITY));
     }
     return local
         .route(request)
@@ -67,7 +66,9 @@ public final class MinorityGate implements S3Handler {
         .apply(request)
         .thenApply(reply -> reply.addHeader(Replies.STALE))
         .exceptionallyCompose(
-            failure -> failedFuture(needsMajority(failure) ? NO_MAJORITY : failure));
+            failure ->
+                failedFuture(
+                    needsMajority(failure) ? S3Exception.of(Failure.NO_MAJORITY) : failure));
   }
 
   private static boolean isRead(S3Request request) {
