@@ -83,7 +83,7 @@ public record BucketSettings(
     return new BucketSettings(flags, created, region, versioning, value, defaultRetention);
   }
 
-  BucketSettings withDefaultRetention(long value) {
-    return new BucketSettings(flags, created, region, versioning, tags, value);
+  BucketSettings withDefaultRetention(long encoded) {
+    return new BucketSettings(flags, created, region, versioning, tags, encoded);
   }
 }
