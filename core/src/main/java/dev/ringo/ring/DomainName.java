@@ -2,6 +2,7 @@ package dev.ringo.ring;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The name of a domain: 1 to 1,024 bytes of any value, held as the Latin-1 string of these bytes.
@@ -16,6 +17,8 @@ public record DomainName(String latin1) {
 
   /** The separator between the user-visible name and the number of earlier deletions. */
   private static final String SEPARATOR = "\0#";
+
+  private static final Pattern DELETIONS = Pattern.compile("[1-9]\\d{0,8}");
 
   public DomainName {
     if (latin1.isEmpty() || baseNameLength(latin1) > MAX_BYTES) {
@@ -70,7 +73,7 @@ public record DomainName(String latin1) {
 
   private static int baseNameLength(String latin1) {
     int end = latin1.indexOf(0) < 0 ? -1 : latin1.lastIndexOf(SEPARATOR);
-    return end > 0 && latin1.substring(end + SEPARATOR.length()).matches("[1-9]\\d{0,8}")
+    return end > 0 && DELETIONS.matcher(latin1.substring(end + SEPARATOR.length())).matches()
         ? end
         : latin1.length();
   }

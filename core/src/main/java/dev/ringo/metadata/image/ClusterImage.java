@@ -45,7 +45,7 @@ public record ClusterImage(
   }
 
   public Optional<StoreRegistration> find(StoreId store) {
-    return findAny(it -> it.store().equals(store));
+    return find(store.node()).filter(it -> it.store().equals(store));
   }
 
   public Optional<StoreRegistration> find(NodeId node) {
@@ -63,7 +63,12 @@ public record ClusterImage(
   }
 
   private Optional<StoreRegistration> findAny(Predicate<StoreRegistration> selected) {
-    return stores.stream().filter(selected).findAny();
+    for (StoreRegistration store : stores) {
+      if (selected.test(store)) {
+        return Optional.of(store);
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns the stores whose processes are, or were until they stopped, in the Akka cluster. */
@@ -77,7 +82,8 @@ public record ClusterImage(
   }
 
   public boolean isForgotten(StoreId store) {
-    return forgottenStores.stream().anyMatch(it -> it.store().equals(store));
+    return find(store).isEmpty()
+        && forgottenStores.stream().anyMatch(it -> it.store().equals(store));
   }
 
   public List<StoreId> forgotten() {
@@ -148,6 +154,7 @@ public record ClusterImage(
   ClusterImage withForgotten(List<StoreId> lost) {
     List<ForgottenStore> added =
         lost.stream()
+            .distinct()
             .filter(it -> !isForgotten(it))
             .map(
                 it ->
@@ -157,7 +164,11 @@ public record ClusterImage(
                         find(it).map(old -> old.location().address()).orElse("")))
             .toList();
     return new ClusterImage(
-        stores, union(forgottenStores, added), downed, version, isRecoveryUnconfirmed);
+        stores,
+        Stream.concat(forgottenStores.stream(), added.stream()).toList(),
+        downed,
+        version,
+        isRecoveryUnconfirmed);
   }
 
   ClusterImage down(Predicate<StoreRegistration> selected) {
@@ -165,13 +176,12 @@ public record ClusterImage(
   }
 
   ClusterImage down(List<Long> uids) {
-    List<Long> all = union(downed, uids);
+    if (uids.isEmpty()) {
+      return this;
+    }
+    List<Long> all = Stream.concat(downed.stream(), uids.stream()).distinct().toList();
     List<Long> latest = all.subList(Math.max(0, all.size() - MAX_DOWNED), all.size());
     return new ClusterImage(stores, forgottenStores, latest, version, isRecoveryUnconfirmed)
         .update(uids, it -> it.state() == State.JOINED ? it.in(State.REGISTERED) : it);
-  }
-
-  private static <T> List<T> union(List<T> first, List<T> second) {
-    return Stream.concat(first.stream(), second.stream()).distinct().toList();
   }
 }

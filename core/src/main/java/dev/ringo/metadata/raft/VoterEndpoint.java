@@ -2,7 +2,9 @@ package dev.ringo.metadata.raft;
 
 import dev.ringo.metadata.image.VoterId;
 import io.microraft.RaftEndpoint;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 
 /** A voter id as MicroRaft needs it. */
@@ -13,7 +15,9 @@ record VoterEndpoint(VoterId voter) implements RaftEndpoint {
   }
 
   static List<VoterId> idsOf(Collection<RaftEndpoint> endpoints) {
-    return endpoints.stream().map(VoterEndpoint::idOf).toList();
+    List<VoterId> ids = new ArrayList<>(endpoints.size());
+    endpoints.forEach(endpoint -> ids.add(idOf(endpoint)));
+    return Collections.unmodifiableList(ids);
   }
 
   static List<RaftEndpoint> allOf(List<VoterId> voters) {

@@ -17,7 +17,9 @@ public record VoterSet(List<VoterId> voters, List<VoterId> learners) {
   static VoterSet of(Collection<RaftEndpoint> members, Collection<RaftEndpoint> voting) {
     return new VoterSet(
         VoterEndpoint.idsOf(voting),
-        VoterEndpoint.idsOf(members.stream().filter(it -> !voting.contains(it)).toList()));
+        members.size() == voting.size()
+            ? List.of()
+            : VoterEndpoint.idsOf(members.stream().filter(it -> !voting.contains(it)).toList()));
   }
 
   public boolean contains(VoterId id) {

@@ -14,6 +14,7 @@ import dev.ringo.ring.RingPosition;
 import dev.ringo.ring.StoreId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -168,7 +169,9 @@ final class MetadataLedger {
     return now.incarnation().equals(before.incarnation())
         ? now.position().offset() > before.position().offset()
             && DomainChanges.succeeds(now.image().domains(), before.image().domains())
-            && Set.copyOf(now.cluster().forgotten()).containsAll(before.cluster().forgotten())
+            && Collections.indexOfSubList(
+                    now.cluster().forgottenStores(), before.cluster().forgottenStores())
+                == 0
         : now.incarnation().continues(before.incarnation());
   }
 }
