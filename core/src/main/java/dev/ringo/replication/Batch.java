@@ -4,11 +4,7 @@ import dev.ringo.format.CodecTag;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
-import dev.ringo.ring.NodeId;
-import dev.ringo.ring.RingPosition;
 import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -22,11 +18,10 @@ public record Batch(Epoch epoch, long first, int count, Kind kind, byte[] bytes)
   public enum Kind {
     @CodecTag(0)
     DATA,
-    /** The first entry of an ownership, with the replica set. */
+    /** The first entry of an ownership. */
     @CodecTag(1)
     BARRIER,
-    @CodecTag(2)
-    REPLICA_SET,
+
     /** Ends the chunk: no data follow. */
     @CodecTag(3)
     SEAL,
@@ -40,19 +35,10 @@ public record Batch(Epoch epoch, long first, int count, Kind kind, byte[] bytes)
     public boolean hasEntries() {
       return this == DATA || this == COMPACTED;
     }
-
-    public boolean hasReplicaSet() {
-      return this == BARRIER || this == REPLICA_SET;
-    }
   }
 
-  /** Returns the first entry of an ownership, which states the current replica set. */
-  static Batch barrier(ReplicaSetAt replicaSet) {
-    return encodeReplicaSet(Kind.BARRIER, Frame.BARRIER, replicaSet);
-  }
-
-  static Batch replicaSet(ReplicaSetAt replicaSet) {
-    return encodeReplicaSet(Kind.REPLICA_SET, Frame.REPLICA_SET, replicaSet);
+  static Batch barrier(LogPosition at) {
+    return controlRecord(Kind.BARRIER, Frame.BARRIER, at);
   }
 
   static Batch seal(LogPosition at) {
@@ -66,38 +52,6 @@ public record Batch(Epoch epoch, long first, int count, Kind kind, byte[] bytes)
   private static Batch controlRecord(Kind kind, int flag, LogPosition at) {
     byte[] frame = Frame.control(flag, new byte[0]);
     return new Batch(at.epoch(), at.index(), 1, kind, frame);
-  }
-
-  private static Batch encodeReplicaSet(Kind kind, int flag, ReplicaSetAt replicaSet) {
-    List<ReplicaId> members = replicaSet.replicas().members();
-    ByteBuffer buffer = ByteBuffer.allocate((3 + members.size() * 4) * Long.BYTES);
-    buffer.putLong(replicaSet.forced().epoch().number());
-    buffer.putLong(replicaSet.forced().epoch().claimant());
-    buffer.putLong(replicaSet.forced().index());
-    for (ReplicaId member : members) {
-      buffer.putLong(member.node().position().high());
-      buffer.putLong(member.node().position().low());
-      buffer.putLong(member.store());
-      buffer.putLong(member.number());
-    }
-    byte[] frame = Frame.control(flag, buffer.array());
-    LogPosition at = replicaSet.position();
-    return new Batch(at.epoch(), at.index(), 1, kind, frame);
-  }
-
-  /**
-   * Returns the replica set in a batch of kind {@link Kind#BARRIER} or {@link Kind#REPLICA_SET}.
-   */
-  ReplicaSetAt replicaSet() {
-    ByteBuffer buffer = ByteBuffer.wrap(Frame.at(bytes, 0).value());
-    Epoch forcedBy = new Epoch(buffer.getLong(), buffer.getLong());
-    LogPosition forced = new LogPosition(forcedBy, buffer.getLong());
-    List<ReplicaId> members = new ArrayList<>();
-    while (buffer.hasRemaining()) {
-      NodeId node = new NodeId(new RingPosition(buffer.getLong(), buffer.getLong()));
-      members.add(new ReplicaId(node, buffer.getLong(), buffer.getLong()));
-    }
-    return new ReplicaSetAt(new LogPosition(epoch, first), new ReplicaSet(members), forced);
   }
 
   /** Whether all frames match their checksums, as those of erased and compacted entries do too. */

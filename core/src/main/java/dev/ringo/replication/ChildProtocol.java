@@ -61,7 +61,8 @@ public final class ChildProtocol {
    *
    * @param liveUpTo see {@link Ownership#liveUpTo}
    */
-  public record FetchEntries(Quorum.Source source, long from, long liveUpTo) implements Command {
+  public record FetchEntries(ReplicaTracker.Source source, long from, long liveUpTo)
+      implements Command {
     @Override
     public void applyTo(Child child) {
       child.sendFetch(this);

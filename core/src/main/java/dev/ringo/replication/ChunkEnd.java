@@ -15,7 +15,7 @@ public record ChunkEnd(long seal, long next) {
     return switch (batch.kind()) {
       case SEAL -> new ChunkEnd(batch.first(), next);
       case NEXT -> new ChunkEnd(seal, batch.first());
-      case DATA, BARRIER, REPLICA_SET, COMPACTED -> this;
+      case DATA, BARRIER, COMPACTED -> this;
     };
   }
 

@@ -2,18 +2,17 @@ package dev.ringo.replication;
 
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /**
  * A read that its client confirms itself, in one round trip. One replica answers with an epoch and
- * its committed entries, and enough replicas answer, after the read began, that they follow that
- * epoch. So no later owner acknowledged anything before the read began, and the reply is complete.
- * This is Raft's ReadIndex (Ongaro 2014, section 6.4) with the client in place of the leader.
- *
- * <p>A table needs a majority of the replicas. The owner of a domain's chunk may continue with
- * fewer, so a domain needs every replica that its owner counts.
+ * its committed entries, and all in-sync replicas answer, after the read began, that they follow
+ * that epoch. So no later owner acknowledged anything before the read began, and the reply is
+ * complete. This is Raft's ReadIndex (Ongaro 2014, section 6.4) with the client in place of the
+ * leader.
  *
  * <p>Pure. Non-final only so that tests can inject a bug and check that the simulation finds it.
  */
@@ -26,9 +25,11 @@ public class ConfirmedRead {
    * @param replica the replica that answered, a member of {@code replicas}
    * @param replicas see {@link OwnedLog}
    */
-  public record ReadBasis(Epoch epoch, ReplicaId replica, ReplicaSet replicas) {
+  public record ReadBasis(Epoch epoch, ReplicaId replica, List<ReplicaId> replicas) {
 
-    /** Returns empty if the replica lacks a committed entry, a vote, or the owner's epoch. */
+    /**
+     * Returns empty if the replica is out of sync, or lacks a committed entry or the owner's epoch.
+     */
     public static Optional<ReadBasis> of(
         OwnedLog owned, ReplicaId replica, Epoch promised, EpochRuns log) {
       boolean isInSync =
@@ -48,13 +49,8 @@ public class ConfirmedRead {
     SUPERSEDED
   }
 
-  private final boolean isTable;
   private Optional<ReadBasis> basis = Optional.empty();
   private final Map<ReplicaId, Epoch> following = new HashMap<>();
-
-  public ConfirmedRead(boolean isTable) {
-    this.isTable = isTable;
-  }
 
   public void onReply(ReadBasis readBasis) {
     basis = Optional.of(readBasis);
@@ -82,8 +78,8 @@ public class ConfirmedRead {
   }
 
   /** Whether the replicas that follow the epoch are enough to confirm the read. */
-  protected boolean isQuorum(ReplicaSet replicas, Set<ReplicaId> agreeing) {
-    return isTable ? replicas.hasMajority(agreeing) : agreeing.containsAll(replicas.members());
+  protected boolean isQuorum(List<ReplicaId> replicas, Set<ReplicaId> agreeing) {
+    return agreeing.containsAll(replicas);
   }
 
   /** Whether a replica answered that it follows the epoch of the read basis. */

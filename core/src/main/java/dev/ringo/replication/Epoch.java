@@ -9,18 +9,6 @@ public record Epoch(long number, long claimant) implements Comparable<Epoch> {
   /** An epoch below every claimed one. */
   public static final Epoch NONE = new Epoch(0, 0);
 
-  /** The lowest {@linkplain #isFinal final} epoch. Ordinary takeovers never count this far. */
-  static final Epoch FIRST_FINAL = new Epoch(1_000_000_000, 0);
-
-  /**
-   * Whether the domain may have continued in its next chunk, so that an owner in this epoch accepts
-   * no puts and seals the chunk. Epochs are durable and only grow, so the fence reaches all later
-   * owners without a commit.
-   */
-  public boolean isFinal() {
-    return number >= FIRST_FINAL.number;
-  }
-
   public Epoch next(long newClaimant) {
     return new Epoch(number + 1, newClaimant);
   }

@@ -75,7 +75,7 @@ public final class IncomingLog {
     return switch (kind) {
       case DATA -> !frame.has(Frame.SKIP) || frame.has(Frame.ERASED);
       case BARRIER -> frame.has(Frame.BARRIER);
-      case REPLICA_SET -> frame.has(Frame.REPLICA_SET);
+
       case SEAL -> frame.has(Frame.SEAL);
       case NEXT -> frame.has(Frame.NEXT);
       case COMPACTED -> false;

@@ -1,40 +1,34 @@
 package dev.ringo.replication;
 
-import dev.ringo.replication.Election.Elected;
 import dev.ringo.replication.Protocol.Claim;
 import dev.ringo.replication.Protocol.Granted;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The state machine of one ownership of a chunk, from its claim to its loss: when it may serve,
- * which entries are committed, and when a read is confirmed. Each replica has its own {@link
- * Replicator}.
+ * One ownership of a chunk: when it may serve, which entries are committed, and when a read is
+ * confirmed. Each replica has its own {@link Replicator}.
  *
  * <pre>
- *   CLAIMING ──majority granted, or all that are left──> RECOVERING ──barrier committed──> SERVING
- *       └──── a replica follows a higher epoch, or most replicas are gone ──> LOST &lt;────┘
+ *   CLAIMING ──an in-sync replica is fenced──> RECOVERING ──barrier committed──> SERVING
+ *       └──────── a higher epoch exists, or the owner resigns ──> LOST &lt;────────────┘
  * </pre>
  *
- * The rules are those of Raft (Ongaro and Ousterhout 2014) for a leader that holds no log of its
- * own: it adopts the newest log among a majority of that log's own replica set, and commits by
- * counting only entries of its own epoch. Replica sets change by one replica at a time and only
- * after the epoch's barrier is committed (Ongaro's correction of 2015).
- *
- * <p>Unlike in Raft, a commit or a confirmation needs not only a majority of the replicas, but also
- * every other replica that is not excused ({@link Quorum}). So when a majority is lost, the
- * remaining replicas hold all committed entries unless they were excused. They cannot know that, so
- * the next owner continues from them only if the others are gone for good. Until then, the chunk
- * {@link #isSuspended}.
+ * The rules are those of PacificA (Lin et al., 2008), for a primary without a log of its own. A
+ * commit or a read needs every in-sync replica, and only the metadata log changes which those are.
+ * So any one of them has all committed entries, and fencing it stops all earlier owners. No safety
+ * rule depends on time: the {@link ReplicaReconciler} only chooses among safe steps.
  *
  * <p>Pure; not thread-safe. Non-final only so that tests can inject a bug and check that the
  * simulation finds it.
  */
 public class Ownership extends OwnershipState {
+  /**
+   * The indexes that a table skips at least after an unclean election: more than a replica ever
+   * lags behind.
+   */
+  static final int MIN_VERSION_GAP = 1 << 30;
 
   public enum Phase {
     CLAIMING,
@@ -49,8 +43,14 @@ public class Ownership extends OwnershipState {
 
     void close(ReplicaId replica);
 
-    /** Drops a replica that is no longer in any replica set. */
+    /** Drops a replica that the metadata log does not list. */
     void drop(ReplicaId replica);
+
+    /**
+     * Sends a change to the metadata log. It may be lost or delayed, and is repeated until {@link
+     * #onState} has a later version.
+     */
+    void propose(ChunkState.Change change);
 
     /** Calls {@link Replicator#begin} of the replica's replicator. */
     void begin(ReplicaId replica, EpochRuns log);
@@ -74,143 +74,76 @@ public class Ownership extends OwnershipState {
     void onConfirmed(long round);
 
     /**
-     * Reports the end of the ownership: an owner with a higher epoch has the chunk or, if {@code
-     * by} is this epoch, the owner has resigned and the chunk must be claimed again.
+     * Reports the end of the ownership: a higher epoch exists or, if {@code by} is this epoch, the
+     * owner has resigned.
      */
     void onLost(Epoch by);
   }
 
-  private final ChunkInfo info;
   private final Effects effects;
-  private final Election election;
   private final ReadRounds rounds;
 
-  /** Whether this epoch is final, and all members have reserved it or have a replica. */
-  private boolean isFenced;
+  /** The replica whose log was adopted; empty while claiming. */
+  private Optional<ReplicaId> elected = Optional.empty();
 
-  /** The replicas that the domain no longer waits for, although they may return. */
-  private Set<ReplicaId> away = Set.of();
+  /** Whether that replica knew its whole log to be committed, and final. */
+  private boolean wasClosed;
 
-  /** See {@link #onReplicaCount}. */
-  private int highestCount;
-
-  /** Whether a replica that is gone may be on an absent store, as after a move. */
-  private Predicate<ReplicaId> mayHaveMoved = replica -> false;
-
-  /**
-   * Creates an ownership that is about to be claimed.
-   *
-   * @param epoch above every epoch known for the chunk
-   * @param replicas the newest replica set known, or for a new chunk its first set, at index 0 of
-   *     this epoch
-   */
-  public Ownership(Epoch epoch, ChunkInfo info, ReplicaSetAt replicas, Effects effects) {
-    this(epoch, info, new Quorum(replicas), effects);
+  /** Creates the ownership for the result of a {@link Takeover}. */
+  public Ownership(ChunkState claimed, Effects effects) {
+    this(new ReplicaTracker(claimed), effects);
   }
 
-  /** Creates an ownership with a quorum that a test has changed. */
-  public Ownership(Epoch epoch, ChunkInfo info, Quorum quorum, Effects effects) {
-    super(epoch, quorum);
-    this.info = info;
-    this.highestCount = info.replicationFactor();
+  /** Creates an ownership with a tracker that a test has changed. */
+  public Ownership(ReplicaTracker tracker, Effects effects) {
+    super(tracker);
     this.effects = effects;
-    this.election = new Election(info, quorum.current().forced());
-    this.rounds = new ReadRounds(quorum, effects);
+    this.rounds = new ReadRounds(effects);
   }
 
-  /**
-   * Claims the replicas.
-   *
-   * @param others all replicas that were found, even if they are not in the replica set: one may be
-   *     the only one left
-   * @param mayForce whether a forced recovery is allowed: all members of the cluster have reported
-   *     their replicas, and those without a replica have reserved this epoch
-   */
-  public void start(Set<ReplicaId> others, boolean mayForce) {
-    election.begin(others, mayForce);
-    isFenced = mayForce && epoch.isFinal();
-    open(replicas().members(), replicaSetAt());
-    open(new TreeSet<>(others), replicaSetAt());
+  /** Claims the replicas. */
+  public void start() {
+    replicas()
+        .forEach(
+            replica -> effects.open(replica, new Claim(replica, epoch, state().info(), false)));
   }
 
-  /**
-   * Makes the election wait until these replicas have granted or are gone, even if others are a
-   * majority. Call it before {@link #start}.
-   */
-  public void requireGrants(Set<ReplicaId> replicas) {
-    election.require(replicas);
-  }
-
-  /** Records a replica count that applies to the chunk, or once did. */
-  public void onReplicaCount(int count) {
-    highestCount = Math.max(highestCount, count);
-  }
-
-  /** Opens replicators for replicas that have none. Their claims carry the given replica set. */
-  private void open(Collection<ReplicaId> replicas, ReplicaSetAt replicaSet) {
-    for (ReplicaId replica : replicas) {
-      if (quorum.tracked.add(replica)) {
-        effects.open(replica, new Claim(replica, epoch, info, replicaSet));
-      }
+  /** Takes the chunk's state in the owner's metadata image. It may be unchanged. */
+  public void onState(ChunkState next) {
+    onRefused(next.epoch());
+    if (hasLog() && next.epoch().equals(epoch) && next.version() > state().version()) {
+      List<ReplicaId> removed = ChunkState.except(replicas(), next::contains);
+      tracker.decide(next);
+      removed.forEach(this::close);
+      reevaluate();
     }
-  }
-
-  private void offer(Batch batch) {
-    add(batch);
-    effects.offer(batch);
   }
 
   public void onGranted(ReplicaId replica, Granted grant) {
+    Progress progress = tracker.of(replica);
+    progress.grant = Optional.of(grant);
     if (phase == Phase.CLAIMING) {
-      election.add(replica, grant);
-      if (!elect()) {
-        ReplicaSetAt newest = election.newestReplicaSet();
-        open(newest.replicas().members(), newest);
-      }
-    } else if (isSupersededBy(grant.forced())) {
-      resign();
-    } else if (phase != Phase.LOST && quorum.isRequiredOrLearner(replica)) {
-      election.add(replica, grant);
-      if (hasDiverged(replica)) {
-        markGone(replica);
-      } else {
-        effects.begin(replica, log());
-      }
+      // Its disk may have been mounted again.
+      progress.isGone = false;
+      elect(any -> true);
+    } else if (hasLog()) {
+      begin(progress);
     }
   }
 
-  /** Whether this is a table's log, and another log has a later {@link TableRecovery}. */
-  private boolean isSupersededBy(LogPosition forced) {
-    return info.isTable() && hasLog() && forced.compareTo(replicaSetAt().forced()) > 0;
-  }
-
-  /** Lets the claim of a table's partition continue without a majority if an operator wants it. */
-  void authorizeTableRecovery(ReplicaReconciler.Nodes nodes) {
-    if (info.isTable() && phase == Phase.CLAIMING) {
-      election.authorizeTableRecovery(TableRecovery.isAuthorized(quorum.tracked, nodes));
-      elect();
-    }
-  }
-
-  /** Whether the replica's log and this log have diverged. */
-  private boolean hasDiverged(ReplicaId replica) {
-    return election.haveDiverged(replica, log(), replicaSetAt().forced());
-  }
-
-  /**
-   * Records that a replica is lost permanently: it will never grant or hold anything again. If no
-   * majority is left, a forced recovery continues from the remaining replicas.
-   */
+  /** Records that a replica is missing from its store, or has lost entries. */
   public void markGone(ReplicaId replica) {
-    if (!quorum.gone.add(replica) || phase == Phase.LOST) {
-      return;
-    }
-    if (phase == Phase.CLAIMING) {
-      elect();
-    } else if (quorum.hasLostMajority(replicas())) {
-      resign();
-    } else {
-      reevaluate();
+    Progress progress = tracker.of(replica);
+    progress.isGone = true;
+    progress.match = 0;
+    elect(any -> true);
+  }
+
+  /** Ends the ownership if an epoch is higher. */
+  public void onRefused(Epoch promised) {
+    if (phase != Phase.LOST && promised.compareTo(epoch) > 0) {
+      phase = Phase.LOST;
+      effects.onLost(promised);
     }
   }
 
@@ -220,262 +153,188 @@ public class Ownership extends OwnershipState {
     effects.onLost(epoch);
   }
 
-  private boolean elect() {
-    Optional<Elected> elected = election.elect(epoch, quorum.tracked, abandoned());
-    elected.ifPresent(this::recover);
-    return elected.isPresent();
+  /** Returns the state whose in-sync replicas may be elected. */
+  protected ChunkState electorate() {
+    return state();
   }
 
-  /** Whether only a forced recovery can help, and this claim may not do one. */
-  public boolean needsForce() {
-    return phase == Phase.CLAIMING && election.needsForce(quorum.tracked, abandoned());
+  final Election election() {
+    return new Election(electorate(), List.copyOf(tracker.all()));
   }
 
-  /**
-   * Sets the replicas that the domain no longer waits for, although they may return. An owner of an
-   * open chunk resigns if they take its majority with them.
-   */
-  void markAway(Set<ReplicaId> replicas, Predicate<ReplicaId> mayBeOnAbsentNode) {
-    mayHaveMoved = mayBeOnAbsentNode;
-    away = info.isTable() ? Set.of() : Set.copyOf(replicas);
-    if (!away.isEmpty() && hasLog() && !isClosed()) {
-      Set<ReplicaId> present = tracked();
-      present.removeAll(missing());
-      if (!replicas().hasMajority(present)) {
-        resign();
-      }
+  /** See {@link Election#winner}. */
+  final void elect(Predicate<Progress> isAwaited) {
+    if (phase == Phase.CLAIMING) {
+      election().winner(isAwaited).ifPresent(this::recover);
     }
   }
 
-  /** Returns the replicas that a forced recovery need not wait for. */
-  private Set<ReplicaId> abandoned() {
-    Set<ReplicaId> abandoned = new TreeSet<>(quorum.gone);
-    if (!info.isTable() && !election.hasCommittedSeal()) {
-      abandoned.removeIf(mayHaveMoved);
-    }
-    return abandoned;
-  }
-
-  private Set<ReplicaId> missing() {
-    Set<ReplicaId> missing = new TreeSet<>(away);
-    missing.addAll(quorum.gone);
-    return missing;
-  }
-
-  /** Whether the claim cannot succeed before replicas that are away return. */
-  private boolean isBlocked() {
-    return phase == Phase.CLAIMING
-        && !abandoned().containsAll(missing())
-        && election.isBlockedBy(quorum.tracked, missing());
-  }
-
-  /** Whether this claim has to be replaced by one in a {@linkplain Epoch#isFinal final} epoch. */
-  public boolean needsFence() {
-    return !isFenced && isBlocked() && !election.hasCommittedSeal();
-  }
-
   /**
-   * Whether the chunk has no majority, and will never accept another put. The domain then continues
-   * in its next chunk. The claim stays open, and this log is left as it is.
+   * A barrier replaces the uncommitted entries of earlier owners. A log that names its next chunk
+   * needs none, because nothing ever follows that entry.
    */
-  public boolean isSuspended() {
-    return isBlocked() && (isFenced || election.hasCommittedSeal());
-  }
-
-  /** Whether a forced recovery may have dropped committed entries. One of a pair has them all. */
-  boolean mayHaveLostEntries() {
-    return highestCount > 2 && !replicaSetAt().forced().equals(LogPosition.ORIGIN);
-  }
-
-  /** Whether a claimed replica has the record that the next chunk exists. */
-  boolean hasFoundNext() {
-    return election.hasNext();
-  }
-
-  /** Returns the entries that can be read; empty unless the chunk {@link #isSuspended}. */
-  public Optional<CommittedPrefix> committedPrefix() {
-    return isSuspended() ? election.committedPrefix() : Optional.empty();
-  }
-
-  /**
-   * Whether the claim is for a chunk with two replicas, one of which has granted. Both are needed
-   * for a commit, so either has all committed entries of that replica set.
-   */
-  public boolean hasOneOfPair() {
-    return election.hasOneOfPair();
-  }
-
-  /**
-   * Whether a forced recovery may abandon a replica that can still return: it has no committed
-   * entry that the others lack.
-   *
-   * @param isOnlyAbsent whether all other nodes are present, so that it cannot have formed a
-   *     majority with a replica that the claimant does not know of
-   */
-  protected boolean mayAbandon(boolean isOnlyAbsent) {
-    return isKnownComplete() || (isOnlyAbsent && isSuspended() && hasOneOfPair());
-  }
-
-  /** Whether the chunk has ended, and a replica that follows this epoch has all its entries. */
-  public boolean isKnownComplete() {
-    return phase == Phase.CLAIMING ? election.hasCommittedSeal() : isClosed();
-  }
-
-  private void recover(Elected elected) {
+  private void recover(Progress winner) {
+    Granted grant = winner.grant.orElseThrow();
     phase = Phase.RECOVERING;
-    Granted reference = elected.reference().granted();
-    adoptLog(reference.log(), reference.end());
-    quorum.begin(elected.replicaSet());
-    open(replicas().members(), replicaSetAt());
-    // Replicate to the elected replica even if it is not in the set, since it alone may have the
-    // newest entries. Skip all other non-members: their entries beyond this log would be truncated.
-    Set<ReplicaId> targets = new TreeSet<>(replicas().members());
-    targets.add(elected.reference().replica());
-    for (ReplicaId replica : targets) {
-      if (election.has(replica) && hasDiverged(replica)) {
-        quorum.gone.add(replica);
-      } else if (election.has(replica) && !isGone(replica)) {
-        effects.begin(replica, log());
-      }
+    elected = Optional.of(winner.replica);
+    wasClosed = grant.isClosed();
+    adoptLog(grant.log(), grant.end());
+    tracker.all().stream().filter(it -> it.grant.isPresent()).forEach(this::begin);
+    if (!hasNext()) {
+      offer(Batch.barrier(nextPosition()));
     }
-    offer(Batch.barrier(replicaSetAt()));
-    if (info.isTable()) {
-      TableRecovery.gap(replicaSetAt().forced(), nextPosition()).ifPresent(this::offer);
-      extendBarrier();
+    if (state().info().isTable() && state().status() == ChunkState.Status.UNCLEAN) {
+      skipLostVersions();
     }
+    markBarrier();
+  }
+
+  /**
+   * A table's versions are its indexes. The empty span also resets watchers, like etcd's {@code
+   * snapshot restore --bump-revision --mark-compacted}.
+   */
+  private void skipLostVersions() {
+    long first = log().last() + 1;
+    long last = first + MIN_VERSION_GAP + Math.floorMod(epoch.claimant(), MIN_VERSION_GAP);
+    offer(new CompactedSpan(last, 0, List.of()).batch(epoch, first, last));
+  }
+
+  /**
+   * Replicates to a replica, unless that would truncate committed entries, or hide its loss of some
+   * from the next election.
+   */
+  private void begin(Progress progress) {
+    Granted grant = progress.grant.orElseThrow();
+    boolean hasDiverged =
+        log().commonWith(grant.log()) < Math.min(grant.committed(), grant.log().last());
+    boolean hasLostEntries =
+        state().inSync().contains(progress.replica) && !grant.log().holds(state().committed());
+    if (progress.isGone || hasDiverged || hasLostEntries) {
+      markGone(progress.replica);
+    } else {
+      effects.begin(progress.replica, log());
+    }
+  }
+
+  /** Whether a replica has, or will report, the entries that the others need to catch up. */
+  final boolean isSource(Progress progress) {
+    return progress.match >= admissionIndex()
+        || (phase == Phase.RECOVERING
+            ? elected.equals(Optional.of(progress.replica))
+            : state().inSync().contains(progress.replica));
+  }
+
+  private void offer(Batch batch) {
+    add(batch);
+    effects.offer(batch);
   }
 
   private void close(ReplicaId replica) {
-    quorum.close(replica);
-    rounds.forget(replica);
     effects.close(replica);
-    // The log of a replica that never granted is unknown; the replica's node will report it.
-    if (election.has(replica)) {
+    // The node of a replica that never granted will report it.
+    if (tracker.remove(replica).grant.isPresent()) {
       effects.drop(replica);
     }
   }
 
   /**
-   * Whether a replica that its node reported may be dropped: it is in no replica set. The replica
-   * quarantines what this log lacks, see {@link ReplicaLog#hasCommittedAfter}.
+   * Whether a replica that its node reported may be dropped. It quarantines what this log lacks,
+   * see {@link ReplicaLog#hasCommittedAfter}.
    */
-  public boolean mayDrop(ReplicaId returned, Epoch promised, LogPosition forced) {
-    if (isSupersededBy(forced)) {
-      resign();
-    }
-    if (tracked().contains(returned)) {
-      return false;
-    }
-    // The replica may have granted a higher epoch to a claimant that failed.
+  public boolean mayDrop(ReplicaId reported, Epoch promised) {
     onRefused(promised);
-    return phase == Phase.SERVING;
-  }
-
-  /** Ends the ownership if a replica follows a higher epoch. */
-  public void onRefused(Epoch promised) {
-    if (phase != Phase.LOST && promised.compareTo(epoch) > 0) {
-      phase = Phase.LOST;
-      effects.onLost(promised);
-    }
-  }
-
-  private boolean hasLog() {
-    return phase == Phase.RECOVERING || phase == Phase.SERVING;
+    return phase == Phase.SERVING && !tracker.contains(reported);
   }
 
   public void onMatched(ReplicaId replica, long index, Capacity capacity) {
-    if (hasLog() && quorum.tracked.contains(replica)) {
-      if (quorum.matched(replica, index, capacity)) {
-        publish();
-      }
+    Progress progress = tracker.of(replica);
+    if (hasLog() && !progress.isGone) {
+      progress.match = index;
+      progress.capacity = capacity;
       commit();
     }
   }
 
-  /**
-   * Sets which replicas are excused: commits and confirmations do not wait for them. These are the
-   * unreachable replicas and, if the other replicas are a majority, the slow ones. Otherwise the
-   * slow replicas may be all that remains when the others are forgotten.
-   *
-   * @param unreachable replicas that do not count for a majority, whether or not they are excused
-   * @param mayBeExcluded whether a replica is known to be down, or most of the cluster can be
-   *     reached. An owner that is itself partitioned away must not continue
-   * @return the replicas that are excused
-   */
-  public Set<ReplicaId> excuse(
-      Set<ReplicaId> unreachable, Set<ReplicaId> slow, Predicate<ReplicaId> mayBeExcluded) {
-    Set<ReplicaId> excused = quorum.excuse(unreachable, slow, mayBeExcluded);
-    reevaluate();
-    return excused;
-  }
-
-  private void reevaluate() {
-    if (hasLog()) {
-      publish();
-      commit();
-      rounds.confirm();
-    }
+  final void reevaluate() {
+    publish();
+    commit();
+    confirm();
   }
 
   private void publish() {
-    // Readers of a published log take an unsealed chunk for the domain's newest one.
-    if (phase == Phase.SERVING && (info.isTable() || !epoch.isFinal() || isSealCommitted())) {
-      effects.publish(publishedState(info.isTable()));
+    if (phase == Phase.SERVING) {
+      effects.publish(new OwnedLog(epoch, committed(), tracker.required()));
     }
   }
 
   private void commit() {
-    if (!advanceCommit()) {
+    long index =
+        wasClosed && !holding(log().last()).isEmpty() ? log().last() : tracker.replicatedIndex();
+    if (state().status() != ChunkState.Status.ACTIVE || !advanceCommit(index)) {
       return;
     }
-    if (phase == Phase.RECOVERING && isBarrierCommitted()) {
+    if (phase == Phase.RECOVERING && committed() > 0) {
       phase = Phase.SERVING;
       effects.onServing();
     }
     publish();
     effects.committed(committed(), fullyReplicatedIndex());
-    if (isReplicaSetCommitted()) {
-      quorum.obsolete().forEach(this::close);
+    if (isClosed()) {
+      confirm();
     }
   }
 
-  /** Adds a non-voting replica that can be promoted once it has caught up. */
+  /**
+   * Starts a new replica, which the metadata log lists only once it is in sync. Allowed only while
+   * serving.
+   */
   public void addLearner(ReplicaId replica) {
-    if (phase == Phase.SERVING && !quorum.tracked.contains(replica)) {
-      quorum.addLearner(replica, committed());
-      open(List.of(replica), replicaSetAt());
-      effects.committed(committed(), fullyReplicatedIndex());
-    }
+    checkServing("a learner");
+    tracker.add(replica, committed());
+    effects.open(replica, new Claim(replica, epoch, state().info(), true));
+    effects.committed(committed(), fullyReplicatedIndex());
+    rounds.resend();
   }
 
+  /** Drops a learner, unless a change is undecided. */
   public void dropLearner(ReplicaId replica) {
-    if (quorum.learners.remove(replica) && phase != Phase.LOST) {
+    if (mayChange() && learners().containsKey(replica)) {
       close(replica);
       reevaluate();
     }
   }
 
   /**
-   * Proposes a replica set that differs from the current one by one replica. It takes effect
-   * immediately and remains in effect if it is committed.
+   * Proposes other in-sync replicas. Commits and reads wait for the added ones from now on, and for
+   * the excluded ones until the metadata log has decided.
    *
-   * @return false if the epoch's barrier or the change before this one is not committed, the step
-   *     is too large, or most replicas of the set are gone
+   * @param removed the replicas to drop. Others that leave the set become out of sync
+   * @return false if another change is undecided, or unless all added replicas, and at least one of
+   *     the set, have all committed entries
    */
-  public boolean changeReplicaSet(ReplicaSet next) {
-    if (phase != Phase.SERVING
-        || !isReplicaSetCommitted()
-        || !replicas().isOneStepFrom(next)
-        || quorum.hasLostMajority(next)) {
+  public boolean change(List<ReplicaId> inSync, List<ReplicaId> removed) {
+    Predicate<ReplicaId> isComplete = replica -> matchOf(replica) >= admissionIndex();
+    if (!mayChange()
+        || inSync.stream().noneMatch(isComplete)
+        || !inSync.stream().allMatch(isComplete.or(state().inSync()::contains))) {
       return false;
     }
-    quorum.propose(new ReplicaSetAt(nextPosition(), next, replicaSetAt().forced()));
-    open(next.members(), replicaSetAt());
-    offer(Batch.replicaSet(replicaSetAt()));
-    reevaluate();
-    // A replica that is new to the set was not asked when the round began.
-    rounds.resend();
+    boolean isHeldByAll = phase == Phase.SERVING || inSync.stream().allMatch(isComplete);
+    tracker.propose(
+        new ChunkState.Change(
+            epoch,
+            state().version(),
+            List.copyOf(inSync),
+            ChunkState.except(replicas(), it -> inSync.contains(it) || removed.contains(it)),
+            isHeldByAll ? log().positionAt(admissionIndex()) : state().committed(),
+            tracker.replicaCount()));
+    publish();
+    resendChange();
     return true;
+  }
+
+  final void resendChange() {
+    tracker.undecided().ifPresent(effects::propose);
   }
 
   private void checkServing(String operation) {
@@ -525,21 +384,34 @@ public class Ownership extends OwnershipState {
   /**
    * Registers a read. Allowed only while serving.
    *
-   * @return the round whose confirmation the read waits for: it begins after this call
+   * @return the round whose confirmation the read waits for, which begins after this call; 0 if the
+   *     chunk is closed, and needs none
    */
   public long read() {
     checkServing("read");
-    return rounds.join();
+    return isClosed() ? 0 : rounds.join();
   }
 
   /** Handles a replica's confirmation that it still followed this epoch after a round began. */
   public void onConfirmed(ReplicaId replica, long round) {
-    if (phase != Phase.LOST && quorum.tracked.contains(replica)) {
-      rounds.onReply(replica, round);
+    Progress progress = tracker.of(replica);
+    progress.round = Math.max(progress.round, round);
+    confirm();
+  }
+
+  private void confirm() {
+    if (phase == Phase.SERVING) {
+      rounds.confirmUpTo(
+          isClosed() ? Long.MAX_VALUE : tracker.confirmable(replica -> tracker.of(replica).round));
     }
   }
 
+  /** Returns the round that reads are waiting for; 0 if there is none. */
+  final long roundInFlight() {
+    return rounds.inFlight();
+  }
+
   final long chunkNumber() {
-    return info.number();
+    return state().info().number();
   }
 }

@@ -1,31 +1,31 @@
 package dev.ringo.replication;
 
 import dev.ringo.replication.Ownership.Phase;
-import dev.ringo.replication.Quorum.Source;
+import dev.ringo.replication.ReplicaTracker.Source;
 import dev.ringo.ring.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /** The log and the replicas of an {@link Ownership}, with queries about them. */
 abstract class OwnershipState {
 
   final Epoch epoch;
-  final Quorum quorum;
+  final ReplicaTracker tracker;
   Phase phase = Phase.CLAIMING;
 
   private EpochRuns log = EpochRuns.EMPTY;
   private ChunkEnd end = ChunkEnd.NONE;
 
-  /** The index of the barrier, the first entry of this ownership. */
+  /**
+   * The last index of the recovery. Nothing counts as committed before all in-sync replicas have
+   * it.
+   */
   private long barrier = Long.MAX_VALUE;
 
   private long committed;
@@ -36,25 +36,22 @@ abstract class OwnershipState {
 
   private long uncommittedBytes;
 
-  OwnershipState(Epoch epoch, Quorum quorum) {
-    this.epoch = epoch;
-    this.quorum = quorum;
+  /** Whether another node could take a replica. */
+  boolean hasSpareStore;
+
+  OwnershipState(ReplicaTracker tracker) {
+    this.epoch = tracker.state().epoch();
+    this.tracker = tracker;
   }
 
-  /** Returns the state of the log to publish for readers. */
-  final OwnedLog publishedState(boolean isTable) {
-    return new OwnedLog(epoch, committed, isTable ? replicas() : quorum.confirming());
-  }
-
-  /** Adopts the log of the elected replica; the next entry is the barrier. */
+  /** Adopts the log of the elected replica. */
   final void adoptLog(EpochRuns reference, ChunkEnd referenceEnd) {
     log = reference;
     end = referenceEnd;
-    barrier = reference.last() + 1;
   }
 
   /** Makes the ownership serve only once all entries so far are committed. */
-  final void extendBarrier() {
+  final void markBarrier() {
     barrier = log.last();
   }
 
@@ -72,21 +69,15 @@ abstract class OwnershipState {
   }
 
   /**
-   * Commits the entries that enough replicas have. Replicas are counted only for entries of this
-   * epoch; earlier entries are committed with them.
-   *
-   * @return whether the commit index, or the index that all replicas hold, has advanced
+   * Commits up to an index. Returns whether the commit index, or the index that all replicas hold,
+   * has advanced.
    */
-  final boolean advanceCommit() {
-    long reached = quorum.settled(quorum::matchOf);
-    for (ReplicaId learner : quorum.awaited) {
-      reached = Math.min(reached, matchOf(learner));
-    }
-    long all = replicas().reachedByAll(quorum::matchOf);
+  final boolean advanceCommit(long reached) {
+    long all = ReplicaTracker.lowest(replicas(), this::matchOf);
     boolean commitsMore = reached >= barrier && reached > committed;
     if (commitsMore) {
       committed = reached;
-      quorum.committed(committed);
+
       while (!uncommitted.isEmpty() && uncommitted.getFirst().last() <= committed) {
         uncommittedBytes -= uncommitted.removeFirst().bytes().length;
       }
@@ -96,9 +87,20 @@ abstract class OwnershipState {
     return hasAdvanced;
   }
 
-  /** Whether the barrier is committed, and with it the whole adopted log. */
-  final boolean isBarrierCommitted() {
-    return committed >= barrier;
+  /**
+   * Returns the index that a replica needs in order to have all entries that any owner has
+   * committed.
+   */
+  final long admissionIndex() {
+    return Math.max(barrier, committed);
+  }
+
+  final boolean hasLog() {
+    return phase == Phase.RECOVERING || phase == Phase.SERVING;
+  }
+
+  final boolean mayChange() {
+    return hasLog() && !isChanging();
   }
 
   public Phase phase() {
@@ -128,7 +130,11 @@ abstract class OwnershipState {
    * learners. No other existing replica ever receives appends again.
    */
   public long heldByTracked() {
-    return Math.min(committed, ReplicaSet.lowest(quorum.tracked, this::matchOf));
+    long index = committed;
+    for (Progress replica : tracker.all()) {
+      index = Math.min(index, replica.match);
+    }
+    return index;
   }
 
   /** Returns the bytes that are appended and not committed yet, which the caller has to limit. */
@@ -161,81 +167,70 @@ abstract class OwnershipState {
     return isClosed() && index >= end.seal();
   }
 
-  /** Returns the current replica set. */
-  public ReplicaSet replicas() {
-    return replicaSetAt().replicas();
+  /** Returns the last state of this epoch that the metadata log has decided. */
+  public ChunkState state() {
+    return tracker.state();
   }
 
-  public ReplicaSetAt replicaSetAt() {
-    return quorum.current();
+  /** See {@link ChunkState#replicas}. */
+  public List<ReplicaId> replicas() {
+    return state().replicas();
   }
 
-  /** Whether the current replica set is committed, so that another change may follow. */
-  public boolean isReplicaSetCommitted() {
-    return replicaSetAt().position().index() <= committed;
-  }
-
-  /** Returns the replicas that must store an entry before its commit, unless they are excused. */
-  public List<ReplicaId> required() {
-    return quorum.required();
-  }
-
-  /**
-   * Returns the replicas that have a replicator: the members of all replica sets that may count,
-   * and the learners.
-   */
-  public Set<ReplicaId> tracked() {
-    return new TreeSet<>(quorum.tracked);
+  /** Whether a change of the replicas is undecided. */
+  public boolean isChanging() {
+    return tracker.undecided().isPresent();
   }
 
   /** Returns the learners, and the index up to which each holds the log. */
   public Map<ReplicaId, Long> learners() {
     Map<ReplicaId, Long> matches = new TreeMap<>();
-    quorum.learners.forEach(learner -> matches.put(learner, matchOf(learner)));
+    tracker.all().stream()
+        .filter(it -> !state().contains(it.replica))
+        .forEach(it -> matches.put(it.replica, it.match));
     return matches;
   }
 
-  /** Whether entries are committed without a replica: it is excused, lost or full. */
-  public boolean isExcused(ReplicaId replica) {
-    return quorum.isExcused(replica);
+  /**
+   * Whether new writes have to wait, because they would go to a single disk although the cluster
+   * has another.
+   */
+  public boolean needsSecondReplica() {
+    return hasSpareStore && tracker.hasLoneSurvivor() && !isSealed();
   }
 
-  /**
-   * Whether puts wait for a replica: the chunk is open, and the replicas ahead of it are not a
-   * majority.
-   */
+  /** Whether writes wait for a replica to catch up. */
   public boolean isNeeded(ReplicaId replica) {
-    return !isClosed() && quorum.isNeeded(replica);
+    List<ReplicaId> inSync = state().inSync();
+    return !isClosed()
+        && (inSync.contains(replica)
+            || needsSecondReplica()
+            || tracker.count(
+                    it -> inSync.contains(it.replica) && it.isAvailable() && it.has(Capacity.ALL))
+                < tracker.minInSync());
   }
 
-  public boolean isGone(ReplicaId replica) {
-    return quorum.gone.contains(replica);
-  }
-
-  /**
-   * Whether the ownership is idle until something changes: it is serving, and every replica is in
-   * sync and has the whole log. An excused replica prevents this, because it has yet to be
-   * readmitted.
-   */
+  /** Whether the ownership is serving, and every replica is in sync and has the whole log. */
   public boolean isSettled() {
     return phase == Phase.SERVING
-        && isReplicaSetCommitted()
-        && replicas().members().stream()
-            .allMatch(replica -> quorum.isInSync(replica) && matchOf(replica) >= log.last());
+        && !isChanging()
+        && state().outOfSync().isEmpty()
+        && holding(log.last()).equals(replicas());
   }
 
   /** Returns the index up to which a replica is known to have persisted the owner's log. */
   public long matchOf(ReplicaId replica) {
-    return quorum.matchOf(replica);
+    Progress progress = tracker.of(replica);
+    return progress == null ? 0 : progress.match;
   }
 
   public boolean hasCapacity() {
-    return quorum.hasCapacity(Capacity.ALL);
+    return tracker.hasCapacity(Capacity.ALL);
   }
 
   /** Whether entries that free space can be committed, even if puts cannot. */
   public boolean hasCapacityForDeletions() {
-    return quorum.hasCapacity(Capacity.DELETIONS);
+    return tracker.hasCapacity(Capacity.DELETIONS);
   }
 
   /**
@@ -244,20 +239,23 @@ abstract class OwnershipState {
    * them.
    */
   public boolean waitsForCapacity() {
-    return quorum.waitsForCapacity(Math.max(barrier, committed + 1));
+    long next = Math.max(barrier, committed + 1);
+    return !holding(next).isEmpty()
+        && state().inSync().stream()
+            .map(tracker::of)
+            .anyMatch(it -> it.match < next && it.capacity.isFull());
   }
 
   /** Whether the chunk is closed, and the replica on a node is not known to be missing entries. */
   public boolean isCompleteOn(NodeId node) {
     return isClosed()
-        && replicas().members().stream()
-            .filter(replica -> replica.node().equals(node))
-            .noneMatch(replica -> quorum.isExcused(replica) && matchOf(replica) < end.seal());
+        && state().outOfSync().stream()
+            .noneMatch(replica -> replica.node().equals(node) && matchOf(replica) < end.seal());
   }
 
   /** Returns the replicas that hold the owner's log at least up to an index. */
   public List<ReplicaId> holding(long index) {
-    return replicas().members().stream().filter(replica -> matchOf(replica) >= index).toList();
+    return replicas().stream().filter(replica -> matchOf(replica) >= index).toList();
   }
 
   /**
@@ -265,7 +263,10 @@ abstract class OwnershipState {
    * replica, as some of them may be gone.
    */
   public Optional<Source> source(ReplicaId replica, long from) {
-    return quorum.source(replica, Math.max(from, liveUpTo(replica)));
+    List<Source> sources = tracker.sources(replica, from);
+    return sources.isEmpty()
+        ? Optional.empty()
+        : Optional.of(sources.get(Math.floorMod(++tracker.of(replica).fetches, sources.size())));
   }
 
   /**
@@ -273,23 +274,19 @@ abstract class OwnershipState {
    * chunk. Replica numbers are random, so they spread a node's transfers over all sources.
    */
   Optional<ChildProtocol.TransferChunk> transferTo(ReplicaId replica) {
-    if (!isClosed() || !quorum.learners.contains(replica)) {
-      return Optional.empty();
-    }
     List<ReplicaId> sources = new ArrayList<>();
-    quorum.sources(replica, committed).forEach(source -> sources.add(source.replica()));
-    if (sources.isEmpty()) {
+    tracker.sources(replica, committed).forEach(source -> sources.add(source.replica()));
+    if (!isClosed() || state().contains(replica) || sources.isEmpty()) {
       return Optional.empty();
     }
     Collections.rotate(sources, Math.floorMod(replica.number(), sources.size()));
-    sources.sort(Comparator.comparing(source -> !quorum.isInSync(source)));
-    Protocol.Transfer transfer = new Protocol.Transfer(epoch, log().upTo(committed));
-    return Optional.of(new ChildProtocol.TransferChunk(transfer, List.copyOf(sources)));
+    return Optional.of(
+        new ChildProtocol.TransferChunk(new Protocol.Transfer(epoch, log), List.copyOf(sources)));
   }
 
   /** Whether {@link #source} would return a replica. */
   boolean hasSource(ReplicaId replica, long from) {
-    return !quorum.sources(replica, Math.max(from, liveUpTo(replica))).isEmpty();
+    return !tracker.sources(replica, from).isEmpty();
   }
 
   /**
@@ -297,6 +294,6 @@ abstract class OwnershipState {
    * that index, without overwritten entries: their deletions may be compacted away in shorter logs.
    */
   public long liveUpTo(ReplicaId replica) {
-    return quorum.liveUpTo(replica);
+    return tracker.of(replica).liveUpTo;
   }
 }

@@ -9,22 +9,23 @@ public final class Protocol {
   private Protocol() {}
 
   /**
-   * A request for permission to append to a replica. A replica without a log takes {@code
-   * replicaSet}, the claimant's replica set, and {@code info} as its own.
+   * A request for permission to append to a replica. A replica without a log takes {@code info} as
+   * its own.
    *
    * @param replica the only replica that may grant this claim
+   * @param isLearner whether the owner has started the replica empty
    * @param round increases with each restart of the replica; the reply echoes it
    */
   public record Claim(
-      ReplicaId replica, Epoch epoch, ChunkInfo info, ReplicaSetAt replicaSet, int round) {
+      ReplicaId replica, Epoch epoch, ChunkInfo info, boolean isLearner, int round) {
 
-    public Claim(ReplicaId replica, Epoch epoch, ChunkInfo info, ReplicaSetAt replicaSet) {
-      this(replica, epoch, info, replicaSet, 0);
+    public Claim(ReplicaId replica, Epoch epoch, ChunkInfo info, boolean isLearner) {
+      this(replica, epoch, info, isLearner, 0);
     }
 
     /** Returns the claim to make after a restart of the replica. */
     Claim nextRound() {
-      return new Claim(replica, epoch, info, replicaSet, round + 1);
+      return new Claim(replica, epoch, info, isLearner, round + 1);
     }
   }
 
@@ -35,18 +36,15 @@ public final class Protocol {
    *
    * @param round of the claim that this answers
    * @param log the epoch history of the replica's log
-   * @param replicaSet the newest replica set in that log
    * @param committed the index up to which the replica knows its log to be committed
    * @param end the control records in that log that end the chunk
    */
   @CodecTag(0)
-  public record Granted(
-      Epoch epoch, int round, EpochRuns log, ReplicaSetAt replicaSet, long committed, ChunkEnd end)
+  public record Granted(Epoch epoch, int round, EpochRuns log, long committed, ChunkEnd end)
       implements ClaimReply {
 
-    /** Returns the last forced recovery in the replica's log. */
-    LogPosition forced() {
-      return replicaSet.forcedIn(log);
+    boolean isClosed() {
+      return end.isClosedBy(committed);
     }
   }
 

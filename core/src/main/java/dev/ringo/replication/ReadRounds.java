@@ -1,7 +1,5 @@
 package dev.ringo.replication;
 
-import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * Epoch confirmation rounds for reads, one round at a time. A read waits for a round that begins
@@ -9,7 +7,6 @@ import java.util.TreeMap;
  */
 final class ReadRounds {
 
-  private final Quorum quorum;
   private final Ownership.Effects effects;
 
   /** The last round begun, the round that the newest read waits for, and the last one confirmed. */
@@ -18,11 +15,7 @@ final class ReadRounds {
   private long requested;
   private long confirmed;
 
-  /** The newest round that each replica answered. */
-  private final Map<ReplicaId, Long> replies = new TreeMap<>();
-
-  ReadRounds(Quorum quorum, Ownership.Effects effects) {
-    this.quorum = quorum;
+  ReadRounds(Ownership.Effects effects) {
     this.effects = effects;
   }
 
@@ -41,26 +34,21 @@ final class ReadRounds {
     }
   }
 
-  void onReply(ReplicaId replica, long round) {
-    replies.merge(replica, round, Math::max);
-    confirm();
+  long inFlight() {
+    return confirmed < begun ? begun : 0;
   }
 
-  void forget(ReplicaId replica) {
-    replies.remove(replica);
-  }
-
-  /** Confirms the rounds that enough replicas have answered. */
-  void confirm() {
-    long reached = quorum.settled(replica -> replies.getOrDefault(replica, 0L));
+  void confirmUpTo(long round) {
+    long reached = Math.min(round, requested);
     if (reached > confirmed) {
       confirmed = reached;
+      begun = Math.max(begun, reached);
       effects.onConfirmed(reached);
       beginIfDue();
     }
   }
 
-  /** Resends an unconfirmed round, for a replica that is new to the set. */
+  /** Resends an unconfirmed round, for a replica that is new. */
   void resend() {
     if (confirmed < begun) {
       effects.confirm(begun);

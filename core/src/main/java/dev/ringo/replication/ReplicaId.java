@@ -1,7 +1,9 @@
 package dev.ringo.replication;
 
 import dev.ringo.ring.NodeId;
+import dev.ringo.ring.StoreId;
 import java.util.Comparator;
+import java.util.Map;
 
 /**
  * The identity of a replica: its node, the node's store id, and a number of the replica. A store
@@ -16,6 +18,16 @@ public record ReplicaId(NodeId node, long store, long number) implements Compara
       Comparator.comparing(ReplicaId::node)
           .thenComparingLong(ReplicaId::store)
           .thenComparingLong(ReplicaId::number);
+
+  public StoreId storeId() {
+    return new StoreId(node, store);
+  }
+
+  /** Whether its store is among those of some nodes. */
+  public boolean isIn(Map<NodeId, Long> stores) {
+    Long id = stores.get(node);
+    return id != null && id == store;
+  }
 
   @Override
   public int compareTo(ReplicaId other) {

@@ -10,9 +10,7 @@ import dev.ringo.replication.Protocol.ClaimRefused;
 import dev.ringo.replication.Protocol.ClaimReply;
 import dev.ringo.replication.Protocol.Granted;
 import dev.ringo.replication.Protocol.Mismatch;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
@@ -42,11 +40,10 @@ public class ReplicaLog {
   }
 
   /**
-   * The grant of an epoch. A replica without a log also takes its id, the chunk's properties and
-   * the first replica set from the claim.
+   * The grant of an epoch. A replica without a log also takes its id and the chunk's properties
+   * from the claim.
    */
-  public record Claimed(ReplicaId replica, Epoch epoch, ChunkInfo info, ReplicaSetAt replicaSet)
-      implements Event {}
+  public record Claimed(ReplicaId replica, Epoch epoch, ChunkInfo info) implements Event {}
 
   /**
    * A truncation of the log after {@code keep}, followed by these batches.
@@ -79,11 +76,7 @@ public class ReplicaLog {
    */
   public record Closed(ChunkEnd end) implements Event {}
 
-  /**
-   * The whole state of a replica, which replaces its earlier events.
-   *
-   * @param replicaSet the current replica set and earlier ones, the newest first
-   */
+  /** The whole state of a replica, which replaces its earlier events. */
   public record Snapshot(
       ReplicaId self,
       ChunkInfo info,
@@ -91,8 +84,7 @@ public class ReplicaLog {
       EpochRuns log,
       long committed,
       ChunkEnd end,
-      boolean closed,
-      List<ReplicaSetAt> replicaSet) {}
+      boolean closed) {}
 
   private ReplicaId self;
   private ChunkInfo info;
@@ -112,15 +104,8 @@ public class ReplicaLog {
   private ChunkEnd end = ChunkEnd.NONE;
   private boolean closed;
 
-  /**
-   * The current replica set and earlier ones, the newest first: a truncation restores an older one.
-   * The last one came with the first claim and is never removed. For a learner, it is the newest
-   * until its log gets there.
-   */
-  private final Deque<ReplicaSetAt> replicaSet = new ArrayDeque<>();
-
   public Snapshot snapshot() {
-    return new Snapshot(self, info, promised, log, committed, end, closed, List.copyOf(replicaSet));
+    return new Snapshot(self, info, promised, log, committed, end, closed);
   }
 
   /** Restores the state of a replica. Must come before all events. */
@@ -133,7 +118,6 @@ public class ReplicaLog {
     persistedCommitted = committed;
     end = snapshot.end();
     closed = snapshot.closed();
-    replicaSet.addAll(snapshot.replicaSet());
   }
 
   /** Restores the commit index that this replica knew for the same log before its actor stopped. */
@@ -172,11 +156,6 @@ public class ReplicaLog {
 
   public EpochRuns log() {
     return log;
-  }
-
-  public ReplicaSetAt replicaSet() {
-    ReplicaSetAt last = replicaSet.getLast();
-    return replicaSet.getFirst().compareTo(last) > 0 ? replicaSet.getFirst() : last;
   }
 
   /**
@@ -252,14 +231,14 @@ public class ReplicaLog {
   /** Returns the event that grants a claim; empty if the claim is refused, or granted already. */
   public Optional<Event> claimed(Claim claim) {
     return claim.epoch().compareTo(promised) > 0
-        ? Optional.of(new Claimed(claim.replica(), claim.epoch(), claim.info(), claim.replicaSet()))
+        ? Optional.of(new Claimed(claim.replica(), claim.epoch(), claim.info()))
         : Optional.empty();
   }
 
   /** Returns the reply to a claim whose event is persisted. */
   public ClaimReply reply(Claim claim) {
     return exists() && claim.epoch().equals(promised)
-        ? new Granted(promised, claim.round(), log, replicaSet(), everCommitted(), end)
+        ? new Granted(promised, claim.round(), log, everCommitted(), end)
         : new ClaimRefused(claim.epoch(), promised);
   }
 
@@ -293,7 +272,7 @@ public class ReplicaLog {
     if (fresh.isEmpty()) {
       return Optional.empty();
     }
-    long protectedIndex = Math.max(everCommitted(), replicaSet().forcedIn(log).index());
+    long protectedIndex = everCommitted();
     if (keep < protectedIndex) {
       throw new IllegalStateException(
           "an append would truncate entries that may be acknowledged, up to "
@@ -335,15 +314,14 @@ public class ReplicaLog {
   }
 
   /**
-   * Whether the owner may be unable to commit until this replica accepts an append: the replica has
-   * a vote, and the owner has not committed its barrier yet, or resends rejected entries that are
-   * still uncommitted.
+   * Whether the owner may be unable to commit until this replica accepts an append, if it is in
+   * sync: the owner has not committed its barrier yet, or resends rejected entries that are still
+   * uncommitted.
    */
   public boolean mayBlockCommit(Append append) {
     boolean isStillUncommitted =
         append.end().equals(refusedEnd) && append.committed() < refusedEnd.index();
-    return (append.committed() == 0 || isStillUncommitted)
-        && replicaSet().replicas().contains(self);
+    return append.committed() == 0 || isStillUncommitted;
   }
 
   /**
@@ -388,7 +366,6 @@ public class ReplicaLog {
     if (!exists()) {
       self = claimed.replica();
       info = claimed.info();
-      replicaSet.addFirst(claimed.replicaSet());
     }
   }
 
@@ -396,14 +373,10 @@ public class ReplicaLog {
     persistedCommitted = Math.max(persistedCommitted, appended.committed());
     log = log.upTo(appended.keep());
     end = end.upTo(appended.keep());
-    while (replicaSet.size() > 1 && replicaSet.getFirst().position().index() > appended.keep()) {
-      replicaSet.removeFirst();
-    }
+
     for (Batch batch : appended.batches()) {
       log = log.plus(batch.epoch(), batch.count());
-      if (batch.kind().hasReplicaSet()) {
-        replicaSet.addFirst(batch.replicaSet());
-      }
+
       end = end.with(batch);
     }
   }

@@ -7,40 +7,46 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * The owner's next step to move its replicas to the nodes that the ring assigns. The steps are
  * small, so that a plan that changes midway does no harm:
  *
  * <pre>
- *   a replica is lost                  -> remove it from the set
- *   a wanted node has no replica       -> create a learner there, and send it all committed entries
- *   a learner has caught up         -> add it to the set
- *   all wanted nodes have a replica    -> remove the other replicas from the set, one by one
+ *   a replica is gone, or absent for long  -> remove it
+ *   a wanted node has no replica           -> create a learner there
+ *   all wanted nodes are in sync           -> remove the other replicas
  * </pre>
  *
  * <p>Pure and immutable.
  *
- * @param replicas the current replica set
- * @param learners the learners, and the index up to which each holds the log
- * @param committed the index up to which the log is committed
  * @param placement the nodes that the ring assigns to the replicas, in order of preference
- * @param stores store ids of the member nodes: a replica is lost if its node has another one, or
- *     none
- * @param gone replicas that are lost although their nodes still have the same stores
- * @param waitedFor lost replicas whose nodes may only be restarting: they are not replaced yet
+ * @param stores store ids of the member nodes
+ * @param keepsAbsent whether absent replicas stay until they are replaced, so that their return
+ *     saves a copy
  */
 public record ReplicaPlan(
-    ReplicaSet replicas,
-    Map<ReplicaId, Long> learners,
-    long committed,
+    Current current,
+    int replicaCount,
     List<NodeId> placement,
     Map<NodeId, Long> stores,
-    Set<ReplicaId> gone,
-    Set<ReplicaId> waitedFor) {
+    boolean keepsAbsent) {
 
-  public sealed interface Step permits AddLearner, DropLearner, Change {}
+  /**
+   * The replicas of a chunk.
+   *
+   * @param verified those that are in sync, reachable, and known to have all committed entries
+   * @param gone those that their nodes deny having, or that must be replaced
+   * @param restarting those whose nodes may be back on the ring soon
+   */
+  public record Current(
+      List<ReplicaId> replicas,
+      Set<ReplicaId> verified,
+      Set<ReplicaId> learners,
+      Set<ReplicaId> gone,
+      Set<ReplicaId> restarting) {}
+
+  public sealed interface Step permits AddLearner, DropLearner, Remove {}
 
   /** Creates a learner on a node. */
   public record AddLearner(NodeId node, long store) implements Step {}
@@ -48,116 +54,94 @@ public record ReplicaPlan(
   /** Removes a learner that is lost or no longer wanted. */
   public record DropLearner(ReplicaId learner) implements Step {}
 
-  public record Change(ReplicaSet next) implements Step {}
+  public record Remove(List<ReplicaId> replicas) implements Step {}
 
-  public ReplicaPlan {
-    learners = Map.copyOf(learners);
-    placement = List.copyOf(placement);
-    stores = Map.copyOf(stores);
-    gone = Set.copyOf(gone);
-    waitedFor = Set.copyOf(waitedFor);
-  }
-
-  /** Returns the next step; empty if there is nothing to do, or a learner must catch up first. */
+  /** Returns the next step; empty if there is nothing to do, or a replica must catch up first. */
   public Optional<Step> next() {
-    return dropLearner()
-        .or(() -> removeLost().filter(this::canBeCommitted))
-        .or(() -> promoteLearner().filter(this::canBeCommitted))
-        .or(this::addLearner)
-        .or(() -> removeSurplus().filter(this::canBeCommitted));
+    return current.verified().isEmpty()
+        ? Optional.empty()
+        : dropLearner()
+            .or(() -> remove(this::isAbandoned))
+            .or(this::addLearner)
+            .or(() -> remove(this::isSurplus));
   }
 
-  private boolean canBeCommitted(Step change) {
-    return hasMajority(((Change) change).next());
-  }
-
-  private boolean hasMajority(ReplicaSet replicaSet) {
-    return replicaSet.members().stream().filter(replica -> !isLost(replica)).count()
-        >= replicaSet.majority();
-  }
-
-  /** Whether all replicas are in place, and no lost replica may come back. */
+  /** Whether all replicas are in place, and none is restarting. */
   public boolean isDone() {
-    return next().isEmpty()
-        && learners.isEmpty()
-        && waitedFor.stream().noneMatch(replicas::contains);
+    return next().isEmpty() && current.learners().isEmpty() && current.restarting().isEmpty();
   }
 
   private boolean isLost(ReplicaId replica) {
-    Long store = stores.get(replica.node());
-    return store == null || store != replica.store() || gone.contains(replica);
+    return !replica.isIn(stores) || current.gone().contains(replica);
+  }
+
+  private boolean isAbandoned(ReplicaId replica) {
+    if (replica.isIn(stores)) {
+      return current.gone().contains(replica);
+    }
+    boolean isReplaced = placement.size() >= replicaCount && isInPlace();
+    return isReplaced || (!keepsAbsent && !current.restarting().contains(replica));
+  }
+
+  private boolean isSurplus(ReplicaId replica) {
+    return !isLost(replica)
+        && !placement.contains(replica.node())
+        && isInPlace()
+        && current.restarting().isEmpty();
+  }
+
+  private boolean isInPlace() {
+    return !placement.isEmpty()
+        && placement.stream().allMatch(node -> current.verified().stream().anyMatch(on(node)));
   }
 
   /**
-   * Returns the assigned nodes. For each lost replica that may return, one node without a replica
-   * is omitted.
+   * Returns the assigned nodes, less one for each restarting replica. Once half of the replicas are
+   * lost, none is waited for.
    */
   private List<NodeId> targets() {
-    long awaitedCount = replicas.members().stream().filter(waitedFor::contains).count();
+    boolean isEndangered =
+        2 * current.replicas().stream().filter(this::isLost).count() >= current.replicas().size();
+    long awaited =
+        current.replicas().stream()
+            .filter(it -> current.restarting().contains(it) && !(isEndangered && isLost(it)))
+            .count();
     List<NodeId> targets = new ArrayList<>(placement);
-    for (int i = placement.size() - 1; i >= 0 && awaitedCount > 0; i--) {
+    for (int i = placement.size() - 1; i >= 0 && awaited > 0; i--) {
       if (!hasReplica(placement.get(i))) {
         targets.remove(i);
-        awaitedCount--;
+        awaited--;
       }
     }
     return targets;
   }
 
-  /** Keeps the learners of a set that has lost its majority: they may have an entry's last copy. */
   private Optional<Step> dropLearner() {
-    return learners.keySet().stream()
-        .filter(
-            learner ->
-                isLost(learner) || (hasMajority(replicas) && !targets().contains(learner.node())))
+    return current.learners().stream()
+        .filter(learner -> isLost(learner) || !targets().contains(learner.node()))
         .min(ReplicaId::compareTo)
         .map(DropLearner::new);
-  }
-
-  private Optional<Step> removeLost() {
-    return lost()
-        .filter(replica -> replicas.members().size() > 1)
-        .findFirst()
-        .map(replica -> new Change(replicas.without(replica)));
-  }
-
-  private Stream<ReplicaId> lost() {
-    return replicas.members().stream()
-        .filter(replica -> isLost(replica) && !waitedFor.contains(replica));
-  }
-
-  private Optional<Step> promoteLearner() {
-    return learners.keySet().stream()
-        .filter(learner -> learners.get(learner) >= committed)
-        .min(ReplicaId::compareTo)
-        .map(learner -> new Change(replicas.with(learner)));
   }
 
   private Optional<Step> addLearner() {
     return targets().stream()
         .filter(node -> !hasReplica(node) && stores.containsKey(node))
-        .filter(node -> learners.keySet().stream().noneMatch(on(node)))
+        .filter(node -> current.learners().stream().noneMatch(on(node)))
         .findFirst()
         .map(node -> new AddLearner(node, stores.get(node)));
   }
 
+  private Optional<Step> remove(Predicate<ReplicaId> selected) {
+    return Optional.of(current.replicas().stream().filter(selected).toList())
+        .filter(it -> !it.isEmpty())
+        .map(Remove::new);
+  }
+
   private boolean hasReplica(NodeId node) {
-    return replicas.members().stream().filter(on(node)).anyMatch(replica -> !isLost(replica));
+    return current.replicas().stream().filter(on(node)).anyMatch(replica -> !isLost(replica));
   }
 
   private static Predicate<ReplicaId> on(NodeId node) {
     return replica -> replica.node().equals(node);
-  }
-
-  private Optional<Step> removeSurplus() {
-    List<NodeId> targets = targets();
-    boolean complete =
-        !targets.isEmpty()
-            && targets.stream().allMatch(this::hasReplica)
-            && waitedFor.stream().noneMatch(replicas::contains);
-    return replicas.members().stream()
-        .filter(replica -> complete && !isLost(replica) && !targets.contains(replica.node()))
-        .findFirst()
-        .map(replica -> new Change(replicas.without(replica)));
   }
 }

@@ -1,93 +1,51 @@
 package dev.ringo.replication;
 
-import dev.ringo.replication.ReplicaPlan.AddLearner;
-import dev.ringo.replication.ReplicaPlan.Change;
-import dev.ringo.replication.ReplicaPlan.DropLearner;
-import dev.ringo.replication.ReplicaPlan.Step;
+import dev.ringo.replication.Ownership.Phase;
 import dev.ringo.ring.NodeId;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Reconciles a chunk's replicas with the placement that the ring assigns, and tells the ownership
- * which replicas are lost and which it need not wait for.
+ * Drives an {@link Ownership} with what depends on time and on the cluster: the end of its
+ * election, its {@link InSyncRule} and its {@link ReplicaPlan}.
  *
  * <p>Pure; not thread-safe.
  */
 public final class ReplicaReconciler {
-
-  /** The owner's view of the nodes, and its limits on moves. */
+  /**
+   * The owner's view of the nodes, and its limits on moves. A wrong answer costs only availability.
+   */
   public interface Nodes {
-
     /** Returns the elapsed time, in the caller's unit. */
     long now();
 
-    /** Whether a replica is lost permanently. */
-    boolean isLost(ReplicaId replica);
-
     /**
-     * Whether a replica has been absent so long that the others may continue without it, even as a
-     * minority.
+     * Whether the cluster has removed or retired a replica's store. Implies {@link #isUnreachable}.
      */
-    boolean isForgotten(ReplicaId replica);
-
-    /** Whether an operator has forgotten a replica's store. Implies {@link #isForgotten}. */
-    default boolean isDeclaredLost(ReplicaId replica) {
-      return false;
-    }
-
-    /**
-     * Whether an absent replica may return with its entries: it is not known to be lost, and no
-     * operator has forgotten its node.
-     */
-    boolean mayReturn(ReplicaId replica);
-
-    /** Whether a replica has been absent so long that its domain may continue in a new chunk. */
-    boolean isAway(ReplicaId replica);
-
-    /** Returns the number of absent nodes that may return. */
-    int absentNodes();
+    boolean hasFailed(ReplicaId replica);
 
     boolean isUnreachable(ReplicaId replica);
 
-    /**
-     * Whether the owner may continue without a replica: the cluster has removed its node, or a
-     * majority of the cluster is reachable. An owner that is itself partitioned away must not
-     * continue.
-     */
-    boolean mayBeExcluded(ReplicaId replica);
+    /** Whether the node of a replica may only be restarting. */
+    boolean mayComeBack(ReplicaId replica);
+
+    /** Whether replicas outlive their processes. */
+    boolean areOnDisk();
+
+    /** Whether a reachable node, other than this one, has room for a replica. */
+    boolean hasRoomBesides(NodeId node);
 
     /** Returns the nodes that the ring assigns to the replicas, in order of preference. */
     List<NodeId> placement();
 
-    /** Returns the replica count; empty if it is not known to have changed since the creation. */
-    default OptionalInt changedCount() {
-      return OptionalInt.empty();
-    }
-
-    /**
-     * Whether a majority of the nodes has just confirmed a replica count, so that one replica may
-     * be removed without a replacement. If not, starts to ask them.
-     */
-    default boolean confirmCount(int count) {
-      return true;
-    }
+    int replicaCount();
 
     /** Returns the store ids of the member nodes. */
     Map<NodeId, Long> stores();
-
-    /**
-     * Whether the node of a lost replica may only be restarting, so that the replica is not
-     * replaced yet.
-     */
-    boolean mayComeBack(ReplicaId replica);
 
     /**
      * Whether a replica may move to a node now although no replica is missing. The permission lasts
@@ -102,103 +60,77 @@ public final class ReplicaReconciler {
     long newNumber();
   }
 
-  /** An entry that a replica has yet to store, and since when. */
-  private record Pending(long index, long since) {}
-
   private final Ownership ownership;
-  private final int nrepl;
-  private final long maxLagTime;
+  private final ReplicaTracker tracker;
+  private final InSyncRule inSync;
   private final Nodes nodes;
-  private final Map<ReplicaId, Pending> pending = new HashMap<>();
+  private final long electionDeadline;
 
-  /** The entry that each learner has to reach in its current round. */
-  private final Map<ReplicaId, Pending> rounds = new HashMap<>();
-
-  /** The log index of the replica set from which the last step was planned. */
-  private long plannedAt;
-
-  /**
-   * The size of the replica set without the replicas that this owner has added for moves. An
-   * inherited surplus counts, because it may be due to an increase that this node has missed.
-   */
-  private int retained = Integer.MAX_VALUE;
+  /** The version of the state from which the last step was planned. */
+  private long plannedVersion = -1;
 
   /**
    * Creates the reconciler of an ownership.
    *
-   * @param nrepl the replication factor at creation, minus one
-   * @param maxLagTime the time after which a replica that is still missing an entry counts as slow
+   * @param maxLag the time for which a reachable replica may delay the others
    */
-  public ReplicaReconciler(Ownership ownership, int nrepl, long maxLagTime, Nodes nodes) {
+  public ReplicaReconciler(Ownership ownership, long maxLag, Nodes nodes) {
     this.ownership = ownership;
-    this.nrepl = nrepl;
-    this.maxLagTime = maxLagTime;
+    this.tracker = ownership.tracker;
+    this.inSync = new InSyncRule(ownership, maxLag, nodes);
     this.nodes = nodes;
-  }
-
-  /** Takes the next step. Must be called at a fixed period until {@link #isSettled}. */
-  public void tick() {
-    ownership.authorizeTableRecovery(nodes);
-    markLostReplicas();
-    rounds.keySet().retainAll(ownership.quorum.learners);
-    ownership.learners().forEach(this::awaitIfClose);
-    excuse();
-    if (ownership.phase() == Ownership.Phase.SERVING && ownership.isReplicaSetCommitted()) {
-      plannedAt = ownership.replicaSetAt().position().index();
-      int count = count();
-      updateRetained(count);
-      Optional<Step> next = plan().next();
-      if (next.isEmpty() && ownership.learners().isEmpty()) {
-        nodes.onMovesFinished();
-      }
-      next.filter(this::isDue)
-          .flatMap(step -> shrinks(step, count) ? confirmed(step, count) : Optional.of(step))
-          .ifPresent(this::act);
-      updateRetained(count);
-    }
-  }
-
-  private int count() {
-    return nodes.changedCount().orElse(nrepl + 1);
-  }
-
-  private void updateRetained(int count) {
-    retained = Math.min(ownership.replicas().members().size(), Math.max(retained, count));
-  }
-
-  /** Whether a step removes an intact replica only because the set exceeds the count. */
-  private boolean shrinks(Step step, int count) {
-    return step instanceof Change change
-        && retained > count
-        && change.next().members().size() < retained
-        && ownership.replicas().members().stream()
-            .filter(replica -> !change.next().contains(replica))
-            .anyMatch(replica -> isOnMember(replica) && !ownership.isGone(replica));
-  }
-
-  private Optional<Step> confirmed(Step removal, int count) {
-    return (nodes.changedCount().isPresent() ? safeRemoval() : Optional.of(removal))
-        .filter(any -> nodes.confirmCount(count));
+    this.electionDeadline = nodes.now() + maxLag;
   }
 
   /**
-   * Removes a surplus replica, a lagging one first. Empty unless the assigned replicas and a
-   * majority of the smaller set are reachable and have all committed entries.
+   * Takes the steps that should not wait for a tick. Cheap; must be called after each request,
+   * reply and new state.
    */
-  private Optional<Step> safeRemoval() {
-    ReplicaSet replicas = ownership.replicas();
-    List<NodeId> placement = nodes.placement();
-    Set<ReplicaId> inSync = new TreeSet<>(ownership.holding(ownership.committed()));
-    inSync.removeIf(replica -> nodes.isUnreachable(replica) || ownership.isGone(replica));
-    if (!inSync.stream().map(ReplicaId::node).toList().containsAll(placement)) {
-      return Optional.empty();
+  public void advance() {
+    boolean isUrgent = ownership.hasLog() && inSync.observe();
+    if (!ownership.isChanging() && (isUrgent || ownership.state().version() != plannedVersion)) {
+      tick();
     }
-    return replicas.members().stream()
-        .filter(replica -> !placement.contains(replica.node()))
-        .min(Comparator.comparing(inSync::contains))
-        .map(replicas::without)
-        .filter(next -> next.hasMajority(inSync))
-        .map(Change::new);
+  }
+
+  /**
+   * Takes the next step. Must be called periodically while requests wait, and until {@link
+   * #isSettled}.
+   */
+  public void tick() {
+    tracker.setReplicaCount(nodes.replicaCount());
+    tracker.all().forEach(it -> it.isUnreachable = nodes.isUnreachable(it.replica));
+    ownership.hasSpareStore =
+        tracker.hasLoneSurvivor() && nodes.hasRoomBesides(ownership.state().inSync().get(0).node());
+    ownership.elect(it -> !it.isUnreachable && nodes.now() - electionDeadline < 0);
+    if (needsNewEpoch()) {
+      ownership.resign();
+    } else if (ownership.hasLog()) {
+      ownership.resendChange();
+      inSync.observe();
+      inSync.advance();
+    }
+    if (ownership.phase() == Phase.SERVING && !ownership.isChanging()) {
+      plannedVersion = ownership.state().version();
+      Optional<ReplicaPlan.Step> next = plan().next();
+      if (next.isEmpty() && ownership.learners().isEmpty()) {
+        nodes.onMovesFinished();
+      }
+      next.ifPresent(this::take);
+    }
+  }
+
+  /** Whether no replica with this log is left, or a new chunk needs other replicas. */
+  private boolean needsNewEpoch() {
+    return ownership.hasLog()
+        ? tracker.count(it -> ownership.isSource(it) && !it.isGone && !nodes.hasFailed(it.replica))
+            == 0
+        : ownership.state().status() == ChunkState.Status.NEW && isOffline();
+  }
+
+  /** Whether the chunk cannot be served until a node returns, or an operator accepts the loss. */
+  public boolean isOffline() {
+    return ownership.phase() == Phase.CLAIMING && ownership.election().isBlocked(nodes::hasFailed);
   }
 
   /** Whether all replicas are in place and up to date. */
@@ -206,163 +138,66 @@ public final class ReplicaReconciler {
     return ownership.isSettled() && plan().isDone();
   }
 
-  /**
-   * Whether only the return or the replacement of absent nodes is outstanding: the other replicas
-   * are a majority, in place and up to date.
-   */
+  /** Whether only the return or the replacement of absent nodes is outstanding. */
   public boolean awaitsOnlyAbsentNodes() {
-    Set<ReplicaId> present = new TreeSet<>(ownership.replicas().members());
-    return present.removeIf(replica -> !nodes.stores().containsKey(replica.node()))
-        && ownership.replicas().hasMajority(present)
+    List<ReplicaId> present =
+        ChunkState.except(ownership.replicas(), it -> !it.isIn(nodes.stores()));
+    return present.size() < ownership.replicas().size()
+        && ownership.phase() == Phase.SERVING
+        && !ownership.isChanging()
         && ownership.committed() == ownership.log().last()
-        && ownership.holding(ownership.committed()).containsAll(present)
+        && select(this::isVerified).containsAll(present)
         && ownership.learners().isEmpty()
         && plan().next().isEmpty();
   }
 
-  /**
-   * Whether the last step has completed, so that the next {@link #tick} need not wait its period.
-   */
-  public boolean hasCompletedStep() {
-    if (ownership.phase() != Ownership.Phase.SERVING || !ownership.isReplicaSetCommitted()) {
-      return false;
-    }
-    for (ReplicaId learner : ownership.quorum.learners) {
-      if (ownership.matchOf(learner) >= ownership.committed()) {
-        return true;
-      }
-    }
-    return ownership.replicaSetAt().position().index() != plannedAt;
+  /** Whether fewer replicas than the replica count are on member nodes. */
+  public boolean isUnderReplicated() {
+    return tracker.count(
+            it ->
+                ownership.state().contains(it.replica)
+                    && it.replica.isIn(nodes.stores())
+                    && !it.isGone)
+        < nodes.replicaCount();
   }
 
-  /** Marks lost replicas as gone, and long-absent ones only if the rest are not a majority. */
-  private void markLostReplicas() {
-    ownership.tracked().stream().filter(nodes::isLost).forEach(ownership::markGone);
-    Set<ReplicaId> present = ownership.tracked();
-    present.removeIf(ownership::isGone);
-    ownership.markAway(
-        present.stream().filter(nodes::isAway).filter(nodes::mayReturn).collect(Collectors.toSet()),
-        this::mayBeOnAbsentStore);
-    List<ReplicaId> absent = present.stream().filter(this::mayAbandon).toList();
-    if (absent.isEmpty()) {
-      return;
-    }
-    present.removeIf(nodes::isAway);
-    absent.forEach(present::remove);
-    if (!ownership.replicas().hasMajority(present)) {
-      absent.forEach(ownership::markGone);
-    }
+  private boolean isVerified(Progress replica) {
+    return replica.isAvailable()
+        && replica.match >= ownership.committed()
+        && ownership.state().inSync().contains(replica.replica);
   }
 
-  /** Whether a replica that its node denies having may have moved, or be on its earlier disk. */
-  private boolean mayBeOnAbsentStore(ReplicaId replica) {
-    return isOnMember(replica)
-        ? nodes.absentNodes() > 0
-        : nodes.stores().containsKey(replica.node()) && nodes.mayReturn(replica);
-  }
-
-  private boolean isOnMember(ReplicaId replica) {
-    return Long.valueOf(replica.store()).equals(nodes.stores().get(replica.node()));
-  }
-
-  private boolean mayAbandon(ReplicaId replica) {
-    return nodes.isForgotten(replica)
-        && (!nodes.mayReturn(replica) || ownership.mayAbandon(nodes.absentNodes() == 1));
-  }
-
-  /**
-   * Lets commits wait for a learner while its rounds are short. A round ends when the learner has
-   * what was committed at its start. Otherwise a learner that is slower than the replicas would
-   * never have all committed entries.
-   */
-  private void awaitIfClose(ReplicaId learner, long match) {
-    Pending round = rounds.get(learner);
-    boolean isUnavailable = ownership.isExcused(learner) || nodes.isUnreachable(learner);
-    if (round == null || isUnavailable || nodes.now() - round.since() > maxLagTime) {
-      ownership.quorum.awaited.remove(learner);
-    } else if (match >= round.index()) {
-      ownership.quorum.awaited.add(learner);
-    }
-    if (round == null || match >= round.index()) {
-      // An awaited learner has all committed entries, even if it has become unresponsive.
-      boolean isAwaited = ownership.quorum.awaited.contains(learner);
-      long index = isAwaited ? ownership.log().last() : ownership.committed();
-      rounds.put(learner, new Pending(index, nodes.now()));
-    }
-  }
-
-  private void excuse() {
-    List<ReplicaId> required = ownership.required();
-    pending.keySet().retainAll(required);
-    Set<ReplicaId> unreachable = new TreeSet<>();
-    Set<ReplicaId> slow = new TreeSet<>();
-    for (ReplicaId replica : required) {
-      boolean isLagging = isLagging(replica);
-      if (nodes.isUnreachable(replica)) {
-        unreachable.add(replica);
-      } else if (isLagging || isCatchingUp(replica)) {
-        slow.add(replica);
-      }
-    }
-    ownership.excuse(unreachable, slow, nodes::mayBeExcluded);
-  }
-
-  private boolean isCatchingUp(ReplicaId replica) {
-    return ownership.isExcused(replica) && ownership.matchOf(replica) < ownership.committed();
-  }
-
-  /** Whether a replica has been missing the same entry for too long. */
-  private boolean isLagging(ReplicaId replica) {
-    long match = ownership.matchOf(replica);
-    Pending before = pending.get(replica);
-    if (match >= ownership.log().last()) {
-      pending.remove(replica);
-    } else if (before == null || match >= before.index()) {
-      pending.put(replica, new Pending(ownership.log().last(), nodes.now()));
-    } else {
-      return nodes.now() - before.since() > maxLagTime;
-    }
-    return false;
+  private Set<ReplicaId> select(Predicate<Progress> condition) {
+    return tracker.all().stream()
+        .filter(condition)
+        .map(it -> it.replica)
+        .collect(Collectors.toSet());
   }
 
   private ReplicaPlan plan() {
     return new ReplicaPlan(
-        ownership.replicas(),
-        ownership.learners(),
-        ownership.committed(),
+        new ReplicaPlan.Current(
+            ownership.replicas(),
+            select(this::isVerified),
+            ownership.learners().keySet(),
+            select(it -> it.isGone),
+            select(it -> nodes.mayComeBack(it.replica))),
+        tracker.replicaCount(),
         nodes.placement(),
         nodes.stores(),
-        ownership.tracked().stream()
-            .filter(ownership::isGone)
-            .collect(Collectors.toUnmodifiableSet()),
-        ownership.replicas().members().stream()
-            .filter(nodes::mayComeBack)
-            .collect(Collectors.toUnmodifiableSet()));
+        nodes.areOnDisk() && ownership.isClosed());
   }
 
-  /** Whether to take a step now. Moving a replica can wait, replacing a missing one cannot. */
-  private boolean isDue(Step step) {
-    return !(step instanceof AddLearner add) || isUnderReplicated() || nodes.mayMoveTo(add.node());
-  }
-
-  /** Whether fewer replicas than the replica count are on member nodes. */
-  public boolean isUnderReplicated() {
-    Map<NodeId, Long> stores = nodes.stores();
-    long present =
-        ownership.replicas().members().stream()
-            .filter(replica -> Long.valueOf(replica.store()).equals(stores.get(replica.node())))
-            .filter(replica -> !ownership.isGone(replica))
-            .count();
-    return present < count();
-  }
-
-  private void act(Step step) {
-    if (step instanceof AddLearner add) {
+  private void take(ReplicaPlan.Step step) {
+    if (step instanceof ReplicaPlan.AddLearner add
+        && (isUnderReplicated() || nodes.mayMoveTo(add.node()))) {
       ownership.addLearner(new ReplicaId(add.node(), add.store(), nodes.newNumber()));
-    } else if (step instanceof DropLearner drop) {
+    } else if (step instanceof ReplicaPlan.DropLearner drop) {
       ownership.dropLearner(drop.learner());
-    } else if (step instanceof Change change) {
-      ownership.changeReplicaSet(change.next());
+    } else if (step instanceof ReplicaPlan.Remove remove) {
+      ownership.change(
+          ChunkState.except(ownership.state().inSync(), remove.replicas()::contains),
+          remove.replicas());
     }
   }
 }

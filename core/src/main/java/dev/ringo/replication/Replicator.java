@@ -90,10 +90,7 @@ public final class Replicator {
 
   private final ReplicationQueue queue = new ReplicationQueue();
 
-  /**
-   * The replica's log equals the owner's up to this index. Decreases only if the replica lost
-   * entries.
-   */
+  /** The replica's log equals the owner's up to this index. */
   private long match;
 
   /** The first index that is not sent yet; always above {@code match}. */
@@ -202,12 +199,12 @@ public final class Replicator {
         && grant.epoch().equals(claim.epoch())
         && grant.round() == claim.round()) {
       long retainedIndex = log == null ? match : Math.min(match, log.commonWith(grant.log()));
-      if (retainedIndex < match && claim.info().isTable()) {
-        // The replica may have values whose deletions were compacted away in the other logs.
+      if (retainedIndex < match) {
+        // While it caught up again, the next owner could take it for complete.
         effects.gone();
         return;
       }
-      match = retainedIndex;
+
       granted = grant;
       // A restarted replica serves reads only after an owner has sent the commit index again.
       reportedCommitted = claim.round() == 0 ? grant.committed() : 0;
@@ -228,6 +225,10 @@ public final class Replicator {
     next = match + 1;
     effects.matched(match, Capacity.ALL);
     pump();
+    if (claim.isLearner() && match > 0 && inFlight == null && !fetching) {
+      // No append follows a transfer, and the replica needs the commit index to close.
+      send(List.of());
+    }
   }
 
   public void onReply(AppendReply reply) {
@@ -357,7 +358,7 @@ public final class Replicator {
    */
   private boolean omitsNeededTombstones(Batch batch) {
     return batch.kind() == Batch.Kind.COMPACTED
-        && claim.replicaSet().replicas().contains(claim.replica())
+        && !claim.isLearner()
         && CompactedSpan.of(batch).droppedUpTo() >= next;
   }
 

@@ -90,7 +90,7 @@ public abstract class Replicators implements Ownership.Effects {
     private void fetch(Ownership ownership, long from) {
       // Sources are chosen round-robin, so only an admitted fetch may choose one.
       if (ownership.hasSource(replica(), from) && admitFetch(from)) {
-        Quorum.Source source = ownership.source(replica(), from).orElseThrow();
+        ReplicaTracker.Source source = ownership.source(replica(), from).orElseThrow();
         send(new FetchEntries(source, from, ownership.liveUpTo(replica())));
       }
     }

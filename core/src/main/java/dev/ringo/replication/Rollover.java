@@ -1,6 +1,5 @@
 package dev.ringo.replication;
 
-import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -13,14 +12,6 @@ import java.util.OptionalLong;
  *
  * The chunk is sealed only once the next chunk's owner is ready. If that takes long, this chunk
  * accepts puts beyond its size meanwhile.
- *
- * <p>A log has one committed seal, so only one ownership ever commits a seal that it wrote itself.
- * That ownership issues the <em>permit</em> for one {@link PreparedCreation}. Any other ownership
- * requests a creation that all members take part in ({@link Takeover}). An owner that finds the
- * record of the next chunk never creates it again: its replicas may only be unreachable.
- *
- * <p>A {@linkplain Ownership#isSuspended suspended} chunk takes the steps in another order: the
- * next chunk is created first, and the seal follows when a majority of the replicas is back.
  *
  * <p>Pure; not thread-safe. Non-final only so that tests can inject a bug and check that the
  * simulation finds it.
@@ -43,15 +34,11 @@ public class Rollover {
     /** Whether the catalog lists the next chunk. */
     boolean isListed();
 
-    /**
-     * Asks the next chunk's owner to prepare; {@link #onPrepared} receives the reply.
-     *
-     * @param isUrgent see {@link PreparedCreation#prepare}
-     */
-    void prepare(boolean isUrgent);
+    /** Asks whether the next chunk's owner is running; {@link #onPrepared} receives the reply. */
+    void prepare();
 
     /** Asks the next chunk's owner to create it; {@link #onCreated} receives the reply. */
-    void create(Optional<Epoch> permit);
+    void create();
   }
 
   /**
@@ -62,17 +49,18 @@ public class Rollover {
    */
   public record Timeouts(long prepare, long resend) {}
 
+  /** Puts wait for the copy of a lone replica for the timeout of a preparation divided by this. */
+  private static final int COPY_WAIT_DIVISOR = 4;
+
   private final Ownership ownership;
   private final Timeouts timeouts;
   private final Successor successor;
   private OptionalLong fullSince = OptionalLong.empty();
   private OptionalLong lastSent = OptionalLong.empty();
-  private boolean hasWrittenSeal;
   private boolean isPrepared;
-  private boolean isCreated;
 
-  /** The offer in the first reply. It never changes, so that at most one creation is permitted. */
-  private Optional<Epoch> offer = Optional.empty();
+  /** Since when puts have been waiting for a second replica. */
+  private OptionalLong loneSince = OptionalLong.empty();
 
   public Rollover(Ownership ownership, Timeouts timeouts, Successor successor) {
     this.ownership = ownership;
@@ -82,30 +70,25 @@ public class Rollover {
 
   /** Takes the next step. Must be called after appends, commits and replies, and periodically. */
   public final void advance(Fill fill) {
-    if (!ownership.isSuspended()) {
-      roll(isFenced() ? Fill.OVERFULL : fill);
-    } else if (!hasContinued()) {
-      send(() -> successor.create(Optional.empty()));
+    if (!ownership.needsSecondReplica()) {
+      loneSince = OptionalLong.empty();
     }
+    boolean isCopySlow =
+        loneSince.isPresent()
+            && successor.now() - loneSince.getAsLong() >= timeouts.prepare() / COPY_WAIT_DIVISOR;
+    roll(isCopySlow ? Fill.OVERFULL : fill);
   }
 
   /**
-   * Whether the chunk must be sealed before its next put. A forced recovery may have dropped
-   * entries that readers have passed, and they would miss new entries at those indexes.
+   * Must be called before each put. After an unclean election it seals the chunk, because readers
+   * that have passed lost entries would miss new ones at their indexes.
    */
-  public final boolean wouldReuseIndexes() {
-    return !ownership.isSealed() && ownership.mayHaveLostEntries();
-  }
-
-  /** Whether the next chunk may have entries already, so that this one must take no more. */
-  protected boolean isFenced() {
-    return ownership.epoch().isFinal();
-  }
-
-  /** Whether the chunk is suspended, and the next one exists. */
-  public final boolean hasContinued() {
-    return ownership.isSuspended()
-        && (isCreated || ownership.hasFoundNext() || successor.isListed());
+  public final void beforePut() {
+    if (ownership.state().mayHaveLostEntries()) {
+      roll(Fill.OVERFULL);
+    } else if (ownership.needsSecondReplica() && loneSince.isEmpty()) {
+      loneSince = OptionalLong.of(successor.now());
+    }
   }
 
   private void roll(Fill fill) {
@@ -116,26 +99,19 @@ public class Rollover {
       return;
     }
     boolean isListed = successor.isListed();
-    boolean isUnprepared = !isPrepared && !isListed;
-    if (!ownership.isSealed() && (!isUnprepared || fill == Fill.OVERFULL)) {
+
+    if (!ownership.isSealed() && (isPrepared || isListed || fill == Fill.OVERFULL)) {
       ownership.seal();
-      hasWrittenSeal = true;
+
       lastSent = OptionalLong.empty();
     }
-    if (isUnprepared && (!ownership.isSealed() || mayPermit())) {
-      send(() -> successor.prepare(ownership.isSealed()));
+    if (!ownership.isSealed()) {
+      send(successor::prepare);
     } else if (ownership.isSealCommitted() && isListed) {
       ownership.next();
     } else if (ownership.isSealCommitted()) {
-      send(() -> successor.create(offer.filter(any -> mayPermit())));
+      send(successor::create);
     }
-  }
-
-  /** Whether no other ownership can issue a permit. A forced recovery may have lost a seal. */
-  protected boolean mayPermit() {
-    return hasWrittenSeal
-        && !isFenced()
-        && ownership.replicaSetAt().forced().equals(LogPosition.ORIGIN);
   }
 
   private void send(Runnable request) {
@@ -146,17 +122,13 @@ public class Rollover {
   }
 
   /** Handles the reply of an owner of the next chunk. */
-  public final void onPrepared(PreparedCreation.Prepared reply) {
-    if (!isPrepared) {
-      isPrepared = true;
-      offer = reply.offer();
-      lastSent = OptionalLong.empty();
-    }
+  public final void onPrepared() {
+    isPrepared = true;
   }
 
   /** Records that the next chunk exists. */
   public final void onCreated() {
-    isCreated = true;
+
     if (ownership.phase() == Ownership.Phase.SERVING && ownership.isSealCommitted()) {
       ownership.next();
     }
@@ -167,10 +139,10 @@ public class Rollover {
     return (fullSince.isPresent() || ownership.isSealed()) && !ownership.isClosed();
   }
 
-  /** Whether puts have to wait for the next chunk. */
+  /** Whether puts have to wait for the next chunk, or for a second replica. */
   public final boolean holdsPuts() {
-    if (isFenced()) {
-      return !ownership.isClosed();
+    if (ownership.needsSecondReplica()) {
+      return true;
     }
     return isInProgress()
         && (ownership.isSealed() || successor.now() - fullSince.getAsLong() < timeouts.prepare());

@@ -1,5 +1,6 @@
 package dev.ringo.catalog;
 
+import dev.ringo.metadata.image.ChunkRecord;
 import dev.ringo.metadata.image.DomainImage;
 import dev.ringo.metadata.image.DomainRecord;
 import dev.ringo.metadata.image.DomainsImage;
@@ -12,7 +13,6 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,17 +25,15 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The domains in this member's metadata image, with an index by chunk. Thread-safe. */
 class CatalogView {
-  private static final Logger LOG = LoggerFactory.getLogger(CatalogView.class);
 
   private final AtomicLong countsVersion = new AtomicLong();
   private final Map<ChunkId, DomainName> byChunk = new ConcurrentHashMap<>();
   private final List<Consumer<ChunkId>> chunkListeners = new ArrayList<>();
   private final List<Consumer<DomainName>> domainListeners = new CopyOnWriteArrayList<>();
+  private final ChunkStates states = new ChunkStates();
   private volatile DomainsImage domains = DomainsImage.EMPTY;
 
   synchronized void apply(MetadataDelta delta) {
@@ -43,47 +41,39 @@ class CatalogView {
     domains = delta.after().domains();
     delta
         .records()
-        .map(CatalogView::namesIn)
+        .map(records -> records.stream().flatMap(record -> namesIn(record, delta)))
         .orElseGet(() -> Stream.concat(namesIn(before), namesIn(domains)))
         .distinct()
         .forEach(name -> update(name, before, delta.records().isEmpty()));
-    for (DomainName name : restoredBy(delta)) {
-      LOG.warn(
-          "{} was restored from its replicas without its policy: set its retention, locks, legal"
-              + " holds, bucket settings and replica count again",
-          name);
-    }
+
     if (delta.records().isEmpty()) {
       countsVersion.incrementAndGet();
     }
+    states.apply(delta);
   }
 
-  /** Returns the domains that a change adds without the record of their creation. */
-  static List<DomainName> restoredBy(MetadataDelta delta) {
-    Set<ChunkInfo> known = new HashSet<>();
-    List<DomainName> restored = new ArrayList<>();
-    for (MetadataRecord record : delta.records().orElse(List.of())) {
-      if (record instanceof DomainRecord.CreateDomain created) {
-        known.add(created.first());
-      } else if (record instanceof DomainRecord.AddChunk added) {
-        delta
-            .before()
-            .domains()
-            .holderOf(added.domain())
-            .map(DomainImage::first)
-            .ifPresent(known::add);
-        if (known.add(added.chunk().at(0))) {
-          restored.add(added.domain());
-        }
-      }
+  public ChunkStates states() {
+    return states;
+  }
+
+  /**
+   * Returns the domain that a record may have changed. A chunk's record can add the chunk to it.
+   */
+  private static Stream<DomainName> namesIn(MetadataRecord record, MetadataDelta delta) {
+    if (record instanceof ChunkRecord changed) {
+      return delta.after().chunks().find(changed.chunk()).stream()
+          .map(it -> it.info().domain().baseName())
+          .filter(
+              name ->
+                  !delta
+                      .before()
+                      .domains()
+                      .holderOf(name)
+                      .equals(delta.after().domains().holderOf(name)));
     }
-    return restored;
-  }
-
-  private static Stream<DomainName> namesIn(List<MetadataRecord> records) {
-    return records.stream()
-        .filter(DomainRecord.class::isInstance)
-        .map(record -> ((DomainRecord) record).domain().baseName());
+    return record instanceof DomainRecord changed
+        ? Stream.of(changed.domain().baseName())
+        : Stream.empty();
   }
 
   private static Stream<DomainName> namesIn(DomainsImage image) {

@@ -99,32 +99,6 @@ public record ClusterImage(
     return findProcess(uid).filter(it -> it.state() == State.JOINED).isPresent();
   }
 
-  /** Returns the log offset at which a rolled-back directory was last detected, or 0. */
-  public long lastRollback() {
-    return lastRollback(any -> true);
-  }
-
-  private long lastRollback(Predicate<StoreId> selected) {
-    return stores.stream()
-        .filter(it -> selected.test(it.store()))
-        .mapToLong(it -> it.history().rolledBackAt())
-        .max()
-        .orElse(0);
-  }
-
-  /**
-   * Returns the absent stores among some that have not run since a present one of them was rolled
-   * back. They alone may have writes that it acknowledged.
-   */
-  public List<StoreRegistration> awaitedAfterRollback(
-      Predicate<StoreId> selected, Predicate<StoreId> isPresent) {
-    long rollback = lastRollback(selected.and(isPresent));
-    return stores.stream()
-        .filter(it -> it.history().checkpoint() < rollback && !it.location().isInMemory())
-        .filter(it -> selected.test(it.store()) && !isPresent.test(it.store()))
-        .toList();
-  }
-
   public ClusterImage withUnconfirmedRecovery(boolean isUnconfirmed) {
     return new ClusterImage(stores, forgottenStores, downed, version, isUnconfirmed);
   }

@@ -17,7 +17,13 @@ public sealed interface ClusterRecord extends MetadataRecord {
 
   @Override
   default Optional<MetadataImage> applyTo(MetadataImage image, long offset) {
-    return applyTo(image.cluster(), offset).map(image::with);
+    return applyTo(image.cluster(), offset)
+        .map(cluster -> image.with(cluster).with(chunksAfter(image.chunks(), cluster)));
+  }
+
+  /** Returns the chunks after this record, given the stores after it. */
+  default ChunksImage chunksAfter(ChunksImage chunks, ClusterImage cluster) {
+    return chunks;
   }
 
   /**
@@ -32,6 +38,13 @@ public sealed interface ClusterRecord extends MetadataRecord {
   record RegisterStore(
       StoreId store, StoreLocation location, VoterProgress voter, long checkpoint, long basedOn)
       implements ClusterRecord {
+    @Override
+    public ChunksImage chunksAfter(ChunksImage chunks, ClusterImage cluster) {
+      return cluster.find(store).orElseThrow().isRolledBack()
+          ? chunks.afterRollback(store, false)
+          : chunks;
+    }
+
     @Override
     public Optional<ClusterImage> applyTo(ClusterImage cluster, long offset) {
       boolean isNew = checkpoint == 0 && cluster.find(store.node()).isEmpty();
@@ -81,6 +94,11 @@ public sealed interface ClusterRecord extends MetadataRecord {
    */
   @CodecTag(2)
   record ForgetStores(List<StoreId> stores) implements ClusterRecord {
+    @Override
+    public ChunksImage chunksAfter(ChunksImage chunks, ClusterImage cluster) {
+      return chunks.afterForgetting(stores);
+    }
+
     @Override
     public Optional<ClusterImage> applyTo(ClusterImage cluster, long offset) {
       Predicate<StoreRegistration> isLost = it -> stores.contains(it.store());

@@ -7,6 +7,7 @@ import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.ReplicaCount;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.retention.WriteFence;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.time.Instant;
 import java.util.List;
@@ -29,9 +30,29 @@ public sealed interface DomainRecord extends MetadataRecord {
 
   @Override
   default Optional<MetadataImage> applyTo(MetadataImage image, long offset) {
-    return check(image) == Decision.DONE
-        ? Optional.of(image.with(change(image.domains(), offset)))
-        : Optional.empty();
+    if (check(image) != Decision.DONE) {
+      return Optional.empty();
+    }
+    DomainsImage after = change(image.domains(), offset);
+    return Optional.of(
+        image
+            .with(after)
+            .with(
+                after.isDeleted(domain())
+                    ? image.chunks().without(domain())
+                    : image.chunks().without(expiredBetween(image.domains(), after))));
+  }
+
+  private List<ChunkId> expiredBetween(DomainsImage before, DomainsImage after) {
+    RetentionPolicy policy = after.policy(domain());
+    return before.find(domain()).stream()
+        .flatMap(
+            old ->
+                old.policy()
+                    .live(0, Math.min(policy.first(), old.chunks()))
+                    .filter(policy::isExpired)
+                    .mapToObj(number -> old.first().at(number).id()))
+        .toList();
   }
 
   private static Decision unlessPaused(Decision decision, boolean removes, MetadataImage image) {

@@ -1,5 +1,6 @@
 package dev.ringo.metadata.image;
 
+import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
 import java.util.Optional;
@@ -37,6 +38,27 @@ public record DomainsImage(
   /** Returns the policy of a domain; the default one if there is no such domain. */
   public RetentionPolicy policy(DomainName internalName) {
     return find(internalName).map(DomainImage::policy).orElse(RetentionPolicy.NONE);
+  }
+
+  /** Whether a chunk's domain has a later one, so that its seal is committed. */
+  public boolean hasSuccessor(ChunkInfo chunk) {
+    return !chunk.isTable()
+        && find(chunk.domain()).filter(it -> it.chunks() > chunk.number() + 1).isPresent();
+  }
+
+  /**
+   * Whether a chunk has never existed, and belongs to the holder of its name. A table's later
+   * partitions precede that decision.
+   */
+  public boolean allowsCreation(ChunkInfo chunk) {
+    if (!current(chunk.domain().baseName()).equals(chunk.domain())) {
+      return false;
+    }
+    return chunk.isTable() && chunk.number() > 0
+        ? find(chunk.domain()).isEmpty()
+        : holderOf(chunk.domain())
+            .filter(it -> it.first().equals(chunk.at(0)) && it.chunks() <= chunk.number())
+            .isPresent();
   }
 
   public boolean isDeleted(DomainName internalName) {

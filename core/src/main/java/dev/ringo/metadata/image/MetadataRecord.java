@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /** A change of the metadata. Every member applies the same records in the same order. */
 public sealed interface MetadataRecord
-    permits ClusterRecord, DomainRecord, TokenRecord, ErasureRecord {
+    permits ClusterRecord, DomainRecord, ChunkRecord, TokenRecord, ErasureRecord {
   /**
    * Returns the image after this record, or empty if the image forbids it. Deterministic, and never
    * throws.

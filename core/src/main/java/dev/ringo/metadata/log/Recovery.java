@@ -59,13 +59,13 @@ record Recovery(MetadataSnapshot current, List<StoreId> lost, List<Sender> runni
 
   /** Returns the first image of the next incarnation. There must be no obstacle. */
   MetadataImage image() {
-    return current
-        .image()
-        .with(
-            new ClusterRecord.ForgetStores(lost)
-                .applyTo(current.cluster(), current.position().offset() + 1)
-                .orElseThrow()
-                .withUnconfirmedRecovery(true));
+    MetadataImage image =
+        new ClusterRecord.ForgetStores(lost)
+            .applyTo(current.image(), current.position().offset() + 1)
+            .orElseThrow();
+    return image
+        .with(image.cluster().withUnconfirmedRecovery(true))
+        .with(image.chunks().afterRecovery(image.domains()));
   }
 
   private Stream<StoreId> survivors() {

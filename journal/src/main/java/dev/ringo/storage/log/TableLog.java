@@ -233,7 +233,7 @@ public final class TableLog implements LocalLog {
   /** Returns the replica sets up to an index, which is not before the compaction point. */
   private List<Batch> replicaSetsUpTo(long index) {
     List<Batch> all = new ArrayList<>(replicaSets);
-    tail.before(index).stream().filter(batch -> batch.kind().hasReplicaSet()).forEach(all::add);
+    tail.before(index).stream().filter(batch -> batch.kind() == Batch.Kind.BARRIER).forEach(all::add);
     return all;
   }
 

@@ -1,0 +1,110 @@
+package dev.ringo.replication;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * Chooses a chunk's in-sync replicas. A replica is excluded only while a commit or a read waits for
+ * it, so a failure does not change idle chunks. Only failed replicas shrink the set below a
+ * majority.
+ */
+final class InSyncRule {
+  private final Ownership ownership;
+  private final ReplicaTracker tracker;
+  private final long maxLag;
+  private final ReplicaReconciler.Nodes nodes;
+  private final Map<Progress, ReplicaLag> lags = new HashMap<>();
+
+  InSyncRule(Ownership ownership, long maxLag, ReplicaReconciler.Nodes nodes) {
+    this.ownership = ownership;
+    this.tracker = ownership.tracker;
+    this.maxLag = maxLag;
+    this.nodes = nodes;
+  }
+
+  /** Samples the lag of all replicas. Returns whether one has just become admissible, or full. */
+  boolean observe() {
+    long now = nodes.now();
+    boolean isUrgent = false;
+    for (Progress replica : tracker.all()) {
+      ReplicaLag lag = lags.computeIfAbsent(replica, it -> new ReplicaLag(it, maxLag, now));
+      lag.observe(ownership, now);
+      isUrgent |=
+          isInSync(replica) ? refusesEntries(replica) : isComplete(replica) && !lag.isSlow();
+    }
+    return isUrgent;
+  }
+
+  /** Proposes the next change, if one is due. Must follow {@link #observe}. */
+  void advance() {
+    lags.keySet().retainAll(tracker.all());
+    boolean isShort =
+        tracker.count(it -> isInSync(it) && isWorking(it)) < tracker.minInSync()
+            || tracker.hasLoneSurvivor();
+    Predicate<Progress> isCandidate =
+        it ->
+            !isInSync(it)
+                && isWorking(it)
+                && (isShort || ownership.isClosed() || !lags.get(it).isSlow());
+    tracker.all().forEach(it -> it.isAwaited = isCandidate.test(it) && lags.get(it).isClose());
+    ownership.reevaluate();
+    if (ownership.mayChange()) {
+      List<Progress> next =
+          new ArrayList<>(ownership.state().inSync().stream().map(tracker::of).toList());
+      tracker.all().stream().filter(isCandidate).filter(this::isComplete).forEach(next::add);
+      if (!ownership.isClosed() && next.stream().anyMatch(this::isBehind)) {
+        exclude(next);
+      }
+      propose(next);
+    }
+  }
+
+  private void exclude(List<Progress> inSync) {
+    inSync.removeIf(it -> it.isGone || nodes.hasFailed(it.replica));
+    List<Progress> slow =
+        inSync.stream()
+            .filter(it -> isInSync(it) && isBehind(it) && (!isWorking(it) || lags.get(it).isSlow()))
+            .sorted(Comparator.comparing(this::isWorking).thenComparing(Progress::isAvailable))
+            .limit(Math.max(0, inSync.size() - tracker.minInSync()))
+            .toList();
+    inSync.removeAll(slow);
+  }
+
+  private void propose(List<Progress> next) {
+    List<ReplicaId> inSync = next.stream().map(it -> it.replica).toList();
+    boolean activates =
+        ownership.state().status() == ChunkState.Status.NEW
+            && next.stream().allMatch(this::isComplete);
+    if ((activates || !inSync.equals(ownership.state().inSync()))
+        && next.stream().anyMatch(this::isComplete)
+        && ownership.change(inSync, List.of())) {
+      tracker.all().stream()
+          .filter(it -> isInSync(it) && !next.contains(it))
+          .forEach(it -> lags.get(it).onExcluded());
+    }
+  }
+
+  private boolean isInSync(Progress replica) {
+    return ownership.state().inSync().contains(replica.replica);
+  }
+
+  private boolean isComplete(Progress replica) {
+    return replica.isAvailable() && replica.match >= ownership.admissionIndex();
+  }
+
+  private boolean isBehind(Progress replica) {
+    return !replica.hasReached(ownership.log().last(), ownership.roundInFlight());
+  }
+
+  private boolean isWorking(Progress replica) {
+    return replica.isAvailable() && !refusesEntries(replica) && !lags.get(replica).isStalled();
+  }
+
+  private boolean refusesEntries(Progress replica) {
+    return replica.capacity == Capacity.NONE && replica.match < ownership.log().last();
+  }
+}
