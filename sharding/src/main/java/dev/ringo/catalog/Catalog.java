@@ -192,24 +192,6 @@ public final class Catalog extends CatalogView implements Extension {
   }
 
   /**
-   * Records a chunk if the log lacks it, and syncs. Returns false if either fails, or if the chunk
-   * belongs to another creation of its name.
-   */
-  public CompletionStage<Boolean> publishAndSync(ChunkInfo chunk) {
-    AddChunk record = new AddChunk(chunk);
-    CompletionStage<Boolean> synced =
-        record.check(log.image()) == Decision.DONE
-            ? log.propose(record, ATTEMPT_TIMEOUT).thenApply(ChunkPublisher::isDecided)
-            : sync();
-    return synced.thenApply(
-        isSynced ->
-            isSynced
-                && find(chunk.domain())
-                    .filter(it -> it.creation() == chunk.creation())
-                    .isPresent());
-  }
-
-  /**
    * Returns the time that a majority of the clocks have reached. Waits for it only if the domain
    * has a lock.
    */

@@ -4,15 +4,13 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.actor.typed.ActorRef;
 import dev.ringo.catalog.Catalog;
-import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.replica.OwnerMessage;
 import dev.ringo.replication.ChunkInfo;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Keeps an ownership from serving until the metadata log has its chunk, and the owner has synced
- * after its claim. So a chunk with entries is never created again, and its owner knows of a next
- * chunk or a write fence even if the replicas do not.
+ * Keeps an ownership from serving until the owner has synced with the metadata log after fencing
+ * its predecessor. So it knows of a next chunk or a write fence even if the replicas do not.
  */
 final class CatalogCheck {
   private final ChunkContext chunk;
@@ -37,18 +35,15 @@ final class CatalogCheck {
       return;
     }
     ChunkInfo info = chunk.info();
-    long listed = catalog.find(info.domain()).map(CatalogEntry::chunks).orElse(0L);
-    boolean hasNext = listed > info.number() + 1;
-    if (info.isTable()
-        ? info.number() > 0 || listed > 0
-        : hasNext && chunk.ownership().isSealCommitted()) {
+    boolean hasNext = catalog.image().hasSuccessor(info);
+    if (info.isTable() || (hasNext && chunk.ownership().isSealCommitted())) {
       hasPassed = true;
     } else if (sync.join()) {
       // Clients take an unsealed chunk for the newest one.
       hasPassed = !hasNext;
     } else {
       ActorRef<OwnerMessage> owner = chunk.actor().getSelf();
-      sync = catalog.publishAndSync(info).toCompletableFuture();
+      sync = catalog.sync().toCompletableFuture();
       sync.minimalCompletionStage()
           .thenAccept(
               isSynced -> {

@@ -15,12 +15,11 @@ import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.replica.OwnerMessage;
 import dev.ringo.replica.OwnerMessage.Request;
-import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.ChildProtocol;
 import dev.ringo.replication.ChildProtocol.ChildId;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.Epoch;
-import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.Takeover;
@@ -31,19 +30,16 @@ import java.util.Optional;
 
 /**
  * The sharded entity that owns one chunk. It orders the chunk's appends, sends them to one {@link
- * ReplicaChild} per replica, and acknowledges a write when enough replicas have persisted it.
+ * ReplicaChild} per replica, and acknowledges a write when all in-sync replicas have persisted it.
  *
  * <pre>
- *   IDLE ──a request──> SURVEYING ──replicas found / created──> OWNING (claims, recovers, serves)
- *     ^──no such chunk──┘   ^──lost the chunk, or no majority in time──┘
+ *   IDLE ──a request──> TAKING OVER ──the metadata log has its epoch──> OWNING
+ *     ^──no such chunk──┘   ^──────lost the chunk, or resigned──────────┘
  * </pre>
  *
  * Requests that arrive before the chunk is served are held in a bounded queue with a timeout.
  */
 public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
-
-  /** Timeout for outstanding survey replies. An unresponsive node is detected earlier. */
-  private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(10);
 
   /** Minimum backoff between claims that fail immediately. */
   private static final Duration CLAIM_BACKOFF = Duration.ofMillis(500);
@@ -61,11 +57,9 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
    * replica set.
    *
    * @param replica the replica on the reporting node, which follows {@code promised}
-   * @param forced the last forced recovery in the replica's log
    * @param mustClose whether the chunk must be closed even if it is not full
    */
-  public record Reconcile(
-      ChunkId chunk, ReplicaId replica, Epoch promised, LogPosition forced, boolean mustClose)
+  public record Reconcile(ChunkId chunk, ReplicaId replica, Epoch promised, boolean mustClose)
       implements OwnerMessage.ForChunk, ControlMessage, NotInfluenceReceiveTimeout {}
 
   /**
@@ -84,8 +78,6 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   /** A request after the sync of the catalog that it needs. */
   private record LookedUp(Request request, boolean isSynced) implements OwnerMessage {}
 
-  record SurveyReplied(ReplicaHost.FindReplicaReply reply) implements OwnerMessage {}
-
   enum Tick implements OwnerMessage, NotInfluenceReceiveTimeout {
     INSTANCE
   }
@@ -102,7 +94,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   private final OwnerSettings settings;
   private final ActorRef<ClusterSharding.ShardCommand> shard;
   private final Catalog catalog;
-  private final SurveyedNodes nodes;
+  private final ChunkProposer proposer;
   private final Takeover takeover;
   private final WaitingRequests waiting;
   private final NodeLimits limits;
@@ -111,8 +103,8 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   /** The current ownership; null while there is none. */
   private OwnedChunk owned;
 
-  /** Null unless the previous chunk's owner has asked for it. */
-  private Preparation preparation;
+  /** The number of requests that wait for a sync of the catalog. */
+  private int syncing;
 
   /** The idle time after which this entity is passivated. */
   private Duration idleTimeout;
@@ -138,8 +130,8 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     this.settings = settings;
     this.shard = shard;
     this.catalog = Catalog.get(context.getSystem());
-    this.nodes = new SurveyedNodes(context, chunk);
-    this.takeover = new Takeover(nodes, SURVEY_TIMEOUT.toNanos(), CLAIM_BACKOFF.toNanos());
+    this.proposer = new ChunkProposer(context, chunk);
+    this.takeover = new Takeover(proposer, CLAIM_BACKOFF.toNanos());
     this.waiting =
         new WaitingRequests(chunk, ClusterView.get(context.getSystem()), catalog, settings);
     passivateAfter(settings.idleAfter());
@@ -163,10 +155,8 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
         .onMessage(Request.class, this::onRequest)
         .onMessage(Reconcile.class, this::onReconcile)
         .onMessage(PrepareChunk.class, this::onPrepare)
-        .onMessage(Preparation.CatalogRead.class, this::onCatalogRead)
-        .onMessage(PrepareChunk.CreatePrepared.class, this::onCreatePrepared)
+        .onMessage(PrepareChunk.CreateNext.class, this::onCreateNext)
         .onMessage(LookedUp.class, this::onLookedUp)
-        .onMessage(SurveyReplied.class, this::onSurveyReplied)
         .onMessage(Callback.class, this::onCallback)
         .onMessage(ChildTerminated.class, this::onChildTerminated)
         .onMessageEquals(Tick.INSTANCE, this::onTick)
@@ -178,7 +168,10 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
 
   private Behavior<OwnerMessage> onRequest(Request request) {
     closeIfObsolete();
-    if (request instanceof CreateChunk || request instanceof EnforceFence) {
+    if (request instanceof CreateChunk
+        || request instanceof EnforceFence
+        || (owned == null && proposer.state().isEmpty())) {
+      syncing++;
       getContext()
           .pipeToSelf(
               catalog.sync(),
@@ -203,48 +196,26 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     if (owned != null) {
       advance();
     } else {
-      takeover.survey(waiting.creation());
+      takeOver();
     }
     startTimer();
     return this;
   }
 
   private Behavior<OwnerMessage> onPrepare(PrepareChunk request) {
-    if (preparation == null) {
-      preparation = new Preparation(getContext(), nodes, request.info(), settings);
-    }
-    if (owned != null) {
-      preparation.withdraw();
-    }
-    preparation.onRequest(request);
+    request.replyTo().tell(new PrepareChunk.PrepareReply(request.request()));
     return this;
   }
 
-  private Behavior<OwnerMessage> onCatalogRead(Preparation.CatalogRead read) {
-    if (preparation != null) {
-      preparation.onCatalogRead(read);
+  private Behavior<OwnerMessage> onCreateNext(PrepareChunk.CreateNext request) {
+    if (!request.keys().mayHaveKeys() || limits.hasCapacityForKeys(settings)) {
+      limits.earlierKeys().before(request.create().info(), request.keys());
     }
-    return this;
-  }
-
-  private Behavior<OwnerMessage> onCreatePrepared(PrepareChunk.CreatePrepared request) {
-    Optional<Takeover.Claimable> claim =
-        Optional.ofNullable(preparation).flatMap(prepared -> prepared.claim(request));
-    if (claim.isEmpty()) {
-      return onRequest(request.create());
-    }
-    if (waiting.add(request.create())) {
-      if (!request.keys().mayHaveKeys() || limits.hasCapacityForKeys(settings)) {
-        limits.earlierKeys().before(claim.get().info(), request.keys());
-      }
-      takeover.stop();
-      handleFinding(claim.get());
-    }
-    startTimer();
-    return this;
+    return onRequest(request.create());
   }
 
   private Behavior<OwnerMessage> onLookedUp(LookedUp message) {
+    syncing--;
     closeIfObsolete();
     if (!message.isSynced()) {
       waiting.refuse(message.request());
@@ -258,14 +229,38 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   }
 
   private void enqueue(Request request) {
-    if (waiting.add(request)) {
-      surveyUnlessOwned();
+    if (waiting.add(request) && owned == null) {
+      takeOver();
     }
   }
 
-  private void surveyUnlessOwned() {
-    if (owned == null) {
-      takeover.survey(waiting.creation());
+  /**
+   * Takes the next step towards an ownership, or refuses the waiting requests if there can be none.
+   */
+  private void takeOver() {
+    Optional<ChunkState> state = proposer.state();
+    if (state.isEmpty()) {
+      waiting.creation().ifPresentOrElse(takeover::create, () -> giveUp(waiting.reasonOfAbsence()));
+    } else if (!takeover.isPossible(state.get())) {
+      giveUp(ReadStatus.NO_REPLICA);
+    } else if (takeover.claim(state.get())) {
+      owned =
+          new OwnedChunk(
+              getContext(),
+              state.get(),
+              proposer,
+              settings,
+              limits,
+              slowClaims,
+              () -> ++childrenStarted);
+    }
+  }
+
+  /** Stops, because clients may ask for any number of names that do not exist. */
+  private void giveUp(ReadStatus reason) {
+    waiting.refuseAll(reason);
+    if (syncing == 0) {
+      passivate();
     }
   }
 
@@ -296,48 +291,17 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   }
 
   private void serve(Request request) {
-    if (request instanceof PutRequest && !owned.admitsPut()) {
+    if (!owned.acceptsRequests() || (WaitingRequests.isWrite(request) && !owned.admitsPut())) {
       enqueue(request);
     } else {
       owned.serve(request);
     }
   }
 
-  private Behavior<OwnerMessage> onSurveyReplied(SurveyReplied message) {
-    if (owned == null) {
-      ReplicaHost.FindReplicaReply reply = message.reply();
-      if (preparation != null) {
-        preparation.onSurveyReply(reply);
-      }
-      handleFinding(takeover.onReply(reply.survey(), reply.answer()));
-    }
-    return this;
-  }
-
-  private void handleFinding(Takeover.Finding finding) {
-    if (finding instanceof Takeover.Claimable claimable && catalog.isRemoved(claimable.info())) {
-      // The chunk was deleted or has expired, but its replicas are not dropped yet.
-      waiting.refuseAll(ReadStatus.NO_SUCH_DOMAIN);
-      passivate();
-    } else if (finding instanceof Takeover.Claimable claimable
-        && nodes.mayElect(claimable.replicaSet().replicas())) {
-      if (preparation != null) {
-        preparation.withdraw();
-      }
-      owned =
-          new OwnedChunk(
-              getContext(), claimable, settings, limits, slowClaims, () -> ++childrenStarted);
-    } else if (finding instanceof Takeover.NotFound) {
-      waiting.refuseAsNotFound();
-      // Clients may ask for any number of names that do not exist.
-      passivate();
-    }
-  }
-
   private Behavior<OwnerMessage> onChildReport(ChildReport message) {
     if (owned != null) {
       owned.step(() -> owned.onChildReport(message.sender(), message.report()));
-      owned.advancePlacement();
+
       advance();
       if (!tickInterval.equals(SLOW_TICK) || owned == null || owned.isUrgent()) {
         startTimer();
@@ -374,7 +338,10 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   private void advance() {
     if (mustStepDown()) {
       stepDown();
-    } else if (owned.isServing() || owned.ownership().isSuspended()) {
+    } else if (owned.isOffline()) {
+      waiting.refuseAll(ReadStatus.NO_REPLICA);
+      passivateAfter(owned.idleTimeout());
+    } else if (owned.isServing()) {
       owned.advance();
       passivateAfter(owned.idleTimeout());
       if (waiting.hasRequests() && owned.acceptsRequests()) {
@@ -392,30 +359,20 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   }
 
   private boolean mustStepDown() {
-    return takeover.mustReplace(owned.ownership())
-        || owned.ownership().phase() == Ownership.Phase.LOST;
+    return owned.ownership().phase() == Ownership.Phase.LOST;
   }
 
   /**
-   * Ends the ownership: another owner claimed the chunk, or no majority of its replicas responds.
+   * Ends the ownership: another owner claimed the chunk, or this one cannot continue its log.
    * Waiting requests are retried or time out.
    */
   private void stepDown() {
-    if (owned.ownership().needsFence() && !owned.ownership().epoch().isFinal()) {
-      getContext()
-          .getLog()
-          .warn(
-              "Chunk {} of {} has lost its majority: the domain continues in a new chunk. Reads are"
-                  + " incomplete until the missing nodes return or are forgotten",
-              owned.info().number(),
-              owned.info().domain());
-    }
     slowClaims = owned.wasTooSlow() ? slowClaims + 1 : 0;
     owned.close();
     takeover.claimAbove(owned.lostTo());
     owned = null;
     if (waiting.needsChunk()) {
-      takeover.survey(waiting.creation());
+      takeOver();
     }
   }
 
@@ -424,9 +381,6 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
       owned.close();
       owned = null;
       waiting.refuseAll(ReadStatus.NO_SUCH_DOMAIN);
-    } else if (owned != null && owned.mayHaveRolledBackGrant()) {
-      waiting.requestReconcile();
-      stepDown();
     }
   }
 
@@ -440,17 +394,16 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
       } else {
         advance();
       }
-    } else if (!waiting.needsChunk()) {
-      takeover.stop();
-    } else {
-      handleFinding(takeover.tick(waiting.creation()));
+    } else if (waiting.needsChunk()) {
+      takeOver();
     }
     tickEvery(neededTickInterval());
     return this;
   }
 
   private Behavior<OwnerMessage> onIdle() {
-    if (owned == null ? !waiting.needsChunk() : owned.isIdle()) {
+    boolean isClaiming = owned == null || owned.ownership().phase() == Ownership.Phase.CLAIMING;
+    if (isClaiming ? !waiting.needsChunk() : owned.isIdle()) {
       passivate();
     } else {
       // Releases expired idempotency keys.

@@ -14,11 +14,6 @@ interface ChunkService {
   /** Whether writes can be accepted or refused now, rather than wait. */
   boolean isReadyForPuts();
 
-  /** Whether the chunk has no majority, and its domain has continued in the next chunk. */
-  default boolean hasContinued() {
-    return false;
-  }
-
   /** Serves a request; returns false if this kind of chunk does not support it. */
   boolean serve(Request request);
 

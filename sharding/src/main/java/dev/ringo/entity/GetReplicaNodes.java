@@ -11,7 +11,7 @@ import dev.ringo.rpc.ControlMessage;
 import java.util.List;
 import java.util.Optional;
 
-/** A request for the nodes of the current replica set. */
+/** A request for the nodes of the in-sync replicas. */
 public record GetReplicaNodes(long request, ChunkId chunk, ActorRef<ReplicaNodes> replyTo)
     implements Request, ControlMessage {
   @Override
@@ -20,7 +20,7 @@ public record GetReplicaNodes(long request, ChunkId chunk, ActorRef<ReplicaNodes
   }
 
   /**
-   * The nodes of the current replica set.
+   * The nodes of the in-sync replicas.
    *
    * @param refused the reason if the request was refused
    * @param chunks lower bound on the domain's chunk count; includes the next chunk if this one is

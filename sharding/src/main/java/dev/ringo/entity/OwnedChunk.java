@@ -11,23 +11,18 @@ import dev.ringo.replica.ReplicaReader;
 import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.ChildProtocol.ChildId;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.OwnedLog;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.Protocol.Claim;
 import dev.ringo.replication.ReplicaId;
-import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.replication.Replicators;
-import dev.ringo.replication.Takeover;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
-import dev.ringo.ring.StoreId;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 
@@ -70,12 +65,11 @@ final class OwnedChunk extends Replicators {
   /** This chunk's share of the uncommitted bytes of all owners on the node. */
   private long uncommitted;
 
-  private final long startedNanos = System.nanoTime();
-  private final Duration takeoverTimeout;
-  private final long rollbackVersion;
+  /** When the election ended, or was last seen running. */
+  private long startedNanos = System.nanoTime();
 
-  /** The members at the time of the claim. */
-  private final Map<NodeId, ?> members;
+  private final Duration takeoverTimeout;
+  private final ChunkProposer proposer;
 
   /** The last time when entries were committed, or none were waiting for that. */
   private long progressNanos = System.nanoTime();
@@ -95,25 +89,26 @@ final class OwnedChunk extends Replicators {
   private Epoch lostTo = Epoch.NONE;
 
   /**
-   * Claims a chunk, with all replicas that were found.
+   * Claims the replicas of a chunk whose state has this owner's epoch.
    *
    * @param slowClaims the number of preceding claims that were {@link #wasTooSlow too slow}
    * @param childIncarnations numbers the replica children across all ownerships of the entity
    */
   OwnedChunk(
       ActorContext<OwnerMessage> context,
-      Takeover.Claimable found,
+      ChunkState claimed,
+      ChunkProposer proposer,
       OwnerSettings settings,
       NodeLimits limits,
       int slowClaims,
       LongSupplier childIncarnations) {
     this.childIncarnations = childIncarnations;
-    this.info = found.info();
+    this.proposer = proposer;
+    this.info = claimed.info();
     this.id = info.id();
-    this.ownership = new Ownership(found.epoch(), info, found.replicaSet(), this);
+    this.ownership = new Ownership(claimed, this);
     this.chunk = new ChunkContext(context, info, ownership, settings, limits);
-    this.rollbackVersion = chunk.view().image().lastRollback();
-    this.members = chunk.view().membership().addresses();
+
     this.catalogCheck = new CatalogCheck(chunk);
     this.placement = new ReplicaPlacement(chunk);
     this.service = info.isTable() ? new OwnedTable(chunk) : new OwnedDomain(chunk);
@@ -122,32 +117,8 @@ final class OwnedChunk extends Replicators {
         settings.takeoverTimeout().multipliedBy(1L << Math.min(slowClaims, MAX_DOUBLINGS));
     this.takeoverTimeout =
         timeout.plusMillis(ThreadLocalRandom.current().nextLong(timeout.toMillis()));
-    ownership.requireGrants(peersOfRolledBack(found.replicaSet().replicas().members()));
-    ownership.start(found.others(), found.mayForce());
+    ownership.start();
     step(placement::tick);
-  }
-
-  /**
-   * Returns the replicas on member nodes if one of those was ever rolled back: a majority with it
-   * may lack committed entries. {@link SurveyedNodes#mayElect} accounts for absent nodes.
-   */
-  private Set<ReplicaId> peersOfRolledBack(List<ReplicaId> replicas) {
-    Set<ReplicaId> present = new TreeSet<>();
-    boolean hasRolledBack = false;
-    for (ReplicaId replica : replicas) {
-      StoreId store = new StoreId(replica.node(), replica.store());
-      if (chunk.view().membership().contains(store)) {
-        present.add(replica);
-        hasRolledBack |=
-            chunk
-                .view()
-                .image()
-                .find(store)
-                .filter(it -> it.history().rolledBackAt() > 0)
-                .isPresent();
-      }
-    }
-    return hasRolledBack ? present : Set.of();
   }
 
   @Override
@@ -164,9 +135,9 @@ final class OwnedChunk extends Replicators {
         && (chunk.deduplication().isLoaded() || ownership.isSealed());
   }
 
-  /** Whether the claim has to be repeated: a rolled-back replica may have granted it. */
-  boolean mayHaveRolledBackGrant() {
-    return rollbackVersion != chunk.view().image().lastRollback();
+  /** See {@link ReplicaReconciler#isOffline}. */
+  boolean isOffline() {
+    return placement.isOffline();
   }
 
   /** Prepares for a put, and returns whether it can be served now. */
@@ -179,33 +150,23 @@ final class OwnedChunk extends Replicators {
 
   /** Whether puts can be accepted or refused now, rather than wait. */
   boolean isReadyForPuts() {
-    return service.hasContinued() || service.isReadyForPuts();
+    return isServing() && service.isReadyForPuts();
   }
 
-  /** Whether {@link #serve} may be called, if only to send clients on to the next chunk. */
+  /** Whether {@link #serve} may be called. */
   boolean acceptsRequests() {
-    return (isServing() && catalogCheck.hasPassed()) || service.hasContinued();
+    return isServing() && catalogCheck.hasPassed();
   }
 
   /** Whether the start of the service, or a commit, takes too long, and a new claim may help. */
   boolean isStuck() {
-    if (ownership.isSuspended()) {
-      // New members may have replicas, and have not reserved the final epoch.
-      return !members.equals(chunk.view().membership().addresses());
-    }
+
     return isTimedOut() && !ownership.waitsForCapacity();
   }
 
-  /** Whether the takeover timed out although a majority of the replicas is reachable. */
+  /** Whether the takeover timed out . */
   boolean wasTooSlow() {
-    Set<NodeId> reachable = chunk.view().membership().reachable();
-    return ownership.phase() != Ownership.Phase.LOST
-        && !isServing()
-        && isTimedOut()
-        && ownership
-                .replicas()
-                .reachedByMajority(replica -> reachable.contains(replica.node()) ? 1 : 0)
-            > 0;
+    return ownership.phase() != Ownership.Phase.LOST && !isServing() && isTimedOut();
   }
 
   private boolean isTimedOut() {
@@ -216,7 +177,9 @@ final class OwnedChunk extends Replicators {
     }
     boolean isReading = ownership.phase() == Ownership.Phase.SERVING;
     long since = isReading ? chunk.deduplication().waitingSinceNanos() : startedNanos;
-    return now - since > takeoverTimeout.toNanos();
+    // Once a replica has the barrier, the others catch up or are excluded.
+    return now - since > takeoverTimeout.toNanos()
+        && (isReading || ownership.holding(ownership.log().last()).isEmpty());
   }
 
   /**
@@ -281,24 +244,16 @@ final class OwnedChunk extends Replicators {
    * when they return, and otherwise the surviving replicas wake an owner to replace them.
    */
   private boolean awaitsOnlyAbsentNodes() {
-    return service.hasContinued()
-        || (!info.isTable() && !isUrgent() && placement.awaitsOnlyAbsentNodes());
+    return !info.isTable() && !isUrgent() && placement.awaitsOnlyAbsentNodes();
   }
 
   /** Whether the owner needs frequent ticks, because a client or a commit may depend on them. */
   boolean isUrgent() {
-    if (service.hasContinued()) {
-      return false;
-    }
     return !isServing()
+        || ownership.isChanging()
         || ownership.committed() < ownership.log().last()
         || service.isWaiting()
         || placement.awaitsPing();
-  }
-
-  /** Continues reconciling after a replica's progress, without waiting for a tick. */
-  void advancePlacement() {
-    step(placement::advance);
   }
 
   /** Whether clients wait for the owner, or the owner waits for replicas. */
@@ -315,6 +270,7 @@ final class OwnedChunk extends Replicators {
       progressNanos = System.nanoTime();
     }
     step.run();
+    placement.advance();
     countUncommitted(ownership.uncommittedBytes());
   }
 
@@ -336,15 +292,40 @@ final class OwnedChunk extends Replicators {
   }
 
   void tick() {
+    if (ownership.phase() == Ownership.Phase.CLAIMING) {
+      startedNanos = System.nanoTime();
+    }
+    proposer.state().ifPresent(this::onState);
     service.tick();
     if (ownership.phase() == Ownership.Phase.SERVING) {
       chunk.deduplication().resume(chunk.holders(chunk.deduplication().last()));
     }
     step(placement::tick);
     isParked = awaitsOnlyAbsentNodes();
-    if (placement.hasLastingLag() && !chunk.local().behind().contains(id)) {
-      // A replica that receives nothing from its owner cannot report its own lag.
-      chunk.local().markBehind(id);
+  }
+
+  private void onState(ChunkState next) {
+    ChunkState before = ownership.state();
+    step(() -> ownership.onState(next));
+    if (ownership.state().version() == before.version()) {
+      return;
+    }
+    committedNanos = System.nanoTime();
+    List<NodeId> inSync = next.inSync().stream().map(ReplicaId::node).toList();
+    if (before.status() == ChunkState.Status.UNCLEAN) {
+      chunk
+          .actor()
+          .getLog()
+          .warn(
+              "Unclean election: chunk {} of {} continues from {}, and may have lost its last entries",
+              info.number(),
+              info.domain(),
+              inSync);
+    } else if (!next.outOfSync().equals(before.outOfSync())) {
+      chunk
+          .actor()
+          .getLog()
+          .info("Chunk {} of {} is in sync on {}", info.number(), info.domain(), inSync);
     }
   }
 
@@ -355,10 +336,10 @@ final class OwnedChunk extends Replicators {
     if (System.nanoTime() - committedNanos < scaledByOwners(SHORT_IDLE_TIMEOUT).toNanos()) {
       reportedNanos = System.nanoTime();
     }
-    if (ownership.mayDrop(ask.replica(), ask.promised(), ask.forced())) {
+    if (ownership.mayDrop(ask.replica(), ask.promised())) {
       drop(ask.replica());
     }
-    // The replica may follow another owner.
+
     if (ask.mustClose() && isServing()) {
       step(service::seal);
     }
@@ -385,7 +366,7 @@ final class OwnedChunk extends Replicators {
   }
 
   private int replicaCount() {
-    return ownership.replicas().members().size();
+    return ownership.replicas().size();
   }
 
   private void replyToCreate(CreateChunk create) {
@@ -404,9 +385,7 @@ final class OwnedChunk extends Replicators {
    * Closes the links. Waiting clients get no reply, because the outcome of their writes is unknown.
    */
   void close() {
-    if (placement.hasLaggingReplica()) {
-      chunk.local().markBehind(id);
-    } else if (hasWorkLeft() && chunk.local().replicaOf(id).isPresent()) {
+    if (hasWorkLeft() && chunk.local().replicaOf(id).isPresent()) {
       // No replica may know of the unfinished work, so the next owner has to be woken.
       chunk.local().suspect().add(id);
     }
@@ -448,19 +427,11 @@ final class OwnedChunk extends Replicators {
         .actor()
         .getLog()
         .debug("{} of {} is served, epoch {}", id, info.domain(), ownership.epoch());
-    ReplicaSetAt replicaSet = ownership.replicaSetAt();
-    if (replicaSet.forced().equals(replicaSet.position())) {
-      chunk
-          .actor()
-          .getLog()
-          .warn(
-              "Forced recovery of chunk {} of {} ({}) from the {} remaining replicas: a"
-                  + " majority was lost",
-              info.number(),
-              info.domain(),
-              id,
-              replicaCount());
-    }
+  }
+
+  @Override
+  public void propose(ChunkState.Change change) {
+    proposer.proposeChange(change);
   }
 
   @Override

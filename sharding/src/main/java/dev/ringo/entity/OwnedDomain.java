@@ -17,7 +17,6 @@ import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replica.ReserveRule;
 import dev.ringo.replication.Appender;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.replication.CommittedPrefix;
 import dev.ringo.replication.DeduplicationWindow;
 import dev.ringo.replication.IdempotencyKeyIndex;
 import dev.ringo.replication.Ownership;
@@ -111,7 +110,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
 
   @Override
   public void beforePut() {
-    sealing.sealIfRecovered();
+    sealing.beforePut();
   }
 
   @Override
@@ -126,38 +125,9 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   }
 
   @Override
-  public boolean hasContinued() {
-    return sealing.hasContinued();
-  }
-
-  /**
-   * Sends writers to the next chunk. The outcome of their earlier attempts stays unknown, unless
-   * the chunk has two replicas: then it is recovered soon, and they wait for that.
-   */
-  private void redirect(PutBatch put) {
-    PutStatus[] status = {PutStatus.UNAVAILABLE};
-    long chunks = ownership.hasOneOfPair() ? 0 : sealing.chunks();
-    put.replyTo().tell(new PutReply(put.request(), chunk.self(), status, new long[0], 0, chunks));
-  }
-
-  /** Reads a suspended chunk. The replica marks its reply as incomplete. */
-  private void readPrefix(Read get, CommittedPrefix prefix) {
-    long upTo = get.upTo() > 0 ? Math.min(get.upTo(), prefix.upTo()) : prefix.upTo();
-    chunk.ask(prefix.holder(), get.forReplica(prefix.holder(), upTo, sealing.chunks()));
-  }
-
-  @Override
   public boolean serve(Request request) {
-    Optional<CommittedPrefix> prefix = ownership.committedPrefix();
-    if (request instanceof PutRequest put && prefix.isPresent()) {
-      redirect(put.batch());
-    } else if (request instanceof PutRequest put) {
+    if (request instanceof PutRequest put) {
       put(put.batch(), put.conditions());
-    } else if (request instanceof Read get && prefix.isPresent()) {
-      readPrefix(get, prefix.get());
-    } else if (request instanceof Read && ownership.epoch().isFinal() && !ownership.isClosed()) {
-      // The reply could not report the next chunk, which may have entries already.
-      request.refuse(ReadStatus.UNAVAILABLE, chunk.self());
     } else if (request instanceof Read get && get.upTo() > 0) {
       read(get, get.upTo());
     } else if (request instanceof Read get) {
@@ -173,12 +143,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
   }
 
   private void put(PutBatch put, List<Optional<PutCondition>> conditions) {
-    if (!chunk.view().membership().reachesQuorum()) {
-      // The other nodes may continue in the next chunk. Even an uncommitted entry could end up
-      // before theirs.
-      put.refuse(ReadStatus.UNAVAILABLE, chunk.self());
-      return;
-    }
+
     loadEarlierKeys();
     Appender.Outcome outcome;
     try {
@@ -332,10 +297,10 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
     return erasedKeys.upTo(info, entry);
   }
 
-  /** Returns the nodes of the current replica set, or a refusal while no chunk accepts puts. */
+  /** Returns the nodes of the in-sync replicas, or a refusal while no chunk accepts puts. */
   private ReplicaNodes nodes(GetReplicaNodes ask) {
-    List<NodeId> nodes = ownership.replicas().members().stream().map(ReplicaId::node).toList();
-    return sealing.awaitsNext() && !hasContinued()
+    List<NodeId> nodes = ownership.state().inSync().stream().map(ReplicaId::node).toList();
+    return sealing.awaitsNext()
         ? new ReplicaNodes(ask.request(), Optional.of(PutStatus.UNAVAILABLE), List.of(), 0)
         : new ReplicaNodes(ask.request(), Optional.empty(), nodes, sealing.chunks());
   }

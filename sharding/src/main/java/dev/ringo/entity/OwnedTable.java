@@ -36,7 +36,7 @@ final class OwnedTable implements ChunkService {
 
   @Override
   public boolean isReadyForPuts() {
-    return true;
+    return !ownership.needsSecondReplica();
   }
 
   @Override

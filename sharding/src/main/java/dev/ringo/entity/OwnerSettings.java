@@ -42,12 +42,7 @@ public record OwnerSettings(
    *
    * @param onDisk whether replicas outlive their processes
    */
-  record Reconciliation(
-      Duration replaceAfter,
-      Duration continueAfter,
-      Duration forcedRecoveryAfter,
-      Duration stragglerAfter,
-      boolean onDisk) {
+  record Reconciliation(Duration replaceAfter, Duration stragglerAfter, boolean onDisk) {
 
     /**
      * Whether a replica's node may rejoin, in which case it keeps its replicas although it is not
@@ -98,8 +93,6 @@ public record OwnerSettings(
         replication.getDuration("owner-wait-timeout"),
         new Reconciliation(
             replication.getDuration("replace-after"),
-            replication.getDuration("continue-after"),
-            replication.getDuration("forced-recovery-after"),
             replication.getDuration("max-replica-lag"),
             ringo.getBoolean("store.on-disk")),
         replication.getBytes("catch-up-bytes-per-second"),

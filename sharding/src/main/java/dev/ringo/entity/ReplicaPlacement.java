@@ -4,6 +4,8 @@ import akka.actor.typed.ActorRef;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Connectivity;
+import dev.ringo.cluster.Membership;
+import dev.ringo.cluster.MetadataLog;
 import dev.ringo.monitoring.RateLimit;
 import dev.ringo.replica.OwnerMessage;
 import dev.ringo.replication.ChunkInfo;
@@ -11,12 +13,9 @@ import dev.ringo.replication.Ownership;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaReconciler;
 import dev.ringo.ring.NodeId;
-import dev.ringo.ring.StoreId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -27,7 +26,12 @@ import java.util.concurrent.ThreadLocalRandom;
 final class ReplicaPlacement implements ReplicaReconciler.Nodes {
 
   private static final Duration MOVE_PERMIT_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration MAX_LAG = Duration.ofSeconds(3);
+
+  /**
+   * How long a store that follows the metadata log may take to join the Akka cluster before it
+   * counts as failed.
+   */
+  private static final Duration JOIN_GRACE = Duration.ofSeconds(8);
 
   private final Ownership ownership;
   private final ChunkInfo info;
@@ -37,7 +41,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   private final NodeLimits limits;
   private final Runnable wakeOwner;
   private final Catalog catalog;
-  private final CountConfirmation confirmation;
+  private final MetadataLog log;
   private final ReplicaReconciler reconciler;
 
   /** Whether a replica move holds one of the node's permits. */
@@ -47,7 +51,6 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   private long moveProgressNanos;
 
   private boolean awaitsPing;
-  private OptionalLong laggingSinceNanos = OptionalLong.empty();
 
   ReplicaPlacement(ChunkContext chunk) {
     this.ownership = chunk.ownership();
@@ -59,9 +62,8 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
     ActorRef<OwnerMessage> owner = chunk.actor().getSelf();
     this.wakeOwner = () -> owner.tell(ChunkOwner.Tick.INSTANCE);
     this.catalog = Catalog.get(chunk.actor().getSystem());
-    this.confirmation = new CountConfirmation(catalog, info, wakeOwner);
-    this.reconciler =
-        new ReplicaReconciler(ownership, info.nrepl(), settings.stragglerAfter().toNanos(), this);
+    this.log = MetadataLog.get(chunk.actor().getSystem());
+    this.reconciler = new ReplicaReconciler(ownership, settings.stragglerAfter().toNanos(), this);
   }
 
   void tick() {
@@ -70,35 +72,17 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
       onMovesFinished();
     }
     awaitsPing = false;
-    ownership.onReplicaCount(catalog.counts(info.domain()).highestOf(info));
+
     reconciler.tick();
     reportUrgency();
-    if (!hasLaggingReplica()) {
-      laggingSinceNanos = OptionalLong.empty();
-    } else if (laggingSinceNanos.isEmpty()) {
-      laggingSinceNanos = OptionalLong.of(now());
-    }
   }
 
-  /** Whether entries were committed without a replica whose node is still a member. */
-  boolean hasLaggingReplica() {
-    List<ReplicaId> complete = ownership.holding(ownership.committed());
-    return ownership.replicas().members().stream()
-        .filter(replica -> ownership.isExcused(replica) && !complete.contains(replica))
-        .anyMatch(replica -> Long.valueOf(replica.store()).equals(stores().get(replica.node())));
-  }
-
-  /** Whether the last ticks have all found a lagging replica, for longer than is normal. */
-  boolean hasLastingLag() {
-    return laggingSinceNanos.isPresent()
-        && now() - laggingSinceNanos.getAsLong() > MAX_LAG.toNanos();
-  }
-
-  /** Takes the next step if the last one has just completed. */
   void advance() {
-    if (reconciler.hasCompletedStep()) {
-      tick();
-    }
+    reconciler.advance();
+  }
+
+  boolean isOffline() {
+    return reconciler.isOffline();
   }
 
   /** Whether a move waits for its target to answer a ping. The answer is valid only briefly. */
@@ -136,65 +120,12 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
     return System.nanoTime();
   }
 
-  /** Whether a replica is lost. A replica on disk survives its process, and comes back with it. */
   @Override
-  public boolean isLost(ReplicaId replica) {
-    return !settings.onDisk()
-        && isDead(replica)
-        && !awaitsOperator(replica)
-        && view.reachesMostVoters();
-  }
-
-  /**
-   * Whether a store that looks lost may alone have entries of a domain's chunk, and may still
-   * return: a firewall can fake an exit, and a disk that was replaced may only be unmounted.
-   */
-  private boolean awaitsOperator(ReplicaId replica) {
-    StoreId store = new StoreId(replica.node(), replica.store());
-    return !info.isTable()
-        && !ownership.isKnownComplete()
-        && ownership
-                .replicas()
-                .reachedByMajority(it -> isRemoved(it) || ownership.isGone(it) ? 1 : 0)
-            > 0
-        && (settings.onDisk() ? !isDeclaredLost(replica) : view.image().find(store).isPresent());
-  }
-
-  @Override
-  public boolean isForgotten(ReplicaId replica) {
-    return isDeclaredLost(replica)
-        || (absence(replica).compareTo(settings.forcedRecoveryAfter()) > 0
-            && view.reachesMostVoters());
-  }
-
-  @Override
-  public boolean isDeclaredLost(ReplicaId replica) {
-    return view.isForgotten(replica.node(), replica.store());
-  }
-
-  @Override
-  public boolean mayReturn(ReplicaId replica) {
-    StoreId store = new StoreId(replica.node(), replica.store());
-    return (view.awaitedStores().contains(store) && !info.isTable()) || awaitsOperator(replica);
-  }
-
-  /** Waits longer while nodes are joining, as after a full restart. */
-  @Override
-  public boolean isAway(ReplicaId replica) {
-    Duration absence = absence(replica);
-    if (info.isTable() || absence.isZero()) {
-      return false;
-    }
-    return ownership.epoch().isFinal()
-        || isForgotten(replica)
-        || (absence.compareTo(settings.continueAfter()) > 0
-            && view.isSettled()
-            && view.reachesMostVoters());
-  }
-
-  @Override
-  public int absentNodes() {
-    return view.awaitedStores().size();
+  public boolean hasFailed(ReplicaId replica) {
+    return !replica.isIn(stores())
+        && (isDead(replica)
+            || absence(replica).compareTo(JOIN_GRACE) > 0
+            || log.status().filter(it -> !it.isRunning(replica.storeId())).isPresent());
   }
 
   private boolean isDead(ReplicaId replica) {
@@ -207,17 +138,23 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
 
   @Override
   public boolean isUnreachable(ReplicaId replica) {
-    return isRemoved(replica) || !view.membership().reachable().contains(replica.node());
-  }
-
-  private boolean isRemoved(ReplicaId replica) {
-    return isDead(replica) || !absence(replica).isZero();
+    return !replica.isIn(stores())
+        || !view.membership().reachable().contains(replica.node())
+        || isDead(replica);
   }
 
   @Override
-  public boolean mayBeExcluded(ReplicaId replica) {
-    return (isRemoved(replica) && (info.isTable() || view.membership().reachesQuorum()))
-        || connectivity.reachesMajority(settings.stragglerAfter().dividedBy(2));
+  public boolean areOnDisk() {
+    return settings.onDisk();
+  }
+
+  @Override
+  public boolean hasRoomBesides(NodeId node) {
+    Membership membership = view.membership();
+    return placement().stream()
+        .filter(other -> !other.equals(node) && membership.reachable().contains(other))
+        .map(membership.ring().profiles()::get)
+        .anyMatch(it -> it != null && !it.isFull());
   }
 
   @Override
@@ -227,18 +164,13 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
         .placement(
             info.id(),
             catalog.replicaCount(info),
-            ownership.replicas().nodes(),
+            ownership.state().nodes(),
             ownership::isCompleteOn);
   }
 
   @Override
-  public OptionalInt changedCount() {
-    return catalog.changedCount(info.domain());
-  }
-
-  @Override
-  public boolean confirmCount(int count) {
-    return confirmation.tryConsume(count);
+  public int replicaCount() {
+    return catalog.replicaCount(info);
   }
 
   @Override
@@ -266,8 +198,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   /** Whether a node with a replica is leaving: it waits until other nodes have its replicas. */
   private boolean isAnyLeaving() {
     Set<NodeId> onRing = view.membership().ring().hosts().keySet();
-    return !ownership.replicas().members().stream()
-        .allMatch(replica -> onRing.contains(replica.node()));
+    return !ownership.replicas().stream().allMatch(replica -> onRing.contains(replica.node()));
   }
 
   @Override

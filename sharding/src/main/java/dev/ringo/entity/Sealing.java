@@ -5,16 +5,13 @@ import dev.ringo.catalog.Catalog;
 import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
-import dev.ringo.entity.PrepareChunk.CreatePrepared;
 import dev.ringo.entity.PrepareChunk.PrepareReply;
 import dev.ringo.replication.Appender;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.replication.Epoch;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.Rollover;
 import dev.ringo.replication.Rollover.Fill;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Carries out the {@link Rollover} of an owner's chunk. */
@@ -56,7 +53,7 @@ final class Sealing implements Rollover.Successor {
 
   /** Takes the next step. Must be called after commits and periodically, while the owner serves. */
   void advance() {
-    // If a next chunk exists, this one lost its seal, or other nodes have continued without it.
+    // If a next chunk exists, this one lost its seal in an unclean election.
     rollover.advance(isListed() ? Fill.FULL : fill());
   }
 
@@ -65,11 +62,8 @@ final class Sealing implements Rollover.Successor {
     rollover.advance(Fill.FULL);
   }
 
-  /** See {@link Rollover#wouldReuseIndexes}. */
-  void sealIfRecovered() {
-    if (rollover.wouldReuseIndexes()) {
-      rollover.advance(Fill.OVERFULL);
-    }
+  void beforePut() {
+    rollover.beforePut();
   }
 
   private Fill fill() {
@@ -88,25 +82,22 @@ final class Sealing implements Rollover.Successor {
 
   @Override
   public boolean isListed() {
-    return catalog
-        .find(info.domain())
-        .filter(entry -> entry.chunks() > info.number() + 1)
-        .isPresent();
+    return catalog.image().hasSuccessor(info);
   }
 
   @Override
-  public void prepare(boolean isUrgent) {
-    owners().route(new PrepareChunk(request, next(), isUrgent, onPrepared));
+  public void prepare() {
+    owners().route(new PrepareChunk(request, next().id(), onPrepared));
   }
 
   @Override
-  public void create(Optional<Epoch> permit) {
+  public void create() {
     chunk
         .actor()
         .getLog()
         .debug("{} of {} is full: chunk {} follows", info.id(), info.domain(), next().number());
     CreateChunk create = new CreateChunk(request, next(), onCreated);
-    owners().route(permit.isEmpty() ? create : new CreatePrepared(create, permit.get(), keys()));
+    owners().route(new PrepareChunk.CreateNext(create, keys()));
   }
 
   private EarlierIdempotencyKeys.Handover keys() {
@@ -126,7 +117,7 @@ final class Sealing implements Rollover.Successor {
 
   private void onPrepareReply(PrepareReply reply) {
     if (reply.request() == request) {
-      rollover.onPrepared(reply.prepared());
+      rollover.onPrepared();
     }
   }
 
@@ -143,18 +134,13 @@ final class Sealing implements Rollover.Successor {
     return rollover.holdsPuts();
   }
 
-  /** See {@link Rollover#hasContinued}. */
-  boolean hasContinued() {
-    return rollover.hasContinued();
-  }
-
   boolean isInProgress() {
     return rollover.isInProgress();
   }
 
   /** Returns a lower bound on the domain's chunk count. */
   long chunks() {
-    if (!ownership.isClosed() && !hasContinued()) {
+    if (!ownership.isClosed()) {
       return info.number() + 1;
     }
     long listed = catalog.find(info.domain()).map(CatalogEntry::chunks).orElse(0L);

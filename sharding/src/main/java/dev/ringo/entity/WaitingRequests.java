@@ -13,9 +13,7 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeName;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -117,7 +115,7 @@ final class WaitingRequests {
         .filter(CreateChunk.class::isInstance)
         .map(request -> decided(((CreateChunk) request).info()))
         .findFirst()
-        .filter(create -> catalog.findByChunk(chunk).isEmpty() && !catalog.isRemoved(create));
+        .filter(create -> catalog.image().allowsCreation(create));
   }
 
   /** A creator that lost the name completes the creation of the winner, which may have failed. */
@@ -136,12 +134,16 @@ final class WaitingRequests {
    */
   void serve(boolean isReadyForPuts, Consumer<Request> server) {
     for (int remaining = queue.size(); remaining > 0; remaining--) {
-      if (isReadyForPuts || !(queue.getFirst().request() instanceof PutRequest)) {
+      if (isReadyForPuts || !isWrite(queue.getFirst().request())) {
         server.accept(removeFirst());
       } else {
         queue.addLast(queue.removeFirst());
       }
     }
+  }
+
+  static boolean isWrite(Request request) {
+    return request instanceof PutRequest || request instanceof TableWrite;
   }
 
   private Request removeFirst() {
@@ -150,10 +152,7 @@ final class WaitingRequests {
     return request;
   }
 
-  /**
-   * Refuses requests that have waited too long. The chunk stays needed until they are retried: a
-   * slow survey would never finish if it restarted for each attempt.
-   */
+  /** Refuses requests that have waited too long. The chunk stays needed until they are retried. */
   void refuseTimedOut() {
     long limit = settings.replyTimeout().toNanos();
     while (!queue.isEmpty() && System.nanoTime() - queue.getFirst().sinceNanos() > limit) {
@@ -162,22 +161,11 @@ final class WaitingRequests {
     }
   }
 
-  /** Refuses all requests, as no member of the cluster has a replica. */
-  void refuseAsNotFound() {
-    List<Request> refused = new ArrayList<>();
-    serve(true, refused::add);
-    catalog
-        .sync()
-        .thenApply(this::reasonOfAbsence)
-        .thenAccept(reason -> refused.forEach(request -> request.refuse(reason, self)));
-  }
-
-  /** Thread-safe. */
-  private ReadStatus reasonOfAbsence(boolean isSynced) {
-    if (catalog.findByChunk(chunk).isPresent()) {
-      return ReadStatus.NO_REPLICA;
-    }
-    return isSynced ? ReadStatus.NO_SUCH_DOMAIN : ReadStatus.UNAVAILABLE;
+  /** Returns why the metadata log has no state of the chunk. A recovery may have lost it. */
+  ReadStatus reasonOfAbsence() {
+    return catalog.findByChunk(chunk).isPresent()
+        ? ReadStatus.NO_REPLICA
+        : ReadStatus.NO_SUCH_DOMAIN;
   }
 
   void refuseAll(ReadStatus reason) {

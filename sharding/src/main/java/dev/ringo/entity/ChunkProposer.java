@@ -1,0 +1,113 @@
+package dev.ringo.entity;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.ActorContext;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.Membership;
+import dev.ringo.cluster.MetadataLog;
+import dev.ringo.metadata.image.ChunkRecord;
+import dev.ringo.metadata.log.ProposalOutcome;
+import dev.ringo.replica.OwnerMessage;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ChunkState;
+import dev.ringo.replication.Epoch;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.Takeover;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.NodeId;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * Sends an owner's records to the metadata log, and wakes the owner when one is decided. Confined
+ * to the owner's actor.
+ */
+final class ChunkProposer implements Takeover.Effects {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private final ChunkId chunk;
+  private final ActorRef<OwnerMessage> owner;
+  private final MetadataLog log;
+  private final ClusterView view;
+  private final Catalog catalog;
+  private CompletableFuture<ProposalOutcome> inFlight =
+      completedFuture(ProposalOutcome.UNAVAILABLE);
+
+  ChunkProposer(ActorContext<OwnerMessage> context, ChunkId chunk) {
+    this.chunk = chunk;
+    this.owner = context.getSelf();
+    this.log = MetadataLog.get(context.getSystem());
+    this.view = ClusterView.get(context.getSystem());
+    this.catalog = Catalog.get(context.getSystem());
+  }
+
+  Optional<ChunkState> state() {
+    return catalog.states().find(chunk);
+  }
+
+  @Override
+  public long now() {
+    return System.nanoTime();
+  }
+
+  @Override
+  public long newNumber() {
+    return ThreadLocalRandom.current().nextLong();
+  }
+
+  @Override
+  public Map<NodeId, Long> stores() {
+    return view.membership().stores();
+  }
+
+  /** Passes over the nodes that are about to be removed. */
+  @Override
+  public List<NodeId> placement(ChunkInfo info) {
+    Membership membership = view.membership();
+    int count = catalog.replicaCount(info);
+    return membership
+        .ring()
+        .placementOfNew(chunk, membership.isStable() ? count : ChunkInfo.ALL)
+        .stream()
+        .sorted(Comparator.comparing(node -> !membership.reachable().contains(node)))
+        .limit(count)
+        .toList();
+  }
+
+  @Override
+  public void proposeCreation(ChunkInfo info, Epoch epoch, List<ReplicaId> replicas) {
+    propose(new ChunkRecord.PlaceChunk(info, epoch, replicas));
+  }
+
+  @Override
+  public void proposeClaim(Epoch epoch) {
+    propose(new ChunkRecord.ClaimChunk(chunk, epoch));
+  }
+
+  void proposeChange(ChunkState.Change change) {
+    propose(new ChunkRecord.ChangeReplicas(chunk, change));
+  }
+
+  /** Drops a record while another is in flight. The owner repeats it at its next tick. */
+  private void propose(ChunkRecord record) {
+    if (inFlight.isDone() && record.stateAfter(log.image()).isPresent()) {
+      inFlight = log.propose(record, TIMEOUT).toCompletableFuture();
+      inFlight
+          .minimalCompletionStage()
+          .thenAccept(
+              outcome -> {
+                if (outcome != ProposalOutcome.UNAVAILABLE) {
+                  owner.tell(ChunkOwner.Tick.INSTANCE);
+                }
+              });
+    }
+  }
+}
