@@ -2,6 +2,7 @@ package dev.ringo.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.metadata.image.ChunkRecord;
 import dev.ringo.metadata.image.DomainRecord;
 import dev.ringo.metadata.image.DomainRecord.AddChunk;
 import dev.ringo.metadata.image.DomainRecord.ChangePolicy;
@@ -10,9 +11,14 @@ import dev.ringo.metadata.image.MetadataDelta;
 import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.metadata.image.MetadataRecord;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ChunkState;
+import dev.ringo.replication.Epoch;
+import dev.ringo.replication.LogPosition;
+import dev.ringo.replication.ReplicaId;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -102,17 +108,24 @@ final class CatalogViewTest {
   }
 
   @Test
-  void onlyADomainWithoutARecordOfItsCreationCountsAsRestored() {
-    MetadataRecord create = new DomainRecord.CreateDomain(chunk(NAME, 0), List.of());
-    MetadataRecord add = new AddChunk(chunk(NAME, 1));
-    assertThat(restoredBy(add)).containsExactly(NAME);
-    assertThat(restoredBy(create, add)).isEmpty();
-    apply(create);
-    assertThat(restoredBy(add)).isEmpty();
-  }
+  void aChunkIsListedOnceItIsActiveAndItsStateIsAnnounced() {
+    ChunkInfo first = chunk(NAME, 0);
+    Epoch epoch = new Epoch(1, 1);
+    List<ReplicaId> replicas = List.of(new ReplicaId(NodeId.random(), 1, 0));
+    List<ChunkId> events = new ArrayList<>();
+    view.states().subscribe(events::add);
+    apply(new DomainRecord.CreateDomain(first, List.of()));
+    apply(new ChunkRecord.PlaceChunk(first, epoch, replicas));
+    assertThat(view.chunks()).isEmpty();
 
-  private List<DomainName> restoredBy(MetadataRecord... records) {
-    return CatalogView.restoredBy(new MetadataDelta(image, image, Optional.of(List.of(records))));
+    apply(
+        new ChunkRecord.ChangeReplicas(
+            first.id(),
+            new ChunkState.Change(epoch, 0, replicas, List.of(), new LogPosition(epoch, 1), 3)));
+    view.apply(new MetadataDelta(image, image, Optional.empty()));
+
+    assertThat(view.chunks()).containsExactly(first.id());
+    assertThat(events).containsExactly(first.id(), first.id());
   }
 
   @Test

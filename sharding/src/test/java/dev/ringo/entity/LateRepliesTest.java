@@ -16,7 +16,6 @@ import dev.ringo.replica.TableValue;
 import dev.ringo.replica.TableValues;
 import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.Epoch;
-import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.Protocol.ClaimRefused;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.storage.log.StoredLog.Identity;
@@ -46,7 +45,7 @@ final class LateRepliesTest extends OwnerWithFakeReplicas {
         .atMost(AWAIT_TIMEOUT)
         .until(
             () -> {
-              owner.tell(new Reconcile(INFO.id(), A, epoch(3), LogPosition.ORIGIN, false));
+              owner.tell(new Reconcile(INFO.id(), A, epoch(3), false));
               return done.contains("dropped A");
             });
   }
@@ -68,8 +67,8 @@ final class LateRepliesTest extends OwnerWithFakeReplicas {
   @Test
   void anOwnerSurvivesACloseRequestFromAReplicaThatRejectsIt() {
     awaitServing();
-    LogPosition forced = new LogPosition(epoch(9), 3);
-    owner.tell(new Reconcile(INFO.id(), B, epoch(9), forced, true));
+
+    owner.tell(new Reconcile(INFO.id(), B, epoch(9), true));
     TestProbe<PutReply> replies = kit.createTestProbe(PutReply.class);
     owner.tell(new PutBatch(1, INFO.id(), false, Origin.WRITER, frames("k", 1), replies.ref()));
     assertThat(replies.receiveMessage(AWAIT_TIMEOUT).statuses()).containsExactly(PutStatus.STORED);
@@ -136,13 +135,13 @@ final class LateRepliesTest extends OwnerWithFakeReplicas {
         .until(() -> claims.stream().anyMatch(claim -> claim.round() > 3));
   }
 
-  /** On a busy machine, each survey takes longer than a request may wait for it. */
+  /** On a busy machine, each takeover takes longer than a request may wait for it. */
   @Test
-  void aSurveyOutlastsTheRequestThatStartedIt() throws Exception {
+  void aTakeoverOutlastsTheRequestThatStartedIt() throws Exception {
     kit.shutdownTestKit();
     startOwner(INFO, "10 ms", "2 s");
     BlockingQueue<Runnable> held = new LinkedBlockingQueue<>();
-    surveyAnswers = held::add;
+    claimAnswers = held::add;
     TestProbe<PutReply> replies = kit.createTestProbe(PutReply.class);
     PutBatch put = new PutBatch(1, INFO.id(), false, Origin.WRITER, frames("k", 1), replies.ref());
 
@@ -150,11 +149,10 @@ final class LateRepliesTest extends OwnerWithFakeReplicas {
         .atMost(AWAIT_TIMEOUT)
         .until(
             () -> {
-              held.clear();
               owner.tell(put);
-              replies.receiveMessage(AWAIT_TIMEOUT);
+              PutStatus status = replies.receiveMessage(AWAIT_TIMEOUT).statuses()[0];
               held.forEach(Runnable::run);
-              return claims.poll(1, TimeUnit.SECONDS) != null;
+              return status == PutStatus.STORED;
             });
   }
 
@@ -172,12 +170,13 @@ final class LateRepliesTest extends OwnerWithFakeReplicas {
     shard.expectMessageClass(ClusterSharding.Passivate.class, AWAIT_TIMEOUT);
   }
 
-  /** On a slow disk, each epoch grant takes longer than an owner has for its first claim. */
+  /** On a slow disk, each grant and append takes longer than an owner has for its first claim. */
   @Test
   void slowClaimsIncreaseTheTakeoverTimeout() {
     kit.shutdownTestKit();
     startOwner(INFO, "60 s", "100 ms");
     claimAnswers = CompletableFuture.delayedExecutor(450, TimeUnit.MILLISECONDS)::execute;
+    appendAnswers = claimAnswers;
     TestProbe<PutReply> replies = kit.createTestProbe(PutReply.class);
     owner.tell(new PutBatch(1, INFO.id(), false, Origin.WRITER, frames("k", 1), replies.ref()));
     assertThat(replies.receiveMessage(AWAIT_TIMEOUT).statuses()).containsExactly(PutStatus.STORED);

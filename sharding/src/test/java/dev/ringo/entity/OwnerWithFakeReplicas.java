@@ -1,6 +1,7 @@
 package dev.ringo.entity;
 
 import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
@@ -16,9 +17,14 @@ import com.typesafe.config.ConfigFactory;
 import dev.ringo.client.internal.LocalCluster;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
+import dev.ringo.cluster.MetadataLog;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
+import dev.ringo.metadata.image.ChunkRecord;
+import dev.ringo.metadata.image.DomainRecord;
+import dev.ringo.metadata.image.MetadataRecord;
+import dev.ringo.metadata.log.ProposalOutcome;
 import dev.ringo.replica.IdentitiesRequest;
 import dev.ringo.replica.IdentitiesRequest.Identified;
 import dev.ringo.replica.OwnerMessage;
@@ -30,6 +36,7 @@ import dev.ringo.replication.Batch;
 import dev.ringo.replication.Capacity;
 import dev.ringo.replication.ChunkEnd;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.LogPosition;
@@ -38,9 +45,6 @@ import dev.ringo.replication.Protocol.Claim;
 import dev.ringo.replication.Protocol.Confirmed;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog;
-import dev.ringo.replication.ReplicaSet;
-import dev.ringo.replication.ReplicaSetAt;
-import dev.ringo.replication.Survey;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.storage.log.StoredLog.Identity;
@@ -64,12 +68,10 @@ abstract class OwnerWithFakeReplicas {
   static final ChunkInfo TABLE = ChunkInfo.ofTable(DomainName.of("t"), 0, 0, 1);
   private static final NodeId NODE = NodeId.random();
 
-  /** The active replica. It continued alone after two entries, by a forced recovery in epoch 2. */
+  /** The active replica. It has three entries. */
   private static final ReplicaId OWN = new ReplicaId(NODE, 1, 1);
 
-  private static final LogPosition FORCED = new LogPosition(epoch(2), 3);
-
-  /** Replicas that also continued alone, in epochs 3 and 4, and have returned. */
+  /** Replicas that the metadata log does not list. */
   static final ReplicaId A = new ReplicaId(NODE, 1, 2);
 
   static final ReplicaId B = new ReplicaId(NODE, 1, 3);
@@ -84,8 +86,8 @@ abstract class OwnerWithFakeReplicas {
   /** Whether the test replies immediately when asked which entries a replica has. */
   volatile boolean identifiesImmediately = true;
 
-  /** Receives the action that sends each survey reply. */
-  volatile Consumer<Runnable> surveyAnswers = Runnable::run;
+  /** Receives the action that sends each append reply. */
+  volatile Consumer<Runnable> appendAnswers = Runnable::run;
 
   /** Receives the action that sends each claim reply. */
   volatile Consumer<Runnable> claimAnswers = Runnable::run;
@@ -143,6 +145,7 @@ abstract class OwnerWithFakeReplicas {
     Awaitility.await()
         .atMost(AWAIT_TIMEOUT)
         .until(() -> view.membership().addresses().containsKey(NODE));
+    record(chunk);
     kit.system().systemActorOf(host(chunk), ReplicaHost.NAME, Props.empty());
     kit.system().systemActorOf(reader(), ReplicaReader.NAME, Props.empty());
     OwnerSettings settings =
@@ -152,6 +155,21 @@ abstract class OwnerWithFakeReplicas {
         kit.spawn(
             ChunkOwner.create(
                 chunk.id(), shard.ref(), settings, NodeLimits.of(kit.system(), settings)));
+  }
+
+  private void record(ChunkInfo chunk) {
+    ChunkState.Change activation =
+        new ChunkState.Change(
+            epoch(4), 0, List.of(OWN), List.of(), new LogPosition(epoch(2), 3), 1);
+    for (MetadataRecord record :
+        List.of(
+            new DomainRecord.CreateDomain(chunk, List.of()),
+            new ChunkRecord.PlaceChunk(chunk, epoch(4), List.of(OWN)),
+            new ChunkRecord.ChangeReplicas(chunk.id(), activation))) {
+      assertThat(MetadataLog.get(kit.system()).propose(record, AWAIT_TIMEOUT))
+          .succeedsWithin(AWAIT_TIMEOUT)
+          .isEqualTo(ProposalOutcome.APPLIED);
+    }
   }
 
   /** Returns the owner's only replica child. */
@@ -168,35 +186,25 @@ abstract class OwnerWithFakeReplicas {
     return Behaviors.setup(
         context -> {
           ReplicaLog log = new ReplicaLog();
-          ReplicaSetAt replicas = new ReplicaSetAt(FORCED, new ReplicaSet(List.of(OWN)), FORCED);
+
           log.apply(
-              new ReplicaLog.Snapshot(
-                  OWN, chunk, epoch(4), log(1, 1, 2), 3, ChunkEnd.NONE, false, List.of(replicas)));
+              new ReplicaLog.Snapshot(OWN, chunk, epoch(4), log(1, 1, 2), 3, ChunkEnd.NONE, false));
           replica =
               context.spawn(
                   Behaviors.receiveMessage(
                       message -> {
                         append(log, message.append());
-                        message
-                            .replyTo()
-                            .tell(
-                                new Replica.AppendReply(
-                                    log.reply(
-                                        message.append(),
-                                        isFull ? Capacity.DELETIONS : Capacity.ALL)));
+                        Replica.AppendReply reply =
+                            new Replica.AppendReply(
+                                log.reply(
+                                    message.append(), isFull ? Capacity.DELETIONS : Capacity.ALL));
+                        appendAnswers.accept(() -> message.replyTo().tell(reply));
                         return Behaviors.same();
                       }),
                   "replica");
           return Behaviors.receiveMessage(
               message -> {
-                if (message instanceof ReplicaHost.FindReplica ask) {
-                  Survey.Found found = new Survey.Found(chunk, log.replicaSet(), log.promised());
-                  Survey.Answer answer = new Survey.Answer(OWN, Optional.of(found), Epoch.NONE);
-                  surveyAnswers.accept(
-                      () ->
-                          ask.replyTo()
-                              .tell(new ReplicaHost.FindReplicaReply(ask.survey(), answer, 0)));
-                } else if (message instanceof ReplicaHost.ClaimReplica ask) {
+                if (message instanceof ReplicaHost.ClaimReplica ask) {
                   log.claimed(ask.claim()).ifPresent(log::apply);
                   lastClaim = ask;
                   claims.add(ask.claim());

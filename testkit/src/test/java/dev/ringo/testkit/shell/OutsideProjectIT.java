@@ -157,7 +157,7 @@ final class OutsideProjectIT {
         .hasSize(4)
         .contains(
             "Found[values=[hello 0, hello 1, hello 2], more=Optional.empty,"
-                + " incomplete=Optional.empty]");
+                + " incomplete=Optional.empty, isStale=false]");
     assertThat(printed.get(3)).as("Netty's version").startsWith("4.1.");
   }
 
