@@ -44,7 +44,7 @@ public final class ValueMerge<V> {
 
   private long bytes;
   private long hit = NONE;
-  private UnresolvedTails unresolved = UnresolvedTails.NONE;
+  private IncompleteChunks incomplete = IncompleteChunks.NONE;
 
   /** Creates a merge. {@code sizeOf} returns the bytes of memory that a value takes. */
   public ValueMerge(
@@ -76,7 +76,7 @@ public final class ValueMerge<V> {
   /** Adds the result of a direct read, and whether a missing replica may have more. */
   public void onRead(ChunkHits<V> part, boolean isReplicaIncomplete) {
     add(part);
-    unresolved = unresolved.plus(UnresolvedTails.of(part.chunk(), isReplicaIncomplete));
+    incomplete = incomplete.plus(IncompleteChunks.of(part.chunk(), isReplicaIncomplete));
   }
 
   /** Returns the size of all values that the merge holds. */
@@ -151,6 +151,6 @@ public final class ValueMerge<V> {
   }
 
   public ValuePage<V> page() {
-    return new ValuePage<>(List.of(search.range()), values, remaining, hit, unresolved);
+    return new ValuePage<>(List.of(search.range()), values, remaining, hit, incomplete);
   }
 }

@@ -15,11 +15,11 @@ public record ValuePage<V>(
     List<V> values,
     List<ChunkRange> remaining,
     long hit,
-    UnresolvedTails unresolved) {
+    IncompleteChunks incomplete) {
 
   /** Returns a page for ranges that have not been read yet. */
-  public static <V> ValuePage<V> unread(List<ChunkRange> ranges, UnresolvedTails unresolved) {
-    return new ValuePage<>(ranges, List.of(), ranges, ChunkSet.NONE, unresolved);
+  public static <V> ValuePage<V> unread(List<ChunkRange> ranges, IncompleteChunks incomplete) {
+    return new ValuePage<>(ranges, List.of(), ranges, ChunkSet.NONE, incomplete);
   }
 
   /** Returns the page for a read of the indexes {@code from} to {@code upTo} of an open chunk. */
@@ -31,12 +31,12 @@ public record ValuePage<V>(
         hits.values(),
         hits.next() == 0 ? List.of() : List.of(new ChunkRange(chunk, chunk, hits.next(), upTo, 0)),
         hits.values().isEmpty() ? ChunkSet.NONE : chunk,
-        UnresolvedTails.of(chunk, mayBeIncomplete));
+        IncompleteChunks.of(chunk, mayBeIncomplete));
   }
 
   /** Whether missing replicas may have values that change the answer to a search. */
   public boolean mayBeIncomplete(ValueSearch.Mode mode) {
-    return unresolved.affect(mode, hit);
+    return incomplete.affect(mode, hit);
   }
 
   /** Whether no value was found, but missing replicas may have one. */
@@ -52,12 +52,12 @@ public record ValuePage<V>(
         isContiguous ? concat(values, next.values) : values,
         concat(remaining, isContiguous ? next.remaining : next.searched),
         values.isEmpty() && isContiguous ? next.hit : hit,
-        unresolved.plus(next.unresolved));
+        incomplete.plus(next.incomplete));
   }
 
   /** Returns the page that follows this one, given the page of its first remaining range. */
   public ValuePage<V> continuedWith(ValuePage<V> next) {
-    return next.followedBy(unread(remaining.subList(1, remaining.size()), unresolved));
+    return next.followedBy(unread(remaining.subList(1, remaining.size()), incomplete));
   }
 
   private static <T> List<T> concat(List<T> first, List<T> second) {

@@ -82,18 +82,6 @@ public class ConfirmedRead {
     return agreeing.containsAll(replicas);
   }
 
-  /** Whether a replica answered that it follows the epoch of the read basis. */
-  public boolean isFollowing(ReplicaId replica) {
-    return basis.filter(readBasis -> readBasis.epoch().equals(following.get(replica))).isPresent();
-  }
-
-  /** Whether a replica follows an older epoch, so that its reply does not count. */
-  public boolean isBehind(ReplicaId replica) {
-    Epoch promised = following.get(replica);
-    return promised != null
-        && basis.filter(readBasis -> promised.compareTo(readBasis.epoch()) < 0).isPresent();
-  }
-
   public Optional<ReadBasis> basis() {
     return basis;
   }

@@ -5,6 +5,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.replication.LogPosition;
+import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.rpc.ControlMessage;
@@ -91,22 +92,17 @@ public final class ReplicaBounds {
   /**
    * The end of a replica's log.
    *
-   * @param isUsable whether the replica is open, intact and a member of its replica set
-   * @param setSize the size of that set
+   * @param isUsable whether the replica is open and intact
    * @param hasEntries whether the log has user entries
    */
   public record End(
-      ChunkId chunk, LogPosition last, boolean isUsable, int setSize, boolean hasEntries) {
+      ChunkId chunk, ReplicaId replica, LogPosition last, boolean isUsable, boolean hasEntries) {
     private static End of(PublishedReplica replica) {
       return new End(
           replica.info().id(),
+          replica.replica(),
           replica.log().lastPosition(),
-          !replica.isSealed()
-              && !replica.hasUnresolvedTail()
-              && replica.entries().damageCount() == 0
-              && replica.replicaSetAt().position().index() <= replica.log().last()
-              && replica.replicas().contains(replica.replica()),
-          replica.replicas().members().size(),
+          !replica.isSealed() && replica.entries().damageCount() == 0,
           replica.entries().entries() > 0);
     }
   }

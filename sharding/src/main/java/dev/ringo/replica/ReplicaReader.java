@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.BehaviorBuilder;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Routers;
+import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.format.CodecTag;
 import dev.ringo.format.DamagedEntryException;
@@ -151,24 +152,13 @@ public final class ReplicaReader {
    * @param upTo the last index that was scanned
    * @param chunks minimum number of chunks in the domain. Includes later chunks than this one only
    *     if this one is sealed, and then it has no entries after {@code upTo}
-   * @param mayBeIncomplete whether a forgotten replica may come back with more entries
    */
   public record ReadReply(
-      long request,
-      ReadStatus status,
-      List<byte[]> frames,
-      long next,
-      long upTo,
-      long chunks,
-      boolean mayBeIncomplete)
+      long request, ReadStatus status, List<byte[]> frames, long next, long upTo, long chunks)
       implements DataMessage, Reply {
 
     public static ReadReply failed(long request, ReadStatus status) {
-      return new ReadReply(request, status, List.of(), 0, 0, 0, false);
-    }
-
-    public ReadReply asIncomplete() {
-      return new ReadReply(request, status, frames, next, upTo, chunks, true);
+      return new ReadReply(request, status, List.of(), 0, 0, 0);
     }
   }
 
@@ -308,22 +298,28 @@ public final class ReplicaReader {
   }
 
   /**
-   * Returns this node's replica of a chunk, if the request is addressed to it or to any replica.
+   * Returns this node's replica of a chunk, if it is the target, or may serve a request without
+   * one.
    */
   private Optional<PublishedReplica> replicaOf(ChunkId chunk, Optional<ReplicaId> target) {
     return Optional.ofNullable(published.apply(chunk))
-        .filter(replica -> target.isEmpty() || target.get().equals(replica.replica()));
+        .filter(
+            replica ->
+                target.isEmpty()
+                    ? replica.canServeWithoutOwner(Catalog.get(system).states())
+                    : target.get().equals(replica.replica()));
   }
 
-  /** Reads a replica. Omits entries that are erased but not yet physically removed. */
+  /**
+   * Reads a replica that may serve the request. Omits entries that are erased but not yet
+   * physically removed.
+   */
   public static ReadReply execute(PublishedReplica replica, Read read, ErasedKeys erased) {
     boolean isTable = replica.info().isTable();
     if (isTable && !read.isKeyListing()) {
       return ReadReply.failed(read.request(), ReadStatus.NO_SUCH_DOMAIN);
     }
-    if (read.replica().isEmpty() && !replica.canServeWithoutOwner()) {
-      return ReadReply.failed(read.request(), ReadStatus.NO_REPLICA);
-    }
+
     long requested = read.upTo() == 0 ? Long.MAX_VALUE : read.upTo();
     long upTo = read.replica().isPresent() ? read.upTo() : Math.min(requested, replica.committed());
     if (upTo > replica.log().last() || (isTable && !replica.table().isComplete())) {
@@ -342,8 +338,7 @@ public final class ReplicaReader {
           found.frames(),
           found.next(),
           upTo,
-          isTable ? 0 : read.replica().isPresent() ? read.chunks() : replica.chunks(),
-          replica.hasUnresolvedTail() || isOfPrefix(read, replica));
+          isTable ? 0 : read.replica().isPresent() ? read.chunks() : replica.chunks());
     } catch (DamagedEntryException e) {
       return ReadReply.failed(read.request(), ReadStatus.DAMAGED);
     }
@@ -381,13 +376,6 @@ public final class ReplicaReader {
       // An empty reply would mean that the next entry is too large for it.
     } while (visible.isEmpty() && !found.frames().isEmpty() && from > 0);
     return new StoredLog.Found(visible, found.next());
-  }
-
-  /** Whether the owner of a suspended chunk sent the read. The replica may have closed since. */
-  private static boolean isOfPrefix(Read read, PublishedReplica replica) {
-    return read.replica().isPresent()
-        && read.chunks() > replica.info().number() + 1
-        && read.upTo() < replica.seal();
   }
 
   private Behavior<Command> onReadTable(TableReadRequest read) {

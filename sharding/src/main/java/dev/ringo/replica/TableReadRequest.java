@@ -55,7 +55,7 @@ public record TableReadRequest(
   }
 
   public TableValues execute(PublishedReplica target) {
-    if (!target.info().isTable() || (replica.isEmpty() && !target.canServeWithoutOwner())) {
+    if (!target.info().isTable()) {
       return TableValues.failed(request, ReadStatus.NO_REPLICA);
     }
     TableLog table = target.table();

@@ -151,21 +151,24 @@ sealed interface ChunkRead {
    * erased entry because its node lags behind the metadata log.
    */
   static Optional<ChunkRead> of(ReadRequest read, ReadReply reply, Predicate<Frame> isErased) {
+    return of(read, reply, false, isErased);
+  }
+
+  static Optional<ChunkRead> of(
+      ReadRequest read, ReadReply reply, boolean mayBeIncomplete, Predicate<Frame> isErased) {
     try {
       return Optional.of(
           switch (read.selection().kind()) {
-            case KEY, NEWEST -> decodeValues(read, reply, isErased);
-            case ALL -> decodeEntries(read, reply, isErased);
+            case KEY, NEWEST -> decodeValues(read, reply, mayBeIncomplete, isErased);
+            case ALL -> decodeEntries(read, reply, mayBeIncomplete, isErased);
             case SEARCHES ->
                 new Searched(
-                    matchesOf(read, reply.frames(), isErased),
-                    reply.chunks(),
-                    reply.mayBeIncomplete());
+                    matchesOf(read, reply.frames(), isErased), reply.chunks(), mayBeIncomplete);
             case KEYS ->
                 new Keys(
                     keysOf(reply.frames(), reply.next() > 0, isErased),
                     reply.chunks(),
-                    reply.mayBeIncomplete());
+                    mayBeIncomplete);
           });
     } catch (DamagedEntryException e) {
       return Optional.empty();
@@ -201,9 +204,9 @@ sealed interface ChunkRead {
   }
 
   private static ChunkRead decodeValues(
-      ReadRequest read, ReadReply reply, Predicate<Frame> isErased) {
+      ReadRequest read, ReadReply reply, boolean mayBeIncomplete, Predicate<Frame> isErased) {
     List<Value> values = valuesOf(read, reply.frames(), isErased);
-    return new Values(values, reply.next(), reply.upTo(), reply.chunks(), reply.mayBeIncomplete());
+    return new Values(values, reply.next(), reply.upTo(), reply.chunks(), mayBeIncomplete);
   }
 
   /**
@@ -211,7 +214,7 @@ sealed interface ChunkRead {
    * empty.
    */
   private static ChunkRead decodeEntries(
-      ReadRequest read, ReadReply reply, Predicate<Frame> isErased) {
+      ReadRequest read, ReadReply reply, boolean mayBeIncomplete, Predicate<Frame> isErased) {
     List<ScanResult.Entry> entries = new ArrayList<>();
     long index = read.from();
     for (byte[] bytes : reply.frames()) {
@@ -223,8 +226,7 @@ sealed interface ChunkRead {
                 scan.frame().key(), valueOf(read, scan), new ScanCursor(read.number(), index)));
       }
     }
-    return new Scanned(
-        entries, reply.next(), reply.upTo(), reply.chunks(), reply.mayBeIncomplete());
+    return new Scanned(entries, reply.next(), reply.upTo(), reply.chunks(), mayBeIncomplete);
   }
 
   private static EntryScan scanOf(byte[] bytes, Predicate<Frame> isErased) {

@@ -2,6 +2,8 @@ package dev.ringo.client.internal;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.catalog.ChunkStates;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.Value;
 import dev.ringo.cluster.ClusterView;
@@ -34,6 +36,7 @@ final class ChunkReads {
   private final ErasedKeys erased;
   private final Executor readers;
   private final KnownChunks chunks;
+  private final ChunkStates states;
   private final MinorityReads minority;
   private final Executor callbacks;
   private final LongAdder count = new LongAdder();
@@ -41,6 +44,7 @@ final class ChunkReads {
   ChunkReads(ActorSystem<?> system, KnownChunks chunks, MinorityReads minority) {
     this.chunks = chunks;
     this.minority = minority;
+    this.states = Catalog.get(system).states();
     this.view = ClusterView.get(system);
     this.local = LocalReplicaInventory.get(system);
     this.callbacks = system.executionContext();
@@ -134,7 +138,8 @@ final class ChunkReads {
       found =
           local
               .inMemory(request.chunk())
-              .filter(replica -> !isSealed || replica.isClosed())
+              .filter(
+                  replica -> isSealed ? replica.isClosed() : replica.canServeWithoutOwner(states))
               .flatMap(replica -> answer(replica, fullRead));
     }
     return found.isPresent()

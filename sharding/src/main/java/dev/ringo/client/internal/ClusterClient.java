@@ -134,7 +134,7 @@ final class ClusterClient extends StatusClient implements Extension {
     SealedReads sealed =
         new SealedReads(new NodeLookups(system, chunks), reads, system.executionContext());
     gets = new Gets(chunks, reads, sealed, this);
-    scans = new Scans(chunks, reads, view);
+    scans = new Scans(chunks, reads, view, catalog.states());
     valueReader = new BlobReader(system, BlobNodes.of(view));
     tables = TableClient.get(system);
     erasures = new Erasures(this);
@@ -227,7 +227,8 @@ final class ClusterClient extends StatusClient implements Extension {
   @Override
   protected CompletionStage<Optional<ScanCursor>> skipLostEntry(
       DomainName domain, ScanCursor from, Duration timeout) {
-    return new LostEntries(this, chunks).positionAfter(catalog.current(domain), from, timeout);
+    return new LostEntries(view, chunks, catalog.states())
+        .positionAfter(catalog.current(domain), from, timeout);
   }
 
   @Override

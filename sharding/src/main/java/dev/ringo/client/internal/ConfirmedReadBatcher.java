@@ -13,27 +13,24 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.rpc.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.Set;
 
 /**
  * Batches linearizable reads, which the client confirms itself in one round trip. If that fails,
- * the client asks the owner, which knows where the replicas are.
+ * the client asks the owner, which excludes replicas that do not answer.
  *
  * <pre>
  *   ask ──> the owner's node: the values          ──all agree──> confirmed
- *       └─> enough other replicas: still that epoch? ──no, or late──────> ask the owner
+ *       └─> in-sync replicas: still that epoch? ──no, or late──> ask the owner
  * </pre>
  */
 abstract class ConfirmedReadBatcher<T> extends Batcher<T, KeyRead<T>> {
 
-  /** Initial time after which another replica is asked in place of an unresponsive one. */
+  /** Time after which the owner is asked. It doubles until a read is confirmed, for slow links. */
   private static final Duration FIRST_TIMEOUT = Duration.ofMillis(100);
 
-  private static final Duration MAX_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration MAX_TIMEOUT = Duration.ofMillis(800);
 
   /** Time for which all reads go to the owner after a failed confirmation. */
   private static final Duration OWNER_FALLBACK_PERIOD = Duration.ofSeconds(1);
@@ -41,19 +38,17 @@ abstract class ConfirmedReadBatcher<T> extends Batcher<T, KeyRead<T>> {
   private final ChunkId chunk;
   private final boolean isTable;
 
-  /** The replicas on other nodes, with slow and outdated ones at the end. */
+  /** The in-sync replicas of the last reply, without the one on the owner's node. */
   private List<ReplicaId> others = List.of();
 
   /** The id of the request that is being confirmed; 0 if there is none. */
   private long confirming;
 
-  private ConfirmedRead read;
+  private ConfirmedRead read = new ConfirmedRead();
   private List<byte[]> keys = List.of();
 
   /** The reply of the owner's node; null until it arrives. */
   private OwnedReadReply ownerReply;
-
-  private final Set<ReplicaId> asked = new LinkedHashSet<>();
 
   private Duration replyTimeout = FIRST_TIMEOUT;
   private long fallbackUntilNanos = System.nanoTime();
@@ -62,7 +57,6 @@ abstract class ConfirmedReadBatcher<T> extends Batcher<T, KeyRead<T>> {
     super(messenger);
     this.chunk = chunk;
     this.isTable = isTable;
-    this.read = new ConfirmedRead(isTable);
   }
 
   protected final ChunkId chunk() {
@@ -105,24 +99,19 @@ abstract class ConfirmedReadBatcher<T> extends Batcher<T, KeyRead<T>> {
       askOwner(request, requestedKeys);
     } else {
       confirming = request;
-      read = new ConfirmedRead(isTable);
+      read = new ConfirmedRead();
       keys = requestedKeys;
-      asked.clear();
+
       messenger()
           .toOwnersNode(
               new OwnedReadRequest(chunk, keys, request, messenger().replyTo(), maxValues()));
-      requestConfirmation(others.subList(0, confirmationsNeeded(others.size())));
+      requestConfirmation(others);
     }
-  }
-
-  /** Returns how many other replicas must confirm, besides the one on the owner's node. */
-  private int confirmationsNeeded(int replicas) {
-    return isTable ? (replicas + 1) / 2 : replicas;
   }
 
   private void requestConfirmation(List<ReplicaId> targets) {
     for (ReplicaId replica : targets) {
-      asked.add(replica);
+
       Confirm confirm = new Confirm(Epoch.NONE, confirming);
       messenger()
           .toReplicas(
@@ -132,30 +121,10 @@ abstract class ConfirmedReadBatcher<T> extends Batcher<T, KeyRead<T>> {
   }
 
   private void onTimeout() {
-    // A late reply still counts, so waiting longer is better than more requests.
     if (replyTimeout.compareTo(MAX_TIMEOUT) < 0) {
       replyTimeout = replyTimeout.multipliedBy(2);
     }
-    List<ReplicaId> unresponsive =
-        asked.stream().filter(replica -> !read.isFollowing(replica)).toList();
-    if (read.basis().isEmpty() || !tryOtherReplicas(unresponsive)) {
-      fallBackToOwner();
-    }
-  }
-
-  /**
-   * Asks the replicas not yet asked, and moves the given ones to the end. Returns false if all were
-   * already asked.
-   */
-  private boolean tryOtherReplicas(List<ReplicaId> demoted) {
-    List<ReplicaId> order = new ArrayList<>(others);
-    order.removeAll(demoted);
-    order.addAll(demoted);
-    others = order;
-    List<ReplicaId> remaining =
-        others.stream().filter(replica -> !asked.contains(replica)).toList();
-    requestConfirmation(remaining);
-    return !remaining.isEmpty();
+    fallBackToOwner();
   }
 
   private void fallBackToOwner() {
@@ -198,14 +167,11 @@ abstract class ConfirmedReadBatcher<T> extends Batcher<T, KeyRead<T>> {
     ConfirmedRead.ReadBasis basis = reply.basis().get();
     ownerReply = reply;
     read.onReply(basis);
-    List<ReplicaId> members = new ArrayList<>(basis.replicas().members());
-    members.remove(basis.replica());
-    if (others.size() != members.size() || !others.containsAll(members)) {
-      // Spreads the load over all replicas.
-      Collections.shuffle(members);
-      others = members;
-      asked.clear();
-      requestConfirmation(others.subList(0, confirmationsNeeded(others.size())));
+    List<ReplicaId> asked = others;
+    others = new ArrayList<>(basis.replicas());
+    others.remove(basis.replica());
+    if (!others.equals(asked)) {
+      requestConfirmation(others.stream().filter(replica -> !asked.contains(replica)).toList());
     }
     advance();
   }
@@ -226,13 +192,7 @@ abstract class ConfirmedReadBatcher<T> extends Batcher<T, KeyRead<T>> {
         onConfirmed(found);
       }
       case SUPERSEDED -> fallBackToOwner();
-      case WAITING -> {
-        List<ReplicaId> lagging = new ArrayList<>(asked);
-        lagging.removeIf(replica -> !read.isBehind(replica));
-        if (!lagging.isEmpty()) {
-          tryOtherReplicas(lagging);
-        }
-      }
+      case WAITING -> {}
     }
   }
 }

@@ -13,10 +13,10 @@ import dev.ringo.replica.ReplicaBounds.End;
 import dev.ringo.replica.ReplicaBounds.Ends;
 import dev.ringo.replica.ReplicaBounds.GetEnds;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,9 +25,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * Finds the ends of many domains without their owners. If all nodes reply, and a chunk's only
- * replicas are a complete replica set with identical open logs, nothing was acknowledged beyond
- * them: any later entry, replica set or seal would be in one of these logs.
+ * Finds the ends of many domains without their owners. If all in-sync replicas of a chunk have
+ * identical open logs, nothing was acknowledged beyond them.
  */
 record DomainEnds(ClusterView view, Catalog catalog, Duration timeout) {
   CompletionStage<Map<DomainName, DomainEnd>> of(List<CatalogEntry> listed) {
@@ -50,32 +49,39 @@ record DomainEnds(ClusterView view, Catalog catalog, Duration timeout) {
 
   private CompletionStage<Map<ChunkId, Long>> ask(List<ChunkInfo> chunks) {
     List<ChunkId> ids = chunks.stream().map(ChunkInfo::id).toList();
+    List<ChunkState> states =
+        ids.stream().flatMap(id -> catalog.states().find(id).stream()).toList();
     return RequestSender.all(
-            view.membership().addresses().keySet().stream()
+            view.membership().reachable().stream()
                 .map(
                     node ->
                         view.<GetEnds, Ends>ask(
                             node, ReplicaBounds.NAME, to -> new GetEnds(ids, to), timeout))
                 .toList())
-        .thenApply(DomainEnds::agreed);
+        .thenApply(replies -> agreed(states, replies));
   }
 
-  /** Returns an index from which a chunk has no user entries, if its replicas agree. */
-  static Map<ChunkId, Long> agreed(List<Optional<Ends>> replies) {
-    if (replies.stream().anyMatch(Optional::isEmpty)) {
-      return Map.of();
-    }
+  /** Returns an index from which a chunk has no user entries, if its in-sync replicas agree. */
+  static Map<ChunkId, Long> agreed(List<ChunkState> states, List<Optional<Ends>> replies) {
+    Map<ChunkId, List<End>> usable =
+        replies.stream()
+            .flatMap(Optional::stream)
+            .flatMap(reply -> reply.replicas().stream())
+            .filter(End::isUsable)
+            .collect(Collectors.groupingBy(End::chunk));
     Map<ChunkId, Long> ends = new HashMap<>();
-    replies.stream()
-        .flatMap(reply -> reply.orElseThrow().replicas().stream())
-        .collect(Collectors.groupingBy(End::chunk))
-        .forEach(
-            (chunk, replicas) -> {
-              End end = replicas.get(0);
-              if (end.isUsable() && replicas.equals(Collections.nCopies(end.setSize(), end))) {
-                ends.put(chunk, end.hasEntries() ? end.last().index() + 1 : 1);
-              }
-            });
+    for (ChunkState state : states) {
+      List<End> inSync =
+          usable.getOrDefault(state.info().id(), List.of()).stream()
+              .filter(end -> state.inSync().contains(end.replica()))
+              .filter(end -> end.last().index() >= state.committed().index())
+              .toList();
+      if (inSync.size() == state.inSync().size()
+          && inSync.stream().map(End::last).distinct().count() == 1) {
+        End end = inSync.get(0);
+        ends.put(end.chunk(), end.hasEntries() ? end.last().index() + 1 : 1);
+      }
+    }
     return ends;
   }
 

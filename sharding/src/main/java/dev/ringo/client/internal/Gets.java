@@ -9,7 +9,7 @@ import dev.ringo.client.ReadException;
 import dev.ringo.client.Value;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.lookup.ChunkRange;
-import dev.ringo.lookup.UnresolvedTails;
+import dev.ringo.lookup.IncompleteChunks;
 import dev.ringo.lookup.ValuePage;
 import dev.ringo.lookup.ValueSearch.Mode;
 import dev.ringo.objects.search.KeySearch;
@@ -197,7 +197,7 @@ record Gets(KnownChunks chunks, ChunkReads reads, SealedReads sealed, ClusterCli
       List<ChunkRange> remaining,
       Optional<Failure> incomplete,
       ReplyBudget budget) {
-    ValuePage<Value> unread = ValuePage.unread(remaining, UnresolvedTails.NONE);
+    ValuePage<Value> unread = ValuePage.unread(remaining, IncompleteChunks.NONE);
     return checked(
             template,
             fill(unread, template, Mode.ALL, budget),

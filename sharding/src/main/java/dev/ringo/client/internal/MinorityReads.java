@@ -113,10 +113,7 @@ final class MinorityReads {
           : completedFuture(new ChunkRead.Failed(ReplyBudget.EXHAUSTED));
     }
     return completedFuture(
-        ChunkRead.of(
-                request,
-                replica.isClosed() ? reply : reply.asIncomplete(),
-                chunks.erasedIn(request.domain()))
+        ChunkRead.of(request, reply, !replica.isClosed(), chunks.erasedIn(request.domain()))
             .orElse(UNAVAILABLE));
   }
 

@@ -25,7 +25,7 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
   /**
    * The key of a batcher.
    *
-   * @param all whether all replicas must acknowledge an entry, not only a majority
+   * @param all whether all replicas must acknowledge an entry, not only those in sync
    * @param areRestored whether the entries keep their original ids, and may already be stored
    * @param hasUnusedKeys whether no other put has used the entries' idempotency keys
    */
@@ -35,10 +35,6 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
       boolean areRestored,
       boolean hasUnusedKeys,
       Optional<PutSequence> sequence) {}
-
-  private static final Failure IN_UNRESOLVED_TAIL =
-      new Failure(
-          Reason.UNAVAILABLE, "the put was sent to a chunk that has lost most of its replicas");
 
   private static final Failure KEYS_UNKNOWN =
       new Failure(
@@ -199,7 +195,7 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
       }
       case NO_SUCH_DOMAIN ->
           mayExist() ? onNoReplica(put, key.domain()) : refuse(put, Failure.NO_SUCH_DOMAIN);
-      case DAMAGED -> retryLater();
+      case DAMAGED, UNAVAILABLE -> retryLater();
       case IDEMPOTENCY_KEY_REUSED -> {
         // If an earlier attempt had stored it, the owner would have recognised its contents.
         put.markNotStored();
@@ -225,11 +221,6 @@ sealed class PutBatcher extends WriteBatcher<PutResult> permits RestoreBatcher {
                       + " allows"));
       case FULL -> onFull(put);
       case NO_REPLICA -> onNoReplica(put, key.domain());
-      // A suspended chunk cannot tell whether it has the entry, and later puts must not wait.
-      case UNAVAILABLE ->
-          (put.isUncertain() && reply.chunks() > number + 1)
-              ? refuse(put, IN_UNRESOLVED_TAIL)
-              : retryLater();
     };
   }
 

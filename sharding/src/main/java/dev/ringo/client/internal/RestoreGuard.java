@@ -165,7 +165,7 @@ final class RestoreGuard {
         .thenComposeAsync(rest -> requireOnlyRestored(domain, rest), system.executionContext())
         .whenComplete(
             (done, failure) -> {
-              // A forced recovery can invalidate the cursor.
+              // An unclean election can invalidate the cursor.
               if (failure != null
                   && ReadException.failureOf(failure).reason() == Failure.Reason.INVALID) {
                 unchecked.invalidate(domain);

@@ -2,6 +2,7 @@ package dev.ringo.client.internal;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.ringo.catalog.ChunkStates;
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.GetOptions;
@@ -15,7 +16,9 @@ import dev.ringo.client.internal.ChunkRead.Scanned;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.replica.ReplicaBounds.TimeQuery;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.log.LocalLog;
 import dev.ringo.storage.log.Selection;
@@ -32,7 +35,7 @@ import java.util.function.Supplier;
  * <p>Unless its options allow it, a scan does not pass a gap: it fails at entries that expired
  * before it read them, and at the end of a chunk of which missing nodes may have more.
  */
-record Scans(KnownChunks chunks, ChunkReads reads, ClusterView view) {
+record Scans(KnownChunks chunks, ChunkReads reads, ClusterView view, ChunkStates states) {
 
   private record ScanContext(
       DomainName domain, Scan scan, int max, GetOptions options, ReplyBudget budget) {
@@ -83,7 +86,7 @@ record Scans(KnownChunks chunks, ChunkReads reads, ClusterView view) {
               } else if (last.mayBeIncomplete() && context.scan().from().chunk() > chunk) {
                 return completedFuture(new ScanFailed(Failure.NO_REPLICA));
               }
-              // A scan must reach an unresolved tail in order to report it.
+              // A scan must reach the end of an incomplete chunk in order to report it.
               return seekAndRead(
                   context,
                   last.mayBeIncomplete()
@@ -171,7 +174,7 @@ record Scans(KnownChunks chunks, ChunkReads reads, ClusterView view) {
             });
   }
 
-  /** Returns the last entries before an unresolved tail, and fails once there are none. */
+  /** Returns the last entries of an incomplete chunk, and fails once there are none. */
   private static ScanResult stopAtTail(
       ScanContext context, List<ScanResult.Entry> entries, ScanCursor end, List<String> nodes) {
     if (!entries.isEmpty()) {
@@ -190,12 +193,13 @@ record Scans(KnownChunks chunks, ChunkReads reads, ClusterView view) {
     // The requested end may be after the domain's end.
     boolean isOpen = scanned.chunks() <= from.chunk() + 1;
     boolean isLast = isOpen || from.chunk() == end.chunk();
-    // A forced recovery may have shortened the chunk.
+    // An unclean election may have shortened the chunk.
     if (!isLast
         && from.index() > scanned.upTo() + 1
         && isConfirmed
         && !scanned.mayBeIncomplete()
-        && view.forgottenNodes().isEmpty()) {
+        && states.find(ChunkId.of(from.chunk(), context.domain())).stream()
+            .noneMatch(ChunkState::mayHaveLostEntries)) {
       String message = "its chunk ends at " + scanned.upTo() + ", before " + from;
       return new ScanFailed(new Failure(Reason.INVALID, message));
     }

@@ -455,6 +455,7 @@ final class TableClient implements Extension {
     Optional<ChunkId> chunk = known.map(partitions -> partitions.chunkOf(key));
     return chunk
         .flatMap(local::ofTable)
+        .filter(replica -> replica.canServeWithoutOwner(catalog.states()))
         .map(
             replica ->
                 new TableReadRequest(

@@ -8,6 +8,8 @@ import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.catalog.ChunkStates;
 import dev.ringo.cluster.MetadataLog;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.proof.ChunkRoot;
@@ -16,7 +18,6 @@ import dev.ringo.proof.ProvenEntry;
 import dev.ringo.replica.ErasedKeys;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
-import dev.ringo.replication.CommittedPrefix;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.rpc.ControlMessage;
@@ -80,7 +81,6 @@ final class ChunkProver {
    * @param created the domain's creation id
    * @param entries in the chunk, up to its seal; 0 if the node cannot answer now
    * @param earlierRoot the root over the earlier entries; empty for none
-   * @param isUnresolved whether the end of the chunk is not known yet
    * @param isTruncated whether the chunk has more values of the key
    */
   record Proven(
@@ -90,16 +90,11 @@ final class ChunkProver {
       byte[] earlierRoot,
       List<byte[]> consistency,
       List<ProvenEntry> values,
-      boolean isUnresolved,
       boolean isTruncated)
       implements ControlMessage {
 
     private static final byte[] EMPTY = {};
-    private static final Proven NONE = none(false);
-
-    private static Proven none(boolean isUnresolved) {
-      return new Proven(0, 0, EMPTY, EMPTY, List.of(), List.of(), isUnresolved, false);
-    }
+    private static final Proven NONE = new Proven(0, 0, EMPTY, EMPTY, List.of(), List.of(), false);
 
     ChunkRoot root(long chunk, String before) {
       return ChunkRoot.of(chunk, entries, root, before);
@@ -111,6 +106,7 @@ final class ChunkProver {
   private final ActorRef<Prove> self;
   private final LocalReplicaInventory replicas;
   private final ErasedKeys erased;
+  private final ChunkStates states;
   private final MetadataLog metadata;
 
   /** Maximum bytes of proven entries in a reply, which must fit into one message. */
@@ -121,6 +117,7 @@ final class ChunkProver {
 
   private ChunkProver(ActorContext<Prove> context) {
     self = context.getSelf();
+    states = Catalog.get(context.getSystem()).states();
     replicas = LocalReplicaInventory.get(context.getSystem());
     erased = ErasedKeys.get(context.getSystem());
     metadata = MetadataLog.get(context.getSystem());
@@ -148,14 +145,11 @@ final class ChunkProver {
             // Until its damage is repaired, each attempt would read the whole replica in vain.
             .filter(replica -> !replica.stored().isDamaged());
     if (found.isEmpty()) {
-      Optional<PublishedReplica> unusable = replicas.replicaOf(request.chunk());
-      request
-          .replyTo()
-          .tell(Proven.none(unusable.filter(PublishedReplica::hasUnresolvedTail).isPresent()));
+      request.replyTo().tell(Proven.NONE);
       return Behaviors.same();
     }
     PublishedReplica replica = found.get();
-    long entries = provableEntries(replica);
+    long entries = replica.permanentEntries();
     try {
 
       if (request.key().length > 0
@@ -171,7 +165,6 @@ final class ChunkProver {
                     Proven.EMPTY,
                     List.of(),
                     List.of(),
-                    replica.hasUnresolvedTail(),
                     false));
         return Behaviors.same();
       }
@@ -195,20 +188,8 @@ final class ChunkProver {
     return Behaviors.same();
   }
 
-  private static boolean mayAnswer(PublishedReplica replica, Prove request) {
-    if (replica.hasUnresolvedTail()) {
-      // The chunk has no final root yet, but its committed values are permanent.
-      return request.key().length > 0 && provableEntries(replica) > 0;
-    }
-    return replica.canServeWithoutOwner() && (replica.isClosed() || !request.isClosed());
-  }
-
-  private static long provableEntries(PublishedReplica replica) {
-    if (!replica.hasUnresolvedTail()) {
-      return replica.permanentEntries();
-    }
-    long upTo = CommittedPrefix.of(replica.replica(), replica.log(), replica.committed()).upTo();
-    return replica.isSealed() ? Math.min(upTo, replica.seal()) : upTo;
+  private boolean mayAnswer(PublishedReplica replica, Prove request) {
+    return request.isClosed() ? replica.isClosed() : replica.canServeWithoutOwner(states);
   }
 
   private LeafHashes leavesOf(PublishedReplica replica) {
@@ -238,7 +219,6 @@ final class ChunkProver {
         hasGrown ? hashes.over(0, request.earlier()) : Proven.EMPTY,
         hasGrown ? MerkleTree.consistency(hashes, request.earlier(), entries) : List.of(),
         values,
-        replica.hasUnresolvedTail(),
         isTruncated);
   }
 

@@ -154,9 +154,7 @@ public final class Proofs implements Extension {
                     .thenCompose(chunks -> proofsIn(chunks)));
   }
 
-  /**
-   * Returns the proofs of all chunks, or fails if there are none and other nodes may have values.
-   */
+  /** Returns the proofs of all chunks, or fails if there are none although the key has values. */
   private CompletionStage<Result<ValuesProof>> proofsIn(List<ChunkProof> chunks) {
     List<ValuesProof> proofs = chunks.stream().flatMap(chunk -> chunk.proof().stream()).toList();
     List<String> gaps = new ArrayList<>();
@@ -167,38 +165,7 @@ public final class Proofs implements Extension {
       }
       gaps.add(TRUNCATED);
     }
-    if (chunks.stream().anyMatch(chunk -> chunk.reply().isUnresolved())) {
-      if (proofs.isEmpty()) {
-        throw new ReadException(Failure.MAY_HAVE_VALUES.withMissing(view.missing()));
-      }
-      gaps.add(gapOf(view.missing()));
-    }
     return CompletableFuture.completedFuture(new Result<>(proofs, gaps));
-  }
-
-  private static String gapOf(List<String> nodes) {
-    return "nodes that are missing or have just rejoined may have more values"
-        + (nodes.isEmpty() ? "" : ": " + String.join(", ", nodes));
-  }
-
-  /** Returns the reasons why a proof of a whole domain may not cover all acknowledged values. */
-  public CompletionStage<List<String>> gapsOf(DomainName domain, Duration timeout) {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    return newest(domain, deadline).thenCompose(newest -> gapsOf(newest, view.missing(), deadline));
-  }
-
-  private CompletionStage<List<String>> gapsOf(LogEnd newest, List<String> nodes, long deadline) {
-    if (nodes.isEmpty()) {
-      return CompletableFuture.completedFuture(List.of());
-    }
-    // The search for any key includes an unresolved chunk, if there is one.
-    byte[] key = new byte[1];
-    return chunksThatMayHave(key, newest, deadline)
-        .mapAsync(PARALLELISM, chunk -> prove(newest, chunk, 0, key, deadline))
-        .filter(Proven::isUnresolved)
-        .take(1)
-        .map(unresolved -> gapOf(nodes))
-        .runWith(Sink.seq(), system);
   }
 
   private Source<Long, ?> chunksThatMayHave(byte[] key, LogEnd newest, long deadline) {

@@ -1,8 +1,6 @@
 package dev.ringo.maintenance.proof;
 
 import akka.actor.typed.ActorRef;
-import dev.ringo.client.Failure;
-import dev.ringo.client.ReadException;
 import dev.ringo.client.internal.RequestSender;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.maintenance.proof.ChunkProver.Prove;
@@ -22,20 +20,13 @@ record Provers(ClusterView view) {
 
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final Failure UNRESOLVED =
-      new Failure(
-          Failure.Reason.UNAVAILABLE,
-          "a chunk of the domain has lost most of its replicas, and cannot be proven until they are"
-              + " back or forgotten");
-
   /**
    * Asks each reachable node once until one answers; empty if none does. All members ask in the
-   * order of the ring, so usually only one replica hashes a chunk. Fails with a {@link
-   * ReadException} if the chunk has no root until missing nodes return.
+   * order of the ring, so usually only one replica hashes a chunk.
    */
   CompletionStage<Optional<Proven>> ask(
       ChunkId chunk, Function<ActorRef<Proven>, Prove> request, long deadline) {
-    return ask(view.membership().nearest(chunk).iterator(), request, false, deadline);
+    return ask(view.membership().nearest(chunk).iterator(), request, deadline);
   }
 
   /** Asks all reachable nodes, and returns the replies of those that can prove the chunk. */
@@ -50,27 +41,18 @@ record Provers(ClusterView view) {
   }
 
   private CompletionStage<Optional<Proven>> ask(
-      Iterator<NodeId> nodes,
-      Function<ActorRef<Proven>, Prove> request,
-      boolean isUnresolved,
-      long deadline) {
+      Iterator<NodeId> nodes, Function<ActorRef<Proven>, Prove> request, long deadline) {
+
     // An unresponsive node must not use up the time of the others.
     long nanos = Math.min(ATTEMPT_TIMEOUT.toNanos(), (deadline - System.nanoTime()) / 2);
     if (nanos <= 0 || !nodes.hasNext()) {
-      return isUnresolved && !view.missing().isEmpty()
-          ? CompletableFuture.failedFuture(
-              new ReadException(UNRESOLVED.withMissing(view.missing())))
-          : CompletableFuture.completedFuture(Optional.empty());
+      return CompletableFuture.completedFuture(Optional.empty());
     }
     return view.ask(nodes.next(), ChunkProver.NAME, request, Duration.ofNanos(nanos))
         .thenCompose(
             reply ->
                 reply.filter(proven -> proven.entries() > 0).isPresent()
                     ? CompletableFuture.completedFuture(reply)
-                    : ask(
-                        nodes,
-                        request,
-                        isUnresolved || reply.filter(Proven::isUnresolved).isPresent(),
-                        deadline));
+                    : ask(nodes, request, deadline));
   }
 }

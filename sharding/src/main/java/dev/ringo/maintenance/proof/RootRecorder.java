@@ -7,6 +7,7 @@ import dev.ringo.replica.BackgroundTask;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.ChunkId;
@@ -49,7 +50,7 @@ public final class RootRecorder {
 
   private final PendingRoots pending = new PendingRoots();
 
-  /** The closed replicas here that were recovered before their seal: another log may exist. */
+  /** The closed replicas here whose chunks had an unclean election: another log may exist. */
   private final Map<ChunkId, Recovered> recovered = new HashMap<>();
 
   /** The chunks whose recorded roots may be outdated, and when to compare them, in nanoseconds. */
@@ -76,6 +77,7 @@ public final class RootRecorder {
     ChunkProver.start(system);
     RootRecorder recorder = new RootRecorder(system);
     recorder.replicas.subscribe(recorder.changed::add);
+    recorder.catalog.states().subscribe(recorder.changed::add);
     BackgroundTask.repeat(system, "ringo-root-recorder", CHECK_INTERVAL, recorder::check);
   }
 
@@ -118,8 +120,9 @@ public final class RootRecorder {
     Recovered now =
         replicas
             .replicaOf(id)
-            .filter(it -> it.isClosed() && it.hadForcedRecovery())
-            .filter(it -> it.replicaSetAt().forced().index() <= it.seal())
+            .filter(PublishedReplica::isClosed)
+            .filter(
+                it -> catalog.states().find(id).filter(ChunkState::mayHaveLostEntries).isPresent())
             .map(it -> new Recovered(it.info(), it.replica()))
             .orElse(null);
     Recovered before = now == null ? recovered.remove(id) : recovered.put(id, now);
@@ -146,16 +149,16 @@ public final class RootRecorder {
         replica.isClosed()
             && !replica.info().isTable()
             && !ring.isEmpty()
-            && recorderOf(chunk, replica, ring).equals(self);
+            && recorderOf(chunk, ring).equals(self);
     pending.onPublished(chunk, replica.info(), needsRoot, System.nanoTime());
   }
 
   /**
    * Returns the owner's node, or if that has no replica, the first node on the ring that has one.
    */
-  private static NodeId recorderOf(ChunkId chunk, PublishedReplica replica, Ring ring) {
+  private NodeId recorderOf(ChunkId chunk, Ring ring) {
     NodeId owner = ring.ownerOf(chunk.shard());
-    List<NodeId> holders = replica.replicas().nodes();
+    List<NodeId> holders = catalog.states().find(chunk).map(ChunkState::nodes).orElse(List.of());
     return holders.contains(owner)
         ? owner
         : holders.stream().filter(ring.hosts()::containsKey).findFirst().orElse(owner);

@@ -361,7 +361,7 @@ final class DomainExpiry {
     long last = replica.log().last();
     long from = Math.max(1, last - TAIL_ENTRIES + 1);
     Identities tail = replica.stored().identities(from, from, last, TAIL_ENTRIES);
-    return tail.isComplete() && tail.through() >= last && !replica.hasUnresolvedTail()
+    return tail.isComplete() && tail.through() >= last
         ? Optional.of(tail.list().stream().mapToLong(one -> one.index() + 1).max().orElse(from))
         : Optional.empty();
   }

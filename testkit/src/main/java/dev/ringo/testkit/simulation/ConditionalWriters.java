@@ -3,7 +3,7 @@ package dev.ringo.testkit.simulation;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.lookup.ChunkHits;
-import dev.ringo.lookup.UnresolvedTails;
+import dev.ringo.lookup.IncompleteChunks;
 import dev.ringo.lookup.ValuePage;
 import dev.ringo.replication.CommittedPrefix;
 import dev.ringo.replication.Ownership;
@@ -134,7 +134,7 @@ final class ConditionalWriters {
     }
 
     void read() {
-      read(0, ValuePage.unread(List.of(), UnresolvedTails.NONE));
+      read(0, ValuePage.unread(List.of(), IncompleteChunks.NONE));
     }
 
     private void read(int chunk, ValuePage<EntryId> before) {

@@ -5,9 +5,9 @@ import dev.ringo.lookup.ChunkRange;
 import dev.ringo.lookup.ChunkSet;
 import dev.ringo.lookup.Coverage;
 import dev.ringo.lookup.CoverageCache;
+import dev.ringo.lookup.IncompleteChunks;
 import dev.ringo.lookup.LookupRound;
 import dev.ringo.lookup.NodeHits;
-import dev.ringo.lookup.UnresolvedTails;
 import dev.ringo.lookup.ValueMerge;
 import dev.ringo.lookup.ValuePage;
 import dev.ringo.lookup.ValueSearch;
@@ -141,7 +141,7 @@ final class SimulatedGet {
 
   private void search(ChunkRange range, Consumer<ValuePage<LogEntry>> done) {
     if (range.last() < range.first()) {
-      done.accept(ValuePage.unread(List.of(), UnresolvedTails.NONE));
+      done.accept(ValuePage.unread(List.of(), IncompleteChunks.NONE));
     } else {
       new Search(new ValueSearch(mode, range, Math.max(replyBytes, range.entryBytes())), done)
           .advance();

@@ -44,9 +44,7 @@ public record ProofRequests(ActorSystem<?> system, ByteBudget replies) {
           (entries.isEmpty()
                   ? proofs.now(domain.get(), timeout)
                   : proofs.since(domain.get(), chunk.orElse(0L), entries.get(), timeout))
-              .thenCombine(
-                  proofs.gapsOf(domain.get(), timeout),
-                  (proof, gaps) -> new Proofs.Result<>(List.of(proof), gaps)));
+              .thenApply(proof -> new Proofs.Result<>(List.of(proof), List.of())));
     };
   }
 
