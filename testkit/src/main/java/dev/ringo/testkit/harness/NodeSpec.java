@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -27,7 +28,8 @@ public record NodeSpec(
     List<String> settings,
     Optional<Path> data,
     boolean first,
-    Optional<Path> launcher) {
+    Optional<Path> launcher,
+    Map<String, String> environment) {
 
   public static final NodeSpec DEFAULT =
       new NodeSpec(
@@ -38,13 +40,15 @@ public record NodeSpec(
           false,
           Optional.of(System.getProperty("ringo.test.launcher", ""))
               .filter(path -> !path.isEmpty())
-              .map(Path::of));
+              .map(Path::of),
+          Map.of());
 
   public static final NodeSpec SMALL = small("256m");
 
   public NodeSpec {
     jvmOptions = List.copyOf(jvmOptions);
     settings = List.copyOf(settings);
+    environment = Map.copyOf(environment);
   }
 
   /**
@@ -62,20 +66,26 @@ public record NodeSpec(
   }
 
   public NodeSpec withId(NodeId newId) {
-    return new NodeSpec(Optional.of(newId), jvmOptions, settings, data, first, launcher);
+    return new NodeSpec(
+        Optional.of(newId), jvmOptions, settings, data, first, launcher, environment);
   }
 
   public NodeSpec withJvmOptions(String... newOptions) {
-    return new NodeSpec(id, List.of(newOptions), settings, data, first, launcher);
+    return new NodeSpec(id, List.of(newOptions), settings, data, first, launcher, environment);
+  }
+
+  public NodeSpec withEnvironment(Map<String, String> variables) {
+    return new NodeSpec(id, jvmOptions, settings, data, first, launcher, variables);
   }
 
   public NodeSpec withSettings(String... newSettings) {
-    return new NodeSpec(id, jvmOptions, List.of(newSettings), data, first, launcher);
+    return new NodeSpec(id, jvmOptions, List.of(newSettings), data, first, launcher, environment);
   }
 
   /** Returns the options for a node on disk, in a subdirectory of the given one. */
   public NodeSpec withData(Path parent) {
-    return new NodeSpec(id, jvmOptions, settings, Optional.of(parent), first, launcher);
+    return new NodeSpec(
+        id, jvmOptions, settings, Optional.of(parent), first, launcher, environment);
   }
 
   /**
@@ -83,17 +93,18 @@ public record NodeSpec(
    * cluster.
    */
   public NodeSpec asFirst() {
-    return new NodeSpec(id, jvmOptions, settings, data, true, launcher);
+    return new NodeSpec(id, jvmOptions, settings, data, true, launcher, environment);
   }
 
   /** Returns the options for a node of the release that a script {@code ringo} belongs to. */
   public NodeSpec withLauncher(Path script) {
-    return new NodeSpec(id, jvmOptions, settings, data, first, Optional.of(script));
+    return new NodeSpec(id, jvmOptions, settings, data, first, Optional.of(script), environment);
   }
 
   /** Returns a process that runs a command of the program {@code ringo} with these options. */
   public ProcessBuilder program(List<String> arguments) {
     ProcessBuilder program = new ProcessBuilder(new ArrayList<>());
+    program.environment().putAll(environment);
     List<String> command = program.command();
     String java = System.getProperty("java.home");
     if (launcher.isPresent()) {

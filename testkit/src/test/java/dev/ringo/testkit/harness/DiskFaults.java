@@ -1,0 +1,85 @@
+package dev.ringo.testkit.harness;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.RandomAccessFile;
+import java.nio.ByteOrder;
+import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Breaks directories for the nodes that were started with {@link #injectInto}. A fault takes effect
+ * at once, and outlasts restarts. Needs Linux and {@code cc}. Thread-safe.
+ */
+public final class DiskFaults {
+
+  // The layout and the codes of disk-faults.c.
+  private static final int SLOTS = 64;
+  private static final int SLOT_BYTES = 1024;
+  private static final int IO_ERROR = -1;
+  private static final int READ_ONLY = -2;
+  private static final int HANG = -3;
+
+  private final Map<String, String> environment;
+  private final MappedByteBuffer slots;
+  private final List<Path> directories = new ArrayList<>();
+
+  /** Compiles the library into an existing directory. */
+  public DiskFaults(Path scratch) throws IOException {
+    String library = scratch.resolve("disk-faults.so").toAbsolutePath().toString();
+    Path control = scratch.resolve("disk-faults").toAbsolutePath();
+    try (InputStream source = DiskFaults.class.getResourceAsStream("/disk-faults.c");
+        RandomAccessFile file = new RandomAccessFile(control.toFile(), "rw")) {
+      SystemCommand.run(
+          List.of("cc", "-shared", "-fPIC", "-o", library, "-xc", "-"),
+          new String(source.readAllBytes(), UTF_8));
+      slots = file.getChannel().map(FileChannel.MapMode.READ_WRITE, 0, (long) SLOTS * SLOT_BYTES);
+    }
+    slots.order(ByteOrder.nativeOrder());
+    environment = Map.of("LD_PRELOAD", library, "DISK_FAULTS", control.toString());
+  }
+
+  public NodeSpec injectInto(NodeSpec spec) {
+    return spec.withEnvironment(environment);
+  }
+
+  /** Fails reads, writes and syncs with EIO. */
+  public void fail(Path directory) {
+    set(directory, IO_ERROR);
+  }
+
+  /** Fails writes and syncs with EROFS. */
+  public void makeReadOnly(Path directory) {
+    set(directory, READ_ONLY);
+  }
+
+  /** Blocks writes and syncs until the fault is changed. */
+  public void hang(Path directory) {
+    set(directory, HANG);
+  }
+
+  public void delaySyncs(Path directory, Duration delay) {
+    set(directory, Math.toIntExact(delay.toMillis()));
+  }
+
+  public void heal(Path directory) {
+    set(directory, 0);
+  }
+
+  private synchronized void set(Path directory, int fault) {
+    if (!directories.contains(directory)) {
+      slots.put(
+          directories.size() * SLOT_BYTES + Integer.BYTES,
+          directory.toAbsolutePath().toString().getBytes(UTF_8));
+      directories.add(directory);
+    }
+    slots.putInt(directories.indexOf(directory) * SLOT_BYTES, fault);
+  }
+}
