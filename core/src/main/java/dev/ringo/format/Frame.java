@@ -29,9 +29,6 @@ public final class Frame {
   /** The first entry of an epoch. */
   public static final int BARRIER = 4;
 
-  /** A new replica set. */
-  public static final int REPLICA_SET = 8;
-
   /** Metadata for the entry whose last frame follows: its idempotency key, or {@link #BLOCKS}. */
   public static final int METADATA = 16;
 

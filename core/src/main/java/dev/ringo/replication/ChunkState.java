@@ -92,6 +92,16 @@ public record ChunkState(
         && (contains(claim.replica()) ? status == Status.NEW : claim.isLearner());
   }
 
+  /** Whether a node may drop a replica for the owner of an epoch. */
+  public boolean allowsDrop(ReplicaId replica, Epoch owner) {
+    return epoch.compareTo(owner) >= 0 && !contains(replica);
+  }
+
+  /** Returns the epoch that a replica confirms to readers. After a rollback, its own is too low. */
+  public Epoch epochToConfirm(Epoch promised) {
+    return promised.compareTo(epoch) > 0 ? promised : epoch;
+  }
+
   /** Returns the state for a new owner; empty unless its epoch is higher. */
   public Optional<ChunkState> claimedBy(Epoch owner) {
     return owner.compareTo(epoch) > 0

@@ -28,7 +28,7 @@ public class Ownership extends OwnershipState {
    * The indexes that a table skips at least after an unclean election: more than a replica ever
    * lags behind.
    */
-  static final int MIN_VERSION_GAP = 1 << 30;
+  public static final int MIN_VERSION_GAP = 1 << 30;
 
   public enum Phase {
     CLAIMING,

@@ -7,6 +7,7 @@ import dev.ringo.metadata.image.ClusterRecord;
 import dev.ringo.metadata.image.MetadataDelta;
 import dev.ringo.metadata.image.MetadataRecord;
 import dev.ringo.replication.ChunkState;
+import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import java.util.List;
 import java.util.NavigableMap;
@@ -60,6 +61,11 @@ public final class ChunkStates {
    */
   public Optional<ChunkState> find(ChunkId chunk) {
     return image.find(chunk);
+  }
+
+  /** Returns a chunk's replicas, those in sync first; none if it has no state. */
+  public List<ReplicaId> replicasOf(ChunkId chunk) {
+    return find(chunk).map(ChunkState::replicas).orElse(List.of());
   }
 
   /** Returns an immutable snapshot, sorted by id. */

@@ -30,7 +30,7 @@ final class InventoryFile {
   static final int MIN_OBSOLETE_ROWS = 256;
 
   /** The key of every frame. It must change with the layout of {@link InventoryRow}. */
-  private static final byte[] VERSION = {1};
+  private static final byte[] VERSION = {2};
 
   private static final Logger LOG = LoggerFactory.getLogger(InventoryFile.class);
 

@@ -5,7 +5,6 @@ import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.ReplicaId;
-import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.storage.log.LogSummary;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +21,6 @@ record InventoryRow(
     Fingerprint fingerprint,
     ReplicaId replica,
     ChunkInfo info,
-    ReplicaSetAt replicaSetAt,
     Epoch promised,
     EpochRuns log,
     long committed,
@@ -66,7 +64,6 @@ record InventoryRow(
         fingerprint,
         replica.replica(),
         replica.info(),
-        replica.replicaSetAt(),
         replica.promised(),
         replica.log(),
         replica.everCommitted(),

@@ -9,6 +9,7 @@ import akka.actor.typed.Props;
 import akka.cluster.typed.Cluster;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.Membership;
+import dev.ringo.cluster.MetadataLog;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.format.file.EntryReader;
 import dev.ringo.format.file.EventReader;
@@ -82,19 +83,23 @@ public final class LocalReplicaInventory implements Extension, PublishedReplicas
     }
     limit = limit(system, store, maxBytes);
     keyIndex.start(system, published, store, limit);
+    HostMetadata metadata =
+        HostMetadata.of(
+            MetadataLog.get(system),
+            Catalog.get(system).states(),
+            Cluster.get(system).selfUniqueAddress().longUid());
     ActorRef<ReplicaHost.Command> host =
         system.systemActorOf(
             ReplicaHost.create(
-                new NodeResources(store, published, limit, blobs, active),
+                new NodeResources(store, published, limit, blobs, active, metadata),
                 owned.chunks(),
-                suspect,
-                Catalog.get(system)::isRetired),
+                suspect),
             ReplicaHost.NAME,
             Props.empty());
     Predicate<DomainName> isDeleted = Catalog.get(system)::isDeleted;
     Function<ChunkId, PublishedReplica> readable = chunk -> published.readable(chunk, isDeleted);
     system.systemActorOf(
-        ReplicaReader.create(readable, store.onDisk() ? DISK_READERS : 0),
+        ReplicaReader.create(readable, metadata::find, store.onDisk() ? DISK_READERS : 0),
         ReplicaReader.NAME,
         Props.empty());
     OwnedReader.start(

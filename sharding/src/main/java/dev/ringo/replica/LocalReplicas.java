@@ -10,10 +10,8 @@ import com.typesafe.config.Config;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.replica.ReplicaHost.DropReplica.Remaining;
 import dev.ringo.replica.ReplicaHost.Step;
-import dev.ringo.replica.memory.Promises;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.EpochRuns;
-import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.storage.log.SealedIndexStore;
 import java.time.Duration;
@@ -24,7 +22,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -51,9 +48,8 @@ final class LocalReplicas {
 
   private final ActorContext<ReplicaHost.Command> context;
   private final NodeResources node;
-  private final PromiseStore promiseStore;
   private final Set<ChunkId> suspect;
-  private final Predicate<ChunkInfo> isRetired;
+  private final ParkedRequests<ReplicaHost.DropReplica> parkedDrops = new ParkedRequests<>();
   private final ActorRef<Replica.Recovered> onRecovered;
   private final ActorRef<Replica.Dropping> onDropping;
   private final TableSettings settings;
@@ -75,19 +71,13 @@ final class LocalReplicas {
 
   /**
    * @param suspect receives the chunks whose local replica is lost
-   * @param isRetired see {@link ReplicaHost#create}
    */
   LocalReplicas(
-      ActorContext<ReplicaHost.Command> context,
-      NodeResources node,
-      PromiseStore promiseStore,
-      Set<ChunkId> suspect,
-      Predicate<ChunkInfo> isRetired) {
+      ActorContext<ReplicaHost.Command> context, NodeResources node, Set<ChunkId> suspect) {
+
     this.context = context;
     this.node = node;
-    this.promiseStore = promiseStore;
     this.suspect = suspect;
-    this.isRetired = isRetired;
     onRecovered = Step.onMessage(context, Replica.Recovered.class, this::handleRecovered);
     onDropping = Step.onMessage(context, Replica.Dropping.class, this::handleDropping);
     dropCheck = new DropCheck(context.getSystem(), node.published());
@@ -153,7 +143,6 @@ final class LocalReplicas {
     } else {
       inventory.transition(chunk, ReplicaLifecycle.ACTIVATING);
       start(chunk);
-      // If the files are gone, a buffered claim must not recreate the replica without its grants.
       stopIfEmpty(chunk);
     }
     deliverBuffered(chunk);
@@ -210,17 +199,12 @@ final class LocalReplicas {
     return has(chunk) && node.published().containsKey(chunk);
   }
 
-  boolean has(ChunkId chunk) {
+  private boolean has(ChunkId chunk) {
     return state(chunk).acceptsMessages();
   }
 
   ReplicaLifecycle state(ChunkId chunk) {
     return inventory.state(chunk);
-  }
-
-  /** Withholds all replies about a chunk until {@link #create} is called. */
-  void beginCreation(ChunkId chunk) {
-    inventory.transition(chunk, ReplicaLifecycle.CREATING);
   }
 
   /**
@@ -261,11 +245,14 @@ final class LocalReplicas {
         : Replica.persistenceIdOf(chunk).id();
   }
 
-  /** Starts a new replica whose creation is durable in the ledger. */
-  void create(ChunkInfo info) {
+  /** Starts a new replica with its first claim. */
+  void create(Replica.Claim first) {
+    ChunkInfo info = first.claim().info();
     inventory.transition(info.id(), ReplicaLifecycle.RUNNING);
     inventory.row(info.id()).isTable = info.isTable();
     start(info.id());
+    tell(info.id(), first);
+    stopIfEmpty(info.id());
   }
 
   /** Starts a replica that may have events from before. */
@@ -277,7 +264,7 @@ final class LocalReplicas {
   }
 
   /** Stops a replica that has no events once it has handled all earlier messages. */
-  void stopIfEmpty(ChunkId chunk) {
+  private void stopIfEmpty(ChunkId chunk) {
     tell(chunk, new Replica.AwaitRecovery(onRecovered));
   }
 
@@ -317,7 +304,7 @@ final class LocalReplicas {
     ChunkId chunk = replica.chunk();
     if (replica.exists()) {
       finishRecovery(chunk);
-      dropIfGone(chunk);
+
     } else if (state(chunk) != ReplicaLifecycle.QUARANTINE_STOPPING) {
       if (node.published().remove(chunk) != null) {
         // The files were removed while the replica was passivated.
@@ -361,7 +348,6 @@ final class LocalReplicas {
         health.unread(chunk, false);
         rename(chunk);
       }
-      case DROP_STOPPED -> health.unread(chunk, false);
       case DELETING -> {
         health.unread(chunk, false);
         if (previous == ReplicaLifecycle.EMPTY) {
@@ -381,10 +367,17 @@ final class LocalReplicas {
         (done, failure) -> new Step(() -> inventory.transition(chunk, ReplicaLifecycle.ABSENT)));
   }
 
-  /** Drops a replica that its owner has removed from all replica sets. */
   void drop(ReplicaHost.DropReplica command) {
     PublishedReplica replica = node.published().get(command.chunk());
     if (replica == null || !replica.replica().equals(command.replica())) {
+      return;
+    }
+    if (command.remaining().isPresent()
+        && node.metadata()
+            .find(command.chunk())
+            .filter(it -> it.allowsDrop(command.replica(), command.epoch()))
+            .isEmpty()) {
+      parkedDrops.park(command.chunk(), command);
       return;
     }
     Optional<EpochRuns> log = command.remaining().map(Remaining::log);
@@ -403,44 +396,25 @@ final class LocalReplicas {
     }
   }
 
-  /** Drops a replica again if the node stopped before it had deleted the replica's files. */
-  void dropIfGone(ChunkId chunk) {
-    PublishedReplica replica = node.published().get(chunk);
-    if (promiseStore.isLoaded()
-        && replica != null
-        && promiseStore.promises().isGone(chunk, replica.replica())) {
-      tell(chunk, new Replica.Drop(replica.promised(), Optional.empty(), onDropping));
-    }
+  /** Decides again on a drop that was ahead of the metadata image. */
+  void resumeDrop(ChunkId chunk) {
+    parkedDrops.take(chunk).ifPresent(this::drop);
   }
 
   private void handleDropping(Replica.Dropping dropping) {
-    ChunkId chunk = dropping.chunk().id();
+    ChunkId chunk = dropping.chunk();
     node.published().remove(chunk);
     if (dropping.keepsFiles()) {
       quarantine(chunk);
-      return;
-    }
-    Promises.Gone gone = new Promises.Gone(chunk, dropping.replica(), dropping.promised());
-    if (state(chunk) == ReplicaLifecycle.QUARANTINE_STOPPING) {
-      // The quarantine came first and keeps the files, but the epoch grant must still be recorded.
-      promiseStore.promise(gone, () -> {});
-      return;
-    }
-    inventory.transition(chunk, ReplicaLifecycle.DROPPING);
-    inventory.row(chunk).droppedChunk = dropping.chunk();
-    promiseStore.promise(gone, () -> onDropRecorded(chunk));
-    context.getLog().debug("Dropped replica {} of {}", dropping.replica(), chunk);
-  }
-
-  private void onDropRecorded(ChunkId chunk) {
-    inventory.transition(chunk, state(chunk).afterDropRecorded());
-    if (state(chunk) == ReplicaLifecycle.DELETING) {
-      deleteDropped(chunk);
+    } else if (state(chunk) != ReplicaLifecycle.QUARANTINE_STOPPING) {
+      inventory.transition(chunk, ReplicaLifecycle.DROPPING);
+      context.getLog().debug("Dropped the replica of {}", chunk);
     }
   }
 
+  /** What a crash leaves of the replica is not listed in the metadata, so it is dropped again. */
   private void deleteDropped(ChunkId chunk) {
-    ChunkInfo info = inventory.row(chunk).droppedChunk;
+
     ActorSystem<?> system = context.getSystem();
     String id = persistenceIdOf(chunk);
     boolean isTable = isTable(chunk);
@@ -449,18 +423,16 @@ final class LocalReplicas {
             .exceptionally(failed -> null)
             .thenCompose(next -> node.store().erase(system, id, isTable))
             .thenCompose(done -> node.deleteBlobs(system, chunk, isTable));
-    context.pipeToSelf(deletions, (done, failure) -> new Step(() -> onDeleted(info, failure)));
+    context.pipeToSelf(deletions, (done, failure) -> new Step(() -> onDeleted(chunk, failure)));
   }
 
   /**
    * Retries a failed deletion, because no new replica of the chunk can be created until it
    * succeeds.
    */
-  private void onDeleted(ChunkInfo info, Throwable failure) {
-    ChunkId chunk = info.id();
+  private void onDeleted(ChunkId chunk, Throwable failure) {
     if (failure == null) {
       inventory.transition(chunk, ReplicaLifecycle.ABSENT);
-      promiseStore.forget(info, any -> isRetired.test(any) && !state(any.id()).isPendingDeletion());
       return;
     }
     context
@@ -479,21 +451,11 @@ final class LocalReplicas {
       deliverBuffered(chunk);
     }
     health.unread(chunk, true);
-    if (!isDamaged
-        || !node.store().onDisk()
-        || !promiseStore.isLoaded()
-        || ++inventory.row(chunk).corruptRecoveries % MAX_CORRUPT_RECOVERIES != 0) {
-      return;
-    }
-    Optional<ReplicaId> created = promiseStore.promises().createdFor(chunk);
-    if (created.isEmpty() && promiseStore.promises().hadReplica(chunk)) {
-      // The file is a leftover of a dropped replica, so no other replica needs to be consulted.
-      quarantine(chunk);
-    } else if (created.isPresent() && context.getChild(QUARANTINE + chunk).isEmpty()) {
-      context.spawn(
-          Quarantine.create(chunk, created.get(), isTable(chunk), context.getSelf()),
-          QUARANTINE + chunk,
-          DispatcherSelector.fromConfig("ringo.store.dispatcher"));
+    if (isDamaged
+        && node.store().onDisk()
+        && ++inventory.row(chunk).corruptRecoveries % MAX_CORRUPT_RECOVERIES == 0
+        && context.getChild(QUARANTINE + chunk).isEmpty()) {
+      context.spawn(Quarantine.create(chunk, node, context.getSelf()), QUARANTINE + chunk);
     }
   }
 
@@ -528,32 +490,7 @@ final class LocalReplicas {
         .getLog()
         .error(
             "The replica of {} was quarantined as {}; its large values are retained", chunk, name);
-    markLostIfCreated(chunk);
-  }
-
-  /**
-   * Marks as lost a replica that was created here and never dropped, because its files are gone.
-   */
-  void markLostIfCreated(ChunkId chunk) {
-    Optional<ReplicaId> created = promiseStore.promises().createdFor(chunk);
-    // While leftover files are being deleted, the loss is left to the owner's next retry.
-    if (created.isEmpty() || state(chunk).isPendingDeletion()) {
-      return;
-    }
-    context
-        .getLog()
-        .error(
-            "The files of replica {} of {} are lost, unless the node stopped while creating"
-                + " them",
-            created.get(),
-            chunk);
-    inventory.transition(chunk, ReplicaLifecycle.RECORDING_LOSS);
-    promiseStore.promise(
-        new Promises.Gone(chunk, created.get(), promiseStore.promises().floorOf(chunk)),
-        () -> {
-          inventory.transition(chunk, ReplicaLifecycle.ABSENT);
-          // The owner does not know of the loss, and may have to be woken.
-          suspect.add(chunk);
-        });
+    // The owner does not know of the loss, and may have to be woken.
+    suspect.add(chunk);
   }
 }

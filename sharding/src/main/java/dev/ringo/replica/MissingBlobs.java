@@ -7,7 +7,6 @@ import dev.ringo.replication.Batch;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog.Appended;
 import dev.ringo.replication.ReplicaLog.Event;
-import dev.ringo.replication.ReplicaSet;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
@@ -16,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,7 +63,7 @@ final class MissingBlobs {
   /**
    * Whether an append is missing blobs. Requests them; {@link #pulled} returns the append later.
    */
-  boolean areMissingFor(Replica.Append append, Event event, ReplicaSet replicas) {
+  boolean areMissingFor(Replica.Append append, Event event, Supplier<List<ReplicaId>> replicas) {
     List<BlobRef> missing = missingIn(event);
     if (missing.isEmpty()) {
       waiting = null;
@@ -80,7 +80,7 @@ final class MissingBlobs {
       return true;
     }
     long now = System.nanoTime();
-    List<NodeId> nodes = replicas.members().stream().map(ReplicaId::node).toList();
+    List<NodeId> nodes = replicas.get().stream().map(ReplicaId::node).toList();
     for (BlobRef value : missing) {
       Long since = pulling.get(value.name());
       if (blobs.isPresent() && (since == null || now - since > RETRY_INTERVAL.toNanos())) {

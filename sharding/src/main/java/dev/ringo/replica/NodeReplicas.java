@@ -69,8 +69,7 @@ final class NodeReplicas extends ConcurrentSkipListMap<ChunkId, PublishedReplica
         && before.isClosed() == after.isClosed()
         && (before.lag() == 0) == (after.lag() == 0)
         && before.replica().equals(after.replica())
-        && before.promised().equals(after.promised())
-        && before.replicaSetAt().equals(after.replicaSetAt());
+        && before.promised().equals(after.promised());
   }
 
   @Override

@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The resources that the replicas of a node share.
@@ -22,12 +21,8 @@ record NodeResources(
     NodeReplicas published,
     StorageLimit limit,
     Optional<LocalBlobs> blobs,
-    Set<ChunkId> active) {
-
-  NodeResources(
-      NodeStore store, NodeReplicas published, StorageLimit limit, Optional<LocalBlobs> blobs) {
-    this(store, published, limit, blobs, ConcurrentHashMap.newKeySet());
-  }
+    Set<ChunkId> active,
+    HostMetadata metadata) {
 
   /** Deletes the leftovers of a replica that was deleted before startup. */
   public CompletionStage<Void> deleteLeftovers(ActorSystem<?> system, ChunkId chunk, String id) {

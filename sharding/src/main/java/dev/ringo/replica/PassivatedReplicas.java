@@ -5,7 +5,6 @@ import akka.actor.typed.DispatcherSelector;
 import dev.ringo.journal.EntryFile;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.OpenFiles;
-import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.storage.log.StoredLog;
 import java.io.IOException;
@@ -109,11 +108,10 @@ final class PassivatedReplicas {
   }
 
   private PublishedReplica toReplica(ChunkId chunk, InventoryRow row, long started) {
-    ReplicaSetAt set = row.replicaSetAt();
+
     return new PublishedReplica(
         intern(row.replica()),
         intern(row.info().at(0)).at(row.info().number()),
-        new ReplicaSetAt(set.position(), intern(set.replicas()), intern(set.forced())),
         row.promised(),
         row.log(),
         row.committed(),

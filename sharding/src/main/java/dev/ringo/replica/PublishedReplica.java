@@ -1,13 +1,12 @@
 package dev.ringo.replica;
 
+import dev.ringo.catalog.ChunkStates;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
-import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.ReplicaId;
-import dev.ringo.replication.ReplicaSet;
-import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.storage.log.LocalLog;
 import dev.ringo.storage.log.StoredLog;
 import dev.ringo.storage.log.TableLog;
@@ -32,7 +31,6 @@ import java.util.Optional;
 public record PublishedReplica(
     ReplicaId replica,
     ChunkInfo info,
-    ReplicaSetAt replicaSetAt,
     Epoch promised,
     EpochRuns log,
     long committed,
@@ -47,7 +45,6 @@ public record PublishedReplica(
   public PublishedReplica(
       ReplicaId replica,
       ChunkInfo info,
-      ReplicaSetAt replicaSetAt,
       Epoch promised,
       EpochRuns log,
       long committed,
@@ -59,7 +56,6 @@ public record PublishedReplica(
     this(
         replica,
         info,
-        replicaSetAt,
         promised,
         log,
         committed,
@@ -93,33 +89,17 @@ public record PublishedReplica(
     return isClosed || (isSealed() && seal < committed) ? seal : committed;
   }
 
-  public ReplicaSet replicas() {
-    return replicaSetAt.replicas();
-  }
-
   /**
    * Whether the replica may serve reads without the owner. One that is catching up is missing
-   * entries, and one that has not yet learned the commit index would report none.
+   * entries, and one that has not yet learned the commit index would report none. A closed one may
+   * have diverged in an unclean election.
    */
-  public boolean canServeWithoutOwner() {
-    boolean isComplete = info.isTable() ? table().isComplete() : !hasUnresolvedTail();
-    return isClosed || (isComplete && committed > 0 && replicas().contains(replica));
-  }
-
-  /**
-   * Whether the chunk had a forced recovery, so that a forgotten replica may have entries that this
-   * replica is missing.
-   */
-  public boolean hadForcedRecovery() {
-    return !replicaSetAt.forced().equals(LogPosition.ORIGIN);
-  }
-
-  /**
-   * Whether the domain has continued in the next chunk, and the end of this one is not known yet,
-   * because most of its replicas are absent.
-   */
-  public boolean hasUnresolvedTail() {
-    return !info.isTable() && promised.isFinal() && !isClosed;
+  public boolean canServeWithoutOwner(ChunkStates states) {
+    Optional<ChunkState> state = states.find(info.id());
+    boolean isInSync = state.filter(it -> it.inSync().contains(replica)).isPresent();
+    return isClosed
+        ? isInSync || state.filter(ChunkState::mayHaveLostEntries).isEmpty()
+        : isInSync && committed > 0 && (!info.isTable() || table().isComplete());
   }
 
   /**

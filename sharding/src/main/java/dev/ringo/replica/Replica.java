@@ -18,7 +18,6 @@ import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.FileSnapshots;
 import dev.ringo.journal.StagedEvents;
 import dev.ringo.replication.Batch;
-import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.Protocol;
@@ -27,7 +26,6 @@ import dev.ringo.replication.ReplicaLog;
 import dev.ringo.replication.ReplicaLog.Appended;
 import dev.ringo.replication.ReplicaLog.Event;
 import dev.ringo.ring.ChunkId;
-import dev.ringo.rpc.ControlMessage;
 import dev.ringo.rpc.DataMessage;
 import dev.ringo.storage.index.IndexFile;
 import dev.ringo.storage.log.EntryStore;
@@ -69,8 +67,9 @@ public final class Replica extends ReplicaActor<ReplicaState> {
           RewriteInstalled,
           AwaitAppends {}
 
-  public record Claim(Protocol.Claim claim, ActorRef<ClaimReply> replyTo)
-      implements Command, ControlMessage {}
+  /** A claim that the host has checked; {@code mayCreate} if the replica need not exist yet. */
+  record Claim(Protocol.Claim claim, boolean mayCreate, ActorRef<ClaimReply> replyTo)
+      implements Command {}
 
   /** The reply to a claim, with the actor to send appends to. */
   public record ClaimReply(Protocol.ClaimReply reply, ActorRef<Append> replica)
@@ -122,7 +121,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
       implements Command {}
 
   /** The replica is stopping, and its files have to be erased or quarantined after that. */
-  public record Dropping(ChunkInfo chunk, ReplicaId replica, Epoch promised, boolean keepsFiles) {}
+  public record Dropping(ChunkId chunk, boolean keepsFiles) {}
 
   /** Asks a replica whether it has events. Without any, it stops. */
   public record AwaitRecovery(ActorRef<Recovered> replyTo) implements Command {}
@@ -201,9 +200,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   /** Whether the replica is among the node's {@link PartialReplicas}. */
   private boolean isPartial;
 
-  /**
-   * Whether the replica once had all committed entries, so that its owner may promote it to voter.
-   */
+  /** Whether the replica once had all committed entries, so that its owner may admit it. */
   private boolean hasCaughtUp;
 
   private long recoveredNanos;
@@ -429,8 +426,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
 
   @Override
   boolean mustWait(ReplicaState state, Append command, Event event) {
-    boolean areMissing =
-        missingBlobs.areMissingFor(command, event, state.log().replicaSet().replicas());
+    boolean areMissing = missingBlobs.areMissingFor(command, event, this::listedReplicas);
     // A replica that is waiting for a blob must not hold up others, since the blob may be lost.
     boolean isFull =
         areMissing
@@ -444,10 +440,10 @@ public final class Replica extends ReplicaActor<ReplicaState> {
 
   /** Only a new replica on disk may have to wait for others: no commit waits for it yet. */
   private boolean mayGrow(ReplicaState state, Protocol.Append append, Appended event) {
-    boolean isLearner = !state.log().replicaSet().replicas().contains(state.log().self());
+
     PartialReplicas partial = node.limit().partial();
     hasCaughtUp |= append.end().index() >= append.committed();
-    if (isLearner && index.isPresent() && !hasCaughtUp) {
+    if (!hasCaughtUp && index.isPresent() && !listedReplicas().contains(state.log().self())) {
       isPartial = true;
       return partial.grow(chunk, state.counted(), sizeOf(event.batches()), System.nanoTime());
     } else if (isPartial) {

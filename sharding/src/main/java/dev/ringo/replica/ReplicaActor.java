@@ -28,7 +28,9 @@ import dev.ringo.replica.Replica.Dropping;
 import dev.ringo.replica.Replica.Recovered;
 import dev.ringo.replica.Replica.Reload;
 import dev.ringo.replication.Batch;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.Protocol;
+import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog.Appended;
 import dev.ringo.replication.ReplicaLog.Event;
 import dev.ringo.ring.ChunkId;
@@ -132,7 +134,15 @@ abstract class ReplicaActor<S extends StoredReplicaState>
   }
 
   private Effect<PersistedEvent, S> onClaim(S state, Claim command) {
-    if (!state.log().isOrMayBe(command.claim().replica())) {
+    if (!command.mayCreate() && !command.claim().replica().equals(state.log().self())) {
+      command
+          .replyTo()
+          .tell(
+              new ClaimReply(
+                  new Protocol.ReplicaGone(command.claim().epoch()),
+                  context.getSystem().deadLetters()));
+      return Effect().none();
+    } else if (!state.log().isOrMayBe(command.claim().replica())) {
       // The owner wants another replica on this node, and this one is not dropped yet.
       return Effect().none();
     }
@@ -222,8 +232,21 @@ abstract class ReplicaActor<S extends StoredReplicaState>
     long bytes = sizeOf(batches);
     return node.limit().hasRoom(SpaceUse.REPLICATION, bytes)
         || (node.limit().hasRoom(SpaceUse.COMMIT, bytes)
-            && (state.log().mayBlockCommit(append)
+            && ((state.log().mayBlockCommit(append) && isNeededForCommits(state))
                 || ReserveRule.admitsAll(state.log().info(), batches)));
+  }
+
+  /** After an unclean election, any replica may have to become the first one in sync. */
+  private boolean isNeededForCommits(S state) {
+    return node.metadata()
+        .find(chunk)
+        .filter(it -> it.inSync().isEmpty() || it.inSync().contains(state.log().self()))
+        .isPresent();
+  }
+
+  /** Looks up the chunk's replicas, without learners. Too slow for every append. */
+  final List<ReplicaId> listedReplicas() {
+    return node.metadata().find(chunk).map(ChunkState::replicas).orElse(List.of());
   }
 
   /** Returns the bytes that batches count against the node's limit. */
@@ -257,14 +280,7 @@ abstract class ReplicaActor<S extends StoredReplicaState>
       return Effect().none();
     }
     state.release();
-    command
-        .replyTo()
-        .tell(
-            new Dropping(
-                state.log().info(),
-                state.log().self(),
-                state.log().promised(),
-                hasDiverged && node.store().onDisk()));
+    command.replyTo().tell(new Dropping(chunk, hasDiverged && node.store().onDisk()));
     return Effect().stop();
   }
 

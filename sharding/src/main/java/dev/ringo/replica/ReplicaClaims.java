@@ -5,19 +5,13 @@ import akka.actor.typed.javadsl.ActorContext;
 import dev.ringo.replica.ReplicaHost.ClaimReplica;
 import dev.ringo.replica.ReplicaHost.FindReplica;
 import dev.ringo.replica.ReplicaHost.FindReplicaReply;
-import dev.ringo.replica.memory.Promises;
-import dev.ringo.replication.ChunkInfo;
-import dev.ringo.replication.Epoch;
+import dev.ringo.replication.ChunkState;
+import dev.ringo.replication.ClaimDecision;
 import dev.ringo.replication.Protocol;
 import dev.ringo.replication.Protocol.ClaimReply;
-import dev.ringo.replication.ReplicaId;
-import dev.ringo.replication.Survey;
-import dev.ringo.replication.Survey.Found;
 import dev.ringo.ring.ChunkId;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /**
  * Handles owners' requests to find or claim this node's replica of a chunk. A claim creates the
@@ -25,118 +19,64 @@ import java.util.function.Predicate;
  *
  * @param suspect receives the chunks whose owner claims a different replica from the one the node
  *     has
- * @param isRetired see {@link ReplicaHost#create}
  */
 record ReplicaClaims(
     ActorContext<ReplicaHost.Command> context,
     NodeResources node,
-    PromiseStore promiseStore,
     LocalReplicas replicas,
     Set<ChunkId> suspect,
-    Predicate<ChunkInfo> isRetired) {
-
-  /** How long a reply waits for its reservation to be persisted. */
-  private static final Duration DISK_TIMEOUT = Duration.ofSeconds(2);
+    ParkedRequests<ClaimReplica> parked) {
 
   void find(FindReplica request) {
     ChunkId chunk = request.chunk();
-    boolean isLost = !replicas.has(chunk) && promiseStore.promises().createdFor(chunk).isPresent();
-    if (!promiseStore.canPromise() || replicas.state(chunk).withholdsReplies()) {
-      return;
-    } else if (isLost) {
-      replicas.markLostIfCreated(chunk);
-    } else if (request.creation().isPresent() && !replicas.has(chunk)) {
-      reserve(request, request.creation().get());
+    Optional<FindReplicaReply.Found> found =
+        node.published()
+            .replicaOf(chunk)
+            .map(
+                it ->
+                    new FindReplicaReply.Found(
+                        it.replica(), it.log(), it.isClosed(), it.entries().damageCount() > 0));
+    if (found.isPresent() || replicas.state(chunk) == ReplicaLifecycle.ABSENT) {
+      request.replyTo().tell(new FindReplicaReply(found));
     } else {
-      reply(request);
+      replicas.activate(chunk);
     }
-  }
-
-  /**
-   * Reserves the epoch of a creation and replies. A creation needs replies from all nodes, so one
-   * unwritable disk would block every creation. If persisting times out, the reservation is kept in
-   * memory and may be lost on restart.
-   */
-  private void reserve(FindReplica request, Epoch epoch) {
-    Promises.Reserved reserved = new Promises.Reserved(request.chunk(), epoch);
-    if (promiseStore.isWaiting(reserved)) {
-      // A retry. Writing again would make the subsequent claim wait for a second write.
-      return;
-    }
-    long sequence = promiseStore.promise(reserved, () -> reply(request));
-    if (node.store().onDisk()) {
-      context.scheduleOnce(
-          DISK_TIMEOUT,
-          context.getSelf(),
-          new ReplicaHost.Step(() -> promiseStore.continueWithoutWaiting(sequence)));
-    }
-  }
-
-  private void reply(FindReplica request) {
-    Optional<PublishedReplica> localReplica =
-        Optional.ofNullable(node.published().get(request.chunk()));
-    if (localReplica.isEmpty() && replicas.has(request.chunk())) {
-      // The replica has not read its events yet, or not persisted its first claim.
-      replicas.activate(request.chunk());
-      return;
-    }
-    NodeStore store = node.store();
-    ReplicaId replica =
-        localReplica
-            .map(PublishedReplica::replica)
-            .orElseGet(
-                () -> promiseStore.promises().creatable(request.chunk(), store.node(), store.id()));
-    Optional<Found> found =
-        localReplica.map(local -> new Found(local.info(), local.replicaSetAt(), local.promised()));
-    Survey.Answer reply =
-        new Survey.Answer(replica, found, promiseStore.promises().floorOf(request.chunk()));
-    int damaged = localReplica.map(local -> local.entries().damageCount()).orElse(0);
-    request.replyTo().tell(new FindReplicaReply(request.survey(), reply, damaged));
   }
 
   void claim(ClaimReplica command) {
     Protocol.Claim claim = command.claim();
     ChunkId chunk = claim.info().id();
-    if (!promiseStore.canPromise()
-        || replicas.state(chunk).isPendingDeletion()
-        || replicas.state(chunk).withholdsReplies()) {
-      return;
+    Optional<ChunkState> state = node.metadata().find(chunk);
+    switch (ClaimDecision.of(claim, state, node.store().id())) {
+      case WAIT -> parked.park(chunk, command);
+      case REFUSE ->
+          refuse(command, new Protocol.ClaimRefused(claim.epoch(), state.orElseThrow().epoch()));
+      case GONE -> refuse(command, new Protocol.ReplicaGone(claim.epoch()));
+      case OPEN -> open(chunk, command, false);
+      case OPEN_OR_CREATE -> open(chunk, command, true);
     }
-    boolean hasReplica = replicas.has(chunk);
-    Optional<ClaimReply> refusal =
-        promiseStore.promises().refusal(claim, node.store().id(), hasReplica);
-    if (refusal.isPresent()) {
-      refuse(command, refusal.get());
-    } else if (!hasReplica && isRetired.test(claim.info()) && isExpectedToExist(claim)) {
-      refuse(command, new Protocol.ReplicaGone(claim.epoch()));
-    } else if (hasReplica) {
-      Optional.ofNullable(node.published().get(chunk))
-          .filter(localReplica -> !localReplica.replica().equals(claim.replica()))
+  }
+
+  /** Decides again on a claim that was ahead of the metadata image. */
+  void resume(ChunkId chunk) {
+    parked.take(chunk).ifPresent(this::claim);
+  }
+
+  private void open(ChunkId chunk, ClaimReplica command, boolean mayCreate) {
+    Protocol.Claim claim = command.claim();
+    Replica.Claim forwarded = new Replica.Claim(claim, mayCreate, command.replyTo());
+    if (replicas.state(chunk) != ReplicaLifecycle.ABSENT) {
+      node.published()
+          .replicaOf(chunk)
+          .filter(local -> !local.replica().equals(claim.replica()))
           .ifPresent(another -> suspect.add(chunk));
-      forward(command);
-    } else if (promiseStore.promises().createdFor(chunk).isPresent()) {
-      replicas.markLostIfCreated(chunk);
+      // Only an actor that has read the files replies.
+      replicas.tell(chunk, forwarded);
+    } else if (mayCreate) {
+      replicas.create(forwarded);
     } else {
-      replicas.beginCreation(chunk);
-      promiseStore.promise(new Promises.Made(chunk, claim.replica()), () -> create(command));
+      refuse(command, new Protocol.ReplicaGone(claim.epoch()));
     }
-  }
-
-  /** Whether the owner expects the replica to exist already, rather than intending to create it. */
-  private static boolean isExpectedToExist(Protocol.Claim claim) {
-    return claim.round() > 0 || claim.replicaSet().replicas().contains(claim.replica());
-  }
-
-  private void create(ClaimReplica command) {
-    replicas.create(command.claim().info());
-    forward(command);
-    replicas.stopIfEmpty(command.claim().info().id());
-  }
-
-  private void forward(ClaimReplica command) {
-    ChunkId chunk = command.claim().info().id();
-    promiseStore.promises().releaseReservation(chunk);
-    replicas.tell(chunk, new Replica.Claim(command.claim(), command.replyTo()));
   }
 
   private void refuse(ClaimReplica command, ClaimReply reply) {

@@ -8,15 +8,11 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.japi.function.Function;
-import dev.ringo.replica.memory.NodeMemory;
-import dev.ringo.replica.memory.Promises;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.Protocol;
 import dev.ringo.replication.ReplicaId;
-import dev.ringo.replication.ReplicaSetAt;
-import dev.ringo.replication.Survey;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.ChunkSpan;
 import dev.ringo.ring.DomainName;
@@ -25,7 +21,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /** The host of a node's replicas, which also answers for replicas that the node does not have. */
 public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
@@ -43,30 +38,25 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
           Reload,
           ForReplica,
           QuarantineReplica,
-          PromisesDamaged,
           Step {}
 
-  /**
-   * Asks whether this node has a replica of a chunk.
-   *
-   * @param creation the epoch of an owner that creates the chunk if no node has it
-   */
-  public record FindReplica(
-      ChunkId chunk, long survey, Optional<Epoch> creation, ActorRef<FindReplicaReply> replyTo)
-      implements Command {}
+  /** Asks for this node's replica of a chunk. One that cannot be read yet causes no reply. */
+  public record FindReplica(ChunkId chunk, ActorRef<FindReplicaReply> replyTo) implements Command {}
 
-  /** The reply, with the number of known damaged locations in the replica. */
-  public record FindReplicaReply(long survey, Survey.Answer answer, int damaged)
-      implements ControlMessage {}
+  public record FindReplicaReply(Optional<Found> found) implements ControlMessage {
+
+    /** A readable replica, and whether it has known damage. */
+    public record Found(ReplicaId replica, EpochRuns log, boolean isClosed, boolean isDamaged) {}
+  }
 
   /** Claims a replica for an owner. Creates it if it is new, but not if it was lost or dropped. */
   public record ClaimReplica(Protocol.Claim claim, ActorRef<Replica.ClaimReply> replyTo)
       implements Command {}
 
   /**
-   * Drops a replica that the owner of an epoch has removed from all replica sets.
+   * Drops a replica for the owner of an epoch, once the node's metadata image does not list it.
    *
-   * @param remaining empty if the entries are not needed
+   * @param remaining empty if the chunk was deleted or has expired
    */
   public record DropReplica(
       ReplicaId replica, ChunkId chunk, Epoch epoch, Optional<Remaining> remaining)
@@ -106,10 +96,10 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
     /**
      * The state of a replica.
      *
-     * @param list the newest replica set that it knows
+     * @param list the chunk's replicas in the node's metadata image
      * @param open whether the chunk accepts more entries
      * @param closing whether it has the seal, but does not know yet that the next chunk exists
-     * @param counts whether the replica is in that set. If not, it is catching up or about to be
+     * @param counts whether the replica is in sync. If not, it is catching up or about to be
      *     dropped
      * @param owner whether the chunk's owner is on this node, and serves requests
      * @param last last index of the replica's log
@@ -124,7 +114,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
         ChunkInfo info,
         boolean open,
         boolean closing,
-        ReplicaSetAt list,
+        List<ReplicaId> list,
         boolean counts,
         boolean owner,
         long entries,
@@ -169,11 +159,6 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
       int activeReplicas)
       implements ControlMessage {}
 
-  /** Makes the node write its promises again from memory, as their file is damaged. */
-  public enum PromisesDamaged implements Command {
-    INSTANCE
-  }
-
   /** A task for the host's thread. */
   record Step(Runnable step) implements Command {
 
@@ -184,35 +169,19 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
     }
   }
 
-  private final PromiseStore promiseStore;
-  private final LostPromises lostPromises = new LostPromises();
-  private final NodeResources node;
   private final LocalReplicas replicas;
   private final ReplicaClaims claims;
   private final ReplicaReport report;
 
   private ReplicaHost(
-      ActorContext<Command> context,
-      NodeResources node,
-      Set<ChunkId> owned,
-      Set<ChunkId> suspect,
-      Predicate<ChunkInfo> isRetired) {
+      ActorContext<Command> context, NodeResources node, Set<ChunkId> owned, Set<ChunkId> suspect) {
     super(context);
-    this.node = node;
-    promiseStore =
-        node.store().onDisk()
-            ? new PromiseStore(new Promises(), Optional.of(ledger()))
-            : new PromiseStore(NodeMemory.get(context.getSystem()).promises(), Optional.empty());
-    replicas = new LocalReplicas(context, node, promiseStore, suspect, isRetired);
-    claims = new ReplicaClaims(context, node, promiseStore, replicas, suspect, isRetired);
+    replicas = new LocalReplicas(context, node, suspect);
+    claims = new ReplicaClaims(context, node, replicas, suspect, new ParkedRequests<>());
     report = new ReplicaReport(node, owned, StoreHealth.get(context.getSystem()));
+    ActorRef<Command> self = context.getSelf();
+    node.metadata().subscribe(chunk -> self.tell(new Step(() -> onStateChanged(chunk))));
     replicas.startAll();
-  }
-
-  private ActorRef<PromiseLedger.Command> ledger() {
-    ActorRef<PromiseLedger.LedgerReply> reply =
-        Step.onMessage(getContext(), PromiseLedger.LedgerReply.class, this::onLedgerReply);
-    return getContext().spawn(PromiseLedger.create(reply), "promises");
   }
 
   /**
@@ -220,18 +189,11 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
    *
    * @param owned the chunks that owners on this node serve; thread-safe
    * @param suspect receives the chunks whose replica here may be wrong or lost; thread-safe
-   * @param isRetired whether a chunk is so old that no owner may create it any more. The node
-   *     forgets its dropped replicas then, and refuses to create replicas that owners expect to
-   *     exist
    */
   public static Behavior<Command> create(
-      NodeResources node,
-      Set<ChunkId> owned,
-      Set<ChunkId> suspect,
-      Predicate<ChunkInfo> isRetired) {
+      NodeResources node, Set<ChunkId> owned, Set<ChunkId> suspect) {
     return Behaviors.supervise(
-            Behaviors.<Command>setup(
-                context -> new ReplicaHost(context, node, owned, suspect, isRetired)))
+            Behaviors.<Command>setup(context -> new ReplicaHost(context, node, owned, suspect)))
         .onFailure(SupervisorStrategy.resume());
   }
 
@@ -249,7 +211,6 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
         .onMessage(
             ForReplica.class, handler(message -> replicas.tell(message.chunk(), message.command())))
         .onMessage(QuarantineReplica.class, handler(it -> replicas.quarantine(it.chunk())))
-        .onMessage(PromisesDamaged.class, handler(damaged -> promiseStore.rewrite()))
         .onMessage(Step.class, handler(message -> message.step().run()))
         .build();
   }
@@ -262,14 +223,8 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
     };
   }
 
-  private void onLedgerReply(PromiseLedger.LedgerReply reply) {
-    if (reply instanceof PromiseLedger.Loaded loaded) {
-      promiseStore.onLedgerReply(loaded);
-      List.copyOf(node.published().keySet()).forEach(replicas::dropIfGone);
-    } else if (reply instanceof PromiseLedger.Persisted persisted) {
-      promiseStore.onLedgerReply(persisted);
-    } else if (reply instanceof PromiseLedger.Unreadable unreadable) {
-      lostPromises.onUnreadable(getContext().getSystem(), unreadable.failure());
-    }
+  private void onStateChanged(ChunkId chunk) {
+    replicas.resumeDrop(chunk);
+    claims.resume(chunk);
   }
 }

@@ -1,7 +1,6 @@
 package dev.ringo.replica;
 
 import akka.actor.typed.ActorRef;
-import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.ChunkId;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,9 +20,6 @@ final class ReplicaInventory {
 
     /** Valid in the states that {@link ReplicaLifecycle#hasActor have an actor}. */
     ActorRef<Replica.Command> actor;
-
-    /** The chunk's parameters. Set when the replica is dropped. */
-    ChunkInfo droppedChunk;
 
     /** The number of recoveries that failed because of corrupt data. */
     int corruptRecoveries;

@@ -7,22 +7,20 @@ import java.util.Set;
  * The states of a replica on its node, and the legal transitions between them. The main paths are:
  *
  * <pre>
- *   create      ABSENT -> CREATING -> RUNNING
+ *   create      ABSENT -> RUNNING
  *   node start  ABSENT -> PASSIVATED, or ABSENT -> QUEUED -> RECOVERING -> RUNNING
  *   idle        RUNNING -> PASSIVATING -> PASSIVATION_STOPPING -> RELEASING -> PASSIVATED
  *   activate    PASSIVATED -> ACTIVATING -> RUNNING
  *   no events   RECOVERING -> EMPTY -> DELETING -> ABSENT
  *   failure     RUNNING -> RESTARTED, or RUNNING -> RESTART_BACKOFF -> RECOVERING
- *   drop        RUNNING -> DROPPING -> DROP_RECORDED or DROP_STOPPED -> DELETING -> ABSENT
+ *   drop        RUNNING -> DROPPING -> DELETING -> ABSENT
  *   quarantine  RUNNING -> QUARANTINE_STOPPING -> QUARANTINING -> ABSENT
- *   lost files  ABSENT -> RECORDING_LOSS -> ABSENT
  * </pre>
  */
 enum ReplicaLifecycle {
   /** The node has no replica of the chunk. */
   ABSENT,
-  /** The creation is being written to the ledger. */
-  CREATING,
+
   /** The replica has files from an earlier run, and waits for its turn to recover. */
   QUEUED,
   /** The actor was asked to stop because it is idle. */
@@ -47,31 +45,24 @@ enum ReplicaLifecycle {
   RESTART_BACKOFF,
   /** The actor found no events and is stopping. */
   EMPTY,
-  /** The replica was dropped. The actor is stopping and the drop is being written to the ledger. */
+  /** The replica was dropped. The actor is stopping. */
   DROPPING,
-  /** The drop is in the ledger, but the actor has not terminated yet. */
-  DROP_RECORDED,
-  /** The actor has terminated, but the drop is not in the ledger yet. */
-  DROP_STOPPED,
   /** The files are being deleted. */
   DELETING,
   /** The actor is stopping so that its files can be quarantined. */
   QUARANTINE_STOPPING,
   /** The files are being renamed. */
-  QUARANTINING,
-  /** The files are missing, and the loss is being written to the ledger. */
-  RECORDING_LOSS;
+  QUARANTINING;
 
   private Set<ReplicaLifecycle> successors() {
     return switch (this) {
-      case ABSENT -> EnumSet.of(CREATING, QUEUED, PASSIVATED, RECOVERING, RECORDING_LOSS);
+      case ABSENT -> EnumSet.of(RUNNING, QUEUED, PASSIVATED, RECOVERING);
       case PASSIVATING ->
           EnumSet.of(PASSIVATION_STOPPING, RESTARTED, DROPPING, QUARANTINE_STOPPING);
       case PASSIVATION_STOPPING -> EnumSet.of(RELEASING);
       case RELEASING -> EnumSet.of(PASSIVATED);
       case PASSIVATED -> EnumSet.of(ACTIVATING);
       case ACTIVATING -> EnumSet.of(RUNNING, EMPTY, RESTART_BACKOFF, DROPPING, QUARANTINE_STOPPING);
-      case CREATING -> EnumSet.of(RUNNING);
       case RECOVERING ->
           EnumSet.of(RUNNING, EMPTY, RESTARTED, RECOVERY_BACKOFF, DROPPING, QUARANTINE_STOPPING);
       case RUNNING ->
@@ -79,11 +70,10 @@ enum ReplicaLifecycle {
       case RESTARTED -> EnumSet.of(PASSIVATING, RESTARTED, DROPPING, QUARANTINE_STOPPING);
       case QUEUED, RECOVERY_BACKOFF, RESTART_BACKOFF -> EnumSet.of(RECOVERING);
       case EMPTY -> EnumSet.of(DELETING, RESTARTED, QUARANTINE_STOPPING);
-      case DROPPING -> EnumSet.of(DROP_RECORDED, DROP_STOPPED);
-      case DROP_RECORDED, DROP_STOPPED -> EnumSet.of(DELETING);
+      case DROPPING -> EnumSet.of(DELETING);
       case QUARANTINE_STOPPING -> EnumSet.of(QUARANTINING);
       case QUARANTINING -> EnumSet.of(ABSENT, RUNNING);
-      case DELETING, RECORDING_LOSS -> EnumSet.of(ABSENT);
+      case DELETING -> EnumSet.of(ABSENT);
     };
   }
 
@@ -105,26 +95,15 @@ enum ReplicaLifecycle {
       case PASSIVATION_STOPPING -> RELEASING;
       // The published state predates this actor, so it does not prove that the files still exist.
       case ACTIVATING -> RESTART_BACKOFF;
-      case DROPPING -> DROP_STOPPED;
-      case DROP_RECORDED -> DELETING;
+      case DROPPING -> DELETING;
       case QUARANTINE_STOPPING -> QUARANTINING;
       default -> throw new IllegalStateException("A replica has no actor in state " + this);
     };
   }
 
-  /** Returns the state that follows once the drop is durable in the ledger. */
-  ReplicaLifecycle afterDropRecorded() {
-    return switch (this) {
-      case DROPPING -> DROP_RECORDED;
-      case DROP_STOPPED -> DELETING;
-      default -> throw new IllegalStateException("No drop is being recorded in state " + this);
-    };
-  }
-
   boolean hasActor() {
     return switch (this) {
-      case RECOVERING, RUNNING, RESTARTED, EMPTY, DROPPING, DROP_RECORDED, QUARANTINE_STOPPING ->
-          true;
+      case RECOVERING, RUNNING, RESTARTED, EMPTY, DROPPING, QUARANTINE_STOPPING -> true;
       case PASSIVATING, PASSIVATION_STOPPING, ACTIVATING -> true;
       default -> false;
     };
@@ -146,20 +125,6 @@ enum ReplicaLifecycle {
 
   boolean isReplaying() {
     return this == RECOVERING || this == ACTIVATING;
-  }
-
-  /** Whether the replica's existence is undecided, so that surveys and claims get no reply. */
-  boolean withholdsReplies() {
-    return switch (this) {
-      case CREATING, RECOVERY_BACKOFF, RESTART_BACKOFF -> true;
-      case QUARANTINE_STOPPING, QUARANTINING, RECORDING_LOSS -> true;
-      default -> false;
-    };
-  }
-
-  /** Whether files must be deleted before another replica of the chunk can be created. */
-  boolean isPendingDeletion() {
-    return this == DROPPING || this == DROP_RECORDED || this == DROP_STOPPED || this == DELETING;
   }
 
   /** Whether the node's startup check must wait for this replica. */

@@ -15,6 +15,7 @@ import dev.ringo.format.CodecTag;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.Protocol;
 import dev.ringo.replication.Protocol.Confirmed;
 import dev.ringo.replication.ReplicaId;
@@ -198,6 +199,7 @@ public final class ReplicaReader {
       DispatcherSelector.fromConfig("ringo.store.dispatcher");
 
   private final Function<ChunkId, PublishedReplica> published;
+  private final Function<ChunkId, Optional<ChunkState>> registeredState;
   private final ActorSystem<?> system;
 
   private final ActorRef<TableScans.Message> scans;
@@ -206,7 +208,10 @@ public final class ReplicaReader {
   private final ActorRef<TableWatchRequest> listings;
 
   private ReplicaReader(
-      Function<ChunkId, PublishedReplica> published, ActorContext<Command> context) {
+      Function<ChunkId, PublishedReplica> published,
+      Function<ChunkId, Optional<ChunkState>> registeredState,
+      ActorContext<Command> context) {
+    this.registeredState = registeredState;
     this.published = published;
     this.system = context.getSystem();
     this.scans = context.spawn(TableScans.create(published), "scans");
@@ -222,13 +227,16 @@ public final class ReplicaReader {
    * block: slow requests go to workers.
    *
    * @param published returns the state of a chunk's replica, or null; thread-safe
+   * @param registeredState see {@link HostMetadata#find}
    * @param workers number of workers; 0 for a single one, if the replicas are in memory
    */
   public static Behavior<Command> create(
-      Function<ChunkId, PublishedReplica> published, int workers) {
+      Function<ChunkId, PublishedReplica> published,
+      Function<ChunkId, Optional<ChunkState>> registeredState,
+      int workers) {
     return Behaviors.setup(
         context -> {
-          ReplicaReader reader = new ReplicaReader(published, context);
+          ReplicaReader reader = new ReplicaReader(published, registeredState, context);
           Behavior<Command> worker = supervised(reader.worker());
           ActorRef<Command> pool =
               workers == 0
@@ -276,8 +284,10 @@ public final class ReplicaReader {
 
   private Behavior<Command> onConfirm(ConfirmEpoch command) {
     PublishedReplica replica = published.apply(command.chunk());
-    if (replica != null && command.replica().equals(replica.replica())) {
-      Confirmed confirmed = new Confirmed(replica.promised(), command.confirm().round());
+    Optional<ChunkState> state = registeredState.apply(command.chunk());
+    if (replica != null && command.replica().equals(replica.replica()) && state.isPresent()) {
+      Confirmed confirmed =
+          new Confirmed(state.get().epochToConfirm(replica.promised()), command.confirm().round());
       tell(command.replyTo(), new EpochConfirmed(replica.replica(), confirmed));
     }
     return Behaviors.same();

@@ -2,6 +2,7 @@ package dev.ringo.replica;
 
 import dev.ringo.replica.ReplicaHost.NodeStats;
 import dev.ringo.replica.ReplicaHost.ReplicaList;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.ChunkSpan;
 import dev.ringo.ring.DomainName;
@@ -51,12 +52,13 @@ record ReplicaReport(NodeResources node, Set<ChunkId> owned, StoreHealth health)
   }
 
   private ReplicaList.ReplicaStatus describe(PublishedReplica replica) {
+    Optional<ChunkState> state = node.metadata().find(replica.info().id());
     return new ReplicaList.ReplicaStatus(
         replica.info(),
         !replica.isSealed(),
         replica.isSealed() && !replica.isClosed(),
-        replica.replicaSetAt(),
-        replica.replicas().contains(replica.replica()),
+        state.map(ChunkState::replicas).orElse(List.of()),
+        state.filter(it -> it.inSync().contains(replica.replica())).isPresent(),
         owned.contains(replica.info().id()),
         replica.entries().entries(),
         replica.entries().entryBytes(),

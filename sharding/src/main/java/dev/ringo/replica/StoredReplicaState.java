@@ -100,11 +100,9 @@ public abstract class StoredReplicaState {
     return new PublishedReplica(
         log.self(),
         log.info(),
-        log.replicaSet(),
         log.promised(),
         log.log(),
-        // The owner of a suspended chunk sends no commit index to a restarted replica.
-        log.promised().isFinal() ? log.everCommitted() : log.committed(),
+        log.committed(),
         log.ownerCommitIndex(),
         log.end().seal(),
         log.isClosed(),

@@ -39,6 +39,11 @@ public final class TableReplica extends ReplicaActor<TableState> {
   /** Whether the next event needs a snapshot after it. */
   private boolean rewritesSnapshot;
 
+  /**
+   * Staggers the snapshots of a partition's replicas, which accept no appends while writing one.
+   */
+  private int slot;
+
   private TableReplica(
       ActorContext<Command> context,
       NodeResources node,
@@ -78,7 +83,7 @@ public final class TableReplica extends ReplicaActor<TableState> {
   public boolean shouldSnapshot(TableState state, PersistedEvent event, long sequenceNr) {
     boolean isNeeded = rewritesSnapshot;
     rewritesSnapshot = false;
-    return isNeeded || state.shouldSnapshot();
+    return isNeeded || state.shouldSnapshot(slot);
   }
 
   @Override
@@ -97,7 +102,7 @@ public final class TableReplica extends ReplicaActor<TableState> {
         .onCommand(Replica.RewriteSnapshot.class, (state, damaged) -> rewriteSnapshot(state))
         .onCommand(
             Replica.Shrunk.class,
-            (state, shrunk) -> state.hasShrunk() ? rewriteSnapshot(state) : Effect().none())
+            (state, shrunk) -> state.hasShrunk(slot) ? rewriteSnapshot(state) : Effect().none())
         .build();
   }
 
@@ -107,7 +112,7 @@ public final class TableReplica extends ReplicaActor<TableState> {
    */
   @Override
   void onAppended(TableState state) {
-    if (state.hasShrunk()) {
+    if (state.hasShrunk(slot)) {
       context.getSelf().tell(Replica.Shrunk.INSTANCE);
     }
   }
@@ -136,7 +141,10 @@ public final class TableReplica extends ReplicaActor<TableState> {
     return signals()
         .onSignal(
             SnapshotCompleted.class,
-            (state, done) -> deleteEvents(done.getSnapshotMetadata().sequenceNr()))
+            (state, done) -> {
+              updateSlot();
+              deleteEvents(done.getSnapshotMetadata().sequenceNr());
+            })
         .onSignal(SnapshotFailed.class, (state, failed) -> onSnapshotFailed(failed.getFailure()))
         .build();
   }
@@ -144,8 +152,17 @@ public final class TableReplica extends ReplicaActor<TableState> {
   @Override
   void onRecovered(TableState state) {
     super.onRecovered(state);
+    updateSlot();
     // The previous process may have exited before it had deleted the events in the snapshot.
     state.snapshotAt(lastSequenceNumber(context)).ifPresent(this::deleteEvents);
+  }
+
+  private void updateSlot() {
+    slot =
+        (int)
+            listedReplicas().stream()
+                .filter(it -> it.node().compareTo(node.store().node()) < 0)
+                .count();
   }
 
   /**

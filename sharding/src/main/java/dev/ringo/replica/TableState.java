@@ -81,20 +81,13 @@ final class TableState extends StoredReplicaState {
   }
 
   /** Whether to take a snapshot now, so that overwritten entries can be dropped. */
-  boolean shouldSnapshot() {
-    return entries.shouldCompact(settings.compactionThreshold(), log().committed(), snapshotSlot());
+  boolean shouldSnapshot(int slot) {
+    return entries.shouldCompact(settings.compactionThreshold(), log().committed(), slot);
   }
 
   /** Whether to take a snapshot, as much of the last one is deleted or overwritten. */
-  boolean hasShrunk() {
-    return entries.hasShrunk(settings.compactionThreshold(), log().committed(), snapshotSlot());
-  }
-
-  /**
-   * Returns the replica's slot for staggering snapshots. It accepts no appends while writing one.
-   */
-  private int snapshotSlot() {
-    return Math.max(0, log().replicaSet().replicas().members().indexOf(log().self()));
+  boolean hasShrunk(int slot) {
+    return entries.hasShrunk(settings.compactionThreshold(), log().committed(), slot);
   }
 
   @Override

@@ -160,8 +160,7 @@ public final class TailQuarantine {
   private static void write(FileChannel file, PublishedReplica replica, List<Batch> tail)
       throws IOException {
     append(file, EventReader.firstFrame(1));
-    Event claimed =
-        new Claimed(replica.replica(), replica.promised(), replica.info(), replica.replicaSetAt());
+    Event claimed = new Claimed(replica.replica(), replica.promised(), replica.info());
     appendTrailer(file, 1, claimed, 0);
     long entriesOffset = file.size();
     for (Batch batch : tail) {

@@ -6,36 +6,24 @@ import dev.ringo.replication.CompactedSpan;
 import dev.ringo.replication.EpochRuns;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The entries of a table's map up to an index, in the order of the log, for catching up other
  * replicas. Later states of the log may use it too.
  *
- * @param replicaSets replica sets up to that index, without those that no replica needs
  * @param completeFrom index by which every omitted entry was overwritten or deleted
  * @param newestSecond maximum timestamp of the entries up to that index
  * @param droppedUpTo index of the newest dropped tombstone
  */
-record CatchUpOrder(
-    TableEntry[] sorted,
-    List<Batch> replicaSets,
-    long completeFrom,
-    long newestSecond,
-    long droppedUpTo) {
+record CatchUpOrder(TableEntry[] sorted, long completeFrom, long newestSecond, long droppedUpTo) {
 
   /** Maximum number of indexes that a batch can span. */
   private static final long MAX_SPAN = 1 << 30;
 
   /** Returns the entries that are left from an index on: as many as fit, at least one. */
   Batch batch(EpochRuns runs, long from, long upTo, int maxBytes) {
-    Optional<Batch> replicaSet =
-        replicaSets.stream().filter(next -> next.first() >= from).findFirst();
-    if (replicaSet.filter(next -> next.first() == from).isPresent()) {
-      return replicaSet.get();
-    }
     long last = Math.min(Math.min(upTo, runs.lastOfRunAt(from)), from + MAX_SPAN - 1);
-    last = Math.min(last, replicaSet.map(next -> next.first() - 1).orElse(last));
+
     List<CompactedSpan.LiveEntry> entries = new ArrayList<>();
     long bytes = 0;
     int first = BinarySearch.lowerBound(from, 0, sorted.length, slot -> sorted[slot].version());

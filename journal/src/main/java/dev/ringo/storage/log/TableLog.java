@@ -48,12 +48,6 @@ public final class TableLog implements LocalLog {
   private long compactedBytes;
 
   /**
-   * The replica sets up to the compaction point. A replica that catches up from this log has to
-   * learn which set is current.
-   */
-  private List<Batch> replicaSets = List.of();
-
-  /**
    * The catch-up orders, by last index. Each is sorted when the first replica asks for it, and
    * dropped when the log is compacted.
    */
@@ -73,7 +67,6 @@ public final class TableLog implements LocalLog {
     horizon = other.horizon;
     droppedUpTo = other.droppedUpTo;
     compactedBytes = other.compactedBytes;
-    replicaSets = other.replicaSets;
     orders = other.orders;
   }
 
@@ -223,27 +216,10 @@ public final class TableLog implements LocalLog {
     next.droppedUpTo = Math.max(droppedUpTo, remaining.newestDropped());
     next.compactedTo = upTo;
     next.settled = Math.max(settled, upTo);
-    next.replicaSets = neededAbove(replicaSetsUpTo(upTo), heldByAll);
     next.tail = LogTail.of(tail.above(upTo));
     next.compactedBytes = next.mapUpTo(upTo).bytes();
     next.orders = new ConcurrentHashMap<>();
     return next;
-  }
-
-  /** Returns the replica sets up to an index, which is not before the compaction point. */
-  private List<Batch> replicaSetsUpTo(long index) {
-    List<Batch> all = new ArrayList<>(replicaSets);
-    tail.before(index).stream().filter(batch -> batch.kind() == Batch.Kind.BARRIER).forEach(all::add);
-    return all;
-  }
-
-  /** Returns the replica sets above an index, and the newest one that is not above it. */
-  private static List<Batch> neededAbove(List<Batch> replicaSets, long index) {
-    int first = 0;
-    while (first + 1 < replicaSets.size() && replicaSets.get(first + 1).first() <= index) {
-      first++;
-    }
-    return List.copyOf(replicaSets.subList(first, replicaSets.size()));
   }
 
   /** Returns a key's entry as of an index; a tombstone if its deletion is still known. */
@@ -315,7 +291,6 @@ public final class TableLog implements LocalLog {
     entries.sort(Comparator.comparingLong(TableEntry::version));
     return new CatchUpOrder(
         entries.toArray(new TableEntry[0]),
-        replicaSetsUpTo(upTo),
         Math.max(settled, upTo),
         ids.secondBefore(upTo + 1),
         droppedUpTo);
@@ -338,7 +313,6 @@ public final class TableLog implements LocalLog {
         compactedTo,
         settled,
         horizon,
-        replicaSets,
         map.entriesAt(compactedTo),
         tail.batches(),
         ids,
@@ -350,7 +324,6 @@ public final class TableLog implements LocalLog {
       long compactedTo,
       long settled,
       long horizon,
-      List<Batch> replicaSets,
       List<TableEntry> entries,
       List<Batch> tail,
       EntryIds ids,
@@ -370,7 +343,6 @@ public final class TableLog implements LocalLog {
       log.tail = LogTail.of(tail);
       log.settled = settled;
       log.horizon = horizon;
-      log.replicaSets = replicaSets;
       log.ids = ids;
       log.droppedUpTo = droppedUpTo;
       return log;

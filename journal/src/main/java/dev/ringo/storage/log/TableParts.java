@@ -31,7 +31,6 @@ final class TableParts implements Iterator<byte[]> {
       long compactedTo,
       long settled,
       long horizon,
-      List<Batch> replicaSets,
       int maxIds,
       long forgottenIndex,
       long forgottenSecond) {
@@ -43,7 +42,6 @@ final class TableParts implements Iterator<byte[]> {
           content.compactedTo(),
           content.settled(),
           content.horizon(),
-          content.replicaSets(),
           content.ids().max(),
           content.ids().forgottenIndex(),
           content.ids().forgottenSecond());
@@ -132,7 +130,6 @@ final class TableParts implements Iterator<byte[]> {
             header.compactedTo(),
             header.settled(),
             header.horizon(),
-            header.replicaSets(),
             entries,
             tail,
             EntryIds.of(header.maxIds(), header.forgottenIndex(), header.forgottenSecond(), ids),

@@ -10,6 +10,7 @@ import dev.ringo.node.cli.remote.Connections;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.node.cli.remote.Retries;
+import dev.ringo.replication.Ownership;
 import dev.ringo.replication.ReplicaLog;
 import dev.ringo.storage.log.TableEntry;
 import dev.ringo.storage.log.TableFile;
@@ -35,7 +36,8 @@ record TableSalvage(GatewayClient gateway, String name, boolean addsKeys, Salvag
   private static final Comparator<Candidate> BY_AGE =
       Comparator.comparing((Candidate it) -> !it.replica().isQuarantined())
           .thenComparing(Candidate::isComplete)
-          .thenComparing(it -> it.log().replicaSet().forced())
+          // An unclean election skips versions. Forgotten nodes may have had higher epochs.
+          .thenComparingLong(it -> it.log().log().last() / Ownership.MIN_VERSION_GAP)
           .thenComparing(it -> it.log().log().lastPosition());
 
   /** Imports a partition's newest log, and reports the writes that only other replicas have. */

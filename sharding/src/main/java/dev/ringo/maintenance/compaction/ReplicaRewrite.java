@@ -18,7 +18,6 @@ import dev.ringo.replication.ReplicaLog;
 import dev.ringo.replication.ReplicaLog.Appended;
 import dev.ringo.replication.ReplicaLog.Claimed;
 import dev.ringo.replication.ReplicaLog.Closed;
-import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.storage.blob.BlobFiles;
 import dev.ringo.storage.log.LocalLog;
@@ -113,9 +112,7 @@ final class ReplicaRewrite {
   private void write(Replica.Rewrite rewrite, BlobFiles blobs) throws IOException {
     ReplicaLog.Snapshot state = rewrite.log();
     StagedEvents file = rewrite.file();
-    ReplicaSetAt firstSet = state.replicaSet().get(state.replicaSet().size() - 1);
-    file.append(
-        new PersistedEvent(new Claimed(state.self(), state.promised(), state.info(), firstSet)));
+    file.append(new PersistedEvent(new Claimed(state.self(), state.promised(), state.info())));
     for (long done = 0; done < state.log().last(); ) {
       List<Batch> page =
           rewrite.entries().read(done + 1, state.log().last(), LocalLog.MAX_READ_BYTES);

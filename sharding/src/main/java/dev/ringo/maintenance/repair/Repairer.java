@@ -2,6 +2,7 @@ package dev.ringo.maintenance.repair;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
+import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.Frame;
@@ -175,7 +176,8 @@ final class Repairer {
 
   /** Fetches the damaged entries from another replica; returns whether one had them. */
   private boolean fetch(Repair repair) {
-    List<ReplicaId> sources = new ArrayList<>(repair.replica().replicas().members());
+    List<ReplicaId> sources =
+        new ArrayList<>(Catalog.get(system).states().replicasOf(repair.replica().info().id()));
     sources.remove(repair.replica().replica());
     Collections.shuffle(sources);
     if (sources.stream().anyMatch(source -> fetch(repair, source))) {
@@ -194,10 +196,10 @@ final class Repairer {
     return view.<ReplicaHost.Command, ReplicaHost.FindReplicaReply>await(
             node,
             ReplicaHost.NAME,
-            replyTo -> new ReplicaHost.FindReplica(chunk, 0, Optional.empty(), replyTo),
+            replyTo -> new ReplicaHost.FindReplica(chunk, replyTo),
             FIND_TIMEOUT)
-        .filter(reply -> reply.answer().found().isPresent())
-        .map(reply -> reply.answer().replica());
+        .flatMap(ReplicaHost.FindReplicaReply::found)
+        .map(ReplicaHost.FindReplicaReply.Found::replica);
   }
 
   private boolean fetch(Repair repair, ReplicaId source) {

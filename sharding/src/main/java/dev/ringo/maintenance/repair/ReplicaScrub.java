@@ -3,6 +3,7 @@ package dev.ringo.maintenance.repair;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
+import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.DamagedEntryException;
@@ -250,7 +251,7 @@ final class ReplicaScrub {
     ReplicaComparison comparison =
         new ReplicaComparison(
             chunk, leaves, resources.published(), ClusterView.get(system), health);
-    replica.replicas().members().stream()
+    Catalog.get(system).states().replicasOf(chunk).stream()
         .filter(other -> !other.equals(replica.replica()))
         .forEach(comparison::compareWith);
   }

@@ -13,7 +13,6 @@ import dev.ringo.journal.FileSnapshots;
 import dev.ringo.replica.BackgroundTask;
 import dev.ringo.replica.BlobHost;
 import dev.ringo.replica.LocalBlobs;
-import dev.ringo.replica.PromiseLedger;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.PublishedReplicas;
 import dev.ringo.replica.Replica;
@@ -40,7 +39,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -296,16 +294,11 @@ public final class Scrubber {
       return;
     }
     memoryChecked = now();
-    check(PromiseLedger.ID, ReplicaHost.PromisesDamaged.INSTANCE, () -> true);
-    for (ChunkId chunk : tables) {
-      check(
-          TableReplica.persistenceIdOf(chunk).id(),
-          new ReplicaHost.ForReplica(chunk, Replica.RewriteSnapshot.INSTANCE),
-          () -> local.replicaOf(chunk).isPresent());
-    }
+    tables.forEach(this::checkTable);
   }
 
-  private void check(String id, ReplicaHost.Command rewrite, BooleanSupplier isUsed) {
+  private void checkTable(ChunkId chunk) {
+    String id = TableReplica.persistenceIdOf(chunk).id();
     String damage = "";
     try {
       FileCheck.Part events = FileCheck.part(system, id, 0, Integer.MAX_VALUE);
@@ -319,9 +312,9 @@ public final class Scrubber {
     } catch (IOException e) {
       damage = e.toString();
     }
-    if (!damage.isEmpty() && isUsed.getAsBoolean()) {
+    if (!damage.isEmpty() && local.replicaOf(chunk).isPresent()) {
       LOG.warn("rewriting {} from memory: {}", id, damage);
-      host.tell(rewrite);
+      host.tell(new ReplicaHost.ForReplica(chunk, Replica.RewriteSnapshot.INSTANCE));
     }
   }
 

@@ -383,9 +383,9 @@ final class DomainExpiry {
     return view.<ReplicaHost.Command, ReplicaHost.FindReplicaReply>await(
             node,
             ReplicaHost.NAME,
-            replyTo -> new ReplicaHost.FindReplica(chunk, 0, Optional.empty(), replyTo),
+            replyTo -> new ReplicaHost.FindReplica(chunk, replyTo),
             REPLY_TIMEOUT)
-        .filter(reply -> reply.answer().found().isEmpty())
+        .filter(reply -> reply.found().isEmpty())
         .isPresent();
   }
 

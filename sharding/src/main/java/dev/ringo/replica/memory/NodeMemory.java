@@ -102,7 +102,6 @@ public final class NodeMemory extends Setup implements Extension {
 
   private final Map<String, Events> events = new ConcurrentHashMap<>();
   private final Map<String, SelectedSnapshot> snapshots = new ConcurrentHashMap<>();
-  private final Promises promises = new Promises();
 
   public static NodeMemory get(ClassicActorSystemProvider system) {
     return ID.get(system);
@@ -139,10 +138,5 @@ public final class NodeMemory extends Setup implements Extension {
   /** Returns the newest snapshot of each table's replica, by persistence id. */
   Map<String, SelectedSnapshot> snapshots() {
     return snapshots;
-  }
-
-  /** Returns this store's reservations and epoch grants, which are not thread-safe. */
-  public Promises promises() {
-    return promises;
   }
 }
