@@ -2,20 +2,20 @@ package dev.ringo.entity;
 
 import akka.actor.typed.ActorSystem;
 import dev.ringo.catalog.Catalog;
-import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
 import dev.ringo.entity.ChunkOwner.Reconcile;
 import dev.ringo.maintenance.retention.Expiry;
+import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.replica.BackgroundTask;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.StoreHealth;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.Epoch;
-import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.ReconcileQueue;
 import dev.ringo.replication.ReconcileQueue.Need;
-import dev.ringo.replication.ReconcileQueue.Role;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -29,18 +29,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
- * Wakes the owners of chunks whose replicas are missing, misplaced or stale according to the
- * replica on this node, because clients may never access these chunks. A replica is examined only
- * when it, its domain or the cluster changes. The {@link WakeRule} decides whether to wake its
- * owner, and the {@link ReconcileQueue} when. The local replica shows when the owner is done.
+ * Wakes the owners of chunks whose replicas are missing, misplaced or out of sync, because clients
+ * may never access these chunks. A chunk is examined only when its state, its local replica, its
+ * domain or the cluster changes. The {@link WakeRule} decides whether to wake its owner, and the
+ * {@link ReconcileQueue} when.
  *
  * <p>Runs on its own thread, and does no I/O.
  */
@@ -55,9 +54,6 @@ final class ReconcileScheduler {
   /** How long a suspect replica is reported if no new owner claims it. */
   private static final long SUSPECT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** How long a replica that this node has lost is reported if it is not replaced. */
-  private static final long LOSS_NANOS = TimeUnit.MINUTES.toNanos(2);
-
   /** Moves beyond the owners' permits that are woken ahead, so that no permit stays unused. */
   private static final int MOVES_AHEAD = 3;
 
@@ -65,10 +61,10 @@ final class ReconcileScheduler {
   private record ClusterState(
       Membership membership,
       List<String> missing,
-      Set<StoreId> awaited,
+      Set<StoreId> starting,
       long forgetVersion,
       long countsVersion,
-      boolean mayLowerCounts,
+      boolean isInMinority,
       boolean mayRebalance) {}
 
   /** The first report of a suspect replica, and the epoch that it followed then. */
@@ -82,7 +78,7 @@ final class ReconcileScheduler {
   private final OwnerSettings settings;
   private final Consumer<Reconcile> owners;
   private final ReconcileQueue queue;
-  private final CatchUpCheck catchUp = new CatchUpCheck(this::takeCensus);
+  private final StoreHealth store;
   private final long originNanos = System.nanoTime();
 
   private final Set<ChunkId> changedChunks = ConcurrentHashMap.newKeySet();
@@ -95,6 +91,9 @@ final class ReconcileScheduler {
   private final Map<DomainName, Set<ChunkId>> watched = new HashMap<>();
 
   private final Map<ChunkId, Optional<FirstReport>> suspects = new HashMap<>();
+
+  /** The registered stores that have been members since this node started. */
+  private final Set<StoreId> seen = new HashSet<>();
 
   /** The state at the last pass over all replicas; null before the first. */
   private ClusterState examinedState;
@@ -117,6 +116,7 @@ final class ReconcileScheduler {
     this.expiry = Expiry.start(system, changedChunks::add);
     this.settings = settings;
     this.owners = owners;
+    this.store = StoreHealth.get(system);
     this.queue =
         new ReconcileQueue(
             new ReconcileQueue.Limits(
@@ -130,6 +130,7 @@ final class ReconcileScheduler {
       ActorSystem<?> system, OwnerSettings settings, Consumer<Reconcile> owners) {
     ReconcileScheduler scheduler = new ReconcileScheduler(system, settings, owners);
     scheduler.local.subscribe(scheduler::onChange);
+    scheduler.catalog.states().subscribe(scheduler::onChange);
     scheduler.catalog.subscribe(scheduler.changedDomains::add);
     BackgroundTask.repeatWhenDue(
         system, "ringo-reconcile", Duration.ofNanos(BATCH_NANOS), scheduler.wakeUp, scheduler::run);
@@ -148,13 +149,6 @@ final class ReconcileScheduler {
     }
   }
 
-  private CompletableFuture<ReplicaCensus> takeCensus(ChunkId chunk) {
-    CompletableFuture<ReplicaCensus> census = CatchUpCheck.takeCensus(view, self, chunk);
-    CompletionStage<ReplicaCensus> stage = census;
-    stage.thenRun(wakeUp::release);
-    return census;
-  }
-
   private long now() {
     return System.nanoTime() - originNanos;
   }
@@ -165,10 +159,10 @@ final class ReconcileScheduler {
         new ClusterState(
             view.membership(),
             view.missing(),
-            view.awaitedStores(),
+            startingStores(),
             view.image().forgottenStores().size(),
             catalog.countsVersion(),
-            catalog.countsVersion() > 0 && !view.isInMinority(),
+            view.isInMinority(),
             mayRebalance());
     if (!state.equals(examinedState) || now() >= nextPass) {
       examineAll(state);
@@ -179,9 +173,20 @@ final class ReconcileScheduler {
     }
     window.stream().filter(changedChunks::remove).forEach(this::examine);
     reportDue();
-    catchUp.poll(local::clearBehind, local::markBehind);
+
     stats = new ReconcileStats(examined + expiry.examined(), woken, queue.size());
     return Duration.ofNanos(Math.min(Math.min(nextBatch, nextPass), queue.nextDue()) - now());
+  }
+
+  private Set<StoreId> startingStores() {
+    Set<StoreId> stores =
+        view.image().stores().stream()
+            .map(StoreRegistration::store)
+            .collect(Collectors.toCollection(HashSet::new));
+    seen.retainAll(stores);
+    stores.stream().filter(view.membership()::contains).forEach(seen::add);
+    stores.removeAll(seen);
+    return view.isSettled() ? Set.of() : stores;
   }
 
   /**
@@ -200,31 +205,30 @@ final class ReconcileScheduler {
             state.membership(),
             settings.reconciliation(),
             replica -> view.absence(replica.node(), replica.store()),
-            replica -> view.isDead(replica.node(), replica.store()),
-            state.awaited(),
+            state.starting(),
             state.mayRebalance(),
-            replica -> attainableCount(replica, state));
+            catalog::replicaCount);
     // If the pass fails, the next run repeats it.
     examinedState = null;
     nextPass = Long.MAX_VALUE;
     for (PublishedReplica replica : local.after(Optional.empty())) {
       ChunkId chunk = replica.info().id();
-      if (rule.mayMissCommit(replica)) {
+      if (catalog.states().find(chunk).filter(it -> rule.mayMissCommit(it, replica)).isPresent()) {
         suspects.putIfAbsent(chunk, Optional.empty());
       }
       changedChunks.remove(chunk);
       examine(chunk);
     }
-    List.copyOf(suspects.keySet()).forEach(this::examine);
+    catalog
+        .states()
+        .all()
+        .forEach(
+            (chunk, listed) -> {
+              if (listedHere(listed).isPresent() && local.replicaOf(chunk).isEmpty()) {
+                examine(chunk);
+              }
+            });
     examinedState = state;
-  }
-
-  /** Without a majority, owners cannot apply a lower count, so they are not woken for it. */
-  private int attainableCount(PublishedReplica replica, ClusterState state) {
-    int count = catalog.replicaCount(replica.info());
-    return state.mayLowerCounts() || catalog.changedCount(replica.info().domain()).isEmpty()
-        ? count
-        : Math.max(count, replica.replicas().members().size());
   }
 
   private void handleEvents() {
@@ -243,83 +247,64 @@ final class ReconcileScheduler {
   /** Brings the queue up to date for a chunk, and returns whether the chunk needs its owner. */
   private boolean examine(ChunkId chunk) {
     examined++;
+    // The state is read first, because a replica has all entries before it is listed.
+    Optional<ChunkState> state = catalog.states().find(chunk);
     Optional<PublishedReplica> replica = local.replicaOf(chunk);
-    Optional<Need> need =
-        replica.isPresent()
-            ? needOf(chunk, replica.get())
-            : needOfLost(chunk).filter(any -> isMember());
-    need.ifPresentOrElse(it -> queue.offer(chunk, it, now()), () -> queue.remove(chunk, now()));
-    trackLag(chunk, replica);
-    return need.isPresent();
-  }
-
-  /** A chunk stays marked as behind until its replicas confirm that the owner has repaired it. */
-  private void trackLag(ChunkId chunk, Optional<PublishedReplica> replica) {
-    if (!local.behind().contains(chunk)) {
-      if (replica.isEmpty() && suspects.containsKey(chunk)) {
-        local.markBehind(chunk);
-      }
-    } else if (suspects.containsKey(chunk)) {
-      catchUp.cancel(chunk);
-    } else if (replica.filter(it -> catalog.isRemoved(it.info())).isPresent()) {
-      catchUp.forget(chunk);
-      local.clearBehind(chunk);
-    } else {
-      catchUp.request(chunk);
-    }
-  }
-
-  private boolean isMember() {
-    return rule.membership().stores().containsKey(self);
-  }
-
-  private Optional<Need> needOf(ChunkId chunk, PublishedReplica replica) {
-    ChunkInfo info = replica.info();
-    boolean isRemoved = catalog.isRemoved(info);
-    if (!isRemoved && !replica.isSealed()) {
-      watched.computeIfAbsent(info.domain(), domain -> new HashSet<>()).add(chunk);
-    }
-    if (isRemoved) {
+    if (state.isEmpty() || replica.isEmpty()) {
       suspects.remove(chunk);
-      return Optional.empty();
     }
-    // A recovery may have lost the record. A failed creation leaves an empty log.
-    if (replica.log().last() > 0) {
-      // A closed chunk proves that the next one existed, even if no replica of that is left.
-      catalog.publish(replica.isClosed() ? info.at(info.number() + 1) : info);
-    }
-    if (!isMember()) {
-      return Optional.empty();
-    }
-    rule.nextTimeout(replica)
+    state
+        .flatMap(rule::nextTimeout)
         .ifPresent(
             timeout ->
                 nextPass = Math.min(nextPass, now() + TimeUnit.NANOSECONDS.convert(timeout)));
-    boolean isStale =
-        isSuspect(chunk, replica.promised(), SUSPECT_NANOS)
-            || local.newer().isMissedBy(replica)
-            || local.longer().areAheadOf(replica);
-    return rule.needOf(replica, isStale, mustClose(chunk, replica));
+    Optional<Need> need =
+        state
+            .flatMap(
+                it ->
+                    replica.isPresent()
+                        ? needOf(chunk, it, replica.get())
+                        : needOfMissing(chunk, it))
+            .filter(any -> rule.membership().stores().containsKey(self) && !view.isInMinority());
+    need.ifPresentOrElse(it -> queue.offer(chunk, it, now()), () -> queue.remove(chunk, now()));
+    return need.isPresent();
   }
 
-  private Optional<Need> needOfLost(ChunkId chunk) {
-    int factor =
-        catalog
-            .findByChunk(chunk)
-            .map(CatalogEntry::firstChunk)
-            .map(catalog::replicaCount)
-            .orElse(0);
-    boolean isWanted = rule.membership().ring().placementOfNew(chunk, factor).contains(self);
-    return isSuspect(chunk, Epoch.NONE, isWanted ? LOSS_NANOS : SUSPECT_NANOS)
-        ? Optional.of(new Need(Math.max(1, factor - 1), Role.WITNESS, false, 0))
-        : Optional.empty();
+  private Optional<Need> needOf(ChunkId chunk, ChunkState state, PublishedReplica replica) {
+    ChunkInfo info = replica.info();
+    if (replica.isClosed()) {
+      // It proves that the next chunk existed, even if a recovery has lost that with all its
+      // replicas.
+      catalog.publish(info.at(info.number() + 1));
+    } else if (!replica.isSealed()) {
+      watched.computeIfAbsent(info.domain(), domain -> new HashSet<>()).add(chunk);
+    }
+    boolean isSuspect =
+        isSuspect(chunk, replica.promised()) || local.peerLogs().areAheadOf(replica);
+    return rule.needOf(state, replica, isSuspect, mustClose(chunk, replica));
+  }
+
+  private Optional<Need> needOfMissing(ChunkId chunk, ChunkState state) {
+    Optional<ReplicaId> listed = listedHere(state);
+    if (listed.isPresent() && store.mayHaveReplica(chunk)) {
+      // It is not loaded yet. If that fails, there is no event.
+      changedChunks.add(chunk);
+      return Optional.empty();
+    }
+    return listed.flatMap(replica -> rule.needOfMissing(state, replica));
+  }
+
+  private Optional<ReplicaId> listedHere(ChunkState state) {
+    return state.replicas().stream()
+        .filter(it -> it.node().equals(self) && it.isIn(rule.membership().stores()))
+        .findAny();
   }
 
   /** A suspicion ends when an owner claims the replica, or it has been reported for long enough. */
-  private boolean isSuspect(ChunkId chunk, Epoch promised, long reportNanos) {
+  private boolean isSuspect(ChunkId chunk, Epoch promised) {
     suspects
         .getOrDefault(chunk, Optional.empty())
-        .filter(first -> !first.promised().equals(promised) || now() - first.time() > reportNanos)
+        .filter(first -> !first.promised().equals(promised) || now() - first.time() > SUSPECT_NANOS)
         .ifPresent(ended -> suspects.remove(chunk));
     return suspects.containsKey(chunk);
   }
@@ -329,16 +314,7 @@ final class ReconcileScheduler {
         && !replica.isSealed()
         && (expiry.mustClose(replica.info().domain(), chunk)
             || local.isSealRequested(chunk)
-            || isLeftOpen(replica));
-  }
-
-  /** Whether an open chunk is fenced, or has a successor although it has no seal. */
-  private boolean isLeftOpen(PublishedReplica replica) {
-    return replica.hasUnresolvedTail()
-        || catalog
-            .find(replica.info().domain())
-            .filter(entry -> entry.chunks() > replica.chunks())
-            .isPresent();
+            || catalog.image().hasSuccessor(replica.info()));
   }
 
   private void reportDue() {
@@ -363,14 +339,9 @@ final class ReconcileScheduler {
     Optional<PublishedReplica> found = local.replicaOf(chunk);
     if (found.isEmpty()) {
       ReplicaId placeholder = new ReplicaId(self, 0, 0);
-      return new Reconcile(chunk, placeholder, Epoch.NONE, LogPosition.ORIGIN, false);
+      return new Reconcile(chunk, placeholder, Epoch.NONE, false);
     }
     PublishedReplica replica = found.get();
-    return new Reconcile(
-        chunk,
-        replica.replica(),
-        replica.promised(),
-        replica.replicaSetAt().forcedIn(replica.log()),
-        mustClose(chunk, replica));
+    return new Reconcile(chunk, replica.replica(), replica.promised(), mustClose(chunk, replica));
   }
 }

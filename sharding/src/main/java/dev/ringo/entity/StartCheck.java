@@ -1,47 +1,38 @@
 package dev.ringo.entity;
 
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.cluster.UniqueAddress;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
-import dev.ringo.entity.InventoryDiff.Compare;
-import dev.ringo.entity.InventoryDiff.Differences;
-import dev.ringo.entity.InventoryDiff.RemoteReplica;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.replica.BackgroundTask;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.ReplicaHost;
-import dev.ringo.replication.ReplicaSetAt;
+import dev.ringo.replication.LogPosition;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
+import dev.ringo.ring.StoreId;
+import dev.ringo.rpc.ControlMessage;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
- * Compares this node's replicas with those of the other nodes at startup. The node may have missed
- * entries, or its directory may come from a backup or a snapshot of its machine: then it lacks
- * entries or whole replicas that it acknowledged, which no owner would notice. Or the others
- * continued without this node, and its replicas may hold entries that no other replica has. In all
- * cases, the {@link ReconcileScheduler} wakes the owners of only those chunks. A node with longer
- * replicas is asked again until the local replicas have caught up: their last entries may never be
- * committed, and then they are truncated. All nodes are asked again while a local replica lacks a
- * newer set, whose log may move.
- *
- * <p>The comparison is repeated when another node is lost or restarts, because only an owner on it
- * may have known that a replica here is lagging, or was never created.
+ * Compares the open replicas that this node had at its start with their in-sync peers, once. Its
+ * directory may come from a snapshot that is too recent for the metadata log to detect. Then it
+ * lacks entries that it has acknowledged, and the {@link ReconcileScheduler} wakes the owners of
+ * those chunks.
  *
  * <p>Runs on its own thread, which blocks until the other nodes have replied.
  */
@@ -50,26 +41,26 @@ final class StartCheck {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
 
-  /** The number of intervals after which nodes that were ahead are asked again. */
-  private static final int RECHECK_EVERY = 5;
+  private static final String NAME = "ringo-start-check";
+  private static final int PAGE_SIZE = 500;
+
+  record LogEnd(ChunkId chunk, LogPosition position) {}
+
+  /** Asks a node for the ends of its logs that are later than these. */
+  record Compare(List<LogEnd> ends, ActorRef<LaterEnds> replyTo) implements ControlMessage {}
+
+  record LaterEnds(List<LogEnd> ends) implements ControlMessage {}
 
   private final ClusterView view;
   private final LocalReplicaInventory local;
   private final Catalog catalog;
   private final NodeId self;
 
-  /** The nodes whose newer and longer replicas are recorded. */
-  private final Set<NodeId> checked = new HashSet<>();
-
-  /** The processes that were compared since a member was last lost. */
-  private final Set<UniqueAddress> compared = new HashSet<>();
-
-  private Set<UniqueAddress> members = Set.of();
+  /** The chunks that are still to be compared with each store. */
+  private final Map<StoreId, List<ChunkId>> pending = new HashMap<>();
 
   /** Whether all replicas that this node had at startup are published. */
   private volatile boolean isLoaded;
-
-  private long checks;
 
   private StartCheck(ActorSystem<?> system) {
     view = ClusterView.get(system);
@@ -84,22 +75,32 @@ final class StartCheck {
     PermanentActor.start(
         system,
         Behaviors.<Compare>receiveMessage(check::reply),
-        InventoryDiff.NAME,
+        NAME,
         DispatcherSelector.fromConfig("ringo.store.dispatcher"));
-    BackgroundTask.repeat(system, "ringo-start-check", INTERVAL, check::check);
+    BackgroundTask.repeat(system, NAME, INTERVAL, check::check);
   }
 
   /** Does not reply before the inventory is complete, which would hide differences. */
   private Behavior<Compare> reply(Compare request) {
-    InventoryDiff.Page page = request.page();
+
     areAllLoaded()
         .thenAccept(
             loaded -> {
               if (loaded) {
-                request.replyTo().tell(InventoryDiff.compare(page, local.after(page.after())));
+                request
+                    .replyTo()
+                    .tell(new LaterEnds(request.ends().stream().flatMap(this::laterThan).toList()));
               }
             });
     return Behaviors.same();
+  }
+
+  private Stream<LogEnd> laterThan(LogEnd other) {
+    return endOf(other.chunk()).filter(own -> own.position().compareTo(other.position()) > 0);
+  }
+
+  private Stream<LogEnd> endOf(ChunkId chunk) {
+    return local.replicaOf(chunk).stream().map(it -> new LogEnd(chunk, it.log().lastPosition()));
   }
 
   private CompletionStage<Boolean> areAllLoaded() {
@@ -113,107 +114,47 @@ final class StartCheck {
   /** Asks the nodes that have not answered yet. */
   private void check() {
     Membership membership = view.membership();
-    Set<NodeId> onRing = membership.ring().hosts().keySet();
-    if (!onRing.contains(self) || !areAllLoaded().toCompletableFuture().join()) {
+    if (!membership.stores().containsKey(self) || !areAllLoaded().toCompletableFuture().join()) {
       return;
     }
-    isLoaded = true;
-    Set<UniqueAddress> before = members;
-    members = Set.copyOf(membership.addresses().values());
-    if (!members.containsAll(before)) {
-      compared.clear();
+    if (!isLoaded) {
+      local.after(Optional.empty()).stream().filter(it -> !it.isClosed()).forEach(this::addPeersOf);
+      isLoaded = true;
     }
-    List<NodeId> others =
-        onRing.stream()
-            .filter(node -> !node.equals(self))
-            .filter(membership.reachable()::contains)
-            .toList();
-    if (++checks % RECHECK_EVERY == 0) {
-      boolean isAnyNewer = local.newer().areAnyMissed();
-      checked.removeIf(node -> isAnyNewer || local.longer().areOn(node));
-      local.longer().retainOnly(others);
-    }
-    others.forEach(node -> checkNode(node, membership));
-    if (checked.containsAll(others)) {
-      local.newer().markAllCompared();
-      // An absent node that may return keeps its sets.
-      Set<NodeId> sources = new HashSet<>(onRing);
-      view.awaitedStores().forEach(store -> sources.add(store.node()));
-      local.newer().retainOnly(sources);
+    pending
+        .entrySet()
+        .removeIf(
+            it -> membership.reaches(it.getKey()) && compare(it.getKey().node(), it.getValue()));
+    if (pending.keySet().stream().noneMatch(membership::reaches)) {
+      local.peerLogs().markCompared();
     }
   }
 
-  private void checkNode(NodeId node, Membership membership) {
-    UniqueAddress process = membership.addresses().get(node);
-    long store = membership.stores().get(self);
-    if (!checked.contains(node)) {
-      Map<ChunkId, Long> longer = new HashMap<>();
-      Map<ChunkId, ReplicaSetAt> newer = new HashMap<>();
-      if (compareWith(node, store, other -> recordDifference(other, store, longer, newer))) {
-        local.newer().update(node, newer);
-        newer.keySet().forEach(local::changed);
-        local.longer().update(node, longer);
-        longer.keySet().forEach(local::changed);
-        checked.add(node);
-        compared.add(process);
-      }
-    } else if (!compared.contains(process)
-        && compareWith(node, store, other -> suspectIfBehind(other, store))) {
-      compared.add(process);
-    }
+  private void addPeersOf(PublishedReplica replica) {
+    ChunkId chunk = replica.info().id();
+    catalog.states().find(chunk).stream()
+        .flatMap(state -> state.inSync().stream())
+        .filter(peer -> !peer.node().equals(self))
+        .forEach(
+            peer -> pending.computeIfAbsent(peer.storeId(), any -> new ArrayList<>()).add(chunk));
   }
 
-  /** Passes on the replicas of a node that may differ. Returns false if it does not respond. */
-  private boolean compareWith(NodeId node, long store, Consumer<RemoteReplica> handler) {
-    Optional<ChunkId> after = Optional.empty();
-    do {
-      Optional<Differences> page = diff(node, store, after);
-      if (page.isEmpty()) {
+  /** Removes the chunks that it has compared. Returns false if the node does not respond. */
+  private boolean compare(NodeId node, List<ChunkId> chunks) {
+    while (!chunks.isEmpty()) {
+      List<ChunkId> page = chunks.subList(0, Math.min(PAGE_SIZE, chunks.size()));
+      List<LogEnd> ends = page.stream().flatMap(this::endOf).toList();
+      Optional<LaterEnds> reply =
+          view.await(node, NAME, replyTo -> new Compare(ends, replyTo), REPLY_TIMEOUT);
+      if (reply.isEmpty()) {
         return false;
       }
-      page.get().replicas().forEach(handler);
-      after = page.get().continueAfter();
-    } while (after.isPresent());
+      for (LogEnd later : reply.get().ends()) {
+        local.peerLogs().add(later.chunk(), later.position());
+        local.changed(later.chunk());
+      }
+      page.clear();
+    }
     return true;
-  }
-
-  private Optional<Differences> diff(NodeId node, long store, Optional<ChunkId> after) {
-    InventoryDiff.Page page = InventoryDiff.page(self, store, after, local.after(after));
-    return view.await(
-        node, InventoryDiff.NAME, replyTo -> new Compare(page, replyTo), REPLY_TIMEOUT);
-  }
-
-  /** Records a difference; the maps collect the last indexes of longer replicas, and newer sets. */
-  private void recordDifference(
-      RemoteReplica other,
-      long store,
-      Map<ChunkId, Long> longer,
-      Map<ChunkId, ReplicaSetAt> newer) {
-    ChunkId chunk = other.info().id();
-    Optional<PublishedReplica> found = local.replicaOf(chunk);
-    if (found.isEmpty()) {
-      suspectIfBehind(other, store);
-      return;
-    }
-    PublishedReplica replica = found.get();
-    boolean isShorter = replica.log().last() < other.last();
-    // The last entries of a replica with an older replica set do not belong to the log any more.
-    boolean isLagging = isShorter && other.replicaSet().compareTo(replica.replicaSetAt()) >= 0;
-    if (isLagging) {
-      longer.put(chunk, other.last());
-    }
-    if (other.replicaSet().compareTo(replica.replicaSetAt()) > 0) {
-      newer.put(chunk, other.replicaSet());
-    } else if (isShorter && (!isLagging || replica.isClosed())) {
-      local.markBehind(chunk);
-    }
-  }
-
-  /** Records nothing lasting, because the other replica may be the one that has to give way. */
-  private void suspectIfBehind(RemoteReplica other, long store) {
-    ChunkId chunk = other.info().id();
-    if (other.isAheadOf(local.replicaOf(chunk), self, store) && !catalog.isRemoved(other.info())) {
-      local.markBehind(chunk);
-    }
   }
 }

@@ -1,9 +1,9 @@
 package dev.ringo.entity;
 
-import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.ReconcileQueue.Need;
 import dev.ringo.replication.ReconcileQueue.Role;
 import dev.ringo.replication.ReplicaId;
@@ -13,7 +13,6 @@ import dev.ringo.ring.StoreId;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -23,146 +22,126 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides from one replica whether the owner of its chunk has something to do now. Pure.
+ * Decides from a chunk's state and its local replica whether the owner has something to do now.
+ * Pure.
  *
  * @param absence how long the store of a replica has been absent; zero if it is a member
- * @param isDead whether the process of a replica is known to have exited
- * @param awaitedStores the absent stores that may return
+ * @param starting the absent stores that may be starting together with this node
  * @param mayRebalance whether fully replicated chunks may move between nodes that are not leaving
- * @param replicaCount the number of replicas that the chunk of a replica should have
+ * @param replicaCount the number of replicas that a chunk should have
  */
 record WakeRule(
     Membership membership,
     OwnerSettings.Reconciliation settings,
     Function<ReplicaId, Duration> absence,
-    Predicate<ReplicaId> isDead,
-    Set<StoreId> awaitedStores,
+    Set<StoreId> starting,
     boolean mayRebalance,
-    ToIntFunction<PublishedReplica> replicaCount) {
+    ToIntFunction<ChunkInfo> replicaCount) {
+
+  /** The time for the other nodes to stop too, if the whole cluster is stopping. */
+  static final Duration GRACE_PERIOD = Duration.ofSeconds(3);
 
   /**
-   * Returns what the chunk needs; empty if nothing can be done until the replica or the cluster
-   * changes, or until {@link #nextTimeout}.
+   * Returns what the chunk needs; empty if nothing can be done until the state, the replica or the
+   * cluster changes, or until {@link #nextTimeout}.
    *
-   * @param isStale whether the replica may be missing entries that it does not know of
+   * @param isSuspect whether there may be work that neither the state nor the replica shows
    * @param mustClose whether the chunk must be closed even if it is not full
    */
-  Optional<Need> needOf(PublishedReplica replica, boolean isStale, boolean mustClose) {
-    List<ReplicaId> survivors =
-        replica.replicas().members().stream().filter(this::isReachable).toList();
-    int count = survivors.size();
+  Optional<Need> needOf(
+      ChunkState state, PublishedReplica replica, boolean isSuspect, boolean mustClose) {
+    ReplicaId id = replica.replica();
+    boolean hasCommitted = replica.log().holds(state.committed());
+    List<ReplicaId> survivors = survivors(state, it -> hasCommitted || !it.equals(id));
+    boolean isElectable = replica.isClosed() && hasCommitted && state.contains(id);
     long bytes = replica.entries().entryBytes();
-    if (isStale) {
-      return Optional.of(new Need(Math.max(1, count - 1), Role.WITNESS, false, bytes));
-    } else if (!replica.replicas().contains(replica.replica())) {
-      // A learner usually has an owner already.
-      boolean isLearner = replica.lag() > 0 || replica.log().last() == 0;
-      return Optional.of(new Need(count, isLearner ? Role.BACKUP : Role.WITNESS, false, bytes));
-    }
-    boolean hasMajority = count >= replica.replicas().majority();
-    if (!hasMajority && !replica.replicas().members().stream().allMatch(this::isReachableOrGone)) {
+    if (mustWait(state) || !(isElectable || isOnline(state, survivors))) {
       return Optional.empty();
-    } else if (!hasMajority && awaitsItsTail(replica)) {
-      return Optional.empty();
-    } else if (replica.lag() > 0) {
-      return Optional.of(new Need(Math.max(1, count - 1), Role.WITNESS, false, bytes));
+    } else if (state.status() == ChunkState.Status.NEW
+        || (!state.contains(id) && replica.promised().equals(state.epoch()))) {
+      // A creation or a learner has an owner, unless that has failed.
+      return Optional.of(new Need(survivors.size(), Role.BACKUP, false, bytes));
+    } else if (!survivors.contains(id) || isSuspect || replica.lag() > 0) {
+      return Optional.of(new Need(survivors.size(), Role.WITNESS, false, bytes));
     } else if (mustClose
         || replica.isSealed() != replica.isClosed()
-        || (replica.info().isTable() && replica.committed() == 0 && hasMajority)) {
+        || (replica.info().isTable() && replica.committed() == 0)) {
       // These copy nothing, and must not wait for the end of a rebuild.
       return Optional.of(new Need(1, Role.PRIMARY, false, 0));
     }
-    return placementNeedOf(replica, survivors, hasMajority);
+    return placementNeedOf(state, replica, survivors);
   }
 
-  /** Whether a chunk without a majority could only be suspended, which can wait for a client. */
-  private boolean awaitsItsTail(PublishedReplica replica) {
-    List<ReplicaId> members = replica.replicas().members();
-    boolean hasAllEntries =
-        replica.isClosed()
-            || (replica.isSealed() && replica.seal() <= replica.committed())
-            || (members.size() == 2 && awaitedStores.size() == 1);
-    return !replica.info().isTable()
-        && !hasAllEntries
-        && members.stream()
-            .anyMatch(one -> awaitedStores.contains(new StoreId(one.node(), one.store())));
+  /** Like {@link #needOf}, for a listed replica that its store does not have. */
+  Optional<Need> needOfMissing(ChunkState state, ReplicaId missing) {
+    List<ReplicaId> survivors = survivors(state, it -> !it.equals(missing));
+    Role role = state.status() == ChunkState.Status.NEW ? Role.BACKUP : Role.WITNESS;
+    // An unclean election is left to the nodes that have a replica, if there are any.
+    return mustWait(state)
+            || state.status() == ChunkState.Status.UNCLEAN
+            || !isOnline(state, survivors)
+        ? Optional.empty()
+        : Optional.of(new Need(survivors.size(), role, false, 0));
   }
 
-  private Optional<Need> placementNeedOf(
-      PublishedReplica replica, List<ReplicaId> survivors, boolean hasMajority) {
-    List<ReplicaId> members = replica.replicas().members();
-    int factor = replicaCount.applyAsInt(replica);
-    List<NodeId> placement =
-        membership
-            .ring()
-            .placement(
-                replica.info().id(),
-                factor,
-                replica.replicas().nodes(),
-                node -> replica.isClosed());
-    if (survivors.size() == members.size() && areOn(survivors, placement)) {
-      // True of nearly all replicas, each time that the cluster changes.
-      return Optional.empty();
-    }
-    Role role = isPrimary(replica.replica(), survivors, placement) ? Role.PRIMARY : Role.BACKUP;
-    if (!hasMajority && !replica.isClosed() && mayBeForced(replica)) {
-      // The chunk is unavailable until its forced recovery, which needs no spare node.
-      return Optional.of(new Need(survivors.size(), role, false, replica.entries().entryBytes()));
-    }
-    // A forced recovery removes absent replicas without waiting for them any longer.
-    Set<ReplicaId> awaited =
-        members.stream()
-            .filter(member -> hasMajority || isPresent(member))
-            .filter(member -> settings.mayComeBack(member, membership, absence.apply(member)))
-            .collect(Collectors.toSet());
-    Optional<ReplicaPlan.Step> step =
-        new ReplicaPlan(
-                replica.replicas(),
-                Map.of(),
-                replica.committed(),
-                placement,
-                membership.stores(),
-                Set.of(),
-                awaited)
-            .next();
-    if (step.isEmpty() || lacksSpareNode(replica.info(), factor, survivors, placement)) {
-      return Optional.empty();
-    }
-    boolean isMove =
-        members.stream().filter(member -> isPresent(member) || awaited.contains(member)).count()
-            >= factor;
-    if (step.get() instanceof ReplicaPlan.AddLearner add) {
-      boolean mayBegin = !isMove || mayRebalance || members.stream().anyMatch(this::isLeaving);
-      if (!mayBegin || !membership.reachable().contains(add.node())) {
-        return Optional.empty();
-      }
-    }
-    return Optional.of(new Need(survivors.size(), role, isMove, replica.entries().entryBytes()));
+  private List<ReplicaId> survivors(ChunkState state, Predicate<ReplicaId> isIntact) {
+    return state.inSync().stream().filter(this::isReachable).filter(isIntact).toList();
   }
 
-  private boolean mayBeForced(PublishedReplica replica) {
-    return !replica.info().isTable()
-        || replica.replicas().members().stream()
-            .allMatch(one -> isPresent(one) || absence.apply(one).equals(ClusterView.FOREVER));
+  private boolean isOnline(ChunkState state, List<ReplicaId> survivors) {
+    return switch (state.status()) {
+      case NEW -> true;
+      case ACTIVE -> !survivors.isEmpty();
+      case UNCLEAN ->
+          !state.replicas().isEmpty() && state.replicas().stream().allMatch(this::isReachable);
+    };
   }
 
   /**
-   * Whether an owner could only remove lost replicas from the set, which would then have to be
-   * copied again if their nodes return. A table needs the smaller majority, as its forced recovery
-   * needs an operator.
+   * Whether an owner would exclude or replace a replica only because the cluster stops or starts.
    */
-  private boolean lacksSpareNode(
-      ChunkInfo chunk, int factor, List<ReplicaId> survivors, List<NodeId> placement) {
-    return settings.onDisk()
-        && !chunk.isTable()
-        && placement.size() < factor
-        && areOn(survivors, placement);
+  private boolean mustWait(ChunkState state) {
+    return absent(state)
+        .anyMatch(
+            it -> starting.contains(it.storeId()) || absence.apply(it).compareTo(GRACE_PERIOD) < 0);
   }
 
-  /** Whether there is one replica on each of the nodes, and no other. */
-  private static boolean areOn(List<ReplicaId> replicas, List<NodeId> nodes) {
-    return replicas.size() == nodes.size()
-        && replicas.stream().map(ReplicaId::node).toList().containsAll(nodes);
+  private Optional<Need> placementNeedOf(
+      ChunkState state, PublishedReplica replica, List<ReplicaId> survivors) {
+    ChunkInfo info = state.info();
+    List<ReplicaId> replicas = state.replicas();
+    int count = replicaCount.applyAsInt(info);
+    List<NodeId> placement =
+        membership.ring().placement(info.id(), count, state.nodes(), node -> replica.isClosed());
+    if (survivors.size() == replicas.size()
+        && replicas.size() == placement.size()
+        && state.nodes().containsAll(placement)) {
+      // True of nearly all replicas, each time that the cluster changes.
+      return Optional.empty();
+    }
+    Set<ReplicaId> restarting =
+        replicas.stream()
+            .filter(it -> settings.mayComeBack(it, membership, absence.apply(it)))
+            .collect(Collectors.toSet());
+    long present = replicas.size() - absent(state).count();
+    boolean isEndangered = 2 * present <= replicas.size();
+    long awaited = isEndangered ? 0 : absent(state).filter(restarting::contains).count();
+    boolean isMove = present + awaited >= count;
+    boolean mayCopy = !isMove || mayRebalance || replicas.stream().anyMatch(this::isLeaving);
+    Role role = isPrimary(replica.replica(), survivors, placement) ? Role.PRIMARY : Role.BACKUP;
+    return new ReplicaPlan(
+            new ReplicaPlan.Current(
+                replicas, Set.copyOf(survivors), Set.of(), Set.of(), restarting),
+            count,
+            placement,
+            membership.stores(),
+            settings.onDisk() && !info.isTable())
+        .next()
+        .filter(
+            step ->
+                !(step instanceof ReplicaPlan.AddLearner add)
+                    || (mayCopy && membership.reachable().contains(add.node())))
+        .map(step -> new Need(survivors.size(), role, isMove, replica.entries().entryBytes()));
   }
 
   /** Whether a replica is the survivor that the ring prefers, usually on the owner's node. */
@@ -174,14 +153,13 @@ record WakeRule(
         .equals(Optional.of(replica.node()));
   }
 
-  /** Returns the time after which an absent member of the replica's set is treated differently. */
-  Optional<Duration> nextTimeout(PublishedReplica replica) {
-    return replica.replicas().members().stream()
-        .filter(member -> !isPresent(member))
+  /** Returns the time after which an absent replica is treated differently. */
+  Optional<Duration> nextTimeout(ChunkState state) {
+    return absent(state)
         .map(absence)
         .flatMap(
             absent ->
-                Stream.of(settings.replaceAfter(), settings.forcedRecoveryAfter())
+                Stream.of(GRACE_PERIOD, settings.replaceAfter())
                     .map(timeout -> timeout.minus(absent)))
         .filter(remaining -> !remaining.isNegative())
         .min(Comparator.naturalOrder());
@@ -191,34 +169,24 @@ record WakeRule(
    * Whether a replica may never learn that its last entries are committed, because the owner was
    * lost with its node, or because it is a table's replica and has restarted.
    */
-  boolean mayMissCommit(PublishedReplica replica) {
+  boolean mayMissCommit(ChunkState state, PublishedReplica replica) {
     return !replica.isClosed()
         && replica.committed() < replica.log().last()
         && (replica.info().isTable()
-            || (replica.ownersCommitted() > 0
-                && !replica.replicas().members().stream().allMatch(this::isPresent)));
+            || (replica.ownersCommitted() > 0 && absent(state).findAny().isPresent()));
   }
 
-  private boolean isPresent(ReplicaId replica) {
-    return Long.valueOf(replica.store()).equals(membership.stores().get(replica.node()));
+  private Stream<ReplicaId> absent(ChunkState state) {
+    return state.replicas().stream().filter(it -> !it.isIn(membership.stores()));
   }
 
   private boolean isReachable(ReplicaId replica) {
-    return isPresent(replica) && membership.reachable().contains(replica.node());
+    return membership.reaches(replica.storeId());
   }
 
   private boolean isLeaving(ReplicaId replica) {
-    return isPresent(replica)
+    return replica.isIn(membership.stores())
         && !membership.joining().contains(replica.node())
         && !membership.ring().hosts().containsKey(replica.node());
-  }
-
-  /**
-   * Whether a claim need not wait for a replica. A node with a new store answers for its old one.
-   */
-  private boolean isReachableOrGone(ReplicaId replica) {
-    return membership.reachable().contains(replica.node())
-        || (!settings.onDisk() && isDead.test(replica))
-        || absence.apply(replica).compareTo(settings.forcedRecoveryAfter()) > 0;
   }
 }

@@ -2,6 +2,7 @@ package dev.ringo.monitoring;
 
 import dev.ringo.cluster.MissingNode;
 import dev.ringo.replica.StoreHealth;
+import java.util.List;
 
 /**
  * Advice for an operator while something is wrong.
@@ -108,13 +109,15 @@ public record Advice(String works, String todo, String command, String page) {
         working == 0
             ? "Nothing can be written. A get with read=any returns the data on the reachable"
                 + " nodes."
-            : health.outage().ahead().isEmpty()
-                ? "All other domains can be read and written."
-                : "Reads that depend on the missing nodes fail, or say that they are incomplete.";
-    if (health.forgettable().isEmpty()) {
+            : "All other domains can be read and written.";
+    List<String> awaited = health.outage().awaitedNodes();
+    if (health.nodes() > 0 && (awaited.isEmpty() || !health.forgettable().containsAll(awaited))) {
       return health.unavailable() > 0
           ? new Advice(
-              works, "Wait: the remaining replicas are taking over.", "./ringo status", MOST_LOST)
+              works,
+              "Bring back a disk with an in-sync replica. If there is none, continue from the remaining replicas, which may lack the newest values.",
+              "./ringo accept-loss DOMAIN",
+              MOST_LOST)
           : new Advice(
               works,
               "If this persists, restore the affected domains and tables from a backup.",
@@ -123,9 +126,7 @@ public record Advice(String works, String todo, String command, String page) {
     }
     return new Advice(
         health.nodes() == 0 ? NOTHING : works,
-        "Restart the missing nodes to recover without data loss. Continue without them"
-            + " only if their disks are permanently lost: this command shows what would be"
-            + " lost.",
+        "Restart the missing nodes with their disks to recover without data loss. Continue without them only if their disks are permanently lost: this command shows what would be lost.",
         "./ringo forget " + String.join(" ", health.forgettable()),
         MOST_LOST);
   }

@@ -1,9 +1,7 @@
 package dev.ringo.monitoring;
 
-import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.cluster.MissingNode;
 import dev.ringo.monitoring.NodeHealth.CatchUpProgress;
-import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeName;
 import java.time.Instant;
 import java.util.Comparator;
@@ -12,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
@@ -25,6 +22,11 @@ import java.util.stream.Stream;
  * @param unreachable members that are unreachable or did not respond
  * @param chunks number of chunks with a reachable replica
  * @param missing number of chunks known to have no reachable replica
+ * @param incomplete number of the other chunks that have too few replicas, or one that is absent or
+ *     out of sync
+ * @param unavailable number of those that are offline, because no reachable replica is known to be
+ *     complete
+ * @param lone number of those that have exactly one such replica
  * @param readOnlyNodes nodes that reject writes
  * @param moving the replicas with the highest lag, worst first
  * @param missingNodes current or former members that are gone without having left gracefully
@@ -42,6 +44,7 @@ public record ClusterHealth(
     long missing,
     long incomplete,
     long unavailable,
+    long lone,
     long catchingUp,
     long leaving,
     long misplacedOwners,
@@ -108,45 +111,34 @@ public record ClusterHealth(
   public record Moving(NodeName node, CatchUpProgress replica) {}
 
   /** Combines the members' reports with the nodes that the calling member considers missing. */
-  public static ClusterHealth of(List<MemberReport> members, List<MissingNode> missingLocally) {
-    return of(members, missingLocally, List::of, MetadataHealth.UNKNOWN);
-  }
-
-  /**
-   * Also names the tables that have lost a partition. Reads the catalog only if a chunk is lost.
-   */
   public static ClusterHealth of(
       List<MemberReport> members,
       List<MissingNode> missingLocally,
-      Supplier<List<CatalogEntry>> catalog,
+      ChunkAvailability.Totals chunks,
+      Outage outage,
       MetadataHealth metadata) {
     List<NodeHealth> reports = members.stream().flatMap(m -> m.health().stream()).toList();
     List<MissingNode> missingNodes = missingNodes(members, reports, missingLocally);
-    // A node that stops without a handover is off the ring, but still represents its chunks.
-    boolean areChunksOmitted =
-        sum(reports, NodeHealth::chunks)
-            < reports.stream().mapToLong(NodeHealth::known).min().orElse(0);
+
     List<NodeName> unreachable =
         members.stream()
-            .filter(m -> m.onRing() || (areChunksOmitted && !m.joining()))
+            .filter(MemberReport::onRing)
             .filter(m -> !m.reachable() || m.health().isEmpty())
             .map(MemberReport::node)
             .toList();
     int nodes = (int) members.stream().filter(MemberReport::onRing).count();
     int joining = (int) members.stream().filter(MemberReport::joining).count();
-    long missing = missing(members, reports);
-    List<DomainName> lostTables =
-        missing == 0 ? List.of() : Outage.tablesWithoutReplica(catalog.get(), reports);
     return new ClusterHealth(
-        reports.stream().mapToInt(NodeHealth::targetReplicas).max().orElse(0),
+        chunks.targetReplicas(),
         nodes,
         unreachable,
         joining,
         members.size() - nodes - joining,
-        sum(reports, NodeHealth::chunks),
-        missing,
-        incomplete(reports),
-        sum(reports, NodeHealth::unavailable),
+        chunks.chunks(),
+        chunks.missing(),
+        chunks.incomplete(),
+        chunks.unavailable(),
+        chunks.lone(),
         sum(reports, NodeHealth::catchingUp),
         sum(reports, NodeHealth::leaving),
         sum(reports, NodeHealth::misplacedOwners),
@@ -160,11 +152,7 @@ public record ClusterHealth(
         missingNodes,
         reports.stream().anyMatch(report -> report.disk().totalBytes() > 0),
         badSince(reports),
-        reports.stream()
-            .map(NodeHealth::outage)
-            .reduce(
-                new Outage(lostTables, List.of(), List.of(), 0, List.of(), List.of(), List.of()),
-                Outage::plus),
+        outage,
         reports.stream().map(NodeHealth::index).reduce(IndexProgress.NONE, IndexProgress::plus),
         RebuildProgress.sum(reports.stream().map(NodeHealth::rebuild).toList()),
         reports.stream()
@@ -177,9 +165,18 @@ public record ClusterHealth(
   public List<String> forgettable() {
     return Stream.concat(
             missingNodes.stream().map(MissingNode::name),
-            outage.awaited().stream().map(Outage.AwaitedStore::name))
+            outage.awaited().stream()
+                .filter(Outage.AwaitedStore::isReplaced)
+                .map(Outage.AwaitedStore::name))
         .distinct()
         .toList();
+  }
+
+  /** Whether writes are acknowledged by one replica, because no other node accepts them. */
+  public boolean writesToSingleDisk() {
+    return lone > 0
+        && nodes - unreachable.size() - readOnlyNodes.size() == 1
+        && !metadata.isInMinority();
   }
 
   public State state() {
@@ -201,12 +198,14 @@ public record ClusterHealth(
     if (state() == State.CERTIFICATE_EXPIRED) {
       return certificate.map(CertificateExpiry::time);
     }
-    State state = state() == State.UNAVAILABLE ? State.SOME_UNAVAILABLE : state();
+    State state = state();
     Optional<Instant> lastLoss =
         missingNodes.stream().map(MissingNode::since).max(Comparator.naturalOrder());
     return state == State.OK
         ? Optional.empty()
-        : Optional.ofNullable(badSince.get(state)).or(() -> lastLoss);
+        : Optional.ofNullable(badSince.get(state))
+            .or(() -> lastLoss)
+            .or(() -> Optional.ofNullable(badSince.get(State.UNDER_REPLICATED)));
   }
 
   private static Map<State, Instant> badSince(List<NodeHealth> reports) {
@@ -240,40 +239,6 @@ public record ClusterHealth(
 
   private static long sum(List<NodeHealth> reports, ToLongFunction<NodeHealth> number) {
     return reports.stream().mapToLong(number).sum();
-  }
-
-  /**
-   * Counts the chunks that are incomplete on any node. The result is an upper bound while catalogs
-   * differ.
-   */
-  private static long incomplete(List<NodeHealth> reports) {
-    long known = reports.stream().mapToLong(NodeHealth::known).reduce(1, Math::max);
-    long chunks = Math.max(known, sum(reports, NodeHealth::chunks));
-    List<NodeHealth> affected = reports.stream().filter(it -> it.incomplete() > 0).toList();
-    long complete = AbsentChunks.onAll(affected.stream().map(NodeHealth::complete).toList());
-    // An incomplete chunk may not be in the catalog yet.
-    long atLeast = affected.stream().mapToLong(NodeHealth::incomplete).max().orElse(0);
-    long distinct = Math.max(Math.min(atLeast, chunks), chunks - complete);
-    return Math.min(sum(reports, NodeHealth::incomplete), distinct);
-  }
-
-  /**
-   * Counts lost chunks in two ways, each of which may undercount: those that are absent on all
-   * nodes, and those that no replica represents. The second way subtracts moving replicas, because
-   * another replica may represent their chunk between two reports. A reachable member that did not
-   * respond may have any chunk, but replicas on a joining member cannot be read yet.
-   */
-  private static long missing(List<MemberReport> members, List<NodeHealth> reports) {
-    List<MemberReport> unresponsive =
-        members.stream().filter(m -> m.reachable() && m.health().isEmpty()).toList();
-    if (!unresponsive.stream().allMatch(MemberReport::joining)) {
-      return 0;
-    }
-    long known = reports.stream().mapToLong(NodeHealth::known).min().orElse(0);
-    long moving = sum(reports, NodeHealth::catchingUp) + sum(reports, NodeHealth::leaving);
-    return Math.max(
-        AbsentChunks.onAll(reports.stream().map(NodeHealth::absent).toList()),
-        unresponsive.isEmpty() ? known - sum(reports, NodeHealth::chunks) - moving : 0);
   }
 
   private static List<ReadOnlyNode> readOnlyNodes(List<MemberReport> members) {

@@ -1,15 +1,15 @@
 package dev.ringo.monitoring;
 
-import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.MissingNode;
 import dev.ringo.monitoring.NodeHealth.CatchUpProgress;
 import dev.ringo.monitoring.ReplicaHealth.Flag;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.StoreHealth;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
-import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
+import dev.ringo.ring.StoreId;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -17,10 +17,8 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
@@ -30,7 +28,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
  */
 final class HealthAggregator {
 
-  private final NodeId self;
+  private final StoreId self;
   private final HealthSource source;
   private final Set<ChunkId> changed = new ConcurrentSkipListSet<>();
   private final Map<ChunkId, ReplicaHealth> replicas = new HashMap<>();
@@ -38,31 +36,17 @@ final class HealthAggregator {
   /** The replicas whose contribution can change without a call of {@link #changed}. */
   private final Map<ChunkId, ReplicaHealth> unsettled = new LinkedHashMap<>();
 
-  private final Map<ChunkId, ReplicaHealth> unavailable = new HashMap<>();
+  private final Map<ChunkId, Discrepancy.Kind> discrepancies = new HashMap<>();
   private final Map<Flag, Integer> counts = new EnumMap<>(Flag.class);
-
-  /** The number of represented chunks for each replication factor. */
-  private final NavigableMap<Integer, Integer> targets = new TreeMap<>();
-
-  /** The number of represented chunks that have no majority without a zone. */
-  private final Map<String, Integer> criticalZones = new HashMap<>();
-
-  private final ChunkPresence presence = new ChunkPresence();
-  private final Set<ChunkId> incomplete = new HashSet<>();
-
-  /** Holds the incomplete chunks, so that those of several nodes can be counted once. */
-  private final ChunkPresence incompleteIds = new ChunkPresence();
 
   private final RebuildMeter rebuild = new RebuildMeter();
   private final Map<DomainName, CountProgress> resizing = new HashMap<>();
   private final SizeTotals sizes;
   private Topology topology = new Topology(Ring.of(Map.of(), 1), Map.of());
-  private Set<ChunkId> unread = Set.of();
-  private Set<ChunkId> behind = Set.of();
   private long refreshedNanos;
   private long countsVersion;
 
-  HealthAggregator(NodeId self, HealthSource source) {
+  HealthAggregator(StoreId self, HealthSource source) {
     this.self = self;
     this.source = source;
     this.sizes = new SizeTotals(source::replicaOf);
@@ -76,18 +60,14 @@ final class HealthAggregator {
   /** Brings the totals up to date. */
   void refresh(Topology seen, long nowNanos) {
     // A stopping node no longer sees itself, but the others count on it while it answers them.
-    Topology current = topology.reaches(self) && !seen.reaches(self) ? topology : seen;
+    Topology current =
+        topology.reaches(self.node()) && !seen.reaches(self.node()) ? topology : seen;
     long version = source.countsVersion();
     boolean isSame = current.isSameAs(topology) && version == countsVersion;
     countsVersion = version;
     Set<ChunkId> due = new HashSet<>((isSame ? unsettled : replicas).keySet());
     topology = current;
-    due.addAll(unread);
-    unread = source.unread();
-    due.addAll(unread);
-    due.addAll(behind);
-    behind = Set.copyOf(source.behind());
-    due.addAll(behind);
+    due.addAll(discrepancies.keySet());
     // A mark is removed before the state is read, so that no concurrent change is lost.
     for (ChunkId chunk : List.copyOf(changed)) {
       changed.remove(chunk);
@@ -99,32 +79,40 @@ final class HealthAggregator {
   }
 
   private void update(ChunkId chunk) {
-    // The catalog is read first, because a new chunk has replicas before it is listed.
+    // The image is read first, because a replica has all entries before it is listed.
     boolean isKnown = source.isKnown(chunk);
+    Optional<ChunkState> state = source.stateOf(chunk);
+    Optional<PublishedReplica> replica = source.replicaOf(chunk);
     Optional<ReplicaHealth> before = remove(chunk);
     Optional<ReplicaHealth> after =
-        source.replicaOf(chunk).map(replica -> add(chunk, replica, isKnown));
-    boolean isUseful = after.filter(health -> health.is(Flag.USEFUL)).isPresent();
-    presence.update(chunk, isKnown, isUseful || unread.contains(chunk));
-    updateIncomplete(chunk, isKnown, after);
+        state.flatMap(it -> replica.map(found -> add(chunk, it, found, isKnown)));
+    discrepancies.remove(chunk);
+    state
+        .flatMap(it -> discrepancyOf(chunk, it, replica))
+        .ifPresent(kind -> discrepancies.put(chunk, kind));
     before
         .filter(health -> isKnown && health.is(Flag.REPRESENTATIVE))
         .ifPresent(health -> rebuild.completed(health.bytes() * rebuilt(health, after)));
   }
 
-  private void updateIncomplete(ChunkId chunk, boolean isKnown, Optional<ReplicaHealth> replica) {
-    boolean isIncomplete =
-        unread.contains(chunk)
-            || (isKnown && behind.contains(chunk))
-            || replica
-                .filter(it -> it.is(Flag.UNDER_REPLICATED) || it.is(Flag.INCOMPLETE))
-                .isPresent();
-    incompleteIds.update(chunk, isKnown, isIncomplete);
-    if (isIncomplete) {
-      incomplete.add(chunk);
-    } else {
-      incomplete.remove(chunk);
+  private Optional<Discrepancy.Kind> discrepancyOf(
+      ChunkId chunk, ChunkState state, Optional<PublishedReplica> found) {
+    if (state.status() == ChunkState.Status.NEW
+        || state.replicas().stream().noneMatch(it -> it.storeId().equals(self))) {
+      return Optional.empty();
+    } else if (found.isEmpty() && source.mayBeUnread(chunk)) {
+      return Optional.of(Discrepancy.Kind.UNVERIFIED);
+    } else if (found.isEmpty() || !state.contains(found.get().replica())) {
+      return Optional.of(Discrepancy.Kind.MISSING);
     }
+    PublishedReplica replica = found.get();
+    boolean hasCommitted = replica.log().holds(state.committed());
+    if (!state.inSync().contains(replica.replica())) {
+      return Optional.of(Discrepancy.Kind.CLOSED).filter(any -> hasCommitted && replica.isClosed());
+    }
+    return hasCommitted
+        ? Optional.of(Discrepancy.Kind.UNVERIFIED).filter(any -> source.mayBeRolledBack(replica))
+        : Optional.of(Discrepancy.Kind.TRUNCATED);
   }
 
   /** Returns how many replicas of a chunk were completed. A node that returns completes none. */
@@ -133,22 +121,21 @@ final class HealthAggregator {
       // A leaving replica is dropped once all assigned nodes have theirs.
       return before.is(Flag.LEAVING) ? before.toRebuild() : 0;
     }
-    return after.get().replicas().equals(before.replicas())
+    return after.get().inSync().equals(before.inSync())
         ? 0
         : Math.max(0, before.toRebuild() - after.get().toRebuild());
   }
 
-  private ReplicaHealth add(ChunkId chunk, PublishedReplica replica, boolean isKnown) {
-    ReplicaHealth health = ReplicaHealth.of(chunk, replica, topology, source);
+  private ReplicaHealth add(
+      ChunkId chunk, ChunkState state, PublishedReplica replica, boolean isKnown) {
+    ReplicaHealth health = ReplicaHealth.of(chunk, state, replica, topology, source);
     replicas.put(chunk, health);
-    if (health.is(Flag.UNAVAILABLE)) {
-      unavailable.put(chunk, health);
-    }
+
     // The catalog does not announce the deletion or expiry of a chunk that it does not list.
     if (health.isUnsettled() || !isKnown) {
       unsettled.put(chunk, health);
     }
-    if (health.is(Flag.REPRESENTATIVE) && !source.isExpired(replica.info())) {
+    if (health.is(Flag.REPRESENTATIVE)) {
       sizes.add(chunk, replica);
     }
     addToTotals(health, 1);
@@ -159,7 +146,7 @@ final class HealthAggregator {
     ReplicaHealth health = replicas.remove(chunk);
     if (health != null) {
       unsettled.remove(chunk);
-      unavailable.remove(chunk);
+
       sizes.remove(chunk, health.info());
       addToTotals(health, -1);
     }
@@ -176,12 +163,6 @@ final class HealthAggregator {
       }
     }
     if (health.is(Flag.REPRESENTATIVE)) {
-      targets.merge(health.targetReplicas(), sign, Integer::sum);
-      targets.remove(health.targetReplicas(), 0);
-      for (String zone : health.criticalZones()) {
-        criticalZones.merge(zone, sign, Integer::sum);
-        criticalZones.remove(zone, 0);
-      }
       rebuild.addBacklog(sign * health.toRebuild(), health.bytes());
     }
   }
@@ -190,8 +171,8 @@ final class HealthAggregator {
     return counts.getOrDefault(flag, 0);
   }
 
-  Outage outage(ClusterView view) {
-    return Outage.of(unavailable.values(), List.copyOf(criticalZones.keySet()), view, topology);
+  boolean isUnderReplicated() {
+    return count(Flag.UNDER_REPLICATED) > 0;
   }
 
   SizeTotals sizes() {
@@ -202,12 +183,12 @@ final class HealthAggregator {
   NodeHealth toHealth(
       List<MissingNode> missingNodes, StoreHealth.Report disk, IndexProgress index) {
     return new NodeHealth(
-        presence.known(),
-        count(Flag.REPRESENTATIVE),
-        incomplete.size(),
-        count(Flag.UNAVAILABLE),
-        targets.isEmpty() ? 0 : targets.lastKey(),
-        count(Flag.CATCHING_UP) + unread.size(),
+        discrepancies.entrySet().stream()
+            .map(it -> new Discrepancy(it.getKey(), it.getValue()))
+            .sorted(Comparator.comparing(Discrepancy::kind).thenComparing(Discrepancy::chunk))
+            .limit(NodeHealth.MAX_DISCREPANCIES)
+            .toList(),
+        count(Flag.CATCHING_UP),
         count(Flag.LEAVING),
         misplacedOwners(),
         unsettled.values().stream().mapToLong(health -> health.progress().behind()).sum(),
@@ -215,9 +196,6 @@ final class HealthAggregator {
         missingNodes,
         disk,
         Map.of(),
-        presence.report(refreshedNanos),
-        incomplete.isEmpty() ? AbsentChunks.NONE : incompleteIds.snapshot(),
-        Outage.NONE,
         index,
         rebuild.sample(refreshedNanos).with(CountProgress.sum(resizing.values().stream())),
         Optional.empty());
@@ -227,7 +205,7 @@ final class HealthAggregator {
     Ring ring = topology.ring();
     return (int)
         source.owned().stream()
-            .filter(chunk -> !ring.isEmpty() && !ring.ownerOf(chunk.shard()).equals(self))
+            .filter(chunk -> !ring.isEmpty() && !ring.ownerOf(chunk.shard()).equals(self.node()))
             .filter(replicas::containsKey)
             .count();
   }

@@ -13,9 +13,11 @@ import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.StoreHealth;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
+import dev.ringo.ring.StoreId;
 import dev.ringo.rpc.ControlMessage;
 import dev.ringo.rpc.tls.Certificates;
 import java.time.Duration;
@@ -85,7 +87,7 @@ public final class HealthHost {
   private static final long MIN_CACHE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
   private static final int CACHE_TIME_FACTOR = 20;
 
-  /** Lag and the rate of a rebuild are measured even while nobody asks for them. */
+  /** The rate of a rebuild is measured even while nobody asks for it. */
   private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(2);
 
   private enum Refresh implements HealthRequest {
@@ -102,7 +104,7 @@ public final class HealthHost {
   private final Catalog catalog;
   private final StoreHealth store;
   private final Optional<Certificates> certificates;
-  private final LaggingReplicas lagging = new LaggingReplicas();
+
   private final BadStateTimes badSince = new BadStateTimes();
   private final Cached<NodeHealth> health = new Cached<>(this::sum);
   private final HealthAggregator totals;
@@ -116,9 +118,12 @@ public final class HealthHost {
     store = StoreHealth.get(system);
     long storeId = Membership.storeOf(Cluster.get(system).selfMember().getRoles()).orElse(0L);
     ownStore = Map.of(view.self().orElseThrow().id(), storeId);
-    totals = new HealthAggregator(view.self().orElseThrow().id(), new LocalSource());
+    totals =
+        new HealthAggregator(
+            new StoreId(view.self().orElseThrow().id(), storeId), new LocalSource());
     local.subscribe(totals::changed);
     catalog.subscribeToChunks(totals::changed);
+    catalog.states().subscribe(totals::changed);
   }
 
   public static Behavior<HealthRequest> create() {
@@ -161,7 +166,7 @@ public final class HealthHost {
   }
 
   private void refresh() {
-    lagging.retainOnly(chunk -> local.replicaOf(chunk).isPresent());
+
     totals.refresh(topology(), System.nanoTime());
   }
 
@@ -182,18 +187,16 @@ public final class HealthHost {
             disk.orDiskError(local.fullReason()),
             IndexProgress.of(local.keyIndex().stats()));
     return now.with(
-        badSince.update(now.badStates(), Instant.now()),
-        totals.outage(view),
+        badSince.update(now.badStates(totals.isUnderReplicated()), Instant.now()),
         certificates.map(
             tls -> CertificateExpiry.of(view.self().orElseThrow(), tls.expiry(), Instant.now())));
   }
 
   private final class LocalSource implements HealthSource {
 
-    /** Replicas of expired chunks count until all nodes know that these have expired. */
     @Override
     public Optional<PublishedReplica> replicaOf(ChunkId chunk) {
-      return local.replicaOf(chunk).filter(replica -> !catalog.isDeleted(replica.info().domain()));
+      return local.replicaOf(chunk);
     }
 
     @Override
@@ -202,8 +205,8 @@ public final class HealthHost {
     }
 
     @Override
-    public boolean isExpired(ChunkInfo chunk) {
-      return catalog.isRemoved(chunk);
+    public Optional<ChunkState> stateOf(ChunkId chunk) {
+      return catalog.states().find(chunk).filter(state -> !catalog.isRemoved(state.info()));
     }
 
     @Override
@@ -217,23 +220,13 @@ public final class HealthHost {
     }
 
     @Override
-    public boolean isLagging(PublishedReplica replica) {
-      return lagging.isLagging(replica, System.nanoTime()) || local.longer().areAheadOf(replica);
+    public boolean mayBeRolledBack(PublishedReplica replica) {
+      return local.peerLogs().mayBeAheadOf(replica);
     }
 
     @Override
-    public boolean mayBeAbandoned(PublishedReplica replica) {
-      return local.newer().mayBeMissedBy(replica);
-    }
-
-    @Override
-    public Set<ChunkId> unread() {
-      return store.unread(chunk -> local.replicaOf(chunk).isPresent());
-    }
-
-    @Override
-    public Set<ChunkId> behind() {
-      return local.behind();
+    public boolean mayBeUnread(ChunkId chunk) {
+      return store.mayHaveReplica(chunk);
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.ringo.monitoring;
 
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.ring.ChunkId;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -10,13 +11,13 @@ import java.util.Set;
 /** The state of a node from which its health is computed. No method blocks. */
 interface HealthSource {
 
-  /** Returns the node's replica of a chunk, unless its domain is deleted. */
+  /** Returns the node's replica of a chunk. */
   Optional<PublishedReplica> replicaOf(ChunkId chunk);
+
+  Optional<ChunkState> stateOf(ChunkId chunk);
 
   /** Whether the catalog lists a chunk. */
   boolean isKnown(ChunkId chunk);
-
-  boolean isExpired(ChunkInfo chunk);
 
   /** Returns a chunk's replica count; empty if it has not changed since the creation. */
   default OptionalInt changedCount(ChunkInfo chunk) {
@@ -28,17 +29,11 @@ interface HealthSource {
     return 0;
   }
 
-  /** Whether a replica has lagged for longer than replication normally takes. */
-  boolean isLagging(PublishedReplica replica);
+  /** Whether a replica may lack entries that it had before this node's start. */
+  boolean mayBeRolledBack(PublishedReplica replica);
 
-  /** Whether the other replicas may have continued without a replica. */
-  boolean mayBeAbandoned(PublishedReplica replica);
-
-  /** Returns the chunks whose replicas exist but were not read yet, perhaps as the disk fails. */
-  Set<ChunkId> unread();
-
-  /** Returns the chunks whose replicas are known to be lost or behind, and await their owners. */
-  Set<ChunkId> behind();
+  /** Whether a replica may exist although it was not read yet, perhaps as the disk fails. */
+  boolean mayBeUnread(ChunkId chunk);
 
   /** Returns the chunks whose owners run on the node. */
   Set<ChunkId> owned();

@@ -3,15 +3,14 @@ package dev.ringo.monitoring;
 import dev.ringo.monitoring.NodeHealth.CatchUpProgress;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.ReplicaId;
-import dev.ringo.replication.ReplicaSet;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
-import dev.ringo.ring.Ring;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 
@@ -19,65 +18,64 @@ import java.util.Set;
  * What one replica contributes to its node's health. Does not refer to the replica's log.
  *
  * @param targetReplicas the number of replicas that the chunk should have
- * @param toRebuild the number of nodes that should have a replica of the chunk and have none
+ * @param toRebuild the number of nodes that should have a replica of the chunk and have none in
+ *     sync
  * @param bytes size of the replica's entries
- * @param criticalZones the zones without which the represented chunk has no majority
  */
 record ReplicaHealth(
     CatchUpProgress progress,
-    ReplicaSet replicas,
+    List<ReplicaId> inSync,
     Set<Flag> flags,
     int targetReplicas,
     int toRebuild,
-    long bytes,
-    List<String> criticalZones) {
+    long bytes) {
 
   enum Flag {
-    /** The replica represents its chunk in the totals, as the first reachable one. */
+    /**
+     * The replica represents its chunk in the totals, as the first reachable one, in sync if
+     * possible.
+     */
     REPRESENTATIVE,
-    /** The represented chunk has too few reachable replicas. */
+    /** The represented chunk has too few reachable in-sync replicas. */
     UNDER_REPLICATED,
-    /** The represented chunk is open and has no reachable majority. */
-    UNAVAILABLE,
+
     /** The represented chunk has a changed replica count, and a replica set of another size. */
     RESIZING,
-    /** The replica is a voter, or a learner with a reachable source. */
-    USEFUL,
-    /** The replica is a voter that may be missing entries. */
-    INCOMPLETE,
+
     CATCHING_UP,
     LEAVING
   }
 
   static ReplicaHealth of(
-      ChunkId chunk, PublishedReplica replica, Topology topology, HealthSource source) {
+      ChunkId chunk,
+      ChunkState state,
+      PublishedReplica replica,
+      Topology topology,
+      HealthSource source) {
     ChunkInfo info = replica.info();
     OptionalInt changedCount = source.changedCount(info);
     int count = changedCount.orElse(info.replicationFactor());
-    ReplicaSet replicas = replica.replicas();
+    List<ReplicaId> replicas = state.replicas();
     List<NodeId> placement =
-        topology.ring().placement(chunk, count, replicas.nodes(), node -> replica.isClosed());
-    List<ReplicaId> reachable = replicas.members().stream().filter(topology::reaches).toList();
+        topology.ring().placement(chunk, count, state.nodes(), node -> replica.isClosed());
+    List<ReplicaId> inSync = state.inSync().stream().filter(topology::reaches).toList();
     int target = count == ChunkInfo.ALL ? placement.size() : count;
     boolean isAssigned = placement.contains(replica.replica().node());
-    boolean isVoter = replicas.contains(replica.replica());
-    boolean isLagging = source.isLagging(replica);
-    boolean isOutdated = source.mayBeAbandoned(replica);
-    boolean isBlocked = reachable.size() < replicas.majority() && !replica.isClosed();
     boolean represents =
-        !reachable.isEmpty() && Collections.min(reachable).equals(replica.replica());
+        replicas.stream()
+            .filter(topology::reaches)
+            .findFirst()
+            .equals(Optional.of(replica.replica()));
     Set<Flag> flags = EnumSet.noneOf(Flag.class);
     for (Flag flag : Flag.values()) {
       boolean applies =
           switch (flag) {
             case REPRESENTATIVE -> represents;
-            case UNDER_REPLICATED -> represents && reachable.size() < target;
-            case UNAVAILABLE -> represents && isBlocked;
-            case RESIZING ->
-                represents && changedCount.isPresent() && replicas.members().size() != target;
-            case USEFUL -> isVoter || !reachable.isEmpty();
-            case INCOMPLETE -> isVoter && (isLagging || isOutdated);
-            case CATCHING_UP -> isAssigned && (!isVoter || isLagging);
+            case UNDER_REPLICATED -> represents && inSync.size() < target;
+
+            case RESIZING -> represents && changedCount.isPresent() && replicas.size() != target;
+
+            case CATCHING_UP -> isAssigned && !state.inSync().contains(replica.replica());
             case LEAVING -> !isAssigned;
           };
       if (applies) {
@@ -85,22 +83,14 @@ record ReplicaHealth(
       }
     }
     List<NodeId> withoutReplica = new ArrayList<>(placement);
-    reachable.forEach(member -> withoutReplica.remove(member.node()));
+    inSync.forEach(member -> withoutReplica.remove(member.node()));
     return new ReplicaHealth(
         new CatchUpProgress(info, replica.log().last(), replica.lag()),
-        replicas,
+        state.inSync(),
         flags,
         target,
         withoutReplica.size(),
-        replica.entries().entryBytes(),
-        represents ? criticalZones(replicas, placement, topology.ring()) : List.of());
-  }
-
-  /** During a move, the additional replica briefly shares a zone with the one that it replaces. */
-  private static List<String> criticalZones(
-      ReplicaSet replicas, List<NodeId> placement, Ring ring) {
-    return ring.criticalZones(
-        replicas.members().size() > placement.size() ? placement : replicas.nodes());
+        replica.entries().entryBytes());
   }
 
   ChunkInfo info() {
@@ -113,6 +103,6 @@ record ReplicaHealth(
 
   /** Whether an ordinary append or the passing of time can change the contribution. */
   boolean isUnsettled() {
-    return progress.behind() > 0 || is(Flag.CATCHING_UP) || is(Flag.INCOMPLETE);
+    return progress.behind() > 0 || is(Flag.CATCHING_UP);
   }
 }

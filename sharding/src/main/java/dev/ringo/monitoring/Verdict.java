@@ -18,6 +18,7 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
   static Verdict on(ClusterHealth health) {
     Verdict verdict =
         worst(health)
+            .withSingleDisk(health)
             .withCertificate(health.certificate())
             .withRollbacks(health.outage())
             .withZones(health.outage().criticalZones());
@@ -30,6 +31,15 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
         verdict.summary() + " Missing: " + names(health.missingNodes()));
   }
 
+  private Verdict withSingleDisk(ClusterHealth health) {
+    return health.writesToSingleDisk()
+        ? new Verdict(
+            state,
+            advice,
+            summary + " Writes go to a single " + (health.onDisk() ? "disk." : "node."))
+        : this;
+  }
+
   private Verdict withRollbacks(Outage outage) {
     return outage.rolledBack().isEmpty()
         ? this
@@ -40,7 +50,7 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
   }
 
   private Verdict withZones(List<String> critical) {
-    String warning = " Warning: losing one zone would leave no majority of nodes or replicas: ";
+    String warning = " Warning: losing one zone would leave no majority of the nodes: ";
     return critical.isEmpty()
         ? this
         : new Verdict(state, advice, summary + warning + names(critical));
@@ -86,19 +96,14 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
       return new Verdict(
           lost,
           Advice.restartOrForget(health),
-          count(health.unavailable(), "chunk rejects", "chunks reject")
-              + " writes: a majority of the replicas is unreachable.");
+          count(health.unavailable(), "chunk is", "chunks are")
+              + " offline: no in-sync replica is reachable.");
     } else if (health.missing() > 0) {
       return new Verdict(
           lost,
           Advice.restartOrForget(health),
           count(health.missing(), "chunk has", "chunks have")
               + " no replica on any reachable node.");
-    } else if (!health.outage().ahead().isEmpty()) {
-      return new Verdict(
-          State.SOME_UNAVAILABLE,
-          Advice.restartOrForget(health),
-          "Writes are rejected, because only a missing node may have the newest values.");
     } else if (!health.readOnlyNodes().isEmpty()) {
       return new Verdict(
           State.READ_ONLY,

@@ -22,7 +22,6 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
@@ -45,10 +44,9 @@ public final class LocalReplicaInventory implements Extension, PublishedReplicas
   private final Object rewriteLock = new Object();
   private final OwnedLogs owned = new OwnedLogs();
   private final Set<ChunkId> suspect = ConcurrentHashMap.newKeySet();
-  private final Map<ChunkId, Boolean> behind = new ConcurrentHashMap<>();
+
   private final Set<ChunkId> active = ConcurrentHashMap.newKeySet();
-  private final NewerReplicaSets newer = new NewerReplicaSets(this::replicaOf);
-  private final LongerReplicas longer = new LongerReplicas(this::replicaOf);
+  private final PeerLogs peerLogs = new PeerLogs();
   private final Optional<NodeStore> self;
   private volatile Optional<LocalBlobs> blobs = Optional.empty();
 
@@ -199,41 +197,13 @@ public final class LocalReplicaInventory implements Extension, PublishedReplicas
     return owned;
   }
 
-  /**
-   * Returns the chunks whose local replica may be stale, lagging or lost, so that their owners have
-   * to be woken.
-   */
+  /** Returns the chunks whose owners have to be woken although their states may not show it. */
   public Set<ChunkId> suspect() {
     return suspect;
   }
 
-  /** Returns the chunks with a replica, here or elsewhere, that is lost or behind; a live view. */
-  public Set<ChunkId> behind() {
-    return Collections.unmodifiableSet(behind.keySet());
-  }
-
-  /** Adds a chunk to both {@link #suspect} and {@link #behind}. */
-  public void markBehind(ChunkId chunk) {
-    behind.compute(
-        chunk,
-        (key, marked) -> {
-          suspect.add(chunk);
-          return true;
-        });
-  }
-
-  /** Removes a chunk from {@link #behind}, unless it has become a suspect again. */
-  public void clearBehind(ChunkId chunk) {
-    behind.computeIfPresent(chunk, (key, marked) -> suspect.contains(chunk) ? marked : null);
-  }
-
-  /** Returns the replica sets that are newer than those of the replicas here. */
-  public NewerReplicaSets newer() {
-    return newer;
-  }
-
-  public LongerReplicas longer() {
-    return longer;
+  public PeerLogs peerLogs() {
+    return peerLogs;
   }
 
   public Optional<PublishedReplica> ofTable(ChunkId chunk) {

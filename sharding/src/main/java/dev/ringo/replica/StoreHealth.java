@@ -164,6 +164,11 @@ public final class StoreHealth implements Extension {
                 || LocalReplicaInventory.get(system).replicaOf(chunk).isPresent());
   }
 
+  /** Like {@link #hasReplica}, but true until the node has listed its replicas. */
+  public boolean mayHaveReplica(ChunkId chunk) {
+    return !listed.isDone() || hasReplica(chunk).toCompletableFuture().join();
+  }
+
   /** Records why the disk cannot read a part of a replica that has to be repaired. */
   public void unreadable(ChunkId chunk, String reason) {
     unreadable.put(chunk, reason);

@@ -20,7 +20,7 @@ final class RemovalSafety {
       return Optional.of(
           "the handover could fail while " + health.unreachable() + " do not respond");
     } else if (health.unavailable() > 0) {
-      return Optional.of(health.unavailable() + " chunks have no quorum and cannot be handed over");
+      return Optional.of(health.unavailable() + " chunks are offline and cannot be handed over");
     }
     return Optional.empty();
   }
@@ -45,16 +45,12 @@ final class RemovalSafety {
     addChunks(
         risks,
         health.unavailable(),
-        "may be missing their latest values, as a majority of their replicas are lost");
+        "may be missing their latest values, as their in-sync replicas are lost");
     if (!tables.isEmpty()) {
       risks.add(
           tables.stream()
               .map(DomainName::toString)
               .collect(Collectors.joining(", ", "tables that may lose their last writes: ", "")));
-    }
-
-    if (!health.outage().ahead().isEmpty()) {
-      risks.add("the newest values are lost if only the missing nodes have them");
     }
 
     if (risks.isEmpty()) {

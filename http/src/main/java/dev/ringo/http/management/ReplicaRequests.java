@@ -241,8 +241,8 @@ record ReplicaRequests(RingoClient client) {
         replicasOf(replica.state()));
   }
 
-  /** Returns the number of replicas in the replica set that this replica knows. */
+  /** Returns the number of replicas in the chunk's state. */
   private static int replicasOf(ReplicaList.ReplicaStatus state) {
-    return state.list().replicas().members().size();
+    return state.list().size();
   }
 }

@@ -299,6 +299,17 @@ public record Status(RingoClient client, boolean isInsecure) {
     if (!tables.isEmpty()) {
       fields.put("unavailable_tables", tables.stream().map(DomainName::toString).toList());
     }
+    List<String> domains =
+        health.outage().domains().stream()
+            .filter(caller::mayRead)
+            .map(DomainName::toString)
+            .toList();
+    if (!domains.isEmpty()) {
+      fields.put("unavailable_domains", domains);
+    }
+    if (!health.outage().awaited().isEmpty()) {
+      fields.put("awaited_nodes", health.outage().awaitedNodes());
+    }
     if (!health.outage().forgotten().isEmpty()) {
       fields.put("forgotten_nodes", health.outage().forgotten());
     }
@@ -321,26 +332,48 @@ public record Status(RingoClient client, boolean isInsecure) {
 
   private static Map<String, Object> numbers(ClusterHealth health) {
     return Replies.object(
-        "state", health.state().label(),
-        "summary", health.summary(),
-        "nodes", health.nodes(),
-        "unreachable", health.unreachable().stream().map(Object::toString).toList(),
-        "missing_nodes", health.missingNodes().stream().map(Status::missing).toList(),
-        "joining", health.joining(),
-        "leaving_nodes", health.leavingNodes(),
-        "chunks", health.chunks(),
-        "missing", health.missing(),
-        "incomplete", health.incomplete(),
-        "unavailable", health.unavailable(),
-        "catching_up", health.catchingUp(),
-        "leaving", health.leaving(),
-        "misplaced_owners", health.misplacedOwners(),
-        "behind_entries", health.behind(),
-        "damaged", health.damaged(),
-        "repaired", health.repaired(),
-        "differing", health.differing(),
-        "quarantined", health.quarantined(),
-        "read_only_nodes", health.readOnlyNodes().stream().map(Status::readOnlyNode).toList());
+        "state",
+        health.state().label(),
+        "summary",
+        health.summary(),
+        "nodes",
+        health.nodes(),
+        "unreachable",
+        health.unreachable().stream().map(Object::toString).toList(),
+        "missing_nodes",
+        health.missingNodes().stream().map(Status::missing).toList(),
+        "joining",
+        health.joining(),
+        "leaving_nodes",
+        health.leavingNodes(),
+        "chunks",
+        health.chunks(),
+        "missing",
+        health.missing(),
+        "incomplete",
+        health.incomplete(),
+        "unavailable",
+        health.unavailable(),
+        "single_copy",
+        health.lone(),
+        "catching_up",
+        health.catchingUp(),
+        "leaving",
+        health.leaving(),
+        "misplaced_owners",
+        health.misplacedOwners(),
+        "behind_entries",
+        health.behind(),
+        "damaged",
+        health.damaged(),
+        "repaired",
+        health.repaired(),
+        "differing",
+        health.differing(),
+        "quarantined",
+        health.quarantined(),
+        "read_only_nodes",
+        health.readOnlyNodes().stream().map(Status::readOnlyNode).toList());
   }
 
   private static Map<String, String> missing(MissingNode node) {

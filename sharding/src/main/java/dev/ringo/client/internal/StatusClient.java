@@ -25,8 +25,10 @@ import dev.ringo.entity.HandOver;
 import dev.ringo.maintenance.erasure.Eraser;
 import dev.ringo.maintenance.repair.Scrubber;
 import dev.ringo.metadata.image.ClusterRecord;
+import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.metadata.log.ProposalOutcome;
+import dev.ringo.monitoring.ChunkAvailability;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.DomainSize;
 import dev.ringo.monitoring.HealthHost;
@@ -35,6 +37,7 @@ import dev.ringo.monitoring.LoadReport;
 import dev.ringo.monitoring.LoadSpan;
 import dev.ringo.monitoring.MetadataHealth;
 import dev.ringo.monitoring.NodeHealth;
+import dev.ringo.monitoring.Outage;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.ReplicaHost.ReplicaList;
 import dev.ringo.retention.PolicyChange;
@@ -66,7 +69,12 @@ abstract class StatusClient extends AbstractRingoClient {
   /**
    * Delay before health is checked again; usually long enough for all nodes to notice a failure.
    */
-  private static final Duration RECHECK_DELAY = Duration.ofMillis(600);
+  private record Counted(ChunkAvailability chunks, ChunkAvailability.Totals totals) {}
+
+  /**
+   * The last totals, so that an idle cluster's chunks are not visited again; null before the first.
+   */
+  private volatile Counted counted;
 
   final ActorSystem<?> system;
   final ClusterView view;
@@ -353,33 +361,38 @@ abstract class StatusClient extends AbstractRingoClient {
         true, LoadHost.NAME, replyTo -> new LoadHost.GetLoad(span, spans, replyTo), timeout);
   }
 
-  /**
-   * Asks again if entries seem missing: reports may date from both before and after a node failed.
-   */
   @Override
   public final CompletionStage<ClusterHealth> health(Duration timeout) {
-    return healthNow(false, timeout)
-        .thenCompose(
-            health ->
-                health.missing() == 0
-                    ? CompletableFuture.completedFuture(health)
-                    : view.after(RECHECK_DELAY, () -> healthNow(true, timeout)));
-  }
-
-  private CompletionStage<ClusterHealth> healthNow(boolean isFresh, Duration timeout) {
     if (isInMinority() && view.self().isPresent() && view.membership().stores().isEmpty()) {
       return ownHealth(timeout);
     }
     Membership membership = view.membership();
+    return healthReports(membership, false, timeout)
+        .thenApply(members -> healthOf(members, membership.stores()));
+  }
+
+  private CompletionStage<List<ClusterHealth.MemberReport>> healthReports(
+      Membership membership, boolean isFresh, Duration timeout) {
     return this.<HealthHost.GetHealth, NodeHealth>askAll(
             true, HealthHost.NAME, replyTo -> new HealthHost.GetHealth(isFresh, replyTo), timeout)
         .thenApply(
-            reports ->
-                ClusterHealth.of(
-                    reports.stream().map(report -> toMemberReport(membership, report)).toList(),
-                    view.missingNodes(),
-                    () -> catalog.page(Optional.empty(), Integer.MAX_VALUE),
-                    MetadataHealth.of(MetadataLog.get(system))));
+            reports -> reports.stream().map(report -> toMemberReport(membership, report)).toList());
+  }
+
+  private ClusterHealth healthOf(
+      List<ClusterHealth.MemberReport> members, Map<NodeId, Long> stores) {
+    MetadataImage image = metadata.image();
+    ChunkAvailability chunks = ChunkAvailability.of(image, stores, members);
+    Counted last = counted;
+    ChunkAvailability.Totals totals =
+        last != null && last.chunks().equals(chunks) ? last.totals() : chunks.totals();
+    counted = new Counted(chunks, totals);
+    return ClusterHealth.of(
+        members,
+        view.missingNodes(),
+        totals,
+        Outage.of(totals, image.cluster(), view.membership().ring()),
+        MetadataHealth.of(metadata));
   }
 
   @Override
@@ -394,11 +407,12 @@ abstract class StatusClient extends AbstractRingoClient {
         .thenApply(health -> new ClusterHealth.MemberReport(self, false, true, true, health))
         .thenApply(
             report ->
-                ClusterHealth.of(
+                healthOf(
                     List.of(report),
-                    view.missingNodes(),
-                    List::of,
-                    MetadataHealth.of(MetadataLog.get(system))));
+                    view.image()
+                        .find(self.id())
+                        .map(it -> Map.of(self.id(), it.store().store()))
+                        .orElse(Map.of())));
   }
 
   private static ClusterHealth.MemberReport toMemberReport(

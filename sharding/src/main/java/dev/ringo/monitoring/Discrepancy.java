@@ -1,0 +1,19 @@
+package dev.ringo.monitoring;
+
+import dev.ringo.ring.ChunkId;
+
+/** A way in which a node's replica differs from what its chunk's state says. */
+public record Discrepancy(ChunkId chunk, Kind kind) {
+
+  /** A node that has too many to report omits the last kinds first. */
+  public enum Kind {
+    /** It is out of sync, but closed, so it has all entries. */
+    CLOSED,
+    /** It does not exist. */
+    MISSING,
+    /** It is in sync, but lacks the state's committed position, so it cannot be elected. */
+    TRUNCATED,
+    /** It is not loaded yet, or may have been rolled back. */
+    UNVERIFIED
+  }
+}
