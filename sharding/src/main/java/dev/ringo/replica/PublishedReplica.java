@@ -95,7 +95,10 @@ public record PublishedReplica(
    * have diverged in an unclean election.
    */
   public boolean canServeWithoutOwner(ChunkStates states) {
-    Optional<ChunkState> state = states.find(info.id());
+    return canServeIn(states.find(info.id()));
+  }
+
+  boolean canServeIn(Optional<ChunkState> state) {
     boolean isInSync = state.filter(it -> it.inSync().contains(replica)).isPresent();
     return isClosed
         ? isInSync || state.filter(ChunkState::mayHaveLostEntries).isEmpty()

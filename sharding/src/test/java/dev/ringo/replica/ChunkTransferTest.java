@@ -30,8 +30,6 @@ import dev.ringo.replication.Protocol.Granted;
 import dev.ringo.replication.Protocol.Transferred;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog;
-import dev.ringo.replication.ReplicaSet;
-import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.storage.log.LocalLog;
 import dev.ringo.storage.log.MemoryEntries;
@@ -435,10 +433,9 @@ final class ChunkTransferTest extends ReplicaOnDisk {
   void aNodeReceivesALimitedNumberOfChunksConcurrently() {
     fillAndSeal();
     List<Replica.ClaimReply> replicas = new ArrayList<>();
-    ReplicaSetAt members = ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(REPLICA)));
     for (int i = 1; i <= ChunkReceiver.MAX_TRANSFERS; i++) {
       ChunkInfo other = new ChunkInfo(CHUNK.domain(), i, 2, false, false, 1);
-      replicas.add(claim(new Protocol.Claim(REPLICA, EPOCH, other, members)));
+      replicas.add(claim(claimOf(other, REPLICA, EPOCH)));
     }
     for (Replica.ClaimReply replica : replicas) {
       assertThat(send(replica, 1, intact()).receiveMessage(LIMIT).reply().status())

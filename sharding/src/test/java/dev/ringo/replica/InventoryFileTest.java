@@ -8,8 +8,6 @@ import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.ReplicaId;
-import dev.ringo.replication.ReplicaSet;
-import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
@@ -51,7 +49,6 @@ final class InventoryFileTest {
         new InventoryRow.Fingerprint(1, 2, 3, 4),
         replica,
         INFO,
-        ReplicaSetAt.first(epoch, new ReplicaSet(List.of(replica))),
         new Epoch(13, 14),
         new EpochRuns(List.of(new EpochRuns.Run(1, epoch)), 17),
         16,

@@ -16,8 +16,6 @@ import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.ReplicaId;
-import dev.ringo.replication.ReplicaSet;
-import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -177,12 +175,10 @@ class KeyIndexTest {
     }
     ReplicaId self = new ReplicaId(NodeId.random(), 1, replica);
     ChunkInfo info = new ChunkInfo(DOMAIN, chunk, 0, false, false, 1);
-    ReplicaSetAt set = ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(self)));
     long seal = log.last();
     published.put(
         id(chunk),
-        new PublishedReplica(
-            self, info, set, EPOCH, EpochRuns.EMPTY, seal, seal, seal, true, 0, log));
+        new PublishedReplica(self, info, EPOCH, EpochRuns.EMPTY, seal, seal, seal, true, 0, log));
     listener.onChange(id(chunk));
   }
 
@@ -409,7 +405,6 @@ class KeyIndexTest {
         new PublishedReplica(
             closed.replica(),
             closed.info(),
-            closed.replicaSetAt(),
             EPOCH,
             EpochRuns.EMPTY,
             0,

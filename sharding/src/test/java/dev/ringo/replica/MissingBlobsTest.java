@@ -19,8 +19,6 @@ import dev.ringo.replication.Protocol.Claim;
 import dev.ringo.replication.Protocol.Granted;
 import dev.ringo.replication.Protocol.StoreFull;
 import dev.ringo.replication.ReplicaId;
-import dev.ringo.replication.ReplicaSet;
-import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.ChunkId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -77,7 +75,7 @@ final class MissingBlobsTest extends ReplicaOnDisk {
     assertThat(published.get(CHUNK.id()).entries().entryBytes()).isEqualTo(frame.length + 300_000L);
 
     restart();
-    ask(Optional.empty());
+    find();
     EntryScan found = new EntryScan(read("a").frames().get(0), 0);
     assertThat(found.next()).isTrue();
     assertThat(found.blobRef().orElseThrow().name()).isEqualTo(value.name());
@@ -97,16 +95,15 @@ final class MissingBlobsTest extends ReplicaOnDisk {
   void aNewReplicaThatWaitsForAValueKeepsNoOtherFromGrowing() {
     BlobRef value = describe();
     byte[] entry = entry(value, value.frame(EntryId.at(1_000), new byte[] {'a'}));
-    ReplicaSetAt others =
-        ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(new ReplicaId(NODE, 2, 2))));
+    metadata.put(FakeMetadata.active(CHUNK, EPOCH, List.of(new ReplicaId(NODE, 2, 2))));
     Batch batch = new Batch(EPOCH, 1, 1, Batch.Kind.DATA, entry);
     Append append = new Append(EPOCH, new LogPosition(Epoch.NONE, 0), List.of(batch), 9);
-    claim(new Claim(REPLICA, EPOCH, CHUNK, others))
+    claim(new Claim(REPLICA, EPOCH, CHUNK, true))
         .replica()
         .tell(new Replica.Append(append, testKit.<AppendReply>createTestProbe().ref()));
     valueHost.expectMessageClass(BlobHost.Pull.class, LIMIT);
     // The replica answers this only after it has handled the append.
-    claim(new Claim(REPLICA, EPOCH, CHUNK, others));
+    claim(new Claim(REPLICA, EPOCH, CHUNK, true));
 
     ChunkId other = ChunkId.of(1, CHUNK.domain());
     assertThat(limit.partial().grow(other, 0, 900_000, System.nanoTime())).isTrue();

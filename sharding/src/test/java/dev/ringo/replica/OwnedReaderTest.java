@@ -18,8 +18,6 @@ import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.OwnedLog;
 import dev.ringo.replication.ReplicaId;
-import dev.ringo.replication.ReplicaSet;
-import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -40,7 +38,7 @@ final class OwnedReaderTest {
   private static final ChunkInfo INFO = new ChunkInfo(DomainName.of("d"), 0, 2, false, false, 1);
   private static final ReplicaId REPLICA = new ReplicaId(NodeId.random(), 1, 1);
   private static final Epoch EPOCH = new Epoch(1, 7);
-  private static final ReplicaSet REPLICAS = new ReplicaSet(List.of(REPLICA));
+  private static final List<ReplicaId> REPLICAS = List.of(REPLICA);
 
   private final Map<ChunkId, PublishedReplica> published = new ConcurrentHashMap<>();
   private final OwnedLogs owned = new OwnedLogs();
@@ -64,7 +62,6 @@ final class OwnedReaderTest {
         new PublishedReplica(
             REPLICA,
             INFO,
-            ReplicaSetAt.first(EPOCH, REPLICAS),
             EPOCH,
             EpochRuns.EMPTY.plus(EPOCH, last),
             last,

@@ -15,8 +15,6 @@ import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.Protocol;
-import dev.ringo.replication.ReplicaSet;
-import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.storage.log.StoredLog;
 import java.io.IOException;
@@ -70,9 +68,8 @@ final class PassivationTest extends ReplicaOnDisk {
     return published.get(CHUNK.id());
   }
 
-  private static Protocol.Claim claimOf(ChunkInfo chunk, Epoch epoch) {
-    return new Protocol.Claim(
-        REPLICA, epoch, chunk, ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(REPLICA))));
+  private Protocol.Claim claimOf(ChunkInfo chunk, Epoch epoch) {
+    return claimOf(chunk, REPLICA, epoch);
   }
 
   /** Commits three entries, after truncating another, and returns the claimant. */
@@ -98,7 +95,7 @@ final class PassivationTest extends ReplicaOnDisk {
       ChunkInfo chunk,
       List<Batch> batches,
       long committed) {
-    ask(Optional.empty());
+    find();
     Epoch epoch = batches.get(0).epoch();
     host.tell(new ReplicaHost.ClaimReplica(claimOf(chunk, epoch), claimant.ref()));
     TestProbe<Replica.AppendReply> replies = testKit.createTestProbe();
@@ -123,7 +120,7 @@ final class PassivationTest extends ReplicaOnDisk {
   private void startWithoutPassivation() {
     idleTime = "1 h";
     start();
-    ask(Optional.empty());
+    find();
   }
 
   private void corrupt(Path file, long offset) throws IOException {
@@ -143,7 +140,7 @@ final class PassivationTest extends ReplicaOnDisk {
   void anIdleReplicaIsReadWithoutAnActorAndKeepsItsCommitIndex(boolean close) {
     passivate(close);
     assertThat(limit.stored()).isZero();
-    assertThat(FileJournal.filesInUse(testKit.system())).as("only the ledger").isOne();
+    assertThat(FileJournal.filesInUse(testKit.system())).isZero();
     stop();
     startWithoutPassivation();
 
@@ -151,6 +148,7 @@ final class PassivationTest extends ReplicaOnDisk {
     assertThat(replica().entries().entries()).isEqualTo(3);
     assertThat(replica().stored().isLoaded()).isFalse();
     assertThat(valuesOf("a")).containsExactly("1", "3");
+    assertThat(canServeWithoutOwner()).isTrue();
     assertThat(read(Optional.empty(), "a").frames()).hasSize(2);
     assertThat(replica().stored().hasSortedKeys(3)).isTrue();
     assertThat(active).isEmpty();
@@ -228,7 +226,7 @@ final class PassivationTest extends ReplicaOnDisk {
         .filteredOn(one -> !one.isClosed() && one.stored().isLoaded())
         .hasSize(PassivatedReplicas.MAX_LOADED_OPEN);
     assertThat(active).isEmpty();
-    assertThat(FileJournal.filesInUse(testKit.system())).as("only the ledger").isOne();
+    assertThat(FileJournal.filesInUse(testKit.system())).isZero();
 
     stop();
     Path inventory = directory.resolve(InventoryFile.NAME);
@@ -299,7 +297,9 @@ final class PassivationTest extends ReplicaOnDisk {
   void aReplicaWhoseFilesVanishWhilePassivatedIsNeverRecreated() throws IOException {
     passivate(true);
     Files.delete(file("data"));
-    assertThat(claim(REPLICA, new Epoch(2, 7)).reply()).isInstanceOf(Protocol.ReplicaGone.class);
+    metadata.put(FakeMetadata.active(CHUNK, EPOCH, List.of(REPLICA)));
+    assertThat(claim(new Protocol.Claim(REPLICA, EPOCH, CHUNK, false)).reply())
+        .isInstanceOf(Protocol.ReplicaGone.class);
     assertThat(published).isEmpty();
   }
 

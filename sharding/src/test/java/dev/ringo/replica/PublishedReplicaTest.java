@@ -12,7 +12,7 @@ final class PublishedReplicaTest {
   @CsvSource({"9, 0, 9", "9, 10, 9", "10, 10, 10", "11, 10, 10"})
   void committedEntriesLastUpToTheSeal(long committed, long seal, long lasting) {
     PublishedReplica replica =
-        new PublishedReplica(null, null, null, null, null, committed, 0, seal, false, 0, null);
+        new PublishedReplica(null, null, null, null, committed, 0, seal, false, 0, null);
     assertThat(replica.permanentEntries()).isEqualTo(lasting);
   }
 }

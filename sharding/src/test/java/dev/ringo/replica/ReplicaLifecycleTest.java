@@ -1,11 +1,8 @@
 package dev.ringo.replica;
 
 import static dev.ringo.replica.ReplicaLifecycle.ABSENT;
-import static dev.ringo.replica.ReplicaLifecycle.CREATING;
 import static dev.ringo.replica.ReplicaLifecycle.DELETING;
 import static dev.ringo.replica.ReplicaLifecycle.DROPPING;
-import static dev.ringo.replica.ReplicaLifecycle.DROP_RECORDED;
-import static dev.ringo.replica.ReplicaLifecycle.DROP_STOPPED;
 import static dev.ringo.replica.ReplicaLifecycle.EMPTY;
 import static dev.ringo.replica.ReplicaLifecycle.RECOVERING;
 import static dev.ringo.replica.ReplicaLifecycle.RECOVERY_BACKOFF;
@@ -43,14 +40,11 @@ final class ReplicaLifecycleTest {
   }
 
   @Test
-  void aDroppedReplicaIsDeletedOnlyAfterItHasStoppedAndTheDropIsDurable() {
-    assertThat(DROPPING.afterTermination(false)).isEqualTo(DROP_STOPPED);
-    assertThat(DROP_STOPPED.afterDropRecorded()).isEqualTo(DELETING);
-    assertThat(DROPPING.afterDropRecorded()).isEqualTo(DROP_RECORDED);
-    assertThat(DROP_RECORDED.afterTermination(false)).isEqualTo(DELETING);
+  void aDroppedReplicaIsDeletedOnlyAfterItHasStopped() {
+    assertThat(DROPPING.afterTermination(false)).isEqualTo(DELETING);
     assertThat(ReplicaLifecycle.values())
         .filteredOn(state -> state.canTransitionTo(DELETING))
-        .containsExactly(EMPTY, DROP_RECORDED, DROP_STOPPED);
+        .containsExactly(EMPTY, DROPPING);
   }
 
   @Test
@@ -62,8 +56,8 @@ final class ReplicaLifecycleTest {
   @Test
   void aReplicaThatMayHaveDataIsNeverReportedAsMissing() {
     assertThat(ReplicaLifecycle.values())
-        .filteredOn(state -> !state.acceptsMessages() && !state.withholdsReplies())
-        .containsExactly(ABSENT, DROP_STOPPED, DELETING);
+        .filteredOn(state -> state.canTransitionTo(ABSENT))
+        .containsExactly(DELETING, ReplicaLifecycle.QUARANTINING);
   }
 
   @ParameterizedTest
@@ -89,9 +83,9 @@ final class ReplicaLifecycleTest {
 
   @Test
   void aNewReplicaInheritsNothingFromItsPredecessor() {
-    moveThrough(CREATING, RUNNING);
+    moveThrough(RUNNING);
     inventory.row(CHUNK).corruptRecoveries = 2;
-    moveThrough(DROPPING, DROP_STOPPED, DELETING, ABSENT, CREATING);
+    moveThrough(DROPPING, DELETING, ABSENT, RUNNING);
     assertThat(inventory.row(CHUNK).corruptRecoveries).isZero();
   }
 }

@@ -17,15 +17,13 @@ import dev.ringo.replica.ReplicaReader.ReadReply;
 import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.Protocol.Accepted;
 import dev.ringo.replication.Protocol.Append;
 import dev.ringo.replication.Protocol.Claim;
 import dev.ringo.replication.ReplicaId;
-import dev.ringo.replication.ReplicaSet;
-import dev.ringo.replication.ReplicaSetAt;
-import dev.ringo.replication.Survey;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -39,6 +37,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -70,6 +69,9 @@ public abstract class ReplicaOnDisk {
   public StorageLimit limit;
   public TestProbe<BlobHost.Command> valueHost;
 
+  final FakeMetadata metadata = new FakeMetadata();
+  private final Set<Map.Entry<ChunkId, ReplicaId>> created = new HashSet<>();
+
   @BeforeEach
   public void start() {
     testKit = systemOn(directory, settings());
@@ -84,15 +86,9 @@ public abstract class ReplicaOnDisk {
     host =
         testKit.spawn(
             ReplicaHost.create(
-                new NodeResources(STORE, replicas, limit, values, active),
+                new NodeResources(STORE, replicas, limit, values, active, metadata),
                 Set.of(),
-                doubted,
-                this::isRetired));
-  }
-
-  /** Whether the catalog would report a chunk as retired. */
-  public boolean isRetired(ChunkInfo chunk) {
-    return false;
+                doubted));
   }
 
   /** Creates an actor system without a cluster, whose journal is in a directory. */
@@ -134,25 +130,39 @@ public abstract class ReplicaOnDisk {
   }
 
   public ClaimReply claim(ReplicaId localReplica, Epoch epoch) {
-    return claim(
-        new Claim(
-            localReplica,
-            epoch,
-            chunk(),
-            ReplicaSetAt.first(epoch, new ReplicaSet(List.of(localReplica)))));
+    Claim claim = claimOf(chunk(), localReplica, epoch);
+    ClaimReply reply = claim(claim);
+    created.add(Map.entry(chunk().id(), localReplica));
+    return reply;
+  }
+
+  /**
+   * Returns a claim, after giving the metadata its epoch, even a lower one. The chunk is new until
+   * {@link #claim(ReplicaId, Epoch)} has claimed that replica.
+   */
+  public Claim claimOf(ChunkInfo chunk, ReplicaId replica, Epoch epoch) {
+    metadata.put(
+        created.contains(Map.entry(chunk.id(), replica))
+            ? FakeMetadata.active(chunk, epoch, List.of(replica))
+            : ChunkState.ofNew(chunk, epoch, List.of(replica)));
+    return new Claim(replica, epoch, chunk, false);
   }
 
   public ClaimReply claim(Claim claim) {
     TestProbe<ClaimReply> replies = testKit.createTestProbe();
-    // A host that has just started does not answer before it has read its promises.
     return awaitReply(replies, () -> host.tell(new ClaimReplica(claim, replies.ref())));
   }
 
-  public Survey.Answer ask(Optional<Epoch> creation) {
+  /** Waits until the node knows whether it has a replica. */
+  public Optional<PublishedReplica> find() {
     TestProbe<ReplicaHost.FindReplicaReply> answers = testKit.createTestProbe();
-    return awaitReply(
-            answers, () -> host.tell(new FindReplica(chunk().id(), 1, creation, answers.ref())))
-        .answer();
+    return awaitReply(answers, () -> host.tell(new FindReplica(chunk().id(), answers.ref())))
+        .found()
+        .map(any -> published.get(chunk().id()));
+  }
+
+  boolean canServeWithoutOwner() {
+    return published.get(CHUNK.id()).canServeIn(metadata.find(CHUNK.id()));
   }
 
   public static <T> T awaitReply(TestProbe<T> probe, Runnable ask) {

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
+import dev.ringo.format.Frame;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.journal.FileJournal;
+import dev.ringo.journal.StagedEvents;
 import dev.ringo.replica.Replica.ClaimReply;
 import dev.ringo.replica.ReplicaHost.ClaimReplica;
 import dev.ringo.replica.ReplicaHost.DropReplica;
@@ -19,10 +21,9 @@ import dev.ringo.replication.Protocol.ClaimRefused;
 import dev.ringo.replication.Protocol.Granted;
 import dev.ringo.replication.Protocol.ReplicaGone;
 import dev.ringo.replication.ReplicaId;
-import dev.ringo.replication.ReplicaSet;
-import dev.ringo.replication.ReplicaSetAt;
-import dev.ringo.replication.Survey;
+import dev.ringo.replication.ReplicaLog;
 import dev.ringo.storage.blob.BlobFiles;
+import dev.ringo.storage.log.PersistedEvent;
 import dev.ringo.storage.log.StoredLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -55,15 +56,15 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     assertThat(valuesOf("a")).containsExactly("1", "3");
 
     restart();
-    Survey.Answer answer = ask(Optional.empty());
+    PublishedReplica answer = find().orElseThrow();
     assertThat(answer.replica()).isEqualTo(REPLICA);
-    assertThat(answer.found().orElseThrow().promised()).isEqualTo(EPOCH);
+    assertThat(answer.promised()).isEqualTo(EPOCH);
     assertThat(valuesOf("a")).containsExactly("1", "3");
     assertThat(claim(REPLICA, new Epoch(2, 9)).reply()).isInstanceOf(ClaimRefused.class);
 
     append(new Epoch(4, 7), 3, entry("a", "4"));
     restart();
-    ask(Optional.empty());
+    find();
     assertThat(valuesOf("a")).containsExactly("1", "3", "4");
     assertThat(published.get(CHUNK.id()).stored().entries()).isEqualTo(4);
   }
@@ -71,37 +72,36 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
   @Test
   void itServesReadsAloneOnceItKnowsTheCommitIndex() {
     append(EPOCH, 0, entry("a", "1"), entry("a", "2"));
-    assertThat(read(Optional.empty(), "a").status()).isEqualTo(ReadStatus.NO_REPLICA);
+    assertThat(canServeWithoutOwner()).isFalse();
     tellCommitted(EPOCH, 2, 1);
     assertThat(read(Optional.empty(), "a").frames()).hasSize(1);
 
     restart();
-    ask(Optional.empty());
-    assertThat(read(Optional.empty(), "a").status()).isEqualTo(ReadStatus.NO_REPLICA);
+    find();
+    assertThat(canServeWithoutOwner()).isFalse();
     tellCommitted(new Epoch(4, 7), 2, 2);
     assertThat(read(Optional.empty(), "a").frames()).hasSize(2);
+    assertThat(canServeWithoutOwner()).isTrue();
+    metadata.put(FakeMetadata.active(CHUNK, EPOCH, List.of(), REPLICA));
+    assertThat(canServeWithoutOwner()).as("out of sync").isFalse();
   }
 
   private ActorRef<ClaimReply> nobody() {
     return testKit.<ClaimReply>createTestProbe().ref();
   }
 
-  /** The owner can create the chunk only if the node says that it has no replica. */
   @Test
   void aReplicaCanBeCreatedAfterAFailedFirstWrite() throws IOException {
     Path inTheWay = Files.createFile(directory.resolve(CHUNK.id().directoryName()));
-    ReplicaId first = ask(Optional.of(EPOCH)).replica();
-    ReplicaSetAt replicas = ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(first)));
-    host.tell(new ClaimReplica(new Claim(first, EPOCH, CHUNK, replicas), nobody()));
+    host.tell(new ClaimReplica(claimOf(CHUNK, REPLICA, EPOCH), nobody()));
     Awaitility.await()
         .atMost(LIMIT)
         .until(() -> FileJournal.writeFailure(testKit.system()).isPresent());
     Files.delete(inTheWay);
 
     Epoch next = new Epoch(4, 7);
-    Survey.Answer answer = ask(Optional.of(next));
-    assertThat(answer.found()).isEmpty();
-    assertThat(claim(answer.replica(), next).reply()).isInstanceOf(Granted.class);
+    assertThat(find()).isEmpty();
+    assertThat(claim(REPLICA, next).reply()).isInstanceOf(Granted.class);
     assertThat(FileJournal.writeFailure(testKit.system())).isEmpty();
   }
 
@@ -125,7 +125,7 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     assertThat(valuesOf("a")).containsExactly("1", "2");
 
     restart();
-    ask(Optional.empty());
+    find();
     assertThat(valuesOf("a")).containsExactly("1", "2");
     assertThat(published.get(CHUNK.id()).stored().entries()).isEqualTo(2);
   }
@@ -160,19 +160,6 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
   }
 
   @Test
-  void aRestartedReplicaOfASuspendedChunkPublishesTheCommitIndexThatItGrants() {
-    append(EPOCH, 0, entry("a", "1"), entry("a", "2"), entry("a", "in doubt"));
-    tellCommitted(EPOCH, 2, 2);
-    restart();
-
-    claim(REPLICA, new Epoch(4, 7));
-    assertThat(published.get(CHUNK.id()).committed()).isZero();
-    claim(REPLICA, new Epoch(1_000_000_001, 7));
-    assertThat(published.get(CHUNK.id()).committed()).isEqualTo(2);
-    assertThat(published.get(CHUNK.id()).canServeWithoutOwner()).isFalse();
-  }
-
-  @Test
   void theLastCommitIsRememberedAfterARestart() {
     append(EPOCH, 0, entry("a", "1"), entry("a", "2"), entry("a", "in doubt"));
     tellCommitted(EPOCH, 3, 2);
@@ -186,7 +173,6 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
   void aDroppedReplicaIsNeverRecreatedAndAnotherOneIs() {
     append(EPOCH, 0, entry("a", "1"));
     host.tell(new DropReplica(REPLICA, CHUNK.id(), EPOCH));
-    // This reply comes only after the drop is recorded on disk.
     testKit
         .createTestProbe()
         .awaitAssert(
@@ -198,8 +184,8 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
 
     restart();
     assertThat(claim(REPLICA, new Epoch(5, 1)).reply()).isInstanceOf(ReplicaGone.class);
-    assertThat(ask(Optional.empty()).found()).isEmpty();
-    assertThat(claim(new ReplicaId(NODE, 1, 2), new Epoch(2, 1)).reply())
+    assertThat(find()).isEmpty();
+    assertThat(claim(new Claim(new ReplicaId(NODE, 1, 2), new Epoch(2, 1), CHUNK, true)).reply())
         .isInstanceOf(ClaimRefused.class);
     assertThat(claim(new ReplicaId(NODE, 1, 2), new Epoch(5, 1)).reply())
         .isInstanceOf(Granted.class);
@@ -236,27 +222,27 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     Files.delete(lost);
 
     start();
-    TestProbe<ClaimReply> replies = testKit.createTestProbe();
-    Claim claim =
-        new Claim(
-            REPLICA,
-            new Epoch(9, 1),
-            CHUNK,
-            ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(REPLICA))));
-    // The first claims get no reply, until the node has recorded that the files are lost.
-    ClaimReply reply = awaitReply(replies, () -> host.tell(new ClaimReplica(claim, replies.ref())));
-    assertThat(reply.reply()).isInstanceOf(ReplicaGone.class);
+    assertThat(claim(REPLICA, new Epoch(9, 1)).reply()).isInstanceOf(ReplicaGone.class);
     assertThat(claim(new ReplicaId(NODE, 1, 2), new Epoch(9, 1)).reply())
         .isInstanceOf(Granted.class);
   }
 
   @Test
-  void aReservationSurvivesARestart() {
-    assertThat(ask(Optional.of(new Epoch(5, 1))).promised()).isEqualTo(new Epoch(5, 1));
-
+  void aReplicaThatStoppedBeforeItClosedNeedsNoFurtherAppend() throws IOException {
+    claim(REPLICA, EPOCH);
+    List<Batch> end =
+        List.of(
+            new Batch(EPOCH, 1, 1, Batch.Kind.SEAL, Frame.control(Frame.SEAL, new byte[0])),
+            new Batch(EPOCH, 2, 1, Batch.Kind.NEXT, Frame.control(Frame.NEXT, new byte[0])));
+    StagedEvents staged = new StagedEvents(testKit.system(), CHUNK.id().directoryName());
+    staged.append(new PersistedEvent(new ReplicaLog.Appended(0, end, 2)));
+    staged.sync();
+    staged.install().toCompletableFuture().join();
     restart();
-    assertThat(ask(Optional.empty()).promised()).isEqualTo(new Epoch(5, 1));
-    assertThat(claim(REPLICA, new Epoch(4, 1)).reply()).isInstanceOf(ClaimRefused.class);
+    // An owner sends nothing to a replica that grants this commit index.
+    assertThat(((Granted) claim(REPLICA, EPOCH).reply()).committed()).isEqualTo(2);
+    claim(REPLICA, EPOCH);
+    assertThat(published.get(CHUNK.id()).isClosed()).isTrue();
   }
 
   /** Damages several bytes of the event's trailer, which is needed to read the event. */
@@ -267,22 +253,15 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
       damage("the second", at);
     }
     start();
-    TestProbe<ReplicaHost.FindReplicaReply> nothing = testKit.createTestProbe();
-    host.tell(new ReplicaHost.FindReplica(CHUNK.id(), 1, Optional.empty(), nothing.ref()));
+    TestProbe<Object> nothing = testKit.createTestProbe();
+    host.tell(new ReplicaHost.FindReplica(CHUNK.id(), nothing.ref().narrow()));
+    host.tell(new ClaimReplica(claimOf(CHUNK, REPLICA, EPOCH), nothing.ref().narrow()));
     nothing.expectNoMessage(Duration.ofMillis(300));
 
     Path replica = directory.resolve("rdomain-" + CHUNK.id());
     Path value = Files.writeString(replica.resolve("value-1-00000002"), "may be the last there is");
     host.tell(new ReplicaHost.QuarantineReplica(CHUNK.id()));
-    TestProbe<ClaimReply> replies = testKit.createTestProbe();
-    Claim claim =
-        new Claim(
-            REPLICA,
-            new Epoch(9, 1),
-            CHUNK,
-            ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(REPLICA))));
-    ClaimReply reply = awaitReply(replies, () -> host.tell(new ClaimReplica(claim, replies.ref())));
-    assertThat(reply.reply()).isInstanceOf(ReplicaGone.class);
+    assertThat(claim(REPLICA, new Epoch(9, 1)).reply()).isInstanceOf(ReplicaGone.class);
     assertThat(directory.toFile().list()).anyMatch(name -> name.startsWith("damaged."));
     assertThat(replica.toFile().list()).containsExactly("value-1-00000002");
     assertThatThrownBy(() -> LocalReplicaInventory.blobNamesIn(replica))
@@ -291,21 +270,20 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     // The first attempt to write the next replica fails.
     Path inTheWay = Files.createDirectories(replica.resolve("info").resolve("any"));
     ReplicaId next = new ReplicaId(NODE, 1, 2);
-    ReplicaSetAt replicas = ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(next)));
-    host.tell(new ClaimReplica(new Claim(next, new Epoch(9, 1), CHUNK, replicas), nobody()));
+    host.tell(new ClaimReplica(claimOf(CHUNK, next, new Epoch(9, 1)), nobody()));
     Awaitility.await()
         .atMost(LIMIT)
         .until(() -> FileJournal.writeFailure(testKit.system()).isPresent());
     Files.delete(inTheWay);
     Files.delete(inTheWay.getParent());
-    ReplicaId last = ask(Optional.empty()).replica();
+    ReplicaId last = new ReplicaId(NODE, 1, 3);
     assertThat(claim(last, new Epoch(9, 2)).reply()).isInstanceOf(Granted.class);
 
     assertThat(value).hasContent("may be the last there is");
     assertThatThrownBy(() -> LocalReplicaInventory.blobNamesIn(replica))
         .hasMessageContaining("quarantined");
     restart();
-    assertThat(ask(Optional.empty()).replica()).isEqualTo(last);
+    assertThat(find().orElseThrow().replica()).isEqualTo(last);
   }
 
   private Path data() {
@@ -325,9 +303,8 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     assertThat(value).exists();
   }
 
-  /** No other replica has to vouch for it, as it has nothing to lose. */
   @Test
-  void theDamagedFileOfADroppedReplicaIsNotInTheWayOfAnotherReplica() throws IOException {
+  void theDamagedFileOfADroppedReplicaIsReplacedAfterItsQuarantine() throws IOException {
     append(EPOCH, 0, entry("a", "1"));
     host.tell(new DropReplica(REPLICA, CHUNK.id(), EPOCH));
     String id = CHUNK.id().directoryName();
@@ -336,7 +313,9 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     deleteCommitLog();
     zero(data(), 0, 4096);
     start();
-    assertThat(ask(Optional.empty()).found()).isEmpty();
+    assertUnreadable();
+    host.tell(new ReplicaHost.QuarantineReplica(CHUNK.id()));
+    assertThat(find()).isEmpty();
     assertThat(claim(new ReplicaId(NODE, 1, 2), new Epoch(5, 1)).reply())
         .isInstanceOf(Granted.class);
   }
@@ -345,17 +324,16 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
   void aReplicaThatCannotBeReadAfterAFailedWriteDoesNotCountUntilItCan() throws IOException {
     append(EPOCH, 0, entry("a", "1"));
     restart();
-    ask(Optional.empty());
+    find();
     StoreHealth health = StoreHealth.get(testKit.system());
     assertThat(health.unread(published::containsKey)).isEmpty();
     Path away = Files.move(data(), directory.resolve("away"));
-    ReplicaSetAt replicas = ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(REPLICA)));
-    host.tell(new ClaimReplica(new Claim(REPLICA, new Epoch(4, 7), CHUNK, replicas), nobody()));
+    host.tell(new ClaimReplica(claimOf(CHUNK, REPLICA, new Epoch(4, 7)), nobody()));
     Awaitility.await().atMost(LIMIT).until(() -> health.unread(published::containsKey).size() == 1);
     assertThat(published).isEmpty();
 
     Files.move(away, data());
-    assertThat(ask(Optional.empty()).found()).isPresent();
+    assertThat(find()).isPresent();
     assertThat(valuesOf("a")).containsExactly("1");
     assertThat(health.unread(published::containsKey)).isEmpty();
   }
@@ -384,7 +362,7 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     damage("the second");
 
     start();
-    ask(Optional.empty());
+    find();
     assertThat(valuesOf("a")).containsExactly("the first");
     assertThat(read("b").status()).isEqualTo(ReadStatus.DAMAGED);
     assertThat(valuesOf("c")).containsExactly("the third");
@@ -400,7 +378,7 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     damage("key of the second", -5);
 
     start();
-    assertThat(ask(Optional.empty()).found()).isPresent();
+    assertThat(find()).isPresent();
     assertThat(published.get(CHUNK.id()).log().last()).isEqualTo(3);
     assertThat(read("a").status()).isEqualTo(ReadStatus.DAMAGED);
     assertThat(read("c").status()).isEqualTo(ReadStatus.DAMAGED);
@@ -421,7 +399,7 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     byte[] before = Files.readAllBytes(data);
     damage("the second");
     start();
-    ask(Optional.empty());
+    find();
     StoredLog log = published.get(CHUNK.id()).stored();
     assertThat(fetch(1)).extracting(Batch::last).containsExactly(1L);
     assertThat(log.blockedAt()).isZero();

@@ -19,8 +19,6 @@ import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.OwnedLog;
 import dev.ringo.replication.ReplicaId;
-import dev.ringo.replication.ReplicaSet;
-import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.storage.log.MemoryEntries;
@@ -43,16 +41,16 @@ final class ReplicaReaderTest {
 
   private final TestInbox<TableWatchReply> news = TestInbox.create();
 
+  private final FakeMetadata metadata = new FakeMetadata();
+
   private static PublishedReplica replica() {
     TableLog log = new TableLog(10);
     for (int index = 1; index <= 3; index++) {
       byte[] frame = Frame.encode(EntryId.at(1), 0, new byte[] {(byte) index}, new byte[0]);
       log = log.plus(new Batch(EPOCH, index, 1, Batch.Kind.DATA, frame), index - 1);
     }
-    ReplicaSetAt replicas = ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(REPLICA)));
     EpochRuns runs = EpochRuns.EMPTY.plus(EPOCH, 3);
-    return new PublishedReplica(
-        REPLICA, INFO, replicas, EPOCH, runs, 3, 3, 0, false, 0, log.compacted(2, 2));
+    return new PublishedReplica(REPLICA, INFO, EPOCH, runs, 3, 3, 0, false, 0, log.compacted(2, 2));
   }
 
   private TableWatchRequest watch(WatchPosition from) {
@@ -62,7 +60,8 @@ final class ReplicaReaderTest {
 
   // The reader confirms the ownership of all partitions, so that no request may block it.
   private final BehaviorTestKit<ReplicaReader.Command> reader =
-      BehaviorTestKit.create(ReplicaReader.create(Map.of(INFO.id(), replica())::get, 0));
+      BehaviorTestKit.create(
+          ReplicaReader.create(Map.of(INFO.id(), replica())::get, metadata::find, 0));
 
   @Test
   void tableFetchesDoNotBlockTheReader() {
@@ -102,8 +101,7 @@ final class ReplicaReaderTest {
             INFO.id(), keys, 5, TestInbox.<OwnedReadReply>create().getRef(), OptionalInt.empty());
     assertThat(ask.execute(Optional.empty(), replica(), null).basis()).isEmpty();
 
-    Optional<OwnedLog> owned =
-        Optional.of(new OwnedLog(EPOCH, 2, new ReplicaSet(List.of(REPLICA))));
+    Optional<OwnedLog> owned = Optional.of(new OwnedLog(EPOCH, 2, List.of(REPLICA)));
     assertThat(ask.execute(owned, null, null).basis()).isEmpty();
     OwnedValues answer = (OwnedValues) ask.execute(owned, replica(), null);
     assertThat(answer.basis()).map(ReadBasis::replica).contains(REPLICA);
@@ -114,7 +112,6 @@ final class ReplicaReaderTest {
     return new PublishedReplica(
         REPLICA,
         new ChunkInfo(DomainName.of("d"), 0, 2, false, false, 1),
-        ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(REPLICA))),
         EPOCH,
         EpochRuns.EMPTY.plus(EPOCH, 3),
         3,
@@ -135,7 +132,7 @@ final class ReplicaReaderTest {
             5,
             TestInbox.<OwnedReadReply>create().getRef(),
             OptionalInt.of(1));
-    OwnedLog owned = new OwnedLog(EPOCH, 3, new ReplicaSet(List.of(REPLICA)));
+    OwnedLog owned = new OwnedLog(EPOCH, 3, List.of(REPLICA));
     assertThat(ask.execute(Optional.of(owned), sealed, null).basis()).isEmpty();
   }
 

@@ -13,8 +13,6 @@ import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.Protocol.Append;
 import dev.ringo.replication.ReplicaLog.Appended;
 import dev.ringo.replication.ReplicaLog.Claimed;
-import dev.ringo.replication.ReplicaSet;
-import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.storage.log.MemoryEntries;
 import dev.ringo.storage.log.PersistedEvent;
 import java.util.List;
@@ -32,8 +30,7 @@ final class ReplicaStateTest {
   private final ReplicaState state = new ReplicaState(limit, new MemoryEntries());
 
   private void fillWithLongKeys() {
-    ReplicaSetAt replicas = ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(REPLICA)));
-    state.apply(new PersistedEvent(new Claimed(REPLICA, EPOCH, CHUNK, replicas)));
+    state.apply(new PersistedEvent(new Claimed(REPLICA, EPOCH, CHUNK)));
     Random random = new Random(1);
     for (int i = 0; i < KEYS; i++) {
       byte[] key = new byte[KEY_BYTES];

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.TreeSet;
 
 /**
  * A random history of a table's log and its replicas, which are replicated to, compacted, truncated
@@ -41,9 +40,6 @@ final class TableHistory {
     private long begun;
 
     private long heldByAll;
-
-    /** The indexes of the replica's replica sets, from its first claim and from its log. */
-    private final TreeSet<Long> lists = new TreeSet<>();
   }
 
   private final Random random;
@@ -180,9 +176,6 @@ final class TableHistory {
     compactedCatchUps += batch.kind() == Batch.Kind.COMPACTED ? 1 : 0;
     replica.log = replica.log.plus(batch, Math.min(committed, replica.log.last()));
     replica.runs = replica.runs.plus(batch.epoch(), batch.count());
-    if (batch.kind().hasReplicaSet()) {
-      replica.lists.add(batch.first());
-    }
     assertThat(replica.log.last()).isEqualTo(replica.runs.last());
   }
 
@@ -264,7 +257,6 @@ final class TableHistory {
     for (Replica replica : replicas) {
       replica.log = replica.log.upTo(Math.min(left, replica.log.last()));
       replica.runs = replica.runs.upTo(replica.log.last());
-      replica.lists.tailSet(replica.log.last(), false).removeIf(list -> list > left);
     }
     epoch = epoch.next(1);
     barrier();
@@ -276,29 +268,11 @@ final class TableHistory {
       Replica fresh = new Replica();
       fresh.isMember = false;
       fresh.begun = committed;
-      fresh.lists.add(newestReplicaSetAt(committed));
       replicas.add(fresh);
     }
   }
 
-  private long newestReplicaSetAt(long index) {
-    for (long at = index; at > 0; at--) {
-      if (log.get((int) at - 1).key() == null) {
-        return at;
-      }
-    }
-    return 0;
-  }
-
-  /** Checks that a member votes by the last replica set in its log. */
-  private void checkReplicaSet(Replica replica) {
-    if (replica.isMember && replica.log.last() > 0) {
-      assertThat(replica.lists.last()).isEqualTo(newestReplicaSetAt(replica.log.last()));
-    }
-  }
-
   private void check(Replica replica) {
-    checkReplicaSet(replica);
     if (!replica.log.isComplete()) {
       return;
     }

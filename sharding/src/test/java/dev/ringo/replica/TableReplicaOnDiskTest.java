@@ -83,7 +83,7 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
     stop();
     Files.copy(newest, newest.resolveSibling("snapshot-1-1"));
     start();
-    ask(Optional.empty());
+    find();
     Awaitility.await().atMost(LIMIT).until(() -> snapshots().equals(List.of(newest)));
     assertThat(valueIn("a")).startsWith("value " + (WRITTEN - 1));
     assertThat(valueIn("b")).isEqualTo("last");
@@ -128,7 +128,7 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
     zero(data, Files.size(data) - 30, Files.size(data));
     Files.write(data, new byte[100], StandardOpenOption.APPEND);
     start();
-    ask(Optional.empty());
+    find();
     assertThat(valueIn("c")).isEqualTo("after the snapshot");
   }
 
@@ -207,7 +207,7 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
     compacted();
     stop();
     start();
-    ask(Optional.empty());
+    find();
     ActorRefWithCell replica =
         (ActorRefWithCell)
             Adapter.toClassic(testKit.system())

@@ -10,8 +10,6 @@ import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.ReplicaId;
-import dev.ringo.replication.ReplicaSet;
-import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -19,7 +17,6 @@ import dev.ringo.storage.log.TableLog;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -49,12 +46,10 @@ final class TableScansTest {
       long index = log.last() + 1;
       log = log.plus(new Batch(EPOCH, index, 1, Batch.Kind.DATA, frame), index - 1);
     }
-    ReplicaSetAt replicas = ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(REPLICA)));
     EpochRuns runs = EpochRuns.EMPTY.plus(EPOCH, log.last());
     published.put(
         INFO.id(),
-        new PublishedReplica(
-            REPLICA, INFO, replicas, EPOCH, runs, log.last(), log.last(), 0, false, 0, log));
+        new PublishedReplica(REPLICA, INFO, EPOCH, runs, log.last(), log.last(), 0, false, 0, log));
   }
 
   private TablePage page(long scan, int from, long nowNanos) {

@@ -20,8 +20,6 @@ import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog.Appended;
 import dev.ringo.replication.ReplicaLog.Claimed;
 import dev.ringo.replication.ReplicaLog.Event;
-import dev.ringo.replication.ReplicaSet;
-import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
@@ -61,9 +59,7 @@ public final class WrittenChunk {
         system.spawn(
             Writer.create(PersistenceId.ofUniqueId(info.id().directoryName()), written.ref()));
     WrittenChunk chunk = new WrittenChunk(info, writer, written);
-    chunk.write(
-        new Claimed(
-            REPLICA, EPOCH, info, ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(REPLICA)))));
+    chunk.write(new Claimed(REPLICA, EPOCH, info));
     return chunk;
   }
 

@@ -7,18 +7,14 @@ import dev.ringo.replication.ChunkEnd;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
-import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog;
-import dev.ringo.replication.ReplicaSet;
-import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The format of records on disk, which a new order of their components would change. */
@@ -26,11 +22,6 @@ final class BinaryCodecTest {
 
   private static final ReplicaId REPLICA = new ReplicaId(new NodeId(new RingPosition(1, 2)), 3, 4);
   private static final Epoch EPOCH = new Epoch(5, 6);
-  private static final ReplicaSetAt REPLICAS =
-      new ReplicaSetAt(
-          new LogPosition(new Epoch(7, 8), 9),
-          new ReplicaSet(List.of(REPLICA)),
-          new LogPosition(new Epoch(10, 11), 12));
 
   /** Returns longs, ints and bytes, one after the other. */
   private static byte[] bytes(Object... parts) {
@@ -60,13 +51,8 @@ final class BinaryCodecTest {
     check(
         ReplicaLog.Claimed.class,
         new ReplicaLog.Claimed(
-            REPLICA,
-            EPOCH,
-            new ChunkInfo(DomainName.of("d"), 13, 2, false, false, 14, 8),
-            REPLICAS),
-        bytes(
-            1L, 2L, 3L, 4L, 5L, 6L, 1, d, 13L, 2, table, no, 14L, 8, 7L, 8L, 9L, 1, 1L, 2L, 3L, 4L,
-            10L, 11L, 12L));
+            REPLICA, EPOCH, new ChunkInfo(DomainName.of("d"), 13, 2, false, false, 14, 8)),
+        bytes(1L, 2L, 3L, 4L, 5L, 6L, 1, d, 13L, 2, table, no, 14L, 8));
   }
 
   @Test

@@ -16,8 +16,6 @@ import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog;
-import dev.ringo.replication.ReplicaSet;
-import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
@@ -113,8 +111,7 @@ final class IndexFileTest {
             EpochRuns.EMPTY.plus(EPOCH, ENTRIES),
             ENTRIES,
             new ChunkEnd(ENTRIES, ENTRIES),
-            true,
-            List.of(ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(REPLICA)))));
+            true);
     IndexFile index = IndexFile.open(file, 7, reports::incrementAndGet).orElseThrow();
     log = new StoredLog(image, true, bytes -> {}).sealed(index, open.snapshot(snapshot));
     checkAll();

@@ -6,9 +6,7 @@ import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Epoch;
-import dev.ringo.replication.EpochRuns;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -21,13 +19,7 @@ final class TableLogTest {
     return new Batch(EPOCH, index, 1, Batch.Kind.DATA, frame);
   }
 
-  private static Batch list(long index) {
-    byte[] frame =
-        Frame.encode(new EntryId(0), Frame.SKIP | Frame.REPLICA_SET, new byte[0], new byte[8]);
-    return new Batch(EPOCH, index, 1, Batch.Kind.REPLICA_SET, frame);
-  }
-
-  /** A replica accepts no appends while it is compacted, and appends need a majority. */
+  /** A replica accepts no appends while it is compacted. */
   @Test
   void theReplicasOfAPartitionAreCompactedOneAfterTheOther() {
     assertThat(IntStream.range(0, 4).map(TableLogTest::entriesUntilCompacted).toArray())
@@ -76,38 +68,5 @@ final class TableLogTest {
       max = Math.max(max, log.bytes());
     }
     return new Deleted(max, compactions);
-  }
-
-  /** The replica set is in the part of the log that this replica has compacted. */
-  @Test
-  void aCatchUpFromLiveEntriesIncludesTheNewestReplicaSet() {
-    TableLog log = new TableLog(10);
-    for (Batch batch : List.of(list(1), put(2), put(3), list(4), put(5))) {
-      log = log.plus(batch, batch.first() - 1);
-    }
-    TableLog compacted = log.compacted(3, 3);
-    assertThat(compacted.compactedTo()).isEqualTo(3);
-    EpochRuns runs = EpochRuns.EMPTY.plus(EPOCH, 5);
-    List<Batch> fed = compacted.read(runs, 1, 5, 5, 100_000);
-    assertThat(fed)
-        .filteredOn(batch -> batch.kind() == Batch.Kind.REPLICA_SET)
-        .extracting(Batch::first)
-        .containsExactly(1L, 4L);
-    assertThat(fed.get(fed.size() - 1).last()).isEqualTo(5);
-  }
-
-  /** A catch-up may stop anywhere. The replica then votes by the last replica set that it has. */
-  @Test
-  void aCatchUpIncludesEveryReplicaSetThatMayBeMissing() {
-    TableLog log = new TableLog(10);
-    for (Batch batch : List.of(list(1), put(2), list(3), put(4), list(5), put(6), list(7))) {
-      log = log.plus(batch, batch.first() - 1);
-    }
-    EpochRuns runs = EpochRuns.EMPTY.plus(EPOCH, 7);
-    List<Batch> fed = log.compacted(7, 4).content().log().read(runs, 4, 7, 0, 100_000);
-    assertThat(fed)
-        .filteredOn(batch -> batch.kind() == Batch.Kind.REPLICA_SET)
-        .extracting(Batch::first)
-        .containsExactly(5L, 7L);
   }
 }

@@ -11,8 +11,6 @@ import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.ReplicaId;
-import dev.ringo.replication.ReplicaSet;
-import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
@@ -140,9 +138,8 @@ final class RepairTest {
   }
 
   private static PublishedReplica copy(StoredLog log, long last) {
-    ReplicaSetAt replicas = ReplicaSetAt.first(EPOCH, new ReplicaSet(List.of(HERE, THERE)));
     EpochRuns runs = EpochRuns.EMPTY.plus(EPOCH, last);
-    return new PublishedReplica(HERE, CHUNK, replicas, EPOCH, runs, 0, 0, 0, false, 0, log);
+    return new PublishedReplica(HERE, CHUNK, EPOCH, runs, 0, 0, 0, false, 0, log);
   }
 
   private static void repair(Repair repair, StoredLog source, byte[] file) {

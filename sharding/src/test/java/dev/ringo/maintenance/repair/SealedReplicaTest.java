@@ -111,7 +111,7 @@ final class SealedReplicaTest extends ReplicaOnDisk {
     // A start would report this damage if it read the file.
     damage("the first");
     start();
-    ask(Optional.empty());
+    find();
     assertThat(publishedReplica().isClosed()).isTrue();
     assertThat(isInFile()).isTrue();
     assertThat(publishedReplica().stored().isDamaged()).isFalse();
@@ -133,7 +133,7 @@ final class SealedReplicaTest extends ReplicaOnDisk {
       replica.tell(new Replica.Append(new Append(later, at, List.of(entry), 5), replies.ref()));
       assertThat(replies.receiveMessage(LIMIT).reply()).isInstanceOf(Accepted.class);
       restart();
-      assertThat(ask(Optional.empty()).found().orElseThrow().promised()).isEqualTo(later);
+      assertThat(find().orElseThrow().promised()).isEqualTo(later);
       assertThat(publishedReplica().log().last()).isEqualTo(5 + i);
       assertThat(publishedReplica().stored().read(5 + i, 5 + i, 1_000)).hasSize(1);
       assertThat(valuesOf("a")).containsExactly("the first", "the third");
@@ -146,7 +146,7 @@ final class SealedReplicaTest extends ReplicaOnDisk {
     stop();
     Files.delete(file("index"));
     start();
-    ask(Optional.empty());
+    find();
     await(() -> Files.exists(file("index")) && isInFile());
     checkContents();
   }
@@ -165,7 +165,7 @@ final class SealedReplicaTest extends ReplicaOnDisk {
                 offsets -> {})
             .get(0);
     restart();
-    ask(Optional.empty());
+    find();
     StoredLog before = publishedReplica().stored();
     Map<Long, Long> bytes = Map.of(erased.offset(), erased.storedBytes());
     host.tell(new ForReplica(CHUNK.id(), new Replica.Erased(bytes, began)));
@@ -190,7 +190,7 @@ final class SealedReplicaTest extends ReplicaOnDisk {
     assertThat(replies.receiveMessage(LIMIT).reply()).isInstanceOf(Accepted.class);
     await(() -> Files.exists(file("index")) && isInFile());
     restart();
-    ask(Optional.empty());
+    find();
     assertThat(isInFile()).isTrue();
     assertThat(publishedReplica().stored().read(6, 6, 1_000)).hasSize(1);
   }
@@ -203,7 +203,7 @@ final class SealedReplicaTest extends ReplicaOnDisk {
     index[index.length - 3] ^= 1;
     Files.write(file("index"), index);
     start();
-    ask(Optional.empty());
+    find();
     assertThat(read("a").status()).isEqualTo(ReadStatus.DAMAGED);
     await(() -> publishedReplica() != null && isInFile() && read("a").status() == ReadStatus.OK);
     checkContents();
@@ -258,17 +258,7 @@ final class SealedReplicaTest extends ReplicaOnDisk {
             () -> {});
     PublishedReplica passivated =
         new PublishedReplica(
-            REPLICA,
-            CHUNK,
-            live.replicaSetAt(),
-            EPOCH,
-            live.log(),
-            live.committed(),
-            0,
-            live.seal(),
-            true,
-            0,
-            log);
+            REPLICA, CHUNK, EPOCH, live.log(), live.committed(), 0, live.seal(), true, 0, log);
     Files.delete(file("index"));
     Map<ChunkId, PublishedReplica> recovering =
         new AbstractMap<>() {
@@ -295,7 +285,7 @@ final class SealedReplicaTest extends ReplicaOnDisk {
         }
       }
       start();
-      ask(Optional.empty());
+      find();
       await(() -> publishedReplica().isClosed() && isInFile());
       checkContents();
     }
@@ -311,7 +301,7 @@ final class SealedReplicaTest extends ReplicaOnDisk {
     assertThat(publishedReplica().log().last()).isZero();
     assertThat(publishedReplica().isClosed()).isFalse();
     restart();
-    ask(Optional.empty());
+    find();
     assertThat(publishedReplica().log().last()).isZero();
   }
 

@@ -24,7 +24,6 @@ import dev.ringo.replication.Protocol;
 import dev.ringo.replication.PutCondition;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog;
-import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.RingPosition;
 import dev.ringo.storage.log.ReplicaSnapshot;
 import dev.ringo.storage.log.Selection;
@@ -60,7 +59,6 @@ final class ComponentOrder {
         ChunkInfo::noindex,
         ChunkInfo::creation,
         ChunkInfo::partitions);
-    pin(ReplicaSetAt.class, ReplicaSetAt::position, ReplicaSetAt::replicas, ReplicaSetAt::forced);
     pin(
         ReplicaReader.Fetch.class,
         ReplicaReader.Fetch::replica,
@@ -89,8 +87,7 @@ final class ComponentOrder {
         ReplicaReader.ReadReply::frames,
         ReplicaReader.ReadReply::next,
         ReplicaReader.ReadReply::upTo,
-        ReplicaReader.ReadReply::chunks,
-        ReplicaReader.ReadReply::mayBeIncomplete);
+        ReplicaReader.ReadReply::chunks);
     pin(
         ChunkRange.class,
         ChunkRange::first,

@@ -59,9 +59,6 @@ import dev.ringo.replication.Protocol;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog;
-import dev.ringo.replication.ReplicaSet;
-import dev.ringo.replication.ReplicaSetAt;
-import dev.ringo.replication.Survey;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -111,9 +108,9 @@ final class DataSerializerTest {
     Epoch epoch = new Epoch(7, -9);
     ReplicaId replica = new ReplicaId(NodeId.random(), -1, 3);
     LogPosition position = new LogPosition(epoch, 12);
-    ReplicaSetAt replicas = new ReplicaSetAt(position, new ReplicaSet(List.of(replica)), position);
+    List<ReplicaId> replicas = List.of(replica);
     EpochRuns log = EpochRuns.EMPTY.plus(new Epoch(1, 2), 3).plus(epoch, 4);
-    Batch batch = new Batch(epoch, 5, 2, Batch.Kind.REPLICA_SET, new byte[] {1, 2, 3});
+    Batch batch = new Batch(epoch, 5, 2, Batch.Kind.BARRIER, new byte[] {1, 2, 3});
     NodeName node = new NodeName(NodeId.random(), "host.example");
     IdempotencyKey key = IdempotencyKey.of(new byte[] {1});
     ChunkInfo partition = ChunkInfo.ofTable(domain, 3, ChunkInfo.ALL, 8);
@@ -125,22 +122,19 @@ final class DataSerializerTest {
             4,
             6,
             2,
-            List.of(batch),
             List.of(TableEntry.of(3, frame)),
             List.of(new Batch(epoch, 5, 1, Batch.Kind.DATA, frame)),
             ids,
             0);
     ReplicaLog.Snapshot promises =
-        new ReplicaLog.Snapshot(
-            replica, partition, epoch, log, 4, ChunkEnd.NONE, false, List.of(replicas));
+        new ReplicaLog.Snapshot(replica, partition, epoch, log, 4, ChunkEnd.NONE, false);
     return Stream.of(
         new Replica.Append(new Protocol.Append(epoch, position, List.of(batch), 3), ref()),
         new Replica.AppendReply(new Protocol.Accepted(epoch, 4, 3, Capacity.DELETIONS)),
         new Replica.AppendReply(new Protocol.Mismatch(epoch, log)),
         new Replica.AppendReply(new Protocol.AppendRefused(epoch, epoch)),
         new Replica.AppendReply(new Protocol.StoreFull(epoch)),
-        new Replica.ClaimReply(
-            new Protocol.Granted(epoch, 7, log, replicas, 2, new ChunkEnd(3, 4)), ref()),
+        new Replica.ClaimReply(new Protocol.Granted(epoch, 7, log, 2, new ChunkEnd(3, 4)), ref()),
         new Replica.ClaimReply(new Protocol.ClaimRefused(epoch, Epoch.NONE), ref()),
         new ReplicaReader.ConfirmEpoch(replica, chunk, new Protocol.Confirm(epoch, 8), ref()),
         new ReplicaReader.EpochConfirmed(replica, new Protocol.Confirmed(epoch, 8)),
@@ -168,13 +162,7 @@ final class DataSerializerTest {
             ref()),
         new ReplicaReader.Read(Optional.empty(), chunk, Selection.ALL, 1, -1, 9, 8, 6, 77, ref()),
         new ReplicaReader.ReadReply(
-            77,
-            ReplicaReader.ReadStatus.DAMAGED,
-            List.of(new byte[] {5}, new byte[0]),
-            6,
-            9,
-            2,
-            true),
+            77, ReplicaReader.ReadStatus.DAMAGED, List.of(new byte[] {5}, new byte[0]), 6, 9, 2),
         new ReplicaReader.Fetch(replica, chunk, 1, 2, 3, 4, ref()),
         new ReplicaReader.Fetched(1, List.of(batch)),
         new IdentitiesRequest(Optional.of(replica), chunk, 1, 2, 3, 4, true, 5, ref()),
@@ -206,15 +194,15 @@ final class DataSerializerTest {
         OwnedReadRequest.ofClosedReplica(chunk, List.of(new byte[] {1}), 2, 1024, 7, ref()),
         new OwnedReadRequest.OwnedValues(
             7,
-            Optional.of(new ConfirmedRead.ReadBasis(epoch, replica, replicas.replicas())),
+            Optional.of(new ConfirmedRead.ReadBasis(epoch, replica, replicas)),
             List.of(new TableValue(8, frame))),
         new OwnedReadRequest.OwnedValues(7, Optional.empty(), List.of()),
         new OwnedReadRequest.OwnedEntries(
             7,
-            Optional.of(new ConfirmedRead.ReadBasis(epoch, replica, replicas.replicas())),
+            Optional.of(new ConfirmedRead.ReadBasis(epoch, replica, replicas)),
             List.of(
                 new ReplicaReader.ReadReply(
-                    7, ReplicaReader.ReadStatus.OK, List.of(frame), 0, 9, 1, false))),
+                    7, ReplicaReader.ReadStatus.OK, List.of(frame), 0, 9, 1))),
         new TableScanRequest(Optional.empty(), chunk, 0, 0, false, 6, 0, 5, ref()),
         new TableScanRequest(Optional.of(replica), chunk, 5, 6, true, 7, 8, 9, ref()),
         new TablePage(
@@ -253,7 +241,7 @@ final class DataSerializerTest {
             new WatchPosition(3, 9),
             true),
         new TableSnapshot(promises, table),
-        new PersistedEvent(new ReplicaLog.Claimed(replica, epoch, partition, replicas)),
+        new PersistedEvent(new ReplicaLog.Claimed(replica, epoch, partition)),
         new CreateChunk(5, partition, ref()),
         new EnforceFence(5, chunk, ref()),
         new EnforceFence.Enforced(5, 2),
@@ -264,20 +252,17 @@ final class DataSerializerTest {
         new PutReply(
             5, node, new PutStatus[] {PutStatus.STORED, PutStatus.FULL}, new long[] {4, 5}, 6, 7),
         new PersistedEvent(new ReplicaLog.Appended(4, List.of(batch))),
-        new PersistedEvent(new ReplicaLog.Claimed(replica, epoch, info, replicas)),
+        new PersistedEvent(new ReplicaLog.Claimed(replica, epoch, info)),
         new PersistedEvent(new ReplicaLog.Closed(new ChunkEnd(8, 9))),
         new CreateChunk(5, info, ref()),
         new CreateReply(5, CreateStatus.EXISTS, node, 3, Optional.empty()),
-        new ReplicaHost.FindReplica(chunk, 4, Optional.of(epoch), ref()),
+        new ReplicaHost.FindReplica(chunk, ref()),
         new ReplicaHost.FindReplicaReply(
-            4,
-            new Survey.Answer(
-                replica, Optional.of(new Survey.Found(info, replicas, epoch)), Epoch.NONE),
-            3),
-        new ReplicaHost.ClaimReplica(new Protocol.Claim(replica, epoch, info, replicas, 3), ref()),
+            Optional.of(new ReplicaHost.FindReplicaReply.Found(replica, log, true, false))),
+        new ReplicaHost.ClaimReplica(new Protocol.Claim(replica, epoch, info, true, 3), ref()),
         new ReplicaHost.DropReplica(replica, chunk, epoch),
         new ReplicaHost.QuarantineReplica(chunk),
-        new ChunkOwner.Reconcile(chunk, replica, epoch, log.lastPosition(), true),
+        new ChunkOwner.Reconcile(chunk, replica, epoch, true),
         new ReplicaHost.ListReplicas(Optional.empty(), Optional.of(chunk), ref()),
         new ReplicaList(
             List.of(

@@ -47,8 +47,6 @@ import dev.ringo.replication.PutCondition;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog;
-import dev.ringo.replication.ReplicaSet;
-import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -85,10 +83,7 @@ final class GoldenSamples {
   private static final Epoch OLD_EPOCH = new Epoch(0x21, 0x22);
   private static final Epoch EPOCH = new Epoch(0x23, -0x24);
   private static final LogPosition POSITION = new LogPosition(EPOCH, 0x25);
-  private static final ReplicaSet MEMBERS =
-      new ReplicaSet(List.of(REPLICA, new ReplicaId(NODE, 0x17, 0x18)));
-  private static final ReplicaSetAt REPLICA_SET =
-      new ReplicaSetAt(POSITION, MEMBERS, new LogPosition(OLD_EPOCH, 0x26));
+  private static final List<ReplicaId> MEMBERS = List.of(REPLICA, new ReplicaId(NODE, 0x17, 0x18));
   private static final EpochRuns EPOCHS = EpochRuns.EMPTY.plus(OLD_EPOCH, 3).plus(EPOCH, 4);
   private static final ChunkEnd END = new ChunkEnd(0x31, 0x32);
   private static final byte[] KEY = {0x41, 0x42};
@@ -109,16 +104,15 @@ final class GoldenSamples {
         Stream.of(
                 Batch.Kind.DATA,
                 Batch.Kind.BARRIER,
-                Batch.Kind.REPLICA_SET,
                 Batch.Kind.SEAL,
                 Batch.Kind.NEXT,
                 Batch.Kind.COMPACTED)
             .map(kind -> new Batch(EPOCH, 5, 3, kind, KEY))
             .toList();
     Map<String, Object> samples = new LinkedHashMap<>();
-    samples.put("claimed-keycache", new ReplicaLog.Claimed(REPLICA, EPOCH, cached, REPLICA_SET));
-    samples.put("claimed-noindex", new ReplicaLog.Claimed(REPLICA, EPOCH, unindexed, REPLICA_SET));
-    samples.put("claimed-table", new ReplicaLog.Claimed(REPLICA, EPOCH, partition, REPLICA_SET));
+    samples.put("claimed-keycache", new ReplicaLog.Claimed(REPLICA, EPOCH, cached));
+    samples.put("claimed-noindex", new ReplicaLog.Claimed(REPLICA, EPOCH, unindexed));
+    samples.put("claimed-table", new ReplicaLog.Claimed(REPLICA, EPOCH, partition));
     samples.put("appended", new ReplicaLog.Appended(4, batches));
     samples.put("appended-committed", new ReplicaLog.Appended(4, List.of(), 3));
     samples.put("closed", new ReplicaLog.Closed(END));
@@ -130,7 +124,6 @@ final class GoldenSamples {
             4,
             6,
             2,
-            List.of(batches.get(2)),
             List.of(TableEntry.of(3, FRAME)),
             List.of(BATCH),
             EntryIds.of(7, 8, 9, List.of(IDENTITY)),
@@ -140,8 +133,7 @@ final class GoldenSamples {
   }
 
   private static ReplicaLog.Snapshot state(ChunkInfo info, boolean closed) {
-    return new ReplicaLog.Snapshot(
-        REPLICA, info, EPOCH, EPOCHS, 6, END, closed, List.of(REPLICA_SET));
+    return new ReplicaLog.Snapshot(REPLICA, info, EPOCH, EPOCHS, 6, END, closed);
   }
 
   /** Returns the data messages. */
@@ -157,8 +149,7 @@ final class GoldenSamples {
   private static void addReplication(Map<String, Object> samples, ActorRef<Object> ref) {
     samples.put(
         "claim-granted",
-        new Replica.ClaimReply(
-            new Protocol.Granted(EPOCH, 1, EPOCHS, REPLICA_SET, 2, END), ref.narrow()));
+        new Replica.ClaimReply(new Protocol.Granted(EPOCH, 1, EPOCHS, 2, END), ref.narrow()));
     samples.put(
         "claim-refused",
         new Replica.ClaimReply(new Protocol.ClaimRefused(OLD_EPOCH, EPOCH), ref.narrow()));
@@ -335,7 +326,7 @@ final class GoldenSamples {
   }
 
   private static ReplicaReader.ReadReply readReply(ReplicaReader.ReadStatus status) {
-    return new ReplicaReader.ReadReply(7, status, List.of(KEY, new byte[0]), 8, 9, 10, true);
+    return new ReplicaReader.ReadReply(7, status, List.of(KEY, new byte[0]), 8, 9, 10);
   }
 
   private static void addTables(Map<String, Object> samples, ActorRef<Object> ref) {

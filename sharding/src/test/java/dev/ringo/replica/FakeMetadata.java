@@ -1,0 +1,48 @@
+package dev.ringo.replica;
+
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ChunkState;
+import dev.ringo.replication.Epoch;
+import dev.ringo.replication.LogPosition;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.ring.ChunkId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/** The chunk states of a node without a cluster. */
+final class FakeMetadata implements HostMetadata {
+
+  private final Map<ChunkId, ChunkState> states = new ConcurrentHashMap<>();
+  private volatile Consumer<ChunkId> listener = chunk -> {};
+
+  static ChunkState active(
+      ChunkInfo chunk, Epoch epoch, List<ReplicaId> inSync, ReplicaId... outOfSync) {
+    return new ChunkState(
+        chunk,
+        epoch,
+        1,
+        ChunkState.Status.ACTIVE,
+        inSync,
+        List.of(outOfSync),
+        LogPosition.ORIGIN,
+        false);
+  }
+
+  void put(ChunkState state) {
+    states.put(state.info().id(), state);
+    listener.accept(state.info().id());
+  }
+
+  @Override
+  public Optional<ChunkState> find(ChunkId chunk) {
+    return Optional.ofNullable(states.get(chunk));
+  }
+
+  @Override
+  public void subscribe(Consumer<ChunkId> host) {
+    listener = host;
+  }
+}
