@@ -85,7 +85,7 @@ public final class LocalReplicaInventory implements Extension, PublishedReplicas
         HostMetadata.of(
             MetadataLog.get(system),
             Catalog.get(system).states(),
-            Cluster.get(system).selfUniqueAddress().longUid());
+            Cluster.get(system).selfMember().uniqueAddress().longUid());
     ActorRef<ReplicaHost.Command> host =
         system.systemActorOf(
             ReplicaHost.create(
