@@ -132,8 +132,8 @@ class Gateway(GatewayStub):
         if fault == "unknown":
             failure = {"code": "outcome-unknown", "message": "The write may be done, now or later."}
             return response(json.dumps(failure).encode(), "504 Gateway Timeout", "Ringo-Result: unknown")
-        if fault == "unresolved":
-            return self.forward(request) if "partial" in request.target else unresolved(request)
+        if fault == "incomplete":
+            return self.forward(request) if "partial" in request.target else incomplete(request)
         if fault == "redirect":
             location = f"Location: http://{self.scenario.address(other)}{request.target}"
             return response(b"", "307 Temporary Redirect", location)
@@ -185,7 +185,7 @@ class Gateway(GatewayStub):
         self.server_close()
 
 
-def unresolved(request: Request) -> bytes:
+def incomplete(request: Request) -> bytes:
     """The reply to a get or a scan that finds the value ``v`` while missing nodes may have more."""
     reason = "missing nodes may have more"
     header = f"Ringo-Incomplete: {reason}"

@@ -261,7 +261,7 @@ class Ringo:
         timeout: Optional[float] = None,
         idempotency_key: Optional[str] = None,
     ) -> Stored:
-        """Appends a value to a key. On return, at least a majority of the replicas has stored it.
+        """Appends a value to a key. On return, all in-sync replicas have stored it.
 
         :param value: bytes, a binary file (read from its current position) or an iterable of byte strings. Files and
             iterables are streamed. Pipes and iterables that are not sequences cannot be retried automatically; retry

@@ -11,13 +11,15 @@ import java.util.List;
 public record Failure(Reason reason, String message) {
 
   public static final Failure NO_REPLICA =
-      new Failure(Reason.UNAVAILABLE, "no reachable node has a replica of the domain");
+      new Failure(
+          Reason.UNAVAILABLE,
+          "a chunk is offline, because no running node has an in-sync replica of it: start the nodes"
+              + " that 'ringo status' names");
 
   /** No value of a key was found, but the end of a chunk is unknown. */
   public static final Failure MAY_HAVE_VALUES =
       new Failure(
-          Reason.UNAVAILABLE,
-          "no value of the key was found, but nodes that are missing or have just rejoined may have some");
+          Reason.UNAVAILABLE, "no value of the key was found, but missing nodes may have some");
 
   public static final Failure NO_SUCH_DOMAIN =
       new Failure(Reason.NO_SUCH_DOMAIN, "the domain does not exist: create it first");
@@ -89,11 +91,11 @@ public record Failure(Reason reason, String message) {
     BUSY,
     /** The stores have reached their limit of stored bytes: gets still work, puts do not. */
     FULL,
-    /** No owner, or no majority of the replicas, answered within the caller's deadline. */
+    /** The owner or an in-sync replica did not answer within the caller's deadline. */
     TIMEOUT,
     /**
-     * No reachable node has a replica, or nodes are missing and no majority of the replicas
-     * answered a read. The message names the missing nodes.
+     * A chunk is offline, or a read timed out while nodes are missing. The message names the
+     * missing nodes.
      */
     UNAVAILABLE,
     /** No reachable replica can read the next entry of a scan; later entries can be read. */

@@ -72,8 +72,9 @@ public record GetOptions(
   }
 
   /**
-   * Returns options that ignore entries which only missing nodes may have. A key's first or newest
-   * value may then be wrong, and a scan passes such entries for good.
+   * Returns options that skip the offline chunks of a domain, and in a minority, the entries of
+   * other nodes. A key's first or newest value may then be wrong, and a scan passes such entries
+   * for good.
    */
   public GetOptions allowingPartial() {
     return new GetOptions(read, timeout, times, skipsExpired, true, isRaw);

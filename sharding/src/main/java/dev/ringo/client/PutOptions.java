@@ -33,7 +33,9 @@ public record PutOptions(
 
   /** The replicas that must store the entry before it is acknowledged. */
   public enum Ack {
+    /** All in-sync replicas: at least a majority, unless nodes or disks have failed. */
     MAJORITY,
+    /** Also those that are out of sync. */
     ALL
   }
 

@@ -156,6 +156,16 @@ final class BlobTransferTest {
     assertThat(end.receiveMessage(LIMIT)).contains(PutStatus.STORED);
   }
 
+  /** An idle chunk still lists the replicas of lost nodes as in sync. */
+  @Test
+  void theLastReplicaIsEnough() {
+    hosts.keySet().retainAll(nodes(1));
+    start(Duration.ofSeconds(10));
+    locate(0, 1, 1, 2, 3);
+    answer(1, Outcome.COMPLETE);
+    assertThat(end.receiveMessage(LIMIT)).contains(PutStatus.STORED);
+  }
+
   @Test
   void aFullMajorityRefusesThePut() {
     start(LIMIT);

@@ -525,10 +525,9 @@ public final class Domain<K, V> {
             .withQuoted("from=" + from)
             .with("since", AFTER_ALL)
             .with("skip-expired", "")
-            .with("partial", "")
             .withHeader("Accept", "application/x-ndjson");
     return gateways.call(
-        request,
+        reads.containsKey("partial") ? request.with("partial", "") : request,
         settings.readTimeout(),
         reply -> {
           while (true) {

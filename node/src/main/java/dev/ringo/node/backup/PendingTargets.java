@@ -8,7 +8,7 @@ import dev.ringo.ring.BuiltInTables;
 
 /**
  * The targets that the {@link BackupRegistry} could not record. Each is marked by an empty domain,
- * because domains, unlike tables, stay writable without a majority of the nodes.
+ * which can be created even while the registry's table is offline.
  */
 record PendingTargets(GatewayClient gateway) {
 

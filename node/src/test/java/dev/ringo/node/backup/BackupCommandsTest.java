@@ -351,7 +351,7 @@ final class BackupCommandsTest {
   }
 
   @Test
-  void entriesThatReturnToAnUnresolvedTailReachTheNextBackupInTheirPlace() throws IOException {
+  void entriesThatReturnToAnIncompleteChunkReachTheNextBackupInTheirPlace() throws IOException {
     threeChunks("");
     String failure =
         "{\"end\":false,\"code\":\"incomplete\",\"message\":\"away\",\"next\":\"1:2\"}";

@@ -427,9 +427,7 @@ final class ClusterClient extends StatusClient implements Extension {
         : new NativeView(this, internalName, options).version(key, id);
   }
 
-  /**
-   * A get can still list the known values of a key while nodes are missing, which a search cannot.
-   */
+  /** A get can still list the known values of a key in a minority, which a search cannot. */
   @Override
   public Source<Version, NotUsed> versions(
       DomainName domain, byte[] key, Optional<EntryId> after, GetOptions options) {
@@ -457,10 +455,7 @@ final class ClusterClient extends StatusClient implements Extension {
             .map(CatalogEntry::firstChunk)
             .filter(it -> !it.isTable() && !it.noindex())
             .isPresent();
-    return isIndexed
-            && !options.isRaw()
-            && view.missing().isEmpty()
-            && requests.check(key).isEmpty()
+    return isIndexed && !options.isRaw() && !isInMinority() && requests.check(key).isEmpty()
         ? new NativeView(this, internalName, options).versions(key, after)
         : super.versions(internalName, key, after, options);
   }

@@ -113,13 +113,13 @@ record ConditionalPuts(ClusterClient client) {
       } else if (last.isOverdue(System.nanoTime())) {
         return completedFuture(failed(CONTENDED));
       }
-      List<String> missing = client.view.missing();
+
       return client
           .probe(domain.domain(), key, remaining(deadline))
           .thenCompose(
               read ->
                   isMet(domain.domain(), read)
-                      .thenCompose(isMet -> isMet ? onMet(domain, read, missing) : onUnmet(read)));
+                      .thenCompose(isMet -> isMet ? onMet(domain, read) : onUnmet(read)));
     }
 
     /** A precondition reads after the probe, so it sees all that the owner does not check. */
@@ -156,14 +156,9 @@ record ConditionalPuts(ClusterClient client) {
           : completedFuture(KEY_EXISTS);
     }
 
-    private CompletionStage<PutResult> onMet(
-        ChunkInfo domain, Gets.Probe read, List<String> missingBefore) {
-      List<String> missing = missingBefore.isEmpty() ? client.view.missing() : missingBefore;
-      if (read.page().mayBeIncomplete(Mode.ALL) && !missing.isEmpty()) {
-        // A get can ignore the unacknowledged entries that such a node may bring back.
-        return completedFuture(failed(Failure.MAY_HAVE_VALUES.withMissing(missing)));
-      } else if (client.view.isInMinority()) {
-        return completedFuture(failed(NO_MAJORITY.withMissing(missing)));
+    private CompletionStage<PutResult> onMet(ChunkInfo domain, Gets.Probe read) {
+      if (read.page().mayBeIncomplete(Mode.ALL) || client.view.isInMinority()) {
+        return completedFuture(failed(NO_MAJORITY.withMissing(client.view.missing())));
       }
       last = last.onCondition(new PutCondition(read.chunk(), read.index(), true));
       return new Erasures(client)

@@ -46,19 +46,15 @@ record Gets(KnownChunks chunks, ChunkReads reads, SealedReads sealed, ClusterCli
   private static final int KEY_BYTES_PER_REPLY = KEY_BYTES / 4;
 
   private static final Failure KEYS_MAY_BE_INCOMPLETE =
-      new Failure(
-          Failure.Reason.UNAVAILABLE,
-          "nodes that are missing or have just rejoined may have more keys");
+      new Failure(Failure.Reason.UNAVAILABLE, "missing nodes may have more keys");
 
   private static final Failure VALUES_MAY_BE_INCOMPLETE =
-      new Failure(
-          Failure.Reason.INCOMPLETE,
-          "nodes that are missing or have just rejoined may have more values of the key");
+      new Failure(Failure.Reason.INCOMPLETE, "missing nodes may have more values of the key");
 
   private static final Failure VALUE_IS_UNCERTAIN =
       new Failure(
           Failure.Reason.UNAVAILABLE,
-          "nodes that are missing or have just rejoined may have an earlier or a newer value:"
+          "missing nodes may have an earlier or a newer value:"
               + " start or forget them, get all known values, or allow a partial result");
 
   /** How a forward search reads the parts of a domain, and joins their results in order. */
@@ -238,6 +234,10 @@ record Gets(KnownChunks chunks, ChunkReads reads, SealedReads sealed, ClusterCli
     List<Value> values = page.result().values();
     if (mode == Mode.ALL && !values.isEmpty()) {
       return all(page, template, Optional.empty());
+    }
+    if (page.result().isAbsenceUncertain() && !client.isInMinority()) {
+      // Not even a partial read may take an offline chunk for an empty one.
+      return new ValuesResult.Failed<>(Failure.NO_REPLICA.withMissing(client.view.missing()));
     }
     Optional<Failure> uncertain =
         page.ifIncomplete(values.isEmpty() ? Failure.MAY_HAVE_VALUES : VALUE_IS_UNCERTAIN);

@@ -5,6 +5,7 @@ import dev.ringo.cluster.Membership;
 import dev.ringo.replica.OwnedReadRequest;
 import dev.ringo.replica.OwnerMessage.Request;
 import dev.ringo.replica.ReplicaReader;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.Reply;
@@ -27,6 +28,9 @@ public interface Messenger {
   Membership membership();
 
   List<String> missing();
+
+  /** Whether a chunk that has served has no in-sync replica on a member. */
+  boolean isOffline(ChunkId chunk);
 
   /** Whether a domain or table is known to be deleted. If not, starts a background refresh. */
   boolean isDeleted(DomainName internalName);

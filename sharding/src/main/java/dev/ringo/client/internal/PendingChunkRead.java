@@ -55,8 +55,7 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
   private int sent;
   private int next;
 
-  /** Whether the owner's last reply said that no node has a replica. */
-  private boolean isWithoutReplicas;
+  private boolean wasSentToOwner;
 
   /** Null before the read is sent. */
   private Messenger messenger;
@@ -130,7 +129,8 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
     sent++;
     boolean shouldAskOwner = requiresClosed && sent % (NODES_BEFORE_OWNER + 1) == 0;
     ReplicaReader.Read message = read.toMessage(requestId, messenger.replyTo());
-    if (shouldAskOwner || withoutReplica >= nodes.size()) {
+    wasSentToOwner = shouldAskOwner || withoutReplica >= nodes.size();
+    if (wasSentToOwner) {
       messenger.toOwner(message);
     } else {
       messenger.toReplicas(nodes.get(next++ % nodes.size()), message);
@@ -146,7 +146,7 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
   protected Optional<ChunkRead> outcomeOf(Reply response) {
     ReadReply reply = (ReadReply) response;
     isResentImmediately = false;
-    isWithoutReplicas = false;
+
     isUnsorted = reply.status() == ReplicaReader.ReadStatus.UNSORTED;
     return switch (reply.status()) {
       case OK -> found(reply);
@@ -195,17 +195,25 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
   }
 
   private Optional<ChunkRead> noReplica() {
-    if (nodes.isEmpty()) {
-      // A missing replica may return, or the replica that the owner asked may have restarted.
-      isWithoutReplicas = true;
-      return ifRemoved();
-    }
     isAnswered = true;
-    withoutReplica++;
-    isResentImmediately = withoutReplica <= nodes.size();
-    return isResentImmediately
-        ? Optional.empty()
-        : ifRemoved().or(() -> failed(Failure.NO_REPLICA));
+    if (withoutReplica < nodes.size()) {
+      withoutReplica += wasSentToOwner ? 0 : 1;
+      isResentImmediately = true;
+      return Optional.empty();
+    }
+    // Starts over until the deadline, because a node may just be starting.
+    withoutReplica = 0;
+    return ifRemoved().or(this::ifSkipped);
+  }
+
+  private Optional<ChunkRead> ifSkipped() {
+    return read.options().allowsPartial() && isOffline()
+        ? Optional.of(ChunkRead.unknown(read, chunks.of(read.domain())))
+        : Optional.empty();
+  }
+
+  private boolean isOffline() {
+    return messenger != null && messenger.isOffline(read.chunk());
   }
 
   @Override
@@ -223,9 +231,9 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
                   .formatted(position, resumeAt)));
     }
     return new ChunkRead.Failed(
-        isWithoutReplicas
+        isOffline()
             ? Failure.NO_REPLICA
             : new Failure(
-                Reason.TIMEOUT, "timed out waiting for the owner and a majority of the replicas"));
+                Reason.TIMEOUT, "timed out waiting for the owner and the in-sync replicas"));
   }
 }

@@ -287,9 +287,7 @@ final class Puts {
       case FULL ->
           new Failure(
               Reason.FULL, "the value cannot be written to disk on a majority of the replicas");
-      default ->
-          new Failure(
-              Reason.TIMEOUT, "timed out transferring the value to a majority of the replicas");
+      default -> new Failure(Reason.TIMEOUT, "timed out transferring the value to the replicas");
     };
   }
 

@@ -16,6 +16,7 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.rpc.Reply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Batches a client's linearizable reads of one partition. */
 class ReadBatcher extends ConfirmedReadBatcher<FetchResult<byte[]>> {
@@ -32,6 +33,11 @@ class ReadBatcher extends ConfirmedReadBatcher<FetchResult<byte[]>> {
   @Override
   protected final void askOwner(long request, List<byte[]> keys) {
     messenger().toOwner(TableReadRequest.now(request, chunk(), keys, messenger().replyTo()));
+  }
+
+  @Override
+  protected final Optional<Failure> timeoutCause() {
+    return messenger().isOffline(chunk()) ? Optional.of(Failure.NO_REPLICA) : Optional.empty();
   }
 
   /** Called when a replica or the owner could not serve the read. */

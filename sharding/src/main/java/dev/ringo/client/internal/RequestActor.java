@@ -21,6 +21,8 @@ import dev.ringo.replica.OwnedReadRequest;
 import dev.ringo.replica.OwnedReader;
 import dev.ringo.replica.OwnerMessage.Request;
 import dev.ringo.replica.ReplicaReader;
+import dev.ringo.replication.ChunkState;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
@@ -196,6 +198,18 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
   @Override
   public List<String> missing() {
     return view.missing();
+  }
+
+  @Override
+  public boolean isOffline(ChunkId chunk) {
+    Map<NodeId, Long> stores = view.membership().stores();
+    return metadata
+        .image()
+        .chunks()
+        .find(chunk)
+        .filter(state -> state.status() != ChunkState.Status.NEW)
+        .filter(state -> state.inSync().stream().noneMatch(replica -> replica.isIn(stores)))
+        .isPresent();
   }
 
   @Override

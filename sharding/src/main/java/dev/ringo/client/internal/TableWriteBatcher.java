@@ -13,6 +13,7 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.rpc.Reply;
 import java.util.List;
+import java.util.Optional;
 
 /** Batches a client's writes to one partition. */
 final class TableWriteBatcher extends WriteBatcher<WriteResult> {
@@ -34,6 +35,11 @@ final class TableWriteBatcher extends WriteBatcher<WriteResult> {
         writes.stream().mapToLong(write -> versions.indexOf(write.condition())).toArray();
     messenger()
         .toOwner(new TableWrite(requestId, chunk, entries, conditions, messenger().replyTo()));
+  }
+
+  @Override
+  protected Optional<Failure> timeoutCause() {
+    return messenger().isOffline(chunk) ? Optional.of(Failure.NO_REPLICA) : Optional.empty();
   }
 
   @Override

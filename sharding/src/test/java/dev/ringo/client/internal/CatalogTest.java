@@ -222,8 +222,7 @@ final class CatalogTest {
   void anotherMajorityKnowsThatADomainHasContinued(@TempDir Path root) throws Exception {
     List<NodeDirectory> nodes = new ArrayList<>();
     ChunkId first = ChunkId.of(0, DOMAIN);
-    try (LocalCluster cluster =
-        LocalCluster.start(0, 0, Map.of("ringo.replication.forced-recovery-after", "3 s"))) {
+    try (LocalCluster cluster = LocalCluster.start(0, 0, Map.of())) {
       for (int i = 0; i < 5; i++) {
         nodes.add(NodeDirectory.create(root, NodeId.random()));
         cluster.join(nodes.get(i));
@@ -243,8 +242,7 @@ final class CatalogTest {
       put(cluster.client(0), "continued");
     }
 
-    try (LocalCluster cluster =
-        LocalCluster.start(0, 0, Map.of("ringo.replication.forced-recovery-after", "3 s"))) {
+    try (LocalCluster cluster = LocalCluster.start(0, 0, Map.of())) {
       Stream.of(3, 4, 0).map(nodes::get).forEach(cluster::join);
       RingoClient client = cluster.client(0);
       Awaitility.await()

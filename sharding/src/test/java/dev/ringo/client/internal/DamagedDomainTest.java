@@ -119,7 +119,7 @@ final class DamagedDomainTest {
   }
 
   @Test
-  void aReplicaThatLostItsReplicaSetIsReplaced() throws IOException {
+  void aReplicaThatLostItsFirstBlockIsReplaced() throws IOException {
     ReplicaOnDisk.zero(data, 0, BLOCK);
     awaitReplacement();
   }

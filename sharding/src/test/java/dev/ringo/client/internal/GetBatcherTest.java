@@ -12,7 +12,6 @@ import dev.ringo.replication.ConfirmedRead.ReadBasis;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.Protocol.Confirmed;
 import dev.ringo.replication.ReplicaId;
-import dev.ringo.replication.ReplicaSet;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
@@ -24,8 +23,7 @@ import org.junit.jupiter.api.Test;
 final class GetBatcherTest {
 
   private static final Epoch EPOCH = new Epoch(3, 1);
-  private static final ReplicaSet REPLICAS =
-      new ReplicaSet(List.of(replica(), replica(), replica()));
+  private static final List<ReplicaId> REPLICAS = List.of(replica(), replica(), replica());
 
   private final RecordingMessenger messenger = new RecordingMessenger(Duration.ZERO);
   private final GetBatcher batcher =
@@ -44,17 +42,17 @@ final class GetBatcherTest {
   }
 
   private void answer(long request, ReadReply... found) {
-    ReadBasis standing = new ReadBasis(EPOCH, REPLICAS.members().get(0), REPLICAS);
+    ReadBasis standing = new ReadBasis(EPOCH, REPLICAS.get(0), REPLICAS);
     batcher.onReply(new OwnedEntries(request, Optional.of(standing), List.of(found)));
   }
 
   private void confirm(long request, int replica) {
     Confirmed confirmed = new Confirmed(EPOCH, request);
-    batcher.onReply(new EpochConfirmed(REPLICAS.members().get(replica), confirmed));
+    batcher.onReply(new EpochConfirmed(REPLICAS.get(replica), confirmed));
   }
 
   private static ReadReply found(long chunks) {
-    return new ReadReply(1, ReadStatus.OK, List.of(), 0, 1, chunks, false);
+    return new ReadReply(1, ReadStatus.OK, List.of(), 0, 1, chunks);
   }
 
   @Test
@@ -105,7 +103,7 @@ final class GetBatcherTest {
   void theOwnerIsAskedWhenATableHasTheNameOfTheDomainNow() {
     CompletableFuture<ReadReply> get = get(1);
     batcher.trySend(1, now);
-    ReadBasis standing = new ReadBasis(EPOCH, REPLICAS.members().get(0), REPLICAS);
+    ReadBasis standing = new ReadBasis(EPOCH, REPLICAS.get(0), REPLICAS);
     batcher.onReply(
         new OwnedValues(1, Optional.of(standing), List.of(new TableValue(0, new byte[0]))));
     confirm(1, 1);

@@ -13,7 +13,6 @@ import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Value;
-import dev.ringo.client.ValuesResult.Failed;
 import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.entity.CreateChunk;
 import dev.ringo.entity.Owners;
@@ -47,14 +46,8 @@ final class KilledOnDiskTest {
   @TempDir private Path root;
 
   @Test
-  void aReplicaOnDiskIsAwaitedAfterItsProcessExits() throws Exception {
-    Map<String, Object> settings =
-        Map.of(
-            "ringo.replication.forced-recovery-after",
-            "10 minutes",
-            "ringo.replication.continue-after",
-            "10 minutes");
-    try (LocalCluster cluster = LocalCluster.start(0, 1, settings)) {
+  void oneOfTwoReplicasServesWhileTheOtherIsAway() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(0, 1, Map.of())) {
       List<NodeDirectory> directories =
           List.of(
               NodeDirectory.create(root, NodeId.random()),
@@ -68,20 +61,18 @@ final class KilledOnDiskTest {
               await(client.put(DOMAIN, bytes("k"), bytes("v"), PutOptions.within(AWAIT_TIMEOUT))))
           .isInstanceOf(Stored.class);
       cluster.crash(cluster.indexOf(created.owner().id()));
-      GetOptions soon = GetOptions.within(Duration.ofSeconds(10));
-      assertThat(await(client.get(DOMAIN, bytes("k"), soon))).isInstanceOf(Failed.class);
+      GetOptions get = GetOptions.within(AWAIT_TIMEOUT);
+      assertThat(((Found<Value>) await(client.get(DOMAIN, bytes("k"), get))).values()).hasSize(1);
+      assertThat(
+              await(client.put(DOMAIN, bytes("k"), bytes("w"), PutOptions.within(AWAIT_TIMEOUT))))
+          .isInstanceOf(Stored.class);
       NodeDirectory gone =
           directories.stream()
               .filter(directory -> directory.node().equals(created.owner().id()))
               .findFirst()
               .orElseThrow();
-      cluster.join(gone);
-      Awaitility.await()
-          .atMost(AWAIT_TIMEOUT)
-          .until(
-              () ->
-                  await(client.get(DOMAIN, bytes("k"), soon)) instanceof Found<Value> found
-                      && found.values().size() == 1);
+      RingoClient returned = cluster.client(cluster.join(gone));
+      assertThat(((Found<Value>) await(returned.get(DOMAIN, bytes("k"), get))).values()).hasSize(2);
     }
   }
 

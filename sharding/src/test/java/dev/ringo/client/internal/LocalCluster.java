@@ -14,6 +14,8 @@ import akka.cluster.typed.Down;
 import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.catalog.ChunkStates;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.GetOptions;
@@ -356,6 +358,10 @@ public final class LocalCluster implements AutoCloseable {
                     .toList()
                     .equals(List.of(holder)));
     return holder;
+  }
+
+  ChunkStates states(int i) {
+    return Catalog.get(system(i)).states();
   }
 
   int size() {

@@ -16,32 +16,29 @@ import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.Domain;
 import dev.ringo.client.DomainEntry;
 import dev.ringo.client.FailedResult;
+import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.FetchResult;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult;
-import dev.ringo.client.PutResult.NotStored;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.RingoClient;
-import dev.ringo.client.ScanCursor;
 import dev.ringo.client.Table;
 import dev.ringo.client.TableOptions;
 import dev.ringo.client.Value;
-import dev.ringo.client.ValueResult;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.client.ValuesResult.Failed;
 import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.client.WriteResult;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.MetadataLog;
-import dev.ringo.cluster.MissingNode;
 import dev.ringo.maintenance.proof.Proofs;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.ReplicaReader;
-import dev.ringo.replication.ReplicaSet;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -49,16 +46,11 @@ import dev.ringo.ring.NodeName;
 import dev.ringo.ring.Ring;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Order;
@@ -66,7 +58,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The loss of nodes whose values no other node has. */
+/** The loss of most or all replicas of a chunk. */
 @Tag("system")
 @Order(3)
 final class MissingNodesTest {
@@ -78,48 +70,47 @@ final class MissingNodesTest {
   private static final PutOptions PUT = PutOptions.within(AWAIT_TIMEOUT);
   private static final PutOptions KEYED = PUT.withIdempotencyKey("two");
   private static final Map<String, Object> SOON =
-      Map.of(
-          "ringo.replication.forced-recovery-after",
-          "3 s",
-          "ringo.ring.rebalance-delay",
-          "1 s",
-          "ringo.replication.replace-after",
-          "1 h");
+      Map.of("ringo.ring.rebalance-delay", "1 s", "ringo.replication.replace-after", "1 h");
 
   @TempDir private Path root;
 
   /**
-   * Leaves a chunk with one of its three replicas, which is missing the key {@code two}. Member 3
-   * has this replica. Returns the directory of a missing node that has the key.
+   * Leaves a chunk with one of its three replicas, which is out of sync and lacks the key {@code
+   * two}. Returns the directory of a missing node that has the key.
    */
-  private NodeDirectory loseMajority(LocalCluster cluster, CreateOptions options) throws Exception {
+  private NodeDirectory loseInSyncReplicas(LocalCluster cluster) throws Exception {
+    Map<NodeId, NodeDirectory> nodes = joinFive(cluster);
+    RingoClient client = cluster.client(0);
+    await(client.create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT)));
+    assertThat(await(client.put(DOMAIN, bytes("all"), bytes("v"), PUT.withAck(PutOptions.Ack.ALL))))
+        .isInstanceOf(Stored.class);
+    List<NodeId> holders = cluster.states(0).find(CHUNK).orElseThrow().nodes();
+    cluster.crash(cluster.indexOf(holders.get(0)));
+    Awaitility.await("a put without the first replica")
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> await(client.put(DOMAIN, bytes("two"), bytes("v"), KEYED)) instanceof Stored);
+    crashTogether(cluster, holders.subList(1, 3));
+    cluster.join(nodes.get(holders.get(0)));
+    return nodes.get(holders.get(1));
+  }
+
+  private Map<NodeId, NodeDirectory> joinFive(LocalCluster cluster) throws Exception {
     Map<NodeId, NodeDirectory> nodes = new HashMap<>();
     for (int i = 0; i < 5; i++) {
       NodeDirectory node = NodeDirectory.create(root, NodeId.random());
       nodes.put(node.node(), node);
       cluster.join(node);
     }
-    List<NodeId> holders = awaitFiveVoters(cluster).placement(CHUNK, 3);
-    RingoClient client = cluster.client(0);
-    await(client.create(DOMAIN, options));
-    assertThat(await(client.put(DOMAIN, bytes("all"), bytes("v"), PUT.withAck(PutOptions.Ack.ALL))))
-        .isInstanceOf(Stored.class);
-    // Tells the replicas that the first entry is committed.
-    assertThat(
-            await(client.put(DOMAIN, bytes("next"), bytes("v"), PUT.withAck(PutOptions.Ack.ALL))))
-        .isInstanceOf(Stored.class);
-    cluster.crash(cluster.indexOf(holders.get(0)));
-    Awaitility.await("a put without the first replica")
-        .atMost(AWAIT_TIMEOUT)
-        .until(() -> await(client.put(DOMAIN, bytes("two"), bytes("v"), KEYED)) instanceof Stored);
-    cluster.crash(cluster.indexOf(holders.get(1)));
-    cluster.crash(cluster.indexOf(holders.get(2)));
-    cluster.join(nodes.get(holders.get(0)));
-    // A put that was resent to the old chunk has an unknown outcome.
-    Awaitility.await("the domain to continue")
-        .atMost(AWAIT_TIMEOUT)
-        .until(() -> await(client.put(DOMAIN, bytes("one"), bytes("v"), PUT)) instanceof Stored);
-    return nodes.get(holders.get(1));
+    awaitFiveVoters(cluster);
+    return nodes;
+  }
+
+  /** No replica can be copied from the nodes between their crashes. */
+  private static void crashTogether(LocalCluster cluster, List<NodeId> nodes) throws Exception {
+    for (NodeId node : nodes) {
+      cluster.suspend(cluster.indexOf(node), ReplicaHost.NAME);
+    }
+    nodes.forEach(node -> cluster.crash(cluster.indexOf(node)));
   }
 
   private static Ring awaitFiveVoters(LocalCluster cluster) {
@@ -138,7 +129,7 @@ final class MissingNodesTest {
   @Test
   void emptyDisksDoNotMakeSuchAValueAbsent(@TempDir Path empty) throws Exception {
     try (LocalCluster cluster = LocalCluster.start(0, 1, SOON)) {
-      loseMajority(cluster, CreateOptions.within(AWAIT_TIMEOUT));
+      loseInSyncReplicas(cluster);
       for (String node : ClusterView.get(cluster.system(1)).missing()) {
         cluster.join(NodeDirectory.create(empty, NodeName.parse(node).id()));
       }
@@ -146,27 +137,11 @@ final class MissingNodesTest {
     }
   }
 
-  /** A firewall can fake the exits. */
-  @Test
-  void provenExitsOfMostReplicasDoNotMakeAValueAbsent() throws Exception {
-    try (LocalCluster cluster = LocalCluster.start(5, 0, SOON)) {
-      List<NodeId> lost = awaitFiveVoters(cluster).placement(CHUNK, 3).subList(0, 2);
-      await(cluster.client(0).create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT)));
-      await(
-          cluster.client(0).put(DOMAIN, bytes("all"), bytes("v"), PUT.withAck(PutOptions.Ack.ALL)));
-      for (NodeId node : lost) {
-        cluster.suspend(cluster.indexOf(node), ReplicaHost.NAME);
-      }
-      lost.forEach(node -> cluster.crash(cluster.indexOf(node)));
-      assertWaitsForForget(cluster.client(0));
-    }
-  }
-
   private static void assertWaitsForForget(RingoClient client) throws Exception {
-    Awaitility.await("the tail to stay unresolved")
+    Awaitility.await("the chunk to stay offline")
         .during(ONE_GET.multipliedBy(2))
         .atMost(AWAIT_TIMEOUT)
-        .until(() -> get(client, "two").toString().contains("may have some"));
+        .until(() -> get(client, "two").toString().contains("is offline"));
     List<String> lost = await(client.health(AWAIT_TIMEOUT)).forgettable();
     assertThat(await(client.forget(lost, AWAIT_TIMEOUT))).isTrue();
     Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> get(client, "two") instanceof Found);
@@ -176,212 +151,166 @@ final class MissingNodesTest {
     return await(client.get(DOMAIN, bytes(key), GetOptions.within(ONE_GET)));
   }
 
-  @Test
-  void aValueThatOnlyMissingNodesHaveIsNotReportedAbsent() throws Exception {
-    try (LocalCluster cluster = LocalCluster.start(0, 1, SOON)) {
-      NodeDirectory missing = loseMajority(cluster, CreateOptions.within(AWAIT_TIMEOUT));
-      RingoClient client = cluster.client(0);
-      GetOptions get = GetOptions.within(AWAIT_TIMEOUT);
-      assertThat(((Found<Value>) await(client.get(DOMAIN, bytes("all"), get))).values()).hasSize(1);
-      Failed<Value> absent = (Failed<Value>) get(client, "two");
-      assertThat(absent.failure().reason()).isEqualTo(Reason.UNAVAILABLE);
-      assertThat(absent.failure().message()).contains(missing.node().toString());
-      assertThat(await(client.health(AWAIT_TIMEOUT)).unavailable()).isEqualTo(1);
-      assertOnlyCertainAnswers(client);
-      List<DomainEntry<String, String>> read = scanUntilTheGap(cluster);
-
-      for (MissingNode node : await(client.health(AWAIT_TIMEOUT)).missingNodes()) {
-        if (!node.name().contains(missing.node().toString())) {
-          assertThat(await(client.forget(List.of(node.name()), AWAIT_TIMEOUT))).isTrue();
-        }
-      }
-      // The node that is back cannot return its values while its replicas cannot be read.
-      Runnable resume = cluster.suspend(cluster.join(missing), ReplicaReader.NAME);
-      Awaitility.await("no node to be missing")
-          .atMost(AWAIT_TIMEOUT)
-          .until(() -> await(client.health(AWAIT_TIMEOUT)).missingNodes().isEmpty());
-      ValuesResult<Value> none = new Found<>(List.of(), Optional.empty());
-      assertThat(get(client, "two")).isNotEqualTo(none);
-      resume.run();
-      ValuesResult<Value> first =
-          Awaitility.await("the value to be back")
-              .atMost(AWAIT_TIMEOUT)
-              .until(() -> get(client, "two"), Found.class::isInstance);
-      assertThat(((Found<Value>) first).values()).hasSize(1);
-      Awaitility.await("a key that nobody has to be absent")
-          .atMost(AWAIT_TIMEOUT)
-          .until(() -> get(client, "none"), none::equals);
-      read.addAll(
-          await(
-              typed(client)
-                  .entries(read.get(read.size() - 1).next())
-                  .runWith(Sink.seq(), cluster.system(0))));
-      assertThat(read).extracting(DomainEntry::key).startsWith("all", "next", "two", "one");
-    }
-  }
-
   private static Domain<String, String> typed(RingoClient client) {
-    return client.domain(DOMAIN, Codec.utf8(), Codec.utf8());
+    return client
+        .domain(DOMAIN, Codec.utf8(), Codec.utf8())
+        .withPuts(PUT)
+        .withGets(GetOptions.within(AWAIT_TIMEOUT));
   }
 
-  /** The key {@code all} is before the unresolved tail, and {@code one} is after it. */
-  private static void assertOnlyCertainAnswers(RingoClient client) throws Exception {
-    GetOptions get = GetOptions.within(AWAIT_TIMEOUT);
-    assertThat(((Found<String>) await(typed(client).get("all"))).incomplete()).isPresent();
-    assertThat(await(typed(client).withPuts(PUT).putIfAbsent("all", "w")))
-        .isEqualTo(ConditionalPuts.KEY_EXISTS);
-    assertThat(await(typed(client).withPuts(PUT).putIfAbsent("two", "w")))
-        .isInstanceOfSatisfying(
-            NotStored.class, not -> assertThat(not.failure().message()).contains("may have some"));
-    assertThat(await(client.getOne(DOMAIN, bytes("all"), get))).isInstanceOf(Found.class);
-    assertThat(await(client.getLatest(DOMAIN, bytes("all"), get))).isInstanceOf(Failed.class);
-    assertThat(await(client.getOne(DOMAIN, bytes("one"), get))).isInstanceOf(Failed.class);
-    assertThat(await(client.getLatest(DOMAIN, bytes("one"), get))).isInstanceOf(Found.class);
-    assertThat(await(typed(client).withGets(get.allowingPartial()).getOne("one")))
-        .isEqualTo(new ValueResult.Found<>("v"));
-  }
-
-  private static List<DomainEntry<String, String>> scanUntilTheGap(LocalCluster cluster)
-      throws Exception {
-    Domain<String, String> domain = typed(cluster.client(0));
-    List<DomainEntry<String, String>> read = new CopyOnWriteArrayList<>();
-    for (Source<?, ?> stream :
-        List.<Source<?, ?>>of(
-            domain.entries().map(read::add),
-            domain.follow(new ScanCursor(0, 99)),
-            domain.values("all"),
-            domain.keys())) {
-      assertThatThrownBy(() -> await(stream.run(cluster.system(0))))
-          .hasMessageContaining("may have more");
-    }
-    assertThat(read).extracting(DomainEntry::key).startsWith("all").doesNotContain("one");
-    Domain<String, String> partial =
-        domain.withGets(GetOptions.within(AWAIT_TIMEOUT).allowingPartial());
-    for (Source<String, ?> keys :
-        List.of(partial.entries().map(DomainEntry::key), partial.keys())) {
-      assertThat(await(keys.runWith(Sink.seq(), cluster.system(0)))).contains("all", "one");
-    }
-    return read;
+  private static <T> List<T> all(LocalCluster cluster, Source<T, ?> stream) throws Exception {
+    return await(stream.runWith(Sink.seq(), cluster.system(0)));
   }
 
   @Test
-  void aReturningValueStaysFirstAndItsRetryIsStoredOnce() throws Exception {
+  void anOutOfSyncSurvivorAnswersNothingUntilAnInSyncReplicaReturns() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(0, 1, SOON)) {
-      NodeDirectory missing = loseMajority(cluster, CreateOptions.within(AWAIT_TIMEOUT));
-      RingoClient client = cluster.client(0);
-      PutOptions unused = PUT.withIdempotencyKey("new").withUnusedKey();
-      Stored newer = (Stored) await(client.put(DOMAIN, bytes("two"), bytes("w"), unused));
-      CompletionStage<PutResult> retry = client.put(DOMAIN, bytes("two"), bytes("v"), KEYED);
-      assertThat(await(client.getOne(DOMAIN, bytes("two"), GetOptions.within(AWAIT_TIMEOUT))))
-          .isInstanceOf(Failed.class);
-
-      cluster.join(missing);
-      Stored older = (Stored) await(retry);
-      assertThat(older.chunk()).isEqualTo(CHUNK);
-      Found<Value> all =
-          (Found<Value>) await(client.get(DOMAIN, bytes("two"), GetOptions.within(AWAIT_TIMEOUT)));
-      assertThat(all.values())
-          .extracting(Value::entry)
-          .containsExactly(older.entry(), newer.entry());
-    }
-  }
-
-  @Test
-  void sealingTheChunkDoesNotMakeSuchAValueAbsent() throws Exception {
-    Map<String, Object> small = new HashMap<>(SOON);
-    small.put("ringo.domain.chunk-size", 20_000);
-    try (LocalCluster cluster = LocalCluster.start(0, 1, small)) {
-      loseMajority(cluster, new CreateOptions(OptionalInt.empty(), true, false, AWAIT_TIMEOUT));
+      NodeDirectory missing = loseInSyncReplicas(cluster);
       RingoClient client = cluster.client(3);
+      GetOptions get = GetOptions.within(ONE_GET);
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
-          .until(() -> !await(client.health(AWAIT_TIMEOUT)).missingNodes().isEmpty());
-      Awaitility.await("the chunk to be sealed")
-          .atMost(AWAIT_TIMEOUT)
-          .until(
-              () ->
-                  await(client.put(DOMAIN, bytes("filler"), new byte[15_000], PUT))
-                          instanceof Stored stored
-                      && !stored.chunk().equals(CHUNK));
-      for (int i = 0; i < 3; i++) {
-        assertThat(await(client.get(DOMAIN, bytes("two"), GetOptions.within(AWAIT_TIMEOUT))))
-            .as("get " + i)
-            .isInstanceOf(Failed.class);
+          .until(() -> get(client, "two").toString().contains("is offline"));
+
+      List<CompletionStage<?>> reads =
+          List.of(
+              client.get(DOMAIN, bytes("all"), get),
+              client.getOne(DOMAIN, bytes("two"), get),
+              client.getLatest(DOMAIN, bytes("all"), get),
+              client.get(DOMAIN, bytes("two"), get.withRead(GetOptions.Read.ANY)),
+              client.get(DOMAIN, bytes("two"), get.allowingPartial()),
+              client.put(DOMAIN, bytes("two"), bytes("w"), PutOptions.within(ONE_GET).ifAbsent()));
+      List<CompletionStage<?>> streams =
+          List.of(
+              typed(client).withGets(get).entries().run(cluster.system(3)),
+              typed(client).withGets(get).keys().run(cluster.system(3)),
+              Proofs.get(cluster.system(3)).ofKey(DOMAIN, bytes("two"), ONE_GET));
+      for (CompletionStage<?> read : reads) {
+        Failure failure = ((FailedResult) await(read)).failure();
+        assertThat(failure.reason()).isEqualTo(Reason.UNAVAILABLE);
+        assertThat(failure.message()).contains("is offline", missing.node().toString());
       }
+      for (CompletionStage<?> stream : streams) {
+        assertThatThrownBy(() -> await(stream))
+            .hasCauseInstanceOf(ReadException.class)
+            .hasMessageContaining(missing.node().toString());
+      }
+
+      CompletionStage<PutResult> retry = client.put(DOMAIN, bytes("two"), bytes("v"), KEYED);
+      CompletionStage<PutResult> newer = typed(client).put("two", "w");
+      cluster.join(missing);
+      assertThat(await(retry)).isInstanceOf(Stored.class);
+      assertThat(await(newer)).isInstanceOf(Stored.class);
+      assertThat(all(cluster, typed(client).values("two"))).containsExactly("v", "w");
+      assertThat(all(cluster, typed(client).values("none"))).isEmpty();
+      assertThat(all(cluster, typed(client).entries()))
+          .extracting(DomainEntry::key)
+          .containsExactly("all", "two", "two");
     }
   }
 
   @Test
-  void aProofDoesNotSayThatSuchAValueIsAbsent() throws Exception {
+  void everythingContinuesFromTheLastInSyncReplica() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(0, 1, SOON)) {
-      NodeDirectory missing = loseMajority(cluster, CreateOptions.within(AWAIT_TIMEOUT));
-      Proofs proofs = Proofs.get(cluster.system(0));
-      Proofs.Result<?> some = await(proofs.ofKey(DOMAIN, bytes("all"), AWAIT_TIMEOUT));
-      assertThat(some.proofs()).hasSize(1);
-      assertThat(some.gaps()).singleElement().asString().contains(missing.node().toString());
-      assertThat(await(proofs.gapsOf(DOMAIN, AWAIT_TIMEOUT))).isEqualTo(some.gaps());
-      assertThatThrownBy(() -> await(proofs.ofKey(DOMAIN, bytes("two"), AWAIT_TIMEOUT)))
-          .hasCauseInstanceOf(ReadException.class)
-          .hasMessageContaining(missing.node().toString());
-    }
-  }
-
-  @Test
-  void aTableContinuesFromItsLastReplicaOnlyOnceAllLostNodesAreForgotten() throws Exception {
-    try (LocalCluster cluster = LocalCluster.start(5, 0, SOON)) {
-      Ring ring = awaitFiveVoters(cluster);
-      Function<DomainName, List<Integer>> holdersOf =
-          it ->
-              ring.placement(ChunkId.of(0, it), 3).stream().map(cluster::indexOf).sorted().toList();
-      // Only the last member can crash together with another.
+      joinFive(cluster);
+      Ring ring = ClusterView.get(cluster.system(0)).membership().ring();
+      List<NodeId> lost = ring.placement(CHUNK, 2);
       DomainName prices =
           IntStream.range(0, 1000)
               .mapToObj(i -> DomainName.of("prices" + i))
-              .filter(it -> holdersOf.apply(it).contains(4))
+              .filter(it -> ring.placement(ChunkId.of(0, it), 3).containsAll(lost))
               .findFirst()
               .orElseThrow();
-      List<Integer> holders = holdersOf.apply(prices);
-      RingoClient client = cluster.client(0);
-      Table<String, String> table =
-          client.table(prices, Codec.utf8(), Codec.utf8()).withWriteTimeout(AWAIT_TIMEOUT);
+      RingoClient client = cluster.client(cluster.indexOf(ring.placement(CHUNK, 5).get(4)));
+      Table<byte[], byte[]> table = cluster.table(0, prices);
       FailedResult.orThrow(
           await(table.create(TableOptions.within(AWAIT_TIMEOUT).withPartitions(1))));
-      FailedResult.orThrow(await(table.put("k", "v")));
+      long version = ((WriteResult.Written) await(table.put(bytes("k"), bytes("v")))).version();
+      await(client.create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT)));
+      Domain<String, String> domain = typed(client);
+      String large = "x".repeat(600_000);
+      FailedResult.orThrow(await(domain.put("large", large)));
+      FailedResult.orThrow(await(domain.put("k", "v")));
+      awaitThreeInSync(cluster, List.of());
 
-      // Otherwise the table could move off the nodes while they shut down.
-      cluster.suspend(holders.get(1), ReplicaHost.NAME);
-      cluster.suspend(holders.get(2), ReplicaHost.NAME);
-      cluster.crash(holders.get(1), 1);
-      Awaitility.await()
-          .atMost(AWAIT_TIMEOUT)
-          .until(() -> await(client.health(AWAIT_TIMEOUT)).forgettable().size() == 2);
-      List<String> lost = new ArrayList<>(await(client.health(AWAIT_TIMEOUT)).forgettable());
-      assertThat(lost).hasSize(2);
-      // If one crash is noticed first, the table drops that replica and no longer waits for it.
-      ReplicaSet replicas =
-          LocalReplicaInventory.get(cluster.system(holders.get(0)))
-              .replicaOf(ChunkId.of(0, prices))
-              .orElseThrow()
-              .replicas();
-      lost.sort(
-          Comparator.comparing(
-              name ->
-                  replicas.members().stream()
-                      .anyMatch(it -> it.node().equals(NodeName.parse(name).id()))));
-      assertThat(await(client.forget(List.of(lost.get(0)), AWAIT_TIMEOUT))).isTrue();
-      assertThat(await(table.withGets(GetOptions.within(ONE_GET)).fetch("k")))
-          .isInstanceOf(FailedResult.class);
-      assertThat(await(client.health(AWAIT_TIMEOUT)).outage().tables()).contains(prices);
+      crashTogether(cluster, lost);
 
-      assertThat(await(client.forget(List.of(lost.get(1)), AWAIT_TIMEOUT))).isTrue();
+      FailedResult.orThrow(await(domain.put("large", large + "y")));
+      assertThat(all(cluster, domain.values("large"))).containsExactly(large, large + "y");
+      assertThat(all(cluster, domain.values("none"))).isEmpty();
+      assertThat(await(domain.putIfAbsent("k", "w"))).isEqualTo(ConditionalPuts.KEY_EXISTS);
+      assertThat(await(domain.putIfAbsent("new", "w"))).isInstanceOf(Stored.class);
+      assertThat(
+              ((Found<Value>)
+                      await(client.getLatest(DOMAIN, bytes("k"), GetOptions.within(AWAIT_TIMEOUT))))
+                  .values())
+          .hasSize(1);
+      assertThat(all(cluster, domain.keys())).containsExactly("k", "large", "new");
+      assertThat(all(cluster, domain.entries()))
+          .extracting(DomainEntry::key)
+          .containsExactly("large", "k", "large", "new");
+      Proofs.Result<?> proven =
+          await(Proofs.get(cluster.system(0)).ofKey(DOMAIN, bytes("new"), AWAIT_TIMEOUT));
+      assertThat(proven.proofs()).hasSize(1);
+      assertThat(proven.gaps()).isEmpty();
+      FailedResult.orThrow(await(client.erase(DOMAIN, bytes("k"), AWAIT_TIMEOUT)));
+      assertThat(all(cluster, domain.values("k"))).isEmpty();
+      assertThat(await(table.fetch(bytes("k")))).isInstanceOf(FetchResult.Present.class);
+      assertThat(await(table.compareAndSet(bytes("k"), version, bytes("w"))))
+          .isInstanceOf(WriteResult.Written.class);
+      awaitThreeInSync(cluster, lost);
+    }
+  }
+
+  private static void awaitThreeInSync(LocalCluster cluster, List<NodeId> lost) {
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .untilAsserted(
+            () ->
+                assertThat(cluster.states(0).all().values())
+                    .allSatisfy(
+                        state ->
+                            assertThat(state.inSync())
+                                .filteredOn(replica -> !lost.contains(replica.node()))
+                                .hasSize(3)));
+  }
+
+  @Test
+  void onlyPartialReadsSkipAnOfflineSealedChunk() throws Exception {
+    try (LocalCluster cluster =
+        LocalCluster.start(3, 1, Map.of("ringo.domain.chunk-size", 2_000))) {
+      Ring ring = ClusterView.get(cluster.system(3)).membership().ring();
+      DomainName name =
+          IntStream.range(0, 1000)
+              .mapToObj(i -> DomainName.of("d" + i))
+              .filter(
+                  it ->
+                      !ring.placement(ChunkId.of(0, it), 1)
+                          .equals(ring.placement(ChunkId.of(1, it), 1)))
+              .findFirst()
+              .orElseThrow();
+      await(cluster.client(3).create(name, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
+      Domain<String, String> domain =
+          cluster.client(3).domain(name, Codec.utf8(), Codec.utf8()).withPuts(PUT);
+      FailedResult.orThrow(await(domain.put("old", "x".repeat(2_000))));
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
-          .untilAsserted(
-              () -> assertThat(await(table.fetch("k"))).isInstanceOf(FetchResult.Present.class));
-      FailedResult.orThrow(await(table.put("k", "w")));
-      Awaitility.await()
-          .atMost(AWAIT_TIMEOUT)
-          .until(() -> await(client.health(AWAIT_TIMEOUT)).unavailable() == 0);
+          .until(() -> cluster.states(3).find(ChunkId.of(1, name)).isPresent());
+      FailedResult.orThrow(await(domain.put("new", "v")));
+      cluster.onlyHolderOf(ChunkId.of(1, name));
+      cluster.crash(cluster.onlyHolderOf(ChunkId.of(0, name)));
+
+      Domain<String, String> partial =
+          domain.withGets(GetOptions.within(AWAIT_TIMEOUT).allowingPartial());
+      assertThat(all(cluster, partial.entries().map(DomainEntry::key))).containsExactly("new");
+      assertThat(all(cluster, partial.keys())).containsExactly("new");
+      assertThat(all(cluster, partial.values("new"))).containsExactly("v");
+      Domain<String, String> whole = domain.withGets(GetOptions.within(Duration.ofSeconds(1)));
+      for (Source<?, ?> stream :
+          List.<Source<?, ?>>of(
+              partial.values("old"), whole.values("new"), whole.keys(), whole.entries())) {
+        assertThatThrownBy(() -> all(cluster, stream)).hasMessageContaining("is offline");
+      }
     }
   }
 

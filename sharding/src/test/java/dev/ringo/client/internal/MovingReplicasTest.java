@@ -93,7 +93,7 @@ final class MovingReplicasTest {
                       replica ->
                           replica.state().counts()
                               && replica.assigned()
-                              && replica.state().list().replicas().members().size() == replicas
+                              && replica.state().list().size() == replicas
                               && replica.targetReplicas() == replicas
                               && replica.entries() == 20);
       if (!inOrder) {

@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class PendingChunkReadTest {
 
@@ -36,7 +39,44 @@ final class PendingChunkReadTest {
     return ((ChunkRead.Failed) pending.timedOut()).failure();
   }
 
-  /** While a node is unseen, an owner does not report a chunk as nonexistent. */
+  @ParameterizedTest
+  @CsvSource({"false,true", "true,false", "true,true"})
+  void onlyAPartialReadOfAnOfflineChunkStopsLookingForAReplica(
+      boolean isPartial, boolean isOffline) {
+    GetOptions options = GetOptions.within(Duration.ofSeconds(1));
+    ReadRequest read =
+        new ReadRequest(
+            DomainName.of("D"),
+            0,
+            Selection.ALL,
+            1,
+            9,
+            10,
+            1_000,
+            false,
+            isPartial ? options.allowingPartial() : options);
+    KnownChunks chunks =
+        new KnownChunks(
+            domain -> Optional.empty(), domain -> RetentionPolicy.NONE, (chunk, entry) -> false);
+    ReplyBudget budget = new ReplyBudget(new AtomicLong(), 0, 0, Duration.ZERO);
+    NodeId[] nodes = Stream.generate(NodeId::random).limit(9).toArray(NodeId[]::new);
+    RecordingMessenger messenger = new RecordingMessenger(Duration.ZERO, nodes);
+    messenger.isOffline = isOffline;
+    PendingChunkRead pending =
+        PendingChunkRead.ofReplicas(messenger.membership(), read, true, chunks, budget);
+
+    Optional<ChunkRead> outcome = Optional.empty();
+    for (int request = 1; request < 50 && outcome.isEmpty(); request++) {
+      pending.send(request, messenger);
+      outcome = pending.outcomeOf(ReadReply.failed(request, ReadStatus.NO_REPLICA));
+    }
+
+    assertThat(messenger.nodes).contains(nodes);
+    assertThat(outcome)
+        .isEqualTo(
+            isPartial && isOffline ? Optional.of(ChunkRead.unknown(read, 1)) : Optional.empty());
+  }
+
   @Test
   void aChunkWithoutReplicasMayBeDeletedOrExpired() {
     GetOptions options = GetOptions.within(Duration.ofSeconds(1));

@@ -108,19 +108,6 @@ final class PutBatcherTest {
   }
 
   @Test
-  void aPutThatMayBeInAnUnresolvedTailIsUnknownAndDelaysNoOthers() {
-    CompletableFuture<PutResult> uncertain = put();
-    pump();
-    resend();
-    CompletableFuture<PutResult> later = put();
-    reply(PutStatus.UNAVAILABLE, 2);
-    assertThat(uncertain).isCompletedWithValueMatching(PutResult.Unknown.class::isInstance);
-    pump();
-    reply(PutStatus.STORED, 2);
-    assertThat(((PutResult.Stored) later.join()).chunk()).isEqualTo(ChunkId.of(1, DOMAIN));
-  }
-
-  @Test
   void aPutThatTimesOutDuringARetryStillSaysWhyItWasRefused() {
     CompletableFuture<PutResult> result = put();
     pump();

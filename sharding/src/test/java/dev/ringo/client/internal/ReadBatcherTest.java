@@ -2,6 +2,7 @@ package dev.ringo.client.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.client.Failure;
 import dev.ringo.client.FetchResult;
 import dev.ringo.client.FetchResult.Absent;
 import dev.ringo.replica.OwnedReadRequest.OwnedValues;
@@ -14,7 +15,6 @@ import dev.ringo.replication.ConfirmedRead.ReadBasis;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.Protocol.Confirmed;
 import dev.ringo.replication.ReplicaId;
-import dev.ringo.replication.ReplicaSet;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -22,10 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 final class ReadBatcherTest {
 
@@ -34,8 +31,8 @@ final class ReadBatcherTest {
   private static final Epoch EPOCH = new Epoch(3, 1);
   private static final List<TableValue> NONE = List.of(new TableValue(0, new byte[0]));
 
-  private ReplicaSet replicas = new ReplicaSet(List.of(replica(), replica(), replica()));
-  private ReplicaId owners = replicas.members().get(0);
+  private List<ReplicaId> replicas = List.of(replica(), replica(), replica());
+  private final ReplicaId owners = replicas.get(0);
 
   private final RecordingMessenger messenger = new RecordingMessenger(Duration.ZERO);
   private final ReadBatcher batcher = new ReadBatcher(TABLE, ChunkId.of(0, TABLE), messenger);
@@ -71,7 +68,8 @@ final class ReadBatcherTest {
   private ReplicaId firstRead() {
     CompletableFuture<FetchResult<byte[]>> first = read(1);
     answer(1);
-    assertThat(confirming()).hasSize(1);
+    assertThat(confirming()).isEqualTo(replicas.subList(1, 3));
+    confirm(1, replicas.get(2), EPOCH);
     assertThat(first).isNotDone();
     ReplicaId other = confirming().get(0);
     confirm(1, other, EPOCH);
@@ -83,7 +81,8 @@ final class ReadBatcherTest {
   void theNextReadTakesOneRoundTrip() {
     ReplicaId other = firstRead();
     CompletableFuture<FetchResult<byte[]>> second = read(2);
-    assertThat(confirming()).containsExactly(other, other);
+    assertThat(confirming()).hasSize(4);
+    confirm(2, replicas.get(2), EPOCH);
     confirm(1, other, EPOCH);
     answer(2);
     assertThat(second).isNotDone();
@@ -93,43 +92,53 @@ final class ReadBatcherTest {
     assertThat(messenger.toOwners).isEmpty();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {3, 5, 7})
-  void aReplicaThatIsUnresponsiveIsNotWaitedForTwice(int count) {
-    replicas = new ReplicaSet(Stream.generate(() -> replica()).limit(count).toList());
-    owners = replicas.members().get(0);
-    assertThat(read(1)).isNotDone();
-    answer(1);
-    List<ReplicaId> first = confirming();
-    assertThat(first).hasSize(count / 2);
-    ReplicaId silent = first.get(0);
-    first.subList(1, first.size()).forEach(replica -> confirm(1, replica, EPOCH));
+  @Test
+  void theOwnerIsAskedWhenAReplicaIsSilent() {
+    ReplicaId other = firstRead();
+    CompletableFuture<FetchResult<byte[]>> second = read(2);
+    answer(2);
+    confirm(2, other, EPOCH);
     now += Duration.ofMillis(101).toNanos();
     batcher.tick(now, SECOND);
-    assertThat(confirming()).hasSize(count - 1).doesNotHaveDuplicates();
-    confirm(1, confirming().get(count - 2), EPOCH);
-    assertThat(batcher.isWaiting()).isFalse();
-
-    messenger.toReplicas.clear();
-    assertThat(read(2)).isNotDone();
-    assertThat(confirming()).hasSize(count / 2).doesNotContain(silent);
-    assertThat(messenger.toOwners).isEmpty();
+    assertThat(second).isNotDone();
+    assertThat(messenger.toOwners).hasSize(1);
   }
 
   @Test
-  void aReplicaThatFollowsAnOlderEpochIsNotAskedAgain() {
-    assertThat(read(1)).isNotDone();
-    answer(1);
-    ReplicaId behind = confirming().get(0);
-    confirm(1, behind, new Epoch(2, 1));
-    assertThat(confirming()).hasSize(2);
-    confirm(1, confirming().get(1), EPOCH);
-    assertThat(batcher.isWaiting()).isFalse();
+  void aReplicaThatFollowsAnOlderEpochDoesNotConfirm() {
+    ReplicaId other = firstRead();
+    CompletableFuture<FetchResult<byte[]>> second = read(2);
+    answer(2);
+    confirm(2, other, EPOCH);
+    confirm(2, replicas.get(2), new Epoch(2, 1));
+    assertThat(second).isNotDone();
+  }
 
-    assertThat(read(2)).isNotDone();
-    assertThat(confirming()).hasSize(3);
-    assertThat(confirming().get(2)).isNotEqualTo(behind);
-    assertThat(messenger.toOwners).isEmpty();
+  @Test
+  void readsFollowTheInSyncReplicas() {
+    firstRead();
+    replicas = List.of(owners);
+    CompletableFuture<FetchResult<byte[]>> alone = read(2);
+    answer(2);
+    assertThat(alone).isCompleted();
+
+    messenger.toReplicas.clear();
+    ReplicaId added = replica();
+    replicas = List.of(owners, added);
+    CompletableFuture<FetchResult<byte[]>> third = read(3);
+    answer(3);
+    assertThat(third).isNotDone();
+    assertThat(confirming()).containsExactly(added);
+    confirm(3, added, EPOCH);
+    assertThat(third).isCompleted();
+  }
+
+  @Test
+  void aReadOfAnOfflinePartitionSaysSoAtItsDeadline() {
+    CompletableFuture<FetchResult<byte[]>> read = read(1);
+    messenger.isOffline = true;
+    batcher.tick(now + Duration.ofMinutes(2).toNanos(), SECOND);
+    assertThat(read).isCompletedWithValue(new FetchResult.NotFetched<>(Failure.NO_REPLICA));
   }
 
   @Test

@@ -5,6 +5,7 @@ import dev.ringo.cluster.Membership;
 import dev.ringo.replica.OwnedReadRequest;
 import dev.ringo.replica.OwnerMessage.Request;
 import dev.ringo.replica.ReplicaReader;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
@@ -19,6 +20,8 @@ import java.util.Set;
 
 /** A messenger that records sent messages and runs completions immediately. */
 public final class RecordingMessenger implements Messenger {
+
+  boolean isOffline;
 
   private static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -68,6 +71,11 @@ public final class RecordingMessenger implements Messenger {
     Map<NodeId, String> hosts = new HashMap<>();
     members.forEach(node -> hosts.put(node, "host"));
     return new Membership(Ring.of(hosts, 8), Map.of(), hosts, Map.of(), Set.of(), members, true);
+  }
+
+  @Override
+  public boolean isOffline(ChunkId chunk) {
+    return isOffline;
   }
 
   @Override

@@ -1,6 +1,5 @@
 package dev.ringo.client.internal;
 
-import static dev.ringo.client.internal.DomainEnds.agreed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.format.TimeSpan;
@@ -8,10 +7,14 @@ import dev.ringo.replica.ReplicaBounds.End;
 import dev.ringo.replica.ReplicaBounds.Ends;
 import dev.ringo.replica.ReplicaBounds.TimeQuery;
 import dev.ringo.replica.ReplicaBounds.TimeReply;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.LogPosition;
+import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,6 +35,8 @@ final class ReplicaBoundsTest {
   private static final DomainName DOMAIN = DomainName.of("d");
   private static final ChunkId CHUNK = ChunkId.of(0, DOMAIN);
   private static final int NODES = 5;
+  private static final List<ReplicaId> REPLICAS =
+      Stream.generate(() -> new ReplicaId(NodeId.random(), 1, 0)).limit(3).toList();
 
   /** Chunk N has the second N, and three replicas. */
   private static CompletionStage<Optional<TimeReply>> reply(
@@ -74,20 +80,37 @@ final class ReplicaBoundsTest {
     assertThat(first).isCompletedWithValue(4L);
   }
 
-  private static Optional<Ends> end(long last, boolean isUsable) {
-    LogPosition position = new LogPosition(new Epoch(1, 1), last);
-    return Optional.of(new Ends(List.of(new End(CHUNK, position, isUsable, 2, true))));
+  private static LogPosition at(long index) {
+    return new LogPosition(new Epoch(1, 1), index);
+  }
+
+  private static End end(int replica, long last, boolean isUsable) {
+    return new End(CHUNK, REPLICAS.get(replica), at(last), isUsable, true);
+  }
+
+  /** Replicas 0 and 1 are in sync, and one node does not reply. */
+  private static Map<ChunkId, Long> agreed(End... ends) {
+    ChunkState state =
+        new ChunkState(
+            new ChunkInfo(DOMAIN, 0, 2, false, false, 1),
+            new Epoch(1, 1),
+            1,
+            ChunkState.Status.ACTIVE,
+            REPLICAS.subList(0, 2),
+            REPLICAS.subList(2, 3),
+            at(5),
+            false);
+    return DomainEnds.agreed(
+        List.of(state), List.of(Optional.of(new Ends(List.of(ends))), Optional.empty()));
   }
 
   @Test
-  void anEndNeedsAllNodesAndACompleteSetOfEqualOpenReplicas() {
-    Optional<Ends> none = Optional.of(new Ends(List.of()));
-
-    assertThat(agreed(List.of(end(7, true), end(7, true), none))).isEqualTo(Map.of(CHUNK, 8L));
-    assertThat(agreed(List.of(end(7, true), end(7, true), Optional.empty()))).isEmpty();
-    assertThat(agreed(List.of(end(7, true), end(7, true), end(9, true)))).isEmpty();
-    assertThat(agreed(List.of(end(7, true), end(8, true), none))).isEmpty();
-    assertThat(agreed(List.of(end(7, true), none, none))).isEmpty();
-    assertThat(agreed(List.of(end(7, false), end(7, false), none))).isEmpty();
+  void anEndNeedsEqualOpenLogsInAllInSyncReplicas() {
+    assertThat(agreed(end(0, 7, true), end(1, 7, true), end(2, 6, true)))
+        .isEqualTo(Map.of(CHUNK, 8L));
+    assertThat(agreed(end(0, 7, true), end(2, 7, true))).isEmpty();
+    assertThat(agreed(end(0, 7, true), end(1, 8, true))).isEmpty();
+    assertThat(agreed(end(0, 4, true), end(1, 4, true))).isEmpty();
+    assertThat(agreed(end(0, 7, false), end(1, 7, false))).isEmpty();
   }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 final class SealedGetBatcherTest {
   private static final SealedGetBatcher.Key KEY =
       new SealedGetBatcher.Key(DomainName.of("d"), 0, 1, 1024);
-  private static final ReadReply FOUND = new ReadReply(1, ReadStatus.OK, List.of(), 0, 1, 2, false);
+  private static final ReadReply FOUND = new ReadReply(1, ReadStatus.OK, List.of(), 0, 1, 2);
 
   private final RecordingMessenger messenger =
       new RecordingMessenger(Duration.ZERO, NodeId.random());

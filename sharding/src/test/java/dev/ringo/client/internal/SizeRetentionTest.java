@@ -57,8 +57,7 @@ final class SizeRetentionTest {
     // The call waits for a node whose crash is not known yet.
     List<ChunkStatus> found = await(client.replicasOf(domain, Duration.ofSeconds(5)));
     return found.stream().mapToLong(ChunkStatus::entries).sum() == (long) replicas * VALUES
-        && found.stream()
-            .allMatch(replica -> replica.state().list().replicas().members().size() == replicas);
+        && found.stream().allMatch(replica -> replica.state().list().size() == replicas);
   }
 
   /** Without a spare node, only owners that run for another reason remove a lost replica. */

@@ -188,7 +188,7 @@ final class TablesThroughFailuresTest {
                 () ->
                     LocalReplicaInventory.get(cluster.system(late))
                         .replicaOf(idOf(cluster, number))
-                        .filter(PublishedReplica::canServeWithoutOwner)
+                        .filter(it -> it.canServeWithoutOwner(cluster.states(late)))
                         .isPresent());
         PublishedReplica filled = copy(cluster, late, partition);
         PublishedReplica old = copy(cluster, 0, partition);
@@ -227,7 +227,7 @@ final class TablesThroughFailuresTest {
       Random random = new Random(7);
       Map<String, String> expected = new HashMap<>();
       for (int round = 0; round < 3; round++) {
-        // Tables do not survive a second loss before the first replica is replaced.
+
         awaitThreeEqualReplicas(cluster);
         cluster.awaitVoters();
         setAndDelete(cluster.table(0, NAME), random, expected);
@@ -288,14 +288,14 @@ final class TablesThroughFailuresTest {
     }
   }
 
-  /** Returns the different contents of the replicas that vote: one if they agree. */
+  /** Returns the different contents of the in-sync replicas: one if they agree. */
   private static Set<Map<String, Long>> statesOf(LocalCluster cluster, ChunkId chunk) {
     Set<Map<String, Long>> states = new HashSet<>();
     int replicas = 0;
     for (int i = 0; i < cluster.size(); i++) {
       Optional<PublishedReplica> replica =
           LocalReplicaInventory.get(cluster.system(i)).replicaOf(chunk);
-      if (replica.filter(PublishedReplica::canServeWithoutOwner).isPresent()) {
+      if (replica.filter(it -> it.canServeWithoutOwner(cluster.states(0))).isPresent()) {
         Map<String, Long> state = new HashMap<>();
         replica
             .get()
@@ -369,7 +369,7 @@ final class TablesThroughFailuresTest {
               () ->
                   LocalReplicaInventory.get(cluster.system(back))
                       .replicaOf(ChunkId.of(0, NAME))
-                      .filter(PublishedReplica::canServeWithoutOwner)
+                      .filter(it -> it.canServeWithoutOwner(cluster.states(back)))
                       .filter(replica -> replica.entries().entries() == 20)
                       .isPresent());
       try (Stream<Path> quarantined = Files.list(damaged.path())) {

@@ -111,7 +111,7 @@ final class TakeoverTest {
 
   @Test
   void noPutIsLostOrDuplicatedWhenReplicaChildrenFail() throws Exception {
-    // Rules out the other ways to make progress: replacing the owner, and excusing the replica.
+    // Rules out the other ways to make progress: replacing the owner, and excluding the replica.
     Map<String, Object> settings =
         Map.of(
             "ringo.replication.stall-timeout", "10 minutes",
@@ -237,7 +237,8 @@ final class TakeoverTest {
     Awaitility.await("two replicas")
         .atMost(AWAIT_TIMEOUT)
         .ignoreExceptions()
-        .until(() -> firstReplica(cluster).replicas().members().size() == 2);
+        .until(
+            () -> cluster.states(0).find(ChunkId.of(0, DOMAIN)).orElseThrow().inSync().size() == 2);
     assertThat(await(client.put(DOMAIN, bytes("k"), bytes("v"), PUT))).isInstanceOf(Stored.class);
     cluster.awaitSettledOwner(ChunkId.of(0, DOMAIN), () -> client.get(DOMAIN, bytes("k"), GET));
   }

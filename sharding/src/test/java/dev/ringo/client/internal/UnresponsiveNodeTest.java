@@ -6,10 +6,13 @@ import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.CreateOptions;
+import dev.ringo.client.FailedResult;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult;
 import dev.ringo.client.PutResult.Stored;
+import dev.ringo.client.Table;
+import dev.ringo.client.TableOptions;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.ReplicaReader;
@@ -66,15 +69,18 @@ final class UnresponsiveNodeTest {
         .toList();
   }
 
+  private static String name(String prefix, Predicate<String> isSuitable) {
+    return Stream.iterate(0, i -> i + 1)
+        .map(i -> prefix + i)
+        .filter(isSuitable)
+        .findFirst()
+        .orElseThrow();
+  }
+
   private static DomainName create(String prefix, int replicas, Predicate<String> isSuitable)
       throws Exception {
-    String name =
-        Stream.iterate(0, i -> i + 1)
-            .map(i -> prefix + i)
-            .filter(isSuitable)
-            .findFirst()
-            .orElseThrow();
-    return cluster.create(name, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(replicas));
+    return cluster.create(
+        name(prefix, isSuitable), CreateOptions.within(AWAIT_TIMEOUT).withReplicas(replicas));
   }
 
   /** Fills some chunks, and checks that each put is stored once even if it is repeated. */
@@ -88,14 +94,21 @@ final class UnresponsiveNodeTest {
     }
   }
 
-  private static void fillWithoutLastNode(DomainName domain, int chunks) throws Exception {
+  private static Runnable silenceLastNode() throws Exception {
     Runnable resumeHost = cluster.suspend(NODES - 1, ReplicaHost.NAME);
     Runnable resumeReader = cluster.suspend(NODES - 1, ReplicaReader.NAME);
+    return () -> {
+      resumeHost.run();
+      resumeReader.run();
+    };
+  }
+
+  private static void fillWithoutLastNode(DomainName domain, int chunks) throws Exception {
+    Runnable resume = silenceLastNode();
     try {
       fill(domain, chunks);
     } finally {
-      resumeHost.run();
-      resumeReader.run();
+      resume.run();
     }
   }
 
@@ -111,6 +124,21 @@ final class UnresponsiveNodeTest {
                     && placement(name, 2, 2).contains(NODES - 1));
 
     fillWithoutLastNode(domain, 3);
+  }
+
+  @Test
+  void aCreationDoesNotWaitForAWantedReplica() throws Exception {
+    Predicate<String> isOwnedElsewhere = name -> !placement(name, 0, 1).contains(NODES - 1);
+    Table<byte[], byte[]> table = cluster.table(0, DomainName.of(name("table", isOwnedElsewhere)));
+    Runnable resume = silenceLastNode();
+    try {
+      put(create("created", NODES, isOwnedElsewhere), 0);
+      FailedResult.orThrow(
+          await(table.create(TableOptions.within(PUT.timeout()).withPartitions(1))));
+      FailedResult.orThrow(await(table.put(bytes("k"), bytes("v"))));
+    } finally {
+      resume.run();
+    }
   }
 
   @Test

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * A simulated domain of tiny chunks, whose clients get keys through the nodes' indexes. Meanwhile
- * chunks are sealed, moved, expired, damaged, repaired and left unresolved; keys are erased;
+ * chunks are sealed, moved, expired, damaged, repaired and left incomplete; keys are erased;
  * indexes lag, break and are killed in mid-write; and nodes and messages fail.
  *
  * <p>{@link SimulatedGet} checks each answer. At the end all faults are healed, and gets have to
@@ -74,10 +74,10 @@ final class LookupWorld {
   final Set<LogEntry> erased = new HashSet<>();
   final Set<Long> expired = new HashSet<>();
 
-  /** The readable length of each chunk with an unresolved tail. Only its owner serves it. */
-  final Map<Long, Integer> unresolved = new HashMap<>();
+  /** The readable length of each incomplete chunk. No index covers it. */
+  final Map<Long, Integer> incomplete = new HashMap<>();
 
-  /** The chunks that have ever had an unresolved tail. */
+  /** The chunks that have ever been incomplete. */
   final Set<Long> doubted = new HashSet<>();
 
   /** The intact contents of each sealed chunk. */
@@ -190,8 +190,8 @@ final class LookupWorld {
       sealed.add(new LookupNode.Replica(List.copyOf(open), false));
       chunks.add(new ArrayList<>());
       if (random.nextInt(8) == 0) {
-        trace.log(() -> "chunk " + number + " has an unresolved tail");
-        unresolved.put((long) number, random.nextInt(open.size() + 1));
+        trace.log(() -> "chunk " + number + " is incomplete");
+        incomplete.put((long) number, random.nextInt(open.size() + 1));
         doubted.add((long) number);
         later("the replicas of chunk " + number + " return", () -> close(number));
       } else {
@@ -201,7 +201,7 @@ final class LookupWorld {
   }
 
   private void close(int chunk) {
-    unresolved.remove((long) chunk);
+    incomplete.remove((long) chunk);
     for (int replica = 0; replica < 3; replica++) {
       pick(nodes).store(chunk, sealed.get(chunk));
     }
@@ -212,7 +212,7 @@ final class LookupWorld {
       return;
     }
     int chunk = random.nextInt(sealed.size());
-    if (unresolved.containsKey((long) chunk)) {
+    if (incomplete.containsKey((long) chunk)) {
       return;
     }
     switch (random.nextInt(12)) {

@@ -47,7 +47,7 @@ final class SimulatedGet {
   private final List<LogEntry> removedBefore;
   private final List<LogEntry> values = new ArrayList<>();
 
-  /** The entries in the unresolved tails that this get has met. */
+  /** The unread entries of the incomplete chunks that this get has met. */
   private final List<LogEntry> withheld = new ArrayList<>();
 
   private int pages;
@@ -115,12 +115,12 @@ final class SimulatedGet {
   private ValuePage<LogEntry> readThroughOwner(long chunk, long from, long upTo) {
     List<LogEntry> log = ownersLog(chunk).stream().limit(upTo).toList();
     return ValuePage.ofOpenChunk(
-        read(chunk, log, from), from, log.size(), world.unresolved.containsKey(chunk));
+        read(chunk, log, from), from, log.size(), world.incomplete.containsKey(chunk));
   }
 
   private List<LogEntry> ownersLog(long chunk) {
     List<LogEntry> log = world.chunks.get((int) chunk);
-    int readable = world.unresolved.getOrDefault(chunk, log.size());
+    int readable = world.incomplete.getOrDefault(chunk, log.size());
     withheld.addAll(log.subList(readable, log.size()));
     return log.subList(0, readable);
   }
@@ -287,7 +287,7 @@ final class SimulatedGet {
           world.nodes.stream().flatMap(node -> node.readable(chunk).stream()).toList();
       if (world.expired.contains(chunk)) {
         merge.onRead(ChunkHits.complete(chunk, List.of()), false);
-      } else if (world.unresolved.containsKey(chunk)) {
+      } else if (world.incomplete.containsKey(chunk)) {
         merge.onRead(read(chunk, ownersLog(chunk), search.range().from()), true);
       } else if (replicas.isEmpty()) {
         world.trace.log(() -> SimulatedGet.this + " fails at chunk " + chunk);

@@ -45,7 +45,7 @@ public final class TableRequests {
 
   private static final HttpResponse SYSTEM_TABLE =
       ErrorCode.FORBIDDEN.reply(
-          "This is a system table. It can be deleted only if a majority of its replicas are"
+          "This is a system table. It can be deleted only if all its in-sync replicas are"
               + " lost.");
 
   private static final HttpResponse NODES_ARE_MISSING =
@@ -121,7 +121,7 @@ public final class TableRequests {
         .thenApply(result -> DomainRequests.deleted(name, result, Failures::ofTable));
   }
 
-  /** Deletes a system table if a majority of its replicas are lost. */
+  /** Deletes a system table if all its in-sync replicas are lost. */
   private CompletionStage<HttpResponse> deleteIfLost(DomainName name, Duration timeout) {
     return client
         .table(name)
