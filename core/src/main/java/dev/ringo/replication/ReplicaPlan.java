@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  * small, so that a plan that changes midway does no harm:
  *
  * <pre>
- *   a replica is gone, or absent for long  -> remove it
+ *   a replica is gone from its node        -> remove it
  *   a wanted node has no replica           -> create a learner there
  *   all wanted nodes are in sync           -> remove the other replicas
  * </pre>
@@ -79,8 +79,8 @@ public record ReplicaPlan(
     if (replica.isIn(stores)) {
       return current.gone().contains(replica);
     }
-    boolean isReplaced = placement.size() >= replicaCount && isInPlace();
-    return isReplaced || (!keepsAbsent && !current.restarting().contains(replica));
+    boolean isOverdue = !keepsAbsent && !current.restarting().contains(replica);
+    return isInPlace() && (placement.size() >= replicaCount || isOverdue);
   }
 
   private boolean isSurplus(ReplicaId replica) {

@@ -187,6 +187,11 @@ public final class Replicator {
     }
   }
 
+  /** Whether a grant answers the open claim. Appends must go only to the process that sent it. */
+  public boolean expects(Granted grant) {
+    return granted == null && grant.epoch().equals(claim.epoch()) && grant.round() == claim.round();
+  }
+
   public void onReply(ClaimReply reply) {
     if (reply instanceof ClaimRefused refused) {
       if (refused.promised().compareTo(claim.epoch()) > 0) {
@@ -194,10 +199,7 @@ public final class Replicator {
       }
     } else if (reply instanceof ReplicaGone gone && gone.claimed().equals(claim.epoch())) {
       effects.gone();
-    } else if (reply instanceof Granted grant
-        && granted == null
-        && grant.epoch().equals(claim.epoch())
-        && grant.round() == claim.round()) {
+    } else if (reply instanceof Granted grant && expects(grant)) {
       long retainedIndex = log == null ? match : Math.min(match, log.commonWith(grant.log()));
       if (retainedIndex < match) {
         // While it caught up again, the next owner could take it for complete.

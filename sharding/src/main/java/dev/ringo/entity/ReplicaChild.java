@@ -173,7 +173,7 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
 
   private Behavior<Message> onClaimReplied(ClaimReplied message) {
     Replica.ClaimReply response = message.response();
-    if (response.reply() instanceof Protocol.Granted) {
+    if (response.reply() instanceof Protocol.Granted grant && replicator.expects(grant)) {
       if (!response.replica().equals(replicaActor)) {
         watch(response.replica());
       }
