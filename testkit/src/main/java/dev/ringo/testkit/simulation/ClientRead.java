@@ -15,7 +15,7 @@ final class ClientRead {
   private final World world;
   private final Chunk chunk;
   private final int reader;
-  private final long acknowledged;
+  private final Ledger.Read begun;
   private final ConfirmedRead read;
   private long upTo;
   private List<EntryId> found = List.of();
@@ -25,8 +25,8 @@ final class ClientRead {
     this.world = world;
     this.chunk = chunk;
     this.reader = reader;
-    this.acknowledged = chunk.ledger.lastAcknowledged();
-    this.read = world.rules.confirmedRead(chunk.info.isTable());
+    this.begun = chunk.ledger.beginRead();
+    this.read = world.rules.confirmedRead();
   }
 
   /** Asks the node of an owner, and all other nodes for their replicas. */
@@ -55,10 +55,7 @@ final class ClientRead {
             .flatMap(
                 owned ->
                     ReadBasis.of(
-                        owned,
-                        replica.log().self(),
-                        replica.log().promised(),
-                        replica.log().log()));
+                        owned, replica.log().self(), replica.followedEpoch(), replica.log().log()));
     if (basis.isPresent()) {
       long committed = owner.published().get().committed();
       List<EntryId> entries = SimulatedService.idsIn(replica.read(1, committed, Integer.MAX_VALUE));
@@ -77,7 +74,7 @@ final class ClientRead {
   private void confirm(SimulatedReplica replica) {
     if (replica.log().exists()) {
       ReplicaId self = replica.log().self();
-      Epoch promised = replica.log().promised();
+      Epoch promised = replica.followedEpoch();
       replyFrom(replica, () -> read.onConfirmed(self, promised));
     }
   }
@@ -98,7 +95,7 @@ final class ClientRead {
       isDone = true;
       world.counters.count(Counter.READS_CONFIRMED_BY_CLIENTS);
       world.trace.log(() -> "reader " + reader + " confirms " + found.size() + " entries");
-      chunk.ledger.read(acknowledged, upTo, found);
+      begun.check(read.basis().orElseThrow().epoch(), upTo, found);
     }
   }
 }

@@ -1,176 +1,267 @@
 package dev.ringo.testkit.simulation;
 
-import java.util.LinkedHashSet;
+import dev.ringo.metadata.image.ClusterRecord;
+import dev.ringo.metadata.image.MetadataImage;
+import dev.ringo.replication.ChunkState;
+import dev.ringo.replication.Epoch;
+import dev.ringo.ring.StoreId;
 import java.util.List;
-import java.util.Set;
 
 /**
- * Injects random faults until the world is healed. Never destroys more replicas than a chunk can
- * tolerate losing.
+ * Injects random faults until the world is healed. Unless an operator accepts the loss, each one
+ * spares a replica that is in sync at that moment.
  */
 final class Faults {
-
   private final World world;
+  private final boolean acceptsLosses;
   private int expulsions;
 
-  Faults(World world) {
+  Faults(World world, boolean acceptsLosses) {
     this.world = world;
+    this.acceptsLosses = acceptsLosses;
   }
 
-  void scheduleNext() {
-    world.timeline.schedule(
-        world.random.nextInt(1, world.scenario.faultMillis()),
-        () -> "fate",
+  void start() {
+    world.hasErraticOwners = world.chance(60);
+    scheduleNext();
+    if (acceptsLosses) {
+      scheduleLoss();
+    }
+    if (world.chance(40)) {
+      world.after(
+          world.scenario.millis() - 200, world.scenario.millis(), () -> loseAllButOne(true));
+    }
+  }
+
+  private void scheduleNext() {
+    world.after(
+        1,
+        world.scenario.faultMillis(),
         () -> {
-          if (!world.isHealed()) {
-            injectFault();
-            scheduleNext();
-          }
+          injectFault(world.pick(world.nodes));
+          scheduleNext();
         });
   }
 
-  private void injectFault() {
-    Node node = world.pick(world.nodes);
-    switch (world.random.nextInt(15)) {
-      case 0, 1, 2 -> crash(node, false);
-      case 3, 4 -> crash(node, true);
-      case 5 -> isolate(node);
-      case 6 -> partitionOneWay(node, world.pick(world.nodes));
-      case 7 -> split();
-      case 8, 9 -> startOwner(node);
+  private void injectFault(Node node) {
+    switch (world.random.nextInt(20)) {
+      case 0, 1, 2 -> crash(node, world.chance(30));
+      case 3 -> loseAllButOne(false);
+      case 4 -> isolate(node);
+      case 5 -> partitionOneWay(node, world.pick(world.nodes));
+      case 6 -> split();
+      case 7, 8, 9 -> startOwner(node);
       case 10 -> stopOwner();
-      case 11 -> expel();
+      case 11 -> expelSome();
       case 12 -> world.pick(world.chunks).rebalance();
-      case 13 -> abandon();
-      default -> injectRareFault(node);
+      case 13 -> world.log.pause(world.random.nextInt(200));
+      case 14 -> node.lag(world.random.nextInt(600));
+      case 15 -> slowDown(node, world.random.nextInt(4));
+      case 16 -> fill(node);
+      case 17 -> damage(node.replicaOf(world.pick(world.chunks)));
+      default -> rollBackLater(node);
     }
-  }
-
-  private void injectRareFault(Node node) {
-    if (world.chance(20)) {
-      retire(node);
-    } else if (world.nodes.stream().allMatch(other -> other.isRetired() || isAvailable(other))) {
-      // While other nodes are away, a full one might have been the last with capacity for entries.
-      trace("the store of " + node + " is full");
-      node.full(true);
-      scheduleRecovery(world.random.nextInt(50, 300), () -> node.full(false));
-    }
-  }
-
-  private static boolean isAvailable(Node node) {
-    return node.isMember() && node.isUp();
   }
 
   private void trace(String message) {
     world.trace.log(() -> message);
   }
 
-  private void scheduleRecovery(int millis, Runnable action) {
-    world.timeline.schedule(millis, () -> "a fault ends", action);
-  }
-
-  private boolean areExpendable(Set<Node> nodes) {
+  private boolean areExpendable(List<Node> nodes) {
     return world.chunks.stream().allMatch(chunk -> chunk.survivesLossOf(nodes));
   }
 
   private void crash(Node node, boolean loseStore) {
     boolean loses = loseStore || !node.isDurable();
-    // While other nodes are away, this may be the last one with acknowledged entries.
-    boolean isMissed = loses || world.nodes.stream().anyMatch(Node::isExpelled);
-    if (!node.isUp() || (isMissed && !areExpendable(Set.of(node)))) {
-      return;
+    if (node.isUp() && (!loses || areExpendable(List.of(node)))) {
+      node.crash(loses);
+      restartLater(node);
     }
-    trace(node + " crashes" + (loses ? " and loses its store" : ""));
-    world.counters.count(Counter.CRASHES);
-    world.stopOwnersOn(node);
-    node.crash(loses);
-    if (loses) {
-      world.counters.count(Counter.LOST_STORES);
-      world.chunks.forEach(Chunk::checkHeld);
-    }
-    scheduleRecovery(world.random.nextInt(10, 600), () -> restart(node));
   }
 
-  private void restart(Node node) {
-    trace(node + " starts with store " + node.store());
-    world.network.group(node.index(), 0);
-    node.restart();
+  private void restartLater(Node node) {
+    world.after(
+        1,
+        400,
+        () -> {
+          if (!node.isUp()) {
+            node.remove();
+          }
+        });
+    world.after(10, 600, node::restart);
+  }
+
+  /** Stops all replicas of a chunk at once, except for one that is in sync. */
+  private void loseAllButOne(boolean isForGood) {
+    Chunk chunk = world.pick(world.chunks);
+    if (!chunk.isCreated() || chunk.inSyncNodes().isEmpty()) {
+      return;
+    }
+    Node survivor = world.pick(chunk.inSyncNodes());
+    List<Node> others =
+        chunk.state().nodes().stream().map(world::node).filter(it -> !it.equals(survivor)).toList();
+    if (!isForGood) {
+      others.forEach(node -> crash(node, world.chance(30)));
+    } else if (areExpendable(others)) {
+      trace(others + " are permanently gone");
+      others.forEach(Node::retire);
+    }
+  }
+
+  private void slowDown(Node node, int flaps) {
+    trace("the disk of " + node + " is slow");
+    world.counters.count(Counter.SLOW_DISKS);
+    node.diskMillis = world.random.nextInt(30, 300);
+    world.after(
+        20,
+        400,
+        () -> {
+          node.diskMillis = 0;
+          if (flaps > 0) {
+            world.after(20, 200, () -> slowDown(node, flaps - 1));
+          }
+        });
+  }
+
+  private void fill(Node node) {
+    trace("the store of " + node + " is full");
+    node.full(true);
+    world.after(50, 300, () -> node.full(false));
+  }
+
+  private void damage(SimulatedReplica replica) {
+    if (!replica.log().exists() || !areExpendable(List.of(replica.node()))) {
+      return;
+    }
+    trace(replica + " is damaged");
+    if (world.chance(50)) {
+      world.counters.count(Counter.LOST_FILES);
+      replica.lose();
+    } else {
+      replica.loseTail(world.random.nextInt(replica.events().size()));
+    }
+  }
+
+  private void rollBackLater(Node node) {
+    Node.Backup backup = node.backup();
+    world.after(
+        1,
+        600,
+        () -> {
+          if (node.isDurable()
+              && node.isServing()
+              && !node.isCutOff()
+              && node.storeId().store() == backup.store()
+              && (acceptsLosses || areExpendable(List.of(node)))) {
+            node.rollBack(backup, true);
+            restartLater(node);
+          }
+        });
+  }
+
+  private List<Node> someRunningNodes(int limit) {
+    return world.pick(world.nodes, world.random.nextInt(limit) + 1).stream()
+        .filter(node -> node.isUp() && !node.isCutOff())
+        .toList();
+  }
+
+  private void expelSome() {
+    List<Node> victims = someRunningNodes(2);
+    expel(victims);
+    if (world.chance(30) && areExpendable(victims)) {
+      forget(victims);
+    }
   }
 
   /**
-   * Expels a minority of nodes, which are alive and connected with each other. The others forget
-   * them. They learn of it some time later, and restart.
+   * Removes nodes that keep running, and reach each other. They learn of it some time later, and
+   * restart.
    */
-  private void expel() {
-    List<Node> members = world.nodes.stream().filter(Node::isMember).toList();
-    Set<Node> victims = new LinkedHashSet<>();
-    for (int count = world.random.nextInt(1, 3); count > 0; count--) {
-      victims.add(world.pick(members));
+  private void expel(List<Node> victims) {
+    trace(victims + " are expelled");
+    expulsions++;
+    for (Node node : victims) {
+      world.counters.count(Counter.EXPELLED_NODES);
+      node.cutOff(expulsions);
+      world.after(50, 800, () -> crash(node, false));
     }
-    boolean minority = 2L * victims.size() < members.stream().filter(Node::isUp).count();
-    if (!minority || victims.stream().anyMatch(node -> !node.isUp()) || !areExpendable(victims)) {
+  }
+
+  private void forget(List<Node> victims) {
+    if (world.log.append(new ClusterRecord.ForgetStores(storesOf(victims)))) {
+      trace(victims + " are forgotten");
+      world.counters.count(Counter.FORGOTTEN_NODES);
+      victims.forEach(Node::forget);
+    }
+  }
+
+  private static List<StoreId> storesOf(List<Node> nodes) {
+    return nodes.stream().map(Node::storeId).toList();
+  }
+
+  private void scheduleLoss() {
+    world.after(
+        50,
+        500,
+        () -> {
+          giveUp(world.pick(world.chunks));
+          scheduleLoss();
+        });
+  }
+
+  /**
+   * Acts as an operator who gives up nodes, although they are running and may have the only in-sync
+   * replicas.
+   */
+  private void giveUp(Chunk chunk) {
+    List<Node> victims =
+        chunk.state().outOfSync().isEmpty()
+            ? someRunningNodes(world.nodes.size() - 1)
+            : chunk.inSyncNodes();
+    if (!victims.stream().allMatch(Node::isUp)
+        || world.chunks.stream()
+            .anyMatch(it -> it.isCreated() && it.replicasBesides(victims).isEmpty())) {
       return;
     }
-    boolean othersAreExcused =
-        world.chunks.stream()
-            .flatMap(chunk -> chunk.owners.stream())
-            .filter(owner -> victims.contains(owner.node()))
-            .anyMatch(owner -> owner.excuses(node -> !victims.contains(node)));
-    if (!othersAreExcused) {
-      trace(victims + " are expelled");
-      // Nodes expelled now cannot reach those expelled earlier.
-      expulsions++;
-      victims.forEach(this::expel);
-    }
-  }
-
-  /** Takes nodes down. The others forget them, and later they come back with new stores. */
-  private void abandon() {
-    Set<Node> victims = new LinkedHashSet<>();
-    for (int count = world.random.nextInt(1, 3); count > 0; count--) {
-      victims.add(world.pick(world.nodes));
-    }
-    boolean areEligible =
-        victims.stream().allMatch(node -> node.isUp() && node.isMember() && node.isDurable());
-    if (areEligible && areExpendable(victims)) {
-      trace(victims + " go down and are forgotten");
-      for (Node node : victims) {
-        world.counters.count(Counter.ABANDONED_NODES);
-        world.stopOwnersOn(node);
-        node.crash(true);
-        node.expel();
-        scheduleRecovery(world.random.nextInt(200, 1_000), () -> restart(node));
-      }
-    }
-  }
-
-  private void expel(Node node) {
-    world.counters.count(Counter.EXPELLED_NODES);
-    world.network.group(node.index(), expulsions);
-    node.expel();
-    scheduleRecovery(world.random.nextInt(50, 800), () -> rejoin(node));
-  }
-
-  private void rejoin(Node node) {
-    if (!node.isExpelled() || !node.isUp()) {
+    expel(victims);
+    if (world.chance(60) && recover(victims)) {
       return;
     }
-    world.stopOwnersOn(node);
-    node.crash(true);
-    scheduleRecovery(world.random.nextInt(1, 300), () -> restart(node));
+    if (world.chance(50)) {
+      forget(victims);
+    } else {
+      chunk.acceptLossOf(victims);
+    }
   }
 
-  private void retire(Node node) {
-    long others = world.nodes.stream().filter(other -> !other.isRetired()).count() - 1;
-    if (others >= world.scenario.replicas() + 1
-        && areExpendable(Set.of(node))
-        && !node.isRetired()) {
-      trace(node + " is permanently gone");
-      world.counters.count(Counter.RETIRED_NODES);
-      world.stopOwnersOn(node);
-      node.retire();
-      world.chunks.forEach(Chunk::checkHeld);
+  /** Forgets nodes that had the majority of the votes, unless that would lose a whole chunk. */
+  private boolean recover(List<Node> victims) {
+    List<Node> survivors = world.nodes.stream().filter(it -> !victims.contains(it)).toList();
+    int offset = survivors.stream().mapToInt(Node::offset).max().orElse(0);
+    boolean isPossible =
+        offset > 0
+            && survivors.stream().allMatch(it -> it.isServing() && !it.isCutOff())
+            && world.chunks.stream()
+                .allMatch(chunk -> isRecoverable(chunk, world.log.imageAt(offset)));
+    if (isPossible) {
+      trace(victims + " are forgotten, with the metadata after " + offset);
+      world.counters.count(Counter.METADATA_RECOVERIES);
+      victims.forEach(Node::forget);
+      world.log.recover(offset, storesOf(victims));
     }
+    return isPossible;
+  }
+
+  private static boolean isRecoverable(Chunk chunk, MetadataImage image) {
+    return image
+        .chunks()
+        .find(chunk.id)
+        .map(
+            old ->
+                old.equals(chunk.state())
+                    || (old.status() == ChunkState.Status.ACTIVE
+                        && !image.domains().hasSuccessor(chunk.info)))
+        .orElse(chunk.state().epoch().equals(Epoch.NONE));
   }
 
   private void isolate(Node node) {
@@ -203,12 +294,12 @@ final class Faults {
 
   private void healLater() {
     world.counters.count(Counter.PARTITIONS);
-    scheduleRecovery(world.random.nextInt(50, 500), world.network::restoreLinks);
+    world.after(50, 500, world.network::restoreLinks);
   }
 
   private void startOwner(Node node) {
     if (node.isUp()) {
-      SimulatedOwner.start(world, world.pick(world.chunks), node, world.chance(30));
+      SimulatedOwner.start(world, world.pick(world.chunks), node);
     }
   }
 

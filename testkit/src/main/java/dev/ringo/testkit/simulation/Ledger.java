@@ -7,7 +7,6 @@ import dev.ringo.replication.ChunkEnd;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.LogPosition;
-import dev.ringo.replication.ReplicaSet;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -22,13 +21,20 @@ import java.util.Set;
  */
 final class Ledger {
 
-  private record Content(Batch.Kind kind, EntryId id, int hash) {}
+  /** An entry, or a gap of {@code count} versions. */
+  private record Content(Batch.Kind kind, EntryId id, int hash, int count) {}
+
+  /** Checks the result of a confirmed read. */
+  interface Read {
+    void check(Epoch epoch, long upTo, List<EntryId> found);
+  }
+
+  private final boolean isTable;
 
   private final Map<LogPosition, Content> written = new HashMap<>();
-  private final Map<LogPosition, ReplicaSet> replicaSets = new HashMap<>();
+
   private final Map<Epoch, SimulatedOwner> serving = new HashMap<>();
   private EpochRuns committed = EpochRuns.EMPTY;
-  private ReplicaSet replicas;
 
   /** The committed control records that end the chunk. */
   private ChunkEnd end = ChunkEnd.NONE;
@@ -38,7 +44,18 @@ final class Ledger {
 
   private final Map<EntryId, Long> indexes = new HashMap<>();
   private final Set<EntryId> acknowledged = new HashSet<>();
-  private long lastAcknowledged;
+
+  /** The index of the last entry that was acknowledged or read. */
+  private long lastSeen;
+
+  /** All acknowledged versions of a table, even lost ones. */
+  private final Map<Long, EntryId> versions = new HashMap<>();
+
+  /**
+   * The epochs before the last accepted loss. Their owners may continue among the nodes that were
+   * given up.
+   */
+  private final Set<Epoch> abandoned = new HashSet<>();
 
   /** The entries whose puts began after a later chunk had acknowledged one. */
   private final Set<EntryId> overtaken = new HashSet<>();
@@ -49,6 +66,27 @@ final class Ledger {
   private final Set<EntryId> outvoted = new HashSet<>();
 
   private final Set<EntryId> quarantined = new HashSet<>();
+
+  Ledger(boolean isTable) {
+    this.isTable = isTable;
+  }
+
+  void abandon(Set<Epoch> epochs) {
+    abandoned.addAll(epochs);
+  }
+
+  /**
+   * Gives up the committed entries that none of some logs has. An unclean election must keep all
+   * others.
+   */
+  void keepOnly(List<EpochRuns> logs) {
+    forkAfter(logs.stream().mapToLong(committed::commonWith).max().orElse(0));
+  }
+
+  /** Whether no committed entry can have been lost. */
+  boolean hasOneHistory() {
+    return !mayFork && abandoned.isEmpty();
+  }
 
   /**
    * Lets later owners lack committed entries, which no protocol can prevent after an unnoticed
@@ -75,30 +113,15 @@ final class Ledger {
 
   private void forkAfter(long index) {
     committed = committed.upTo(index);
+    lastSeen = Math.min(lastSeen, index);
+    end = new ChunkEnd(end.seal() <= index ? end.seal() : 0, end.next() <= index ? end.next() : 0);
     while (!entries.isEmpty() && indexes.get(entries.get(entries.size() - 1)) > index) {
       EntryId id = entries.remove(entries.size() - 1);
       indexes.remove(id);
-      if (acknowledged.remove(id)) {
+      if (acknowledged.remove(id) && mayFork) {
         outvoted.add(id);
       }
     }
-  }
-
-  /** Whether a forced recovery may have replaced committed control records after the seal. */
-  private boolean isForkedAfterSeal;
-
-  /** Records a forced recovery from a replica that may lag. Only a sealed chunk survives it. */
-  void recovered() {
-    isForkedAfterSeal = end.isSealed();
-  }
-
-  boolean isForkedAfterSeal() {
-    return isForkedAfterSeal;
-  }
-
-  /** Limits an index to the part of the log on which all replicas must agree. */
-  private long agreed(long index) {
-    return isForkedAfterSeal ? Math.min(index, end.seal()) : index;
   }
 
   /** Records the start of a put. */
@@ -108,17 +131,9 @@ final class Ledger {
     }
   }
 
-  /** Checks the part of a replica's log that is readable while the chunk's tail is unresolved. */
-  void checkPrefix(EpochRuns log, long upTo) {
-    checkHolds(log, upTo, "only committed entries are read before an unresolved tail");
-  }
-
-  /** Records a batch that an owner appends. Its replica set is in force from then on. */
-  void written(Batch batch, ReplicaSet inForce) {
+  /** Records a batch that an owner appends. */
+  void written(Batch batch) {
     long index = batch.first();
-    if (batch.kind() == Batch.Kind.BARRIER || batch.kind() == Batch.Kind.REPLICA_SET) {
-      replicaSets.put(new LogPosition(batch.epoch(), index), inForce);
-    }
     for (EntryScan scan = new EntryScan(batch.bytes(), 0); scan.next(); index++) {
       Content content = content(batch, scan);
       Content before = written.putIfAbsent(new LogPosition(batch.epoch(), index), content);
@@ -128,7 +143,11 @@ final class Ledger {
 
   private static Content content(Batch batch, EntryScan scan) {
     int hash = Arrays.hashCode(Arrays.copyOfRange(batch.bytes(), scan.start(), scan.end()));
-    return new Content(batch.kind(), scan.frame().id(), hash);
+    return new Content(
+        batch.kind(),
+        scan.frame().id(),
+        hash,
+        batch.kind() == Batch.Kind.COMPACTED ? batch.count() : 1);
   }
 
   /** Checks the entries that a replica has persisted. */
@@ -142,7 +161,9 @@ final class Ledger {
             "a replica stores what an owner wrote",
             batch);
       }
-      Violation.unless(index == batch.last() + 1, "a batch holds as many entries as it says");
+      Violation.unless(
+          index == batch.last() + 1 || batch.kind() == Batch.Kind.COMPACTED,
+          "a batch holds as many entries as it says");
     }
   }
 
@@ -150,8 +171,12 @@ final class Ledger {
     SimulatedOwner before = serving.putIfAbsent(owner.epoch(), owner);
     Violation.unless(
         before == null || before.equals(owner), "one owner serves in an epoch", owner.epoch());
-    checkHolds(
-        log, committedBefore(owner.epoch()), "an owner serves with all that was committed before");
+    if (!abandoned.contains(owner.epoch())) {
+      checkHolds(
+          log,
+          committedBefore(owner.epoch()),
+          "an owner serves with all that was committed before");
+    }
   }
 
   /**
@@ -166,12 +191,16 @@ final class Ledger {
         .orElse(committed.last());
   }
 
-  void committed(EpochRuns log, long upTo) {
+  void committed(Epoch epoch, EpochRuns log, long upTo) {
+    if (abandoned.contains(epoch)) {
+      return;
+    }
     checkHolds(log, Math.min(upTo, committed.last()), "what is committed never changes");
-    for (long index = committed.last() + 1; index <= agreed(upTo); index++) {
+    while (committed.last() < upTo) {
+      long index = committed.last() + 1;
       Content content = written.get(log.positionAt(index));
-      replicas = replicaSets.getOrDefault(log.positionAt(index), replicas);
-      committed = committed.plus(log.epochAt(index), 1);
+
+      committed = committed.plus(log.epochAt(index), content.count());
       if (content.kind() == Batch.Kind.SEAL) {
         Violation.unless(!end.isSealed(), "a chunk is sealed once", end, index);
         end = new ChunkEnd(index, 0);
@@ -200,7 +229,7 @@ final class Ledger {
       return;
     }
     Violation.unless(
-        log.commonWith(committed) >= agreed(upTo),
+        log.commonWith(committed) >= upTo,
         invariant,
         log.lastPosition(),
         log.commonWith(committed),
@@ -208,12 +237,12 @@ final class Ledger {
   }
 
   void checkCommitted(SimulatedReplica replica) {
-    if (mayFork) {
+    if (!hasOneHistory()) {
       return;
     }
     Violation.unless(
-        agreed(replica.log().committed()) <= committed.last()
-            && replica.log().log().commonWith(committed) >= agreed(replica.log().committed()),
+        replica.log().committed() <= committed.last()
+            && replica.log().log().commonWith(committed) >= replica.log().committed(),
         "a replica never treats uncommitted entries as committed",
         replica);
   }
@@ -221,29 +250,42 @@ final class Ledger {
   /** Checks the end at which a replica closes. From then on, the replica answers reads alone. */
   void closed(SimulatedReplica replica, ChunkEnd at) {
     Violation.unless(
-        isForkedAfterSeal ? end.seal() == at.seal() : end.equals(at),
+        !hasOneHistory() || end.equals(at),
         "a replica closes at the committed end",
         replica,
         end,
         at);
   }
 
-  void acknowledged(EntryId id, long index) {
+  void acknowledged(Epoch epoch, EntryId id, long index) {
+    Violation.unless(
+        !isTable || mayFork || versions.computeIfAbsent(index, any -> id).equals(id),
+        "a table never reuses a version",
+        index);
+    if (abandoned.contains(epoch)) {
+      return;
+    }
     Violation.unless(
         indexes.getOrDefault(id, 0L) == index,
         "an acknowledged entry is committed where the owner says",
         id,
         index);
     acknowledged.add(id);
-    lastAcknowledged = Math.max(lastAcknowledged, index);
+    lastSeen = Math.max(lastSeen, index);
   }
 
-  /** Checks a confirmed read, which began when {@code begun} was the last acknowledged index. */
-  void read(long begun, long upTo, List<EntryId> found) {
-    if (mayFork) {
-      return;
-    }
-    Violation.unless(upTo >= begun, "a read finds what was acknowledged before", begun, upTo);
+  Read beginRead() {
+    long seen = lastSeen;
+    int abandonedBefore = abandoned.size();
+    return (epoch, upTo, found) -> {
+      if (!mayFork && abandoned.size() == abandonedBefore && !abandoned.contains(epoch)) {
+        checkRead(seen, upTo, found);
+      }
+    };
+  }
+
+  private void checkRead(long seen, long upTo, List<EntryId> found) {
+    Violation.unless(upTo >= seen, "a read finds what was acknowledged or read before", seen, upTo);
     int count = found.size();
     Violation.unless(
         count <= entries.size()
@@ -252,25 +294,12 @@ final class Ledger {
         "a read finds the committed entries in their order",
         upTo,
         found);
+    lastSeen = Math.max(lastSeen, count == 0 ? 0 : indexes.get(found.get(count - 1)));
   }
 
   /** Whether a log holds all committed entries. */
   boolean isIn(EpochRuns log) {
-    return log.commonWith(committed) >= agreed(committed.last());
-  }
-
-  /** Returns the proposed replica sets that may still come into force. */
-  List<ReplicaSet> proposed() {
-    return replicaSets.entrySet().stream()
-        .filter(list -> list.getKey().index() > committed.last())
-        .map(Map.Entry::getValue)
-        .distinct()
-        .toList();
-  }
-
-  /** Returns the last committed replica set, or null if there is none. */
-  ReplicaSet replicas() {
-    return replicas;
+    return log.commonWith(committed) >= committed.last();
   }
 
   List<EntryId> entries() {
@@ -283,10 +312,6 @@ final class Ledger {
 
   long committed() {
     return committed.last();
-  }
-
-  long lastAcknowledged() {
-    return lastAcknowledged;
   }
 
   Set<EntryId> acknowledged() {

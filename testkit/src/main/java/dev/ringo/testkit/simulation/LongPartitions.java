@@ -4,8 +4,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Repeatedly separates two of the three replicas of a domain's newest chunk from the cluster, link
- * by link, so that they acknowledge entries without the third one first. The other nodes remove
+ * Repeatedly separates two of the three replicas of the newest chunk from the cluster, link by
+ * link, so that they may acknowledge entries without the third one first. The other nodes remove
  * them, but nobody forgets them. Owners move and nodes restart meanwhile.
  */
 final class LongPartitions {
@@ -23,7 +23,7 @@ final class LongPartitions {
   static Scenario scenarioOf(Scenario drawn) {
     return new Scenario(
         NODES,
-        3,
+        drawn.ofTables() ? 1 : 3,
         REPLICAS,
         100,
         drawn.network(),
@@ -35,23 +35,12 @@ final class LongPartitions {
         0,
         drawn.faultMillis(),
         2_000 + drawn.millis(),
-        10 + drawn.faultMillis(),
-        false);
+        drawn.ofTables() ? 0 : 10 + drawn.faultMillis(),
+        drawn.ofTables());
   }
 
   void scheduleNext() {
-    after(50, 300, this::cutFirstLinks);
-  }
-
-  private void after(int minMillis, int maxMillis, Runnable fault) {
-    world.timeline.schedule(
-        world.random.nextInt(minMillis, maxMillis),
-        () -> "the long partition proceeds",
-        () -> {
-          if (!world.isHealed()) {
-            fault.run();
-          }
-        });
+    world.after(50, 300, this::cutFirstLinks);
   }
 
   private void cutFirstLinks() {
@@ -61,7 +50,7 @@ final class LongPartitions {
       return;
     }
     Chunk chunk = created.get(created.size() - 1);
-    List<Node> members = chunk.ledger.replicas().members().stream().map(world::nodeOf).toList();
+    List<Node> members = chunk.state().replicas().stream().map(world::nodeOf).toList();
     // Other nodes stand in if the chunk is under-replicated.
     List<Node> holders = world.pick(world.nodes, NODES);
     holders.sort(Comparator.comparing(node -> !members.contains(node)));
@@ -75,7 +64,7 @@ final class LongPartitions {
     if (world.chance(30)) {
       chunk.rebalance();
     }
-    after(50, 400, () -> cutOff(minority, survivor));
+    world.after(1, world.chance(50) ? 2 : 400, () -> cutOff(minority, survivor));
   }
 
   private void cutOff(List<Node> minority, Node survivor) {
@@ -83,19 +72,18 @@ final class LongPartitions {
     world.counters.count(Counter.PARTITIONS);
     world.network.restoreLinks();
     for (Node node : minority) {
-      world.network.group(node.index(), 1);
-      node.expel();
+      node.cutOff(1);
     }
-    after(1, 1_500, () -> world.stopOwnersOn(world.pick(world.nodes)));
+    world.after(1, 1_500, () -> world.stopOwnersOn(world.pick(world.nodes)));
     if (world.chance(50)) {
-      after(1, 600, () -> restart(survivor));
+      world.after(1, 600, () -> restart(survivor));
     }
-    after(
+    world.after(
         600,
         2_000,
         () -> {
           restart(minority.get(0));
-          after(
+          world.after(
               1,
               400,
               () -> {
@@ -106,10 +94,7 @@ final class LongPartitions {
   }
 
   private void restart(Node node) {
-    world.trace.log(() -> node + " restarts as a member");
-    world.stopOwnersOn(node);
     node.crash(false);
-    world.network.group(node.index(), 0);
     node.restart();
   }
 }

@@ -1,47 +1,67 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.replica.memory.Promises;
+import dev.ringo.metadata.image.ClusterRecord;
+import dev.ringo.metadata.image.MetadataImage;
+import dev.ringo.metadata.image.StoreLocation;
+import dev.ringo.metadata.image.VoterId;
+import dev.ringo.metadata.image.VoterProgress;
+import dev.ringo.replication.ChunkState;
+import dev.ringo.replication.Epoch;
+import dev.ringo.replication.Protocol;
+import dev.ringo.replication.Protocol.Claim;
+import dev.ringo.replication.Protocol.ClaimReply;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog;
 import dev.ringo.ring.NodeId;
+import dev.ringo.ring.StoreId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A node with its store and its state. */
+/** A node with its store, its copy of the metadata, and the rules of the host of its replicas. */
 final class Node {
-
   private enum State {
     UP,
     DOWN,
     RETIRED
   }
 
+  /** A copy of the node's directory. */
+  record Backup(long store, int offset, Map<Chunk, List<ReplicaLog.Event>> journals) {}
+
   private final World world;
   private final int index;
   private final NodeId id;
   private final boolean durable;
   private final Map<Chunk, SimulatedReplica> replicas = new LinkedHashMap<>();
-
-  private Promises promises = new Promises();
-
   private State state = State.UP;
   private long store = 1;
+  private long process;
+  private int offset;
+  private MetadataImage image = MetadataImage.EMPTY;
 
-  /** Whether the node is down and has lost its store. */
-  private boolean empty;
+  /** Whether its own image has its process. */
+  private boolean isRegistered;
 
-  /** The time since which the others have expelled the node, or -1. */
-  private long expelledAt = -1;
+  /** Whether the others have removed it from the cluster, until it restarts. It may be running. */
+  private boolean isRemoved;
 
+  private boolean isCutOff;
+  private boolean isForgotten;
+  private long lagsUntil;
   private boolean full;
+
+  /** The time that a slow disk adds to each write. */
+  int diskMillis;
 
   Node(World world, int index, NodeId id, boolean durable) {
     this.world = world;
     this.index = index;
     this.id = id;
     this.durable = durable;
+    this.process = world.random.nextLong();
   }
 
   int index() {
@@ -52,17 +72,17 @@ final class Node {
     return id;
   }
 
-  long store() {
-    return store;
-  }
-
-  /** Returns the replica that answers for a chunk of which the node has no replica. */
-  ReplicaId creatableReplica(Chunk chunk) {
-    return promises.creatable(chunk.id, id, store);
+  StoreId storeId() {
+    return new StoreId(id, store);
   }
 
   boolean isUp() {
     return state == State.UP;
+  }
+
+  /** Whether it is up, and answers for its replicas. */
+  boolean isServing() {
+    return isUp() && isRegistered;
   }
 
   boolean isRetired() {
@@ -73,7 +93,6 @@ final class Node {
     return durable;
   }
 
-  /** Whether the node's store is full. */
   boolean isFull() {
     return full;
   }
@@ -82,69 +101,115 @@ final class Node {
     full = isFull;
   }
 
-  /**
-   * Whether this node has a replica of a chunk, with all that it ever persisted, or may still
-   * create it. The node may be down.
-   */
-  boolean has(Chunk chunk, ReplicaId replica) {
-    return state != State.RETIRED
-        && replica.store() == store
-        && !promises.isGone(chunk.id, replica)
-        && replicaOf(chunk).log().isOrMayBe(replica);
-  }
-
-  /**
-   * Returns the reservations and epoch grants for chunks of which the node has no replica, or no
-   * longer has one.
-   */
-  Promises promises() {
-    return promises;
-  }
-
-  /**
-   * Whether the node is a member from the other nodes' point of view. A node that is down may come
-   * back with its store.
-   */
+  /** Whether the others take it for a member. It may be down. */
   boolean isMember() {
-    return state != State.RETIRED && !empty && expelledAt < 0;
+    return !isRemoved;
   }
 
-  boolean isExpelled() {
-    return expelledAt >= 0;
+  void remove() {
+    isRemoved = true;
   }
 
-  /** Returns the milliseconds since the others expelled the node. */
-  long expelledFor() {
-    return world.timeline.now() - expelledAt;
+  /** Until it restarts, it reaches only the nodes of a group, and not the metadata log. */
+  void cutOff(int group) {
+    world.network.group(index, group);
+    isCutOff = true;
+    isRemoved = true;
   }
 
-  /** Expels the node. The others ignore it until it restarts. */
-  void expel() {
-    expelledAt = world.timeline.now();
+  boolean isCutOff() {
+    return isCutOff;
+  }
+
+  /** Makes its next start one with an empty directory. */
+  void forget() {
+    isForgotten = true;
+  }
+
+  MetadataImage image() {
+    return image;
+  }
+
+  int offset() {
+    return offset;
+  }
+
+  Optional<ChunkState> stateOf(Chunk chunk) {
+    return image.chunks().find(chunk.id);
+  }
+
+  /** Stops following the metadata log for some time. */
+  void lag(int millis) {
+    lagsUntil = world.timeline.now() + millis;
+  }
+
+  void follow(int next) {
+    if (isUp() && !isCutOff && next > offset && world.timeline.now() >= lagsUntil) {
+      load(next);
+      world.ownersOn(this).forEach(SimulatedOwner::onImage);
+    }
+  }
+
+  private void load(int next) {
+    offset = next;
+    image = world.log.imageAt(next);
+    isRegistered = image.cluster().findProcess(process).isPresent();
+  }
+
+  /** Its checkpoint is always 0, so that a recorded one reveals a rollback. */
+  ClusterRecord registration() {
+    return new ClusterRecord.RegisterStore(
+        storeId(),
+        new StoreLocation(toString(), process, "host", "", !durable),
+        new VoterProgress(new VoterId(process), process, 0, 0),
+        0,
+        offset);
+  }
+
+  /** Catches up with the metadata log, and registers if necessary. */
+  void sync() {
+    if (isUp()) {
+      world.log.replicateTo(this);
+      if (!isRegistered) {
+        world.log.propose(this, registration());
+      }
+    }
   }
 
   SimulatedReplica replicaOf(Chunk chunk) {
     return replicas.computeIfAbsent(chunk, missing -> new SimulatedReplica(world, this, chunk));
   }
 
-  /** Removes a replica that is no longer in any of its owner's replica sets. */
-  void drop(Chunk chunk, ReplicaLog replica) {
-    promises.apply(new Promises.Gone(chunk.id, replica.self(), replica.promised()));
-    replicas.put(chunk, new SimulatedReplica(world, this, chunk));
-    world.counters.count(Counter.DROPPED_REPLICAS);
-    world.trace.log(() -> this + " drops " + replica.self());
+  /** Whether the node has a replica with a log. The node may be down. */
+  boolean holds(Chunk chunk, ReplicaId replica) {
+    return replica.equals(replicaOf(chunk).log().self());
+  }
+
+  /**
+   * Returns the host's reply to a claim; empty if the replica answers it. The image must have
+   * reached its epoch.
+   */
+  Optional<ClaimReply> refusal(Chunk chunk, Claim claim) {
+    ChunkState known = stateOf(chunk).orElseThrow();
+    if (!known.epoch().equals(claim.epoch())) {
+      return Optional.of(new Protocol.ClaimRefused(claim.epoch(), known.epoch()));
+    }
+    return holds(chunk, claim.replica())
+            || (claim.replica().store() == store && known.allowsCreation(claim))
+        ? Optional.empty()
+        : Optional.of(new Protocol.ReplicaGone(claim.epoch()));
+  }
+
+  /** Returns a chunk's epoch in the node's image. */
+  Epoch epochOf(Chunk chunk) {
+    return stateOf(chunk).map(ChunkState::epoch).orElse(Epoch.NONE);
   }
 
   /** Delivers a message to the replica of a chunk in the node's current store. */
   void receive(Chunk chunk, Consumer<SimulatedReplica> message) {
-    if (isUp() && !replicaOf(chunk).isUnreadable()) {
+    if (isServing() && !replicaOf(chunk).isUnreadable()) {
       message.accept(replicaOf(chunk));
     }
-  }
-
-  /** Whether the node has a replica with a log. */
-  boolean holds(Chunk chunk, ReplicaId replica) {
-    return replicaOf(chunk).log().exists() && has(chunk, replica);
   }
 
   /** Delivers a message to one replica only. */
@@ -155,47 +220,78 @@ final class Node {
   }
 
   void crash(boolean loseStore) {
+    if (isRetired()) {
+      return;
+    }
+    world.trace.log(() -> this + " crashes" + (loseStore ? " and loses its store" : ""));
+    world.counters.count(Counter.CRASHES);
+    world.stopOwnersOn(this);
     state = State.DOWN;
     replicas.values().forEach(SimulatedReplica::crash);
-    if (loseStore) {
-      replicas.clear();
-      promises = new Promises();
-      empty = true;
-      store += world.rules.lossMakesNewStore() ? 1 : 0;
+    if (loseStore || isForgotten) {
+      world.counters.count(Counter.LOST_STORES);
+      List.copyOf(replicas.values()).forEach(SimulatedReplica::lose);
+      store++;
+      isRemoved = true;
+      isForgotten = false;
+      load(0);
     }
-  }
-
-  void restorePromises(List<Promises.Fact> facts) {
-    promises = new Promises();
-    facts.forEach(promises::apply);
   }
 
   void restart() {
     if (state == State.DOWN) {
+      world.trace.log(() -> this + " starts with store " + store);
+      world.network.group(index, 0);
       state = State.UP;
-      empty = false;
-      expelledAt = -1;
+      process = world.random.nextLong();
+      isRegistered = false;
+      isRemoved = false;
+      isCutOff = false;
       replicas.values().forEach(SimulatedReplica::restart);
-      if (!world.rules.reservationSurvivesRestart()) {
-        promises = new Promises();
-      }
-      for (Chunk chunk : world.chunks) {
-        chunk.owners.forEach(this::tellRestarted);
-      }
+      sync();
     }
   }
 
-  private void tellRestarted(SimulatedOwner owner) {
-    world.timeline.schedule(
-        world.random.nextInt(1, 30),
-        () -> owner + " hears that " + this + " is back",
-        () -> owner.restarted(this));
-  }
-
+  /** Stops the node for good. */
   void retire() {
+    world.counters.count(Counter.RETIRED_NODES);
     crash(true);
     state = State.RETIRED;
-    expelledAt = -1;
+  }
+
+  Backup backup() {
+    Map<Chunk, List<ReplicaLog.Event>> journals = new LinkedHashMap<>();
+    world.chunks.forEach(chunk -> journals.put(chunk, replicaOf(chunk).events()));
+    return new Backup(store, offset, journals);
+  }
+
+  /**
+   * Crashes the node, and replaces its directory. To be detected, it must be {@linkplain #isServing
+   * serving}.
+   */
+  void rollBack(Backup backup, boolean isDetected) {
+    world.trace.log(() -> this + " is rolled back, detected: " + isDetected);
+    world.counters.count(isDetected ? Counter.DETECTED_ROLLBACKS : Counter.UNDETECTED_ROLLBACKS);
+    crash(false);
+    if (isDetected) {
+      world.log.append(new ClusterRecord.Checkpoint(process, 1));
+    } else {
+      world.chunks.forEach(chunk -> chunk.ledger.allowFork());
+    }
+    load(backup.offset());
+    backup.journals().forEach((chunk, events) -> replicaOf(chunk).replace(events));
+    world.chunks.forEach(Chunk::check);
+  }
+
+  /** Whether its next registration will reveal a rollback. */
+  boolean isRolledBack() {
+    return world
+        .log
+        .image()
+        .cluster()
+        .find(storeId())
+        .filter(it -> it.history().checkpoint() > 0)
+        .isPresent();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.ringo.testkit.simulation;
 
 import dev.ringo.format.EntryId;
+import dev.ringo.replication.Epoch;
 import java.util.List;
 
 /** A client that reads a whole chunk repeatedly, from any owner. */
@@ -20,16 +21,22 @@ final class Reader {
 
   void start() {
     int current = ++begun;
-    long acknowledged = chunk.ledger.lastAcknowledged();
+    Ledger.Read read = chunk.ledger.beginRead();
     if (!chunk.owners.isEmpty()) {
       SimulatedOwner owner = world.pick(chunk.owners);
       world.network.send(
           Network.OUTSIDE,
           owner.node().index(),
           () -> "reader " + number + " to " + owner + ": read",
-          () -> owner.input(() -> owner.serve(serving -> read(serving, acknowledged))));
+          () ->
+              owner.input(
+                  () ->
+                      owner.serve(
+                          serving ->
+                              serving.read(
+                                  (upTo, found) -> answered(read, owner.epoch(), upTo, found)))));
     }
-    askClosedReplica(acknowledged);
+    askClosedReplica(read);
     if (!chunk.owners.isEmpty()) {
       new ClientRead(world, chunk, number).ask(world.pick(chunk.owners));
     }
@@ -44,19 +51,19 @@ final class Reader {
   }
 
   /** Reads from a closed replica, which answers without its owner. */
-  private void askClosedReplica(long acknowledged) {
+  private void askClosedReplica(Ledger.Read read) {
     List<SimulatedReplica> closed =
         world.nodes.stream()
             .filter(Node::isUp)
             .map(node -> node.replicaOf(chunk))
             .filter(replica -> replica.log().isClosed())
             .toList();
-    if (!closed.isEmpty()) {
+    if (!closed.isEmpty() && chunk.ledger.hasOneHistory()) {
       SimulatedReplica replica = world.pick(closed);
       long seal = replica.log().end().seal();
       world.counters.count(Counter.READS_OF_CLOSED_REPLICAS);
       List<EntryId> found = SimulatedService.idsIn(replica.read(1, seal, Integer.MAX_VALUE));
-      chunk.ledger.read(acknowledged, seal, found);
+      read.check(replica.log().promised(), seal, found);
     }
   }
 
@@ -65,14 +72,10 @@ final class Reader {
     return foundAll;
   }
 
-  private void read(SimulatedService owner, long acknowledged) {
-    owner.read((upTo, found) -> answered(acknowledged, upTo, found));
-  }
-
-  private void answered(long acknowledged, long upTo, List<EntryId> found) {
+  private void answered(Ledger.Read read, Epoch epoch, long upTo, List<EntryId> found) {
     world.counters.count(Counter.READS_CONFIRMED);
     world.trace.log(() -> "reader " + number + " finds " + found.size() + " entries");
-    chunk.ledger.read(acknowledged, upTo, found);
+    read.check(epoch, upTo, found);
     foundAll = found.containsAll(chunk.ledger.acknowledged());
   }
 }

@@ -14,8 +14,7 @@ import java.util.SplittableRandom;
  * @param faultMillis longest time between two faults
  * @param millis duration of the faults, before the world is healed
  * @param sealAfter length of the log at which a chunk is sealed; 0 for never
- * @param ofTables whether chunks are partitions of tables, which never continue without a majority
- *     of their replicas
+ * @param ofTables whether chunks are partitions of tables
  */
 record Scenario(
     int nodes,

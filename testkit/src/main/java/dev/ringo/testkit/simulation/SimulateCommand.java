@@ -54,11 +54,6 @@ public final class SimulateCommand implements Callable<Integer> {
       description = "Simulate gets through the key index while chunks and indexes change.")
   private boolean lookups;
 
-  @Option(
-      names = "--table-recovery",
-      description = "Simulate tables whose lost replicas are forgotten, and then return.")
-  private boolean tableRecovery;
-
   @Option(names = "--trace", description = "Print each step.")
   private boolean trace;
 
@@ -86,7 +81,7 @@ public final class SimulateCommand implements Callable<Integer> {
     }
     double seconds = (System.nanoTime() - startNanos) / 1e9;
     out.printf("%,d seeds from %d, %,d broken, %,.0f seeds/s%n", run, first, broken, run / seconds);
-    if (!metadata && !lookups && !tableRecovery) {
+    if (!metadata && !lookups) {
       out.println(all);
     }
     out.flush();
@@ -97,8 +92,6 @@ public final class SimulateCommand implements Callable<Integer> {
     if (metadata) {
       return MetadataScenario.run(seed, MetadataNode::crash, traceTo(out))
           .map(failure -> "seed " + seed + ": " + failure);
-    } else if (tableRecovery) {
-      return RecoveryWorld.run(seed, traceTo(out)).map(failure -> "seed " + seed + ": " + failure);
     }
     SimulationReport report = Simulation.run(seed, Rules.PRODUCTION, traceTo(out));
     all.addAll(report.counters());

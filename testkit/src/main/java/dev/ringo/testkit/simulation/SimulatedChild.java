@@ -2,6 +2,7 @@ package dev.ringo.testkit.simulation;
 
 import dev.ringo.replication.ChildProtocol;
 import dev.ringo.replication.ChildProtocol.ChildId;
+import dev.ringo.replication.Protocol;
 import dev.ringo.replication.Protocol.Append;
 import dev.ringo.replication.Protocol.Claim;
 import dev.ringo.replication.Protocol.Confirm;
@@ -31,6 +32,14 @@ final class SimulatedChild implements ChildProtocol.Child {
   private boolean isStopped;
   private boolean isRetryScheduled;
 
+  /**
+   * The actor that sent the last reply to a claim, and the one whose grant the replicator has
+   * taken.
+   */
+  private int repliedActor;
+
+  private int grantingActor;
+
   SimulatedChild(World world, Chunk chunk, SimulatedOwner owner, ChildId id, Claim claim) {
     this.world = world;
     this.chunk = chunk;
@@ -57,7 +66,7 @@ final class SimulatedChild implements ChildProtocol.Child {
 
       @Override
       protected boolean supportsTransfer() {
-        return world.rules.transfersChunks();
+        return true;
       }
 
       @Override
@@ -80,11 +89,21 @@ final class SimulatedChild implements ChildProtocol.Child {
     reports.post(() -> owner.input(() -> owner.onChildFailed(id)));
   }
 
-  /** Claims the replica again if it is on the restarted node. */
-  void onNodeRestarted(Node node) {
-    if (node.has(chunk, id.replica())) {
-      post(replicator::onRestarted);
-    }
+  @Override
+  public void granted(Protocol.Granted grant) {
+    int actor = repliedActor;
+    grantingActor = actor;
+    world
+        .nodeOf(id.replica())
+        .replicaOf(chunk)
+        .watch(
+            actor,
+            () -> {
+              if (actor == grantingActor) {
+                handle(replicator::onRestarted);
+              }
+            });
+    ChildProtocol.Child.super.granted(grant);
   }
 
   private void post(Runnable message) {
@@ -104,15 +123,21 @@ final class SimulatedChild implements ChildProtocol.Child {
 
   private void retry() {
     isRetryScheduled = false;
-    if (world.storageFault.isPresent() && !world.nodeOf(id.replica()).has(chunk, id.replica())) {
-      // The actor watches the replica that granted, even if the grant arrived after its end.
-      replicator.onRestarted();
-    }
     replicator.tick();
   }
 
   private void ask(Supplier<String> description, Consumer<SimulatedReplica> request) {
-    world.ask(owner.node(), id.replica(), chunk, description, request);
+    int actor = grantingActor;
+    world.ask(
+        owner.node(),
+        id.replica(),
+        chunk,
+        description,
+        stored -> {
+          if (stored.actor() == actor) {
+            request.accept(stored);
+          }
+        });
   }
 
   /** Sends the replica's reply back to this child. */
@@ -138,9 +163,16 @@ final class SimulatedChild implements ChildProtocol.Child {
         () -> "claim " + claim.epoch(),
         node ->
             node.receive(
-                chunk,
-                stored ->
-                    stored.claim(claim, reply -> answer(reply, () -> replicator.onReply(reply)))));
+                chunk, stored -> stored.claim(claim, reply -> answerClaim(stored.actor(), reply))));
+  }
+
+  private void answerClaim(int actor, Protocol.ClaimReply reply) {
+    answer(
+        reply,
+        () -> {
+          repliedActor = actor;
+          replicator.onReply(reply);
+        });
   }
 
   @Override

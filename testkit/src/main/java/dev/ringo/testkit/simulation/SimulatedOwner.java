@@ -1,101 +1,96 @@
 package dev.ringo.testkit.simulation;
 
+import dev.ringo.metadata.image.ChunkRecord;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChildProtocol.ChildId;
-import dev.ringo.replication.CommittedPrefix;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
-import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.OwnedLog;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.Ownership.Phase;
 import dev.ringo.replication.Protocol.Claim;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.replication.ReplicaId;
-import dev.ringo.replication.ReplicaSet;
+import dev.ringo.replication.ReplicaReconciler;
 import dev.ringo.replication.Replicators;
-import dev.ringo.replication.Takeover.Claimable;
+import dev.ringo.replication.Takeover;
+import dev.ringo.ring.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The owner of a chunk, like the sharded entity in production. It surveys the nodes, claims the
- * chunk and serves it, until a replica refuses it or it stops.
+ * The owner of a chunk, like the sharded entity in production. It claims the chunk and serves it,
+ * until a replica refuses it or it stops.
  */
-final class SimulatedOwner extends Replicators {
+final class SimulatedOwner extends Replicators implements Takeover.Effects {
 
   private static final int TICK_MILLIS = 40;
-  private static final int TICKS_UNTIL_SERVING = 40;
+  private static final int CLAIM_BACKOFF_MILLIS = 200;
   private static final int MAX_INPUTS = 1_000;
-
-  /** Number of ticks without a commit after which the owner stops, to make way for another one. */
-  private static final int TICKS_UNTIL_STALLED = 100;
 
   private final World world;
   private final Chunk chunk;
   private final Node node;
   private final String name;
+  private final SimulatedPlacement placement;
 
-  private final SimulatedSurvey claimant;
+  private final Takeover takeover = new Takeover(this, CLAIM_BACKOFF_MILLIS);
   private final Deque<Runnable> inputs = new ArrayDeque<>();
   private final List<SimulatedChild> children = new ArrayList<>();
 
   private long childrenStarted;
   private boolean isProcessing;
   private boolean stopped;
-  private int ticks;
+  private long proposedVersion = -1;
 
-  /** Ticks since the last commit, or since no request waited for one. */
-  private int ticksWithoutCommit;
+  /** The intact replicas that the last change takes out of the in-sync set. */
+  private List<ReplicaId> surplus = List.of();
 
+  /** Null unless it has won an epoch. */
   private Ownership ownership;
+
   private SimulatedService service;
   private Optional<OwnedLog> published = Optional.empty();
-  private SimulatedPlacement placement;
-  private SimulatedSuccessor successor;
+  private ReplicaReconciler reconciler;
 
-  private SimulatedOwner(World world, Chunk chunk, Node node, boolean mayCreate) {
+  private SimulatedOwner(World world, Chunk chunk, Node node) {
     this.world = world;
     this.chunk = chunk;
     this.node = node;
-    this.name = node + "'s owner " + chunk.info.number() + "." + world.timeline.now();
-    this.claimant = new SimulatedSurvey(world, chunk, this, mayCreate);
+    this.name = node + "'s owner " + world.chunks.indexOf(chunk) + "." + world.timeline.now();
+    this.placement = new SimulatedPlacement(world, chunk, node);
   }
 
-  static void start(World world, Chunk chunk, Node node, boolean mayCreate) {
-    if (chunk.isSuccessor() && !chunk.isClaimed) {
-      // Nobody but the previous chunk's owner knows of it.
-      return;
+  /** Starts an owner, unless only the previous chunk's owner can know of the chunk. */
+  static void start(World world, Chunk chunk, Node node) {
+    if (!chunk.isSuccessor() || node.stateOf(chunk).isPresent()) {
+      spawn(world, chunk, node);
     }
-    SimulatedOwner owner =
-        new SimulatedOwner(world, chunk, node, mayCreate && !chunk.isSuccessor());
-    chunk.owners.add(owner);
-    world.trace.log(() -> owner.name + " starts, may create: " + mayCreate);
-    owner.claimant.tick();
-    owner.scheduleTick();
   }
 
-  /** Returns a chunk's owner on a node. A new one is idle until it is asked to create the chunk. */
+  /** Returns a chunk's owner on a node. A new one creates the chunk if necessary. */
   static SimulatedOwner on(World world, Chunk chunk, Node node) {
-    for (SimulatedOwner running : chunk.owners) {
-      if (running.node.equals(node)) {
-        return running;
-      }
-    }
-    SimulatedOwner owner = new SimulatedOwner(world, chunk, node, false);
+    return chunk.owners.stream()
+        .filter(it -> it.node.equals(node))
+        .findFirst()
+        .orElseGet(() -> spawn(world, chunk, node));
+  }
+
+  private static SimulatedOwner spawn(World world, Chunk chunk, Node node) {
+    SimulatedOwner owner = new SimulatedOwner(world, chunk, node);
     chunk.owners.add(owner);
+    world.trace.log(() -> owner + " starts");
+    owner.onImage();
     owner.scheduleTick();
     return owner;
-  }
-
-  SimulatedSurvey claimant() {
-    return claimant;
   }
 
   void stop(String reason) {
@@ -108,6 +103,9 @@ final class SimulatedOwner extends Replicators {
 
   /** Handles an input after the earlier ones. The effects of an input are further inputs. */
   void input(Runnable input) {
+    if (stopped) {
+      return;
+    }
     inputs.addLast(input);
     Violation.unless(inputs.size() < MAX_INPUTS, "an owner's mailbox is bounded");
     if (isProcessing) {
@@ -116,6 +114,9 @@ final class SimulatedOwner extends Replicators {
     isProcessing = true;
     while (!inputs.isEmpty() && !stopped) {
       inputs.removeFirst().run();
+      if (ownership != null && !stopped) {
+        reconciler.advance();
+      }
     }
     isProcessing = false;
   }
@@ -133,74 +134,110 @@ final class SimulatedOwner extends Replicators {
   }
 
   private void tick() {
-    ticks++;
-    if (service == null && ticks > TICKS_UNTIL_SERVING) {
-      stop("not serving in time");
-    } else if (ownership == null) {
-      claimant.tick();
-    } else if (claimant.claimsAgain(ownership)) {
-      abandonClaim();
-    } else {
-      if (!isIdle()) {
-        placement.tick();
+    placement.suspectAtRandom();
+    if (ownership == null) {
+      claim();
+      return;
+    }
+    if (service == null || !service.isIdle() || !reconciler.isSettled()) {
+      reconciler.tick();
+    }
+    if (isServing()) {
+      service.tick();
+      if (world.hasErraticOwners
+          && world.hasFaults()
+          && world.chance(world.scenario.movesPercent() / 10)) {
+        changeAtRandom();
       }
-      ownership.committedPrefix().ifPresent(this::continueInNextChunk);
-      if (service != null) {
-        service.tick();
-        ticksWithoutCommit = ownership.uncommittedBytes() > 0 ? ticksWithoutCommit + 1 : 0;
-      }
-    }
-    if (ticksWithoutCommit > TICKS_UNTIL_STALLED) {
-      stop("nothing is committed");
     }
   }
 
-  /**
-   * Whether the owner is idle, and its replicas are settled. It then stops checking its replicas.
-   */
-  private boolean isIdle() {
-    return service != null && service.isIdle() && placement.isSettled();
+  /** Asks for any in-sync replicas. The ownership must refuse those that are not safe. */
+  private void changeAtRandom() {
+    List<ReplicaId> all = new ArrayList<>(ownership.replicas());
+    all.addAll(ownership.learners().keySet());
+    ownership.change(world.pick(all, 1 + world.random.nextInt(all.size())), List.of());
   }
 
-  private void continueInNextChunk(CommittedPrefix prefix) {
-    chunk.wasSuspended = true;
-    Node holder = world.nodeOf(prefix.holder());
-    if (holder.holds(chunk, prefix.holder())) {
-      chunk.ledger.checkPrefix(holder.replicaOf(chunk).log().log(), prefix.upTo());
+  /** Handles a change of its node's metadata. */
+  void onImage() {
+    input(
+        () -> {
+          if (ownership == null) {
+            claim();
+          } else {
+            node.stateOf(chunk).ifPresent(ownership::onState);
+          }
+        });
+  }
+
+  private void claim() {
+    Optional<ChunkState> state = node.stateOf(chunk);
+    if (state.isEmpty()) {
+      takeover.create(chunk.info);
+    } else if (takeover.isPossible(state.get()) && takeover.claim(state.get())) {
+      world.trace.log(() -> name + " has won " + state.get().epoch());
+      ownership =
+          world.rules.ownership(
+              world.rules.claimed(state.get(), node.replicaOf(chunk).log()), this);
+      reconciler =
+          new ReplicaReconciler(
+              ownership, world.hasFaults() ? world.random.nextInt(20, 400) : 1_000, placement);
+      ownership.start();
     }
-    successor.advance();
   }
 
-  SimulatedSuccessor successor() {
-    return successor;
+  @Override
+  public long now() {
+    return placement.now();
   }
 
-  /** Abandons the claim, as most replicas are gone. Another survey may continue without them. */
-  private void abandonClaim() {
-    world.trace.log(() -> name + " finds most replicas gone");
-    stopChildren();
-    ownership = null;
-    ticks = 0;
+  @Override
+  public long newNumber() {
+    return placement.newNumber();
   }
 
-  /** Claims the chunk with the result of the survey. */
-  void own(Claimable claim) {
-    world.trace.log(() -> name + " claims " + claim);
-    boolean isCreation = claim.replicaSet().position().equals(new LogPosition(claim.epoch(), 0));
-    chunk.isClaimed = true;
-    if (isCreation) {
-      Violation.unless(
-          !chunk.isSuccessor()
-              || chunk.previous().ledger.isSealed()
-              || chunk.previous().wasSuspended,
-          "a chunk is created only after the one before it is sealed or suspended");
-      world.counters.count(Counter.CREATIONS);
+  @Override
+  public Map<NodeId, Long> stores() {
+    return placement.stores();
+  }
+
+  @Override
+  public List<NodeId> placement(ChunkInfo info) {
+    return placement.placement();
+  }
+
+  @Override
+  public void proposeCreation(ChunkInfo info, Epoch epoch, List<ReplicaId> replicas) {
+    world.log.propose(node, new ChunkRecord.PlaceChunk(info, epoch, replicas));
+  }
+
+  @Override
+  public void proposeClaim(Epoch epoch) {
+    world.log.propose(node, new ChunkRecord.ClaimChunk(chunk.id, epoch));
+  }
+
+  @Override
+  public void propose(ChunkState.Change change) {
+    if (change.version() > proposedVersion) {
+      proposedVersion = change.version();
+      surplus =
+          ownership.state().inSync().stream()
+              .filter(
+                  it -> !change.inSync().contains(it) && it.isIn(stores()) && !chunk.isDamaged(it))
+              .toList();
     }
-    ownership = world.rules.ownership(claim.epoch(), chunk.info, claim.replicaSet(), this);
-    successor = new SimulatedSuccessor(world, chunk, this);
-    placement = new SimulatedPlacement(world, chunk, this);
-    ownership.start(claim.others(), claim.mayForce());
-    placement.tick();
+    List<ReplicaId> intact = surplus;
+    world.log.propose(
+        node,
+        new ChunkRecord.ChangeReplicas(chunk.id, change),
+        () ->
+            Violation.unless(
+                !chunk.ledger.hasOneHistory()
+                    || chunk.state().replicas().containsAll(intact)
+                    || chunk.state().inSync().size() >= chunk.replicaCountIn(world.log.image()),
+                "no replica is removed on a stale count",
+                change));
   }
 
   @Override
@@ -232,9 +269,9 @@ final class SimulatedOwner extends Replicators {
     world.ask(node, replica, chunk, () -> "drop " + epoch, stored -> stored.drop(epoch, log));
   }
 
-  /** Drops a replica that is no longer in any replica set. */
-  void reconcile(ReplicaId replica, Epoch promised, LogPosition forced) {
-    if (isServing() && ownership.mayDrop(replica, promised, forced)) {
+  /** Drops a replica that its node has reported, if it is not listed. */
+  void reconcile(ReplicaId replica, Epoch promised) {
+    if (isServing() && ownership.mayDrop(replica, promised)) {
       drop(replica);
     }
   }
@@ -290,22 +327,16 @@ final class SimulatedOwner extends Replicators {
 
   @Override
   public void offer(Batch batch) {
-    chunk.ledger.written(batch, ownership.replicas());
-    if (world.hasLongPartitions && ownership.replicaSetAt().forced().epoch().equals(epoch())) {
-      chunk.ledger.recovered();
-    }
+    chunk.ledger.written(batch);
     super.offer(batch);
   }
 
   @Override
   public void onServing() {
-    world.trace.log(() -> name + " serves in " + epoch() + " with " + replicas());
+    world.trace.log(() -> name + " serves in " + epoch() + " with " + ownership.state().inSync());
     world.counters.count(Counter.TAKEOVERS);
     chunk.ledger.serving(this, ownership.log());
     service = new SimulatedService(world, chunk, this);
-    if (ownership.replicaSetAt().forced().equals(ownership.replicaSetAt().position())) {
-      world.counters.count(Counter.FORCED_RECOVERIES);
-    }
     input(service::tick);
   }
 
@@ -316,8 +347,8 @@ final class SimulatedOwner extends Replicators {
 
   @Override
   public void committed(long committed, long byAll) {
-    ticksWithoutCommit = 0;
-    chunk.ledger.committed(ownership.log(), committed);
+    chunk.ledger.committed(epoch(), ownership.log(), committed);
+    chunk.check();
     super.committed(committed, byAll);
     if (service != null) {
       input(() -> service.committed(committed));
@@ -335,16 +366,11 @@ final class SimulatedOwner extends Replicators {
   public void onLost(Epoch by) {
     stop("lost to " + by);
     if (!world.isHealed() && node.isUp() && world.chance(30)) {
-      start(world, chunk, node, claimant.mayCreate());
+      start(world, chunk, node);
     }
   }
 
-  /** Notifies the replicators of a node's replicas that the node has restarted. */
-  void restarted(Node restartedNode) {
-    children.forEach(child -> child.onNodeRestarted(restartedNode));
-  }
-
-  /** Returns null until the survey is complete. */
+  /** Returns null until it has won an epoch. */
   @Override
   protected Ownership ownership() {
     return ownership;
@@ -363,24 +389,8 @@ final class SimulatedOwner extends Replicators {
     return ownership.epoch();
   }
 
-  /** Returns the replica set, or empty before the claim. */
-  Optional<ReplicaSet> replicas() {
-    return Optional.ofNullable(ownership).map(Ownership::replicas);
-  }
-
   boolean isServing() {
     return service != null && ownership.phase() == Phase.SERVING;
-  }
-
-  /**
-   * Whether the owner currently excuses a replica on one of these nodes. An idle owner does not
-   * check its replicas.
-   */
-  boolean excuses(Predicate<Node> nodes) {
-    return ownership != null
-        && !isIdle()
-        && ownership.required().stream()
-            .anyMatch(replica -> ownership.isExcused(replica) && nodes.test(world.nodeOf(replica)));
   }
 
   @Override

@@ -2,9 +2,6 @@ package dev.ringo.testkit.simulation;
 
 import dev.ringo.format.EntryId;
 import dev.ringo.format.file.HighWaterMark;
-import dev.ringo.replica.ReplicaState;
-import dev.ringo.replica.StorageLimit;
-import dev.ringo.replica.memory.Promises.Reserved;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Capacity;
 import dev.ringo.replication.ChildProtocol;
@@ -25,13 +22,9 @@ import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog;
 import dev.ringo.replication.ReplicaLog.Appended;
 import dev.ringo.replication.ReplicaLog.Event;
-import dev.ringo.replication.Survey;
-import dev.ringo.replication.Survey.Found;
-import dev.ringo.storage.log.MemoryEntries;
-import dev.ringo.storage.log.PersistedEvent;
-import dev.ringo.storage.log.StoredLog;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -49,9 +42,11 @@ final class SimulatedReplica {
   private final World world;
   private final Node node;
   private final Chunk chunk;
-  private final List<PersistedEvent> journal = new ArrayList<>();
+  private final List<Event> journal = new ArrayList<>();
   private final Deque<Runnable> waiting = new ArrayDeque<>();
-  private ReplicaState state;
+  private final List<Runnable> watchers = new ArrayList<>();
+  private final List<Batch> entries = new ArrayList<>();
+  private ReplicaLog log;
 
   /** Completes the event that is being persisted; null if there is none. */
   private Runnable persisting;
@@ -73,35 +68,109 @@ final class SimulatedReplica {
   }
 
   private void replay() {
-    StorageLimit none = new StorageLimit(Long.MAX_VALUE, false);
-    state = new ReplicaState(none, new MemoryEntries(), world.rules::replicaLog);
-    journal.forEach(state::apply);
-    state.onReplayCompleted();
+    log = world.rules.replicaLog();
+    entries.clear();
+    journal.forEach(this::apply);
+  }
+
+  private void apply(Event event) {
+    if (event instanceof Appended appended) {
+      if (appended.keep() < log.log().last()) {
+        List<Batch> kept = read(1, appended.keep(), Integer.MAX_VALUE);
+        entries.clear();
+        entries.addAll(kept);
+      }
+      entries.addAll(appended.batches());
+    }
+    log.apply(event);
   }
 
   ReplicaLog log() {
-    return state.log();
+    return log;
+  }
+
+  /** Returns the epoch with which its node answers confirmations. */
+  Epoch followedEpoch() {
+    return Collections.max(List.of(log.promised(), node.epochOf(chunk)));
+  }
+
+  /** Identifies the current actor. */
+  int actor() {
+    return incarnation;
+  }
+
+  /** Runs an action some time after an actor has stopped. */
+  void watch(int actor, Runnable onStopped) {
+    if (actor == incarnation) {
+      watchers.add(onStopped);
+    } else {
+      world.timeline.schedule(
+          world.random.nextInt(1, world.chance(20) ? 400 : 30),
+          () -> "a child hears that its replica on " + node + " has stopped",
+          onStopped);
+    }
+  }
+
+  private void stopActor() {
+    int stopped = incarnation++;
+    cancelTransfer();
+    waiting.clear();
+    persisting = null;
+    watchers.forEach(watcher -> watch(stopped, watcher));
+    watchers.clear();
   }
 
   Node node() {
     return node;
   }
 
-  int events() {
-    return journal.size();
+  List<Event> events() {
+    return List.copyOf(journal);
   }
 
   boolean isUnreadable() {
     return isUnreadable;
   }
 
-  /** Loses all but the first events. The replica notices that if its high-water mark survives. */
-  void rollBack(int kept, boolean hasMark) {
-    isUnreadable = hasMark && new HighWaterMark(1, events()).isAfter(new HighWaterMark(1, kept));
-    if (!isUnreadable) {
-      journal.subList(kept, events()).clear();
-      replay();
+  /** Replaces the replica's file. */
+  void replace(List<Event> events) {
+    stopActor();
+    isUnreadable = false;
+    journal.clear();
+    journal.addAll(events);
+    replay();
+  }
+
+  /** Loses the replica's file, without a trace. */
+  void lose() {
+    Optional<ReplicaId> lost = Optional.ofNullable(log.self());
+    replace(List.of());
+    lost.ifPresent(chunk::onDamaged);
+  }
+
+  /**
+   * Loses all but the first events. The high-water mark reveals that, and the file is set aside
+   * some time later.
+   */
+  void loseTail(int kept) {
+    world.counters.count(Counter.ROLLED_BACK_FILES);
+    ReplicaId self = log.self();
+    if (world.rules.keepsHighWaterMarks()
+        && new HighWaterMark(1, journal.size()).isAfter(new HighWaterMark(1, kept))) {
+      stopActor();
+      isUnreadable = true;
+      world.timeline.schedule(
+          world.random.nextInt(1, 600),
+          () -> node + " quarantines a damaged file",
+          () -> {
+            if (isUnreadable) {
+              lose();
+            }
+          });
+    } else {
+      replace(events().subList(0, kept));
     }
+    chunk.onDamaged(self);
   }
 
   private void quarantineAfter(long keep) {
@@ -128,7 +197,7 @@ final class SimulatedReplica {
     persisting = fact;
     int startIncarnation = incarnation;
     world.timeline.schedule(
-        world.random.nextInt(world.scenario.persistMillis()),
+        world.random.nextInt(world.scenario.persistMillis()) + node.diskMillis,
         () -> node + " persisted " + description.get(),
         () -> {
           if (startIncarnation == incarnation) {
@@ -149,55 +218,32 @@ final class SimulatedReplica {
 
   private void store(Event event) {
     cancelTransfer();
-    PersistedEvent persisted = new PersistedEvent(event);
+    Event persisted = event;
     if (event instanceof Appended appended) {
       quarantineAfter(appended.keep());
       if (!world.rules.keepsOutvotedEntries()) {
-        persisted = new PersistedEvent(new Appended(appended.keep(), appended.batches()));
+        persisted = new Appended(appended.keep(), appended.batches());
       }
     }
     journal.add(persisted);
     boolean truncates = event instanceof Appended appended && appended.keep() < log().log().last();
-    state.apply(persisted);
-    state.onPersisted();
+    apply(persisted);
     if (event instanceof Appended appended) {
       chunk.ledger.stored(appended.batches());
     }
     if (truncates) {
       world.counters.count(Counter.LOGS_TRUNCATED);
-      chunk.checkHeld();
+      chunk.check();
     }
-  }
-
-  void survey(Optional<Epoch> creation, Consumer<Survey.Answer> reply) {
-    handle(
-        () -> {
-          if (creation.isEmpty() || log().exists() || !world.rules.creationIsReserved()) {
-            reply.accept(answer());
-          } else {
-            Reserved reservation = new Reserved(chunk.id, creation.get());
-            persist(
-                reservation::toString,
-                () -> node.promises().apply(reservation),
-                () -> reply.accept(answer()));
-          }
-        });
-  }
-
-  private Survey.Answer answer() {
-    Optional<Found> found =
-        log().exists()
-            ? Optional.of(new Found(log().info(), log().replicaSet(), log().promised()))
-            : Optional.empty();
-    ReplicaId self = log().exists() ? log().self() : node.creatableReplica(chunk);
-    return new Survey.Answer(self, found, node.promises().floorOf(chunk.id));
   }
 
   void claim(Claim claim, Consumer<ClaimReply> reply) {
     handle(
         () -> {
-          Optional<ClaimReply> refusal =
-              node.promises().refusal(claim, node.store(), log().exists());
+          if (node.epochOf(chunk).compareTo(claim.epoch()) < 0) {
+            return;
+          }
+          Optional<ClaimReply> refusal = node.refusal(chunk, claim);
           if (refusal.isPresent()) {
             reply.accept(refusal.get());
           } else if (log().isOrMayBe(claim.replica())) {
@@ -210,7 +256,7 @@ final class SimulatedReplica {
     handle(
         () -> {
           Optional<Event> event = log().appended(append);
-          if (event.isEmpty() && world.storageFault.isPresent()) {
+          if (event.isEmpty()) {
             event = log().commitEvent(append);
           }
           if (node.isFull() && event.filter(Event::needsCapacity).isPresent()) {
@@ -304,39 +350,49 @@ final class SimulatedReplica {
     world.counters.count(Counter.CLOSED_REPLICAS);
   }
 
-  /** Removes the replica, which is no longer in any of its owner's replica sets. */
+  /** Removes the replica, unless its node's image lists it. */
   void drop(Epoch epoch, EpochRuns ownerLog) {
     handle(
         () -> {
-          if (!log().mayBeDroppedBy(epoch)) {
+          if (!log().mayBeDroppedBy(epoch)
+              || node.stateOf(chunk).filter(it -> !it.contains(log.self())).isEmpty()) {
             return;
           }
           quarantineAfter(log().log().commonWith(ownerLog));
-          incarnation++;
-          waiting.clear();
-          node.drop(chunk, log());
+          world.counters.count(Counter.DROPPED_REPLICAS);
+          world.trace.log(() -> node + " drops " + log.self());
+          replace(List.of());
+          chunk.check();
         });
   }
 
   void confirm(Confirm confirm, Consumer<Confirmed> reply) {
-    handle(() -> reply.accept(new Confirmed(log().promised(), confirm.round())));
+    handle(() -> reply.accept(new Confirmed(followedEpoch(), confirm.round())));
   }
 
   /** Returns entries between two indexes, up to about a number of bytes. Does not wait. */
   List<Batch> read(long from, long to, int bytes) {
-    StoredLog entries = state.entries();
-    return entries.read(from, Math.min(to, entries.last()), bytes);
+    List<Batch> found = new ArrayList<>();
+    long size = 0;
+    for (Batch batch : entries) {
+      if (Math.max(from, batch.first()) <= Math.min(to, batch.last())) {
+        Batch part = batch.between(Math.max(from, batch.first()), Math.min(to, batch.last()));
+        size += part.bytes().length;
+        if (size > bytes && !found.isEmpty()) {
+          break;
+        }
+        found.add(part);
+      }
+    }
+    return found;
   }
 
   /** Crashes the replica. An event that is being persisted may be stored or lost. */
   void crash() {
-    cancelTransfer();
-    incarnation++;
-    waiting.clear();
     if (persisting != null && world.random.nextBoolean()) {
       persisting.run();
     }
-    persisting = null;
+    stopActor();
   }
 
   void restart() {

@@ -55,7 +55,7 @@ final class SimulatedService implements Appender.Chunk {
     this.owner = owner;
     this.ownership = owner.ownership();
     this.appender = new Appender(ownership, true, LIMITS.keySeconds(), this);
-    this.successor = owner.successor();
+    this.successor = new SimulatedSuccessor(world, chunk, owner);
     this.oldEntries = ownership.committed();
     this.rebuilt = world.rules.deduplicationSurvivesTakeover() ? 0 : oldEntries;
   }
@@ -114,11 +114,7 @@ final class SimulatedService implements Appender.Chunk {
   }
 
   void put(byte[] entries, List<Optional<PutCondition>> conditions, Consumer<PutStatus> reply) {
-    if (!isReady() || puts.size() >= MAX_WAITING || successor.holdsPuts()) {
-      return;
-    }
-    if (world.hasLongPartitions && owner.node().isExpelled()) {
-      // The failure detector has told the owner that it is cut off.
+    if (!isReady() || puts.size() >= MAX_WAITING || !successor.admitsPut()) {
       return;
     }
     long before = ownership.log().last();
@@ -185,11 +181,8 @@ final class SimulatedService implements Appender.Chunk {
   }
 
   private void acknowledge(EntryId id, long index) {
-    chunk.ledger.acknowledged(id, index);
+    chunk.ledger.acknowledged(owner.epoch(), id, index);
     world.counters.count(Counter.ENTRIES_ACKNOWLEDGED);
-    if (chunk.isSuccessor() && !chunk.previous().ledger.isSealed()) {
-      world.counters.count(Counter.ENTRIES_AFTER_UNRESOLVED_TAILS);
-    }
     world.trace.log(() -> owner + " acknowledges " + id + " at " + index);
   }
 
@@ -198,8 +191,9 @@ final class SimulatedService implements Appender.Chunk {
     if (!isReady() || reads.size() >= MAX_WAITING) {
       return;
     }
-    if (world.rules.readsAreConfirmed()) {
-      reads.add(new WaitingRead(ownership.read(), reply));
+    long round = world.rules.readsAreConfirmed() ? ownership.read() : 0;
+    if (round > 0) {
+      reads.add(new WaitingRead(round, reply));
     } else {
       answer(reply);
     }

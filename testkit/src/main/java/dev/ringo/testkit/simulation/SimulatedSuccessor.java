@@ -1,6 +1,5 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.replication.Epoch;
 import dev.ringo.replication.Rollover;
 import dev.ringo.replication.Rollover.Fill;
 import java.util.Optional;
@@ -8,10 +7,13 @@ import java.util.function.Consumer;
 
 /**
  * The next chunk, as the rollover of a serving owner sees it. Each request goes to a random one of
- * its owners, and there is no catalog that could prevent a second creation.
+ * its owners.
  */
 final class SimulatedSuccessor implements Rollover.Successor {
   private static final Rollover.Timeouts TIMEOUTS = new Rollover.Timeouts(60, 40);
+
+  /** For a chunk that should usually stay open although it has a lone survivor. */
+  private static final Rollover.Timeouts PATIENT = new Rollover.Timeouts(2_000, 40);
 
   /** Number of entries by which a chunk may exceed its size. */
   private static final int MAX_OVERFLOW = 6;
@@ -29,7 +31,7 @@ final class SimulatedSuccessor implements Rollover.Successor {
     this.owner = owner;
     this.next =
         world.chunks.stream().skip(chunk.info.number() + 1).findFirst().filter(Chunk::isSuccessor);
-    this.rollover = world.rules.rollover(owner.ownership(), TIMEOUTS, this);
+    this.rollover = new Rollover(owner.ownership(), next.isPresent() ? TIMEOUTS : PATIENT, this);
   }
 
   void onAppended() {
@@ -45,9 +47,12 @@ final class SimulatedSuccessor implements Rollover.Successor {
     rollover.advance(next.isPresent() && world.isHealed() ? Fill.FULL : Fill.BELOW_LIMIT);
   }
 
-  /** Whether an open chunk holds back puts. A sealed one still acknowledges repeated puts. */
-  boolean holdsPuts() {
-    return rollover.holdsPuts() && !owner.ownership().isSealed();
+  /** Whether a put may proceed. A sealed chunk still acknowledges repeated puts. */
+  boolean admitsPut() {
+    if (!world.scenario.ofTables()) {
+      rollover.beforePut();
+    }
+    return !rollover.holdsPuts() || owner.ownership().isSealed();
   }
 
   @Override
@@ -57,34 +62,29 @@ final class SimulatedSuccessor implements Rollover.Successor {
 
   @Override
   public boolean isListed() {
-    return next.isEmpty();
+    return next.isEmpty()
+        || owner.node().image().domains().hasSuccessor(owner.ownership().state().info());
   }
 
   @Override
-  public void prepare(boolean isUrgent) {
-    ask(
-        "prepare",
-        to ->
-            to.claimant()
-                .prepare(isUrgent, reply -> answer(to, reply, () -> rollover.onPrepared(reply))));
+  public void prepare() {
+    ask("prepare", at -> answer(at, "prepared", rollover::onPrepared));
   }
 
   @Override
-  public void create(Optional<Epoch> permit) {
+  public void create() {
     ask(
-        "create with permit " + permit,
-        to -> {
-          if (to.isServing()) {
-            answer(to, "created", rollover::onCreated);
-          } else {
-            to.claimant().create(permit);
+        "create",
+        at -> {
+          if (SimulatedOwner.on(world, next.orElseThrow(), at).isServing()) {
+            answer(at, "created", rollover::onCreated);
           }
         });
   }
 
-  private void answer(SimulatedOwner from, Object reply, Runnable handler) {
+  private void answer(Node from, Object reply, Runnable handler) {
     owner.answer(
-        from.node(),
+        from,
         reply,
         () -> {
           handler.run();
@@ -92,7 +92,7 @@ final class SimulatedSuccessor implements Rollover.Successor {
         });
   }
 
-  private void ask(String description, Consumer<SimulatedOwner> request) {
+  private void ask(String description, Consumer<Node> request) {
     Chunk chunk = next.orElseThrow();
     Node node =
         chunk.owners.isEmpty() || world.chance(10)
@@ -104,8 +104,7 @@ final class SimulatedSuccessor implements Rollover.Successor {
         () -> description + ", " + chunk,
         at -> {
           if (at.isUp()) {
-            SimulatedOwner to = SimulatedOwner.on(world, chunk, at);
-            to.input(() -> request.accept(to));
+            request.accept(at);
           }
         });
   }

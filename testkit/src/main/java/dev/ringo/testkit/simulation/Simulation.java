@@ -1,20 +1,18 @@
 package dev.ringo.testkit.simulation;
 
+import dev.ringo.metadata.image.DomainRecord;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
-import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.ReplicaId;
-import dev.ringo.replication.ReplicaSet;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 
 /**
  * A simulated world from a seed. It suffers all faults that the design promises to survive, then it
@@ -29,6 +27,7 @@ public final class Simulation {
   private static final int CONDITIONS_ONE_IN = 13;
   private static final int COUNT_CHANGES_ONE_IN = 17;
   private static final int STORAGE_FAULTS_ONE_IN = 10;
+  private static final int LOSSES_ONE_IN = 7;
 
   private final long seed;
   private final World world;
@@ -46,13 +45,16 @@ public final class Simulation {
       NodeId id = new NodeId(new RingPosition(random.nextLong(), i));
       world.add(new Node(world, i, id, world.chance(scenario.durablePercent())));
     }
+    world.nodes.forEach(node -> world.log.append(node.registration()));
     for (int i = 0; i < scenario.chunks(); i++) {
-      DomainName name = DomainName.of("d");
+      boolean isOneDomain = scenario.sealAfter() > 0;
+      DomainName name = DomainName.of(isOneDomain ? "d" : "d" + i);
       int nrepl = scenario.replicas() - 1;
       ChunkInfo info =
           scenario.ofTables()
-              ? ChunkInfo.ofTable(name, i, nrepl, scenario.chunks())
-              : new ChunkInfo(name, i, nrepl, false, false, 1);
+              ? ChunkInfo.ofTable(name, 0, nrepl, 1)
+              : new ChunkInfo(name, isOneDomain ? i : 0, nrepl, false, false, 1);
+      world.log.append(new DomainRecord.CreateDomain(info.at(0), List.of()));
       Chunk chunk = new Chunk(world, info);
       world.chunks.add(chunk);
       chunk.rebalance();
@@ -74,53 +76,81 @@ public final class Simulation {
     if (seed % COUNT_CHANGES_ONE_IN == 0) {
       return runCountChanges(seed, rules, trace);
     }
+    if (seed % LOSSES_ONE_IN == 0) {
+      return runLosses(seed, rules, trace);
+    }
     return seed % LONG_PARTITIONS_ONE_IN == 0
         ? runLongPartitions(seed, rules, trace)
-        : new Simulation(seed, rules, UnaryOperator.identity(), trace).run();
+        : new Simulation(seed, rules, UnaryOperator.identity(), trace)
+            .run(Simulation::injectFaults);
+  }
+
+  private static void injectFaults(World world) {
+    new Faults(world, false).start();
+  }
+
+  private static void partition(World world) {
+    new LongPartitions(world).scheduleNext();
   }
 
   static SimulationReport runStorageFault(
       StorageFaults.Kind kind, long seed, Rules rules, Trace trace) {
-    Simulation simulation = new Simulation(seed, rules, StorageFaults::scenarioOf, trace);
-    simulation.world.storageFault = Optional.of(kind);
-    return simulation.run();
+    return new Simulation(seed, rules, StorageFaults::scenarioOf, trace)
+        .run(world -> new StorageFaults(world, kind).start());
   }
 
   static SimulationReport runLongPartitions(long seed, Rules rules, Trace trace) {
-    Simulation simulation = new Simulation(seed, rules, LongPartitions::scenarioOf, trace);
-    simulation.world.hasLongPartitions = true;
-    return simulation.run();
+    return new Simulation(seed, rules, LongPartitions::scenarioOf, trace)
+        .run(Simulation::partition);
   }
 
-  /** Runs a domain of several chunks with {@link ConditionalWriters}. */
+  /** Runs a world in which an operator gives up in-sync replicas. */
+  static SimulationReport runLosses(long seed, Rules rules, Trace trace) {
+    return new Simulation(seed, rules, UnaryOperator.identity(), trace)
+        .run(world -> new Faults(world, true).start());
+  }
+
+  /** Runs a world with {@link ConditionalWriters}. */
   static SimulationReport runConditionalPuts(long seed, Rules rules, Trace trace) {
     Simulation simulation = new Simulation(seed, rules, LongPartitions::scenarioOf, trace);
-    simulation.world.hasLongPartitions = seed % 2 == 0;
     simulation.conditional = Optional.of(new ConditionalWriters(simulation.world));
-    return simulation.run();
+    return simulation.run(seed % 2 == 0 ? Simulation::partition : Simulation::injectFaults);
   }
 
   /** Runs the world of a seed with {@link CountChanges}. */
   static SimulationReport runCountChanges(long seed, Rules rules, Trace trace) {
-    Simulation simulation = new Simulation(seed, rules, UnaryOperator.identity(), trace);
-    simulation.world.counts = Optional.of(new CountChanges(simulation.world));
-    simulation.world.chunks.forEach(Chunk::rebalance);
-    return simulation.run();
+    return new Simulation(seed, rules, UnaryOperator.identity(), trace)
+        .run(
+            world -> {
+              injectFaults(world);
+              new CountChanges(world).scheduleNext();
+            });
+  }
+
+  /** Runs one chunk with one owner, and without faults. */
+  static SimulationReport runHealthy(long seed) {
+    return new Simulation(seed, Rules.PRODUCTION, StorageFaults::scenarioOf, Trace.off())
+        .run(
+            world -> {
+              world.isHealthy = true;
+              world.network.heal();
+            });
   }
 
   /** Runs the world of a seed with some changes. */
   static SimulationReport runWith(UnaryOperator<Scenario> change, long seed, Rules rules) {
-    return new Simulation(seed, rules, change, Trace.off()).run();
+    return new Simulation(seed, rules, change, Trace.off()).run(Simulation::injectFaults);
   }
 
-  private SimulationReport run() {
+  private SimulationReport run(Consumer<World> faults) {
     Optional<String> failure = Optional.empty();
     try {
+      faults.accept(world);
       begin();
       stepUntil(world.scenario.millis());
       heal();
       settle();
-      conditional.ifPresent(ConditionalWriters::check);
+
     } catch (RuntimeException e) {
       failure = Optional.of(e instanceof Violation ? e.getMessage() : describe(e));
     }
@@ -133,6 +163,7 @@ public final class Simulation {
   }
 
   private void begin() {
+    world.nodes.forEach(node -> node.follow(world.log.offset()));
     for (Chunk chunk : world.chunks) {
       for (int creator = 0; creator < world.scenario.creators(); creator++) {
         Node node = world.pick(world.nodes);
@@ -141,7 +172,7 @@ public final class Simulation {
             () -> "a creator comes to " + node,
             () -> {
               if (node.isUp()) {
-                SimulatedOwner.start(world, chunk, node, true);
+                SimulatedOwner.start(world, chunk, node);
               }
             });
       }
@@ -149,14 +180,6 @@ public final class Simulation {
     writers.forEach(Writer::start);
     readers.forEach(Reader::start);
     conditional.ifPresent(ConditionalWriters::start);
-    world.counts.ifPresent(CountChanges::scheduleNext);
-    if (world.hasLongPartitions) {
-      new LongPartitions(world).scheduleNext();
-    } else if (world.storageFault.isPresent()) {
-      new StorageFaults(world, world.storageFault.get()).start();
-    } else {
-      new Faults(world).scheduleNext();
-    }
     scheduleSharding();
   }
 
@@ -166,6 +189,7 @@ public final class Simulation {
         SHARDING_MILLIS,
         () -> "sharding allocates the owners",
         () -> {
+          world.nodes.forEach(Node::sync);
           world.chunks.forEach(this::allocate);
           scheduleSharding();
         });
@@ -174,11 +198,10 @@ public final class Simulation {
   private void allocate(Chunk chunk) {
     List<Node> up = world.nodes.stream().filter(Node::isUp).toList();
     chunk.owners.forEach(owner -> up.forEach(node -> reconcile(chunk, node, owner)));
-    List<Node> inside = up.stream().filter(node -> !node.isExpelled()).toList();
-    boolean unowned = chunk.owners.stream().allMatch(owner -> owner.node().isExpelled());
+    List<Node> inside = up.stream().filter(Node::isMember).toList();
+    boolean unowned = chunk.owners.stream().allMatch(owner -> owner.node().isCutOff());
     if (unowned && !inside.isEmpty()) {
-      SimulatedOwner.start(
-          world, chunk, world.pick(inside), !chunk.isCreated() || world.chance(20));
+      SimulatedOwner.start(world, chunk, world.pick(inside));
     }
   }
 
@@ -187,12 +210,12 @@ public final class Simulation {
     if (replica.log().exists() && !replica.isUnreadable() && world.chance(20)) {
       Epoch promised = replica.log().promised();
       ReplicaId self = replica.log().self();
-      LogPosition forced = replica.log().replicaSet().forcedIn(replica.log().log());
+
       world.ask(
           node,
           owner.node(),
           () -> "reconcile " + replica,
-          at -> owner.input(() -> owner.reconcile(self, promised, forced)));
+          at -> owner.input(() -> owner.reconcile(self, promised)));
     }
   }
 
@@ -209,23 +232,31 @@ public final class Simulation {
     world.heal();
     for (Node node : world.nodes) {
       node.full(false);
-      if (node.isExpelled() && node.isUp()) {
-        world.stopOwnersOn(node);
-        node.crash(!world.hasLongPartitions);
+      node.diskMillis = 0;
+      if (node.isCutOff()) {
+        node.crash(false);
       }
       node.restart();
     }
-    world.chunks.forEach(Chunk::rebalance);
+    if (!world.isHealthy && world.chance(50)) {
+      world.chunks.forEach(Chunk::rebalance);
+    }
   }
 
   private void settle() {
     long deadline = world.timeline.now() + SETTLE_MILLIS;
     String reason = unsettled();
     while (!reason.isEmpty()) {
+      if (world.chunks.stream().anyMatch(Chunk::isDestroyed)) {
+        world.counters.count(Counter.DESTROYED_CHUNKS);
+        return;
+      }
+      world.chunks.forEach(Chunk::acceptLossIfNecessary);
       Violation.unless(world.timeline.now() < deadline, "a healed world settles", reason);
       stepUntil(world.timeline.now() + SHARDING_MILLIS);
       reason = unsettled();
     }
+    conditional.ifPresent(ConditionalWriters::check);
   }
 
   /** Returns the reason why the world is not settled yet, or an empty text. */
@@ -244,22 +275,9 @@ public final class Simulation {
   }
 
   private boolean isComplete(Chunk chunk) {
-    if (chunk.ledger.isForkedAfterSeal()) {
-      return chunk.targetNodes().stream()
-          .map(node -> world.node(node).replicaOf(chunk).log())
-          .allMatch(replica -> replica.isClosed() && chunk.ledger.isIn(replica.log()));
-    }
-    ReplicaSet replicas = chunk.ledger.replicas();
-    Set<NodeId> nodes =
-        replicas.members().stream().map(ReplicaId::node).collect(Collectors.toUnmodifiableSet());
-    return nodes.equals(Set.copyOf(chunk.targetNodes()))
-        && replicas.members().stream().allMatch(replica -> isComplete(chunk, replica));
-  }
-
-  private boolean isComplete(Chunk chunk, ReplicaId replica) {
-    Node node = world.nodeOf(replica);
-    return node.has(chunk, replica)
-        && chunk.ledger.isIn(node.replicaOf(chunk).log().log())
-        && node.replicaOf(chunk).log().committed() == chunk.ledger.committed();
+    return chunk.isInPlace()
+        && chunk.inSyncNodes().stream()
+            .allMatch(
+                node -> node.replicaOf(chunk).log().everCommitted() == chunk.ledger.committed());
   }
 }

@@ -1,10 +1,7 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.replica.memory.Promises;
-import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.NodeId;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Makes a node lose acknowledged writes while one replica lags and an intact one is down. This is
@@ -17,10 +14,10 @@ final class StorageFaults {
   enum Kind {
     /** A data file is cut between two writes. */
     LOST_TAIL,
-    /** A data file is replaced by an earlier copy. */
-    OLDER_FILE,
+    /** The whole directory is replaced by a copy from before its last checkpoint. */
+    DETECTED_ROLLBACK,
     /** The whole directory is replaced by an earlier copy, which the node cannot notice. */
-    ROLLED_BACK_DIRECTORY
+    UNDETECTED_ROLLBACK
   }
 
   private static final int REPLICAS = 3;
@@ -31,8 +28,7 @@ final class StorageFaults {
   private Node faulty;
   private Node intact;
   private Node lagging;
-  private int copiedEvents;
-  private List<Promises.Fact> copiedPromises;
+  private Node.Backup backup;
 
   StorageFaults(World world, Kind kind) {
     this.world = world;
@@ -65,55 +61,36 @@ final class StorageFaults {
   }
 
   private void within(int millis, Runnable fault) {
-    world.timeline.schedule(
-        world.random.nextInt(1, millis),
-        () -> "the storage fault proceeds",
-        () -> {
-          if (!world.isHealed()) {
-            fault.run();
-          }
-        });
+    world.after(1, millis, fault);
   }
 
   private void stopOneReplica() {
-    boolean isInPlace =
-        chunk.isCreated()
-            && Set.copyOf(chunk.ledger.replicas().members().stream().map(ReplicaId::node).toList())
-                .equals(Set.copyOf(chunk.targetNodes()));
-    if (!isInPlace) {
+    if (!chunk.isInPlace()) {
       start();
       return;
     }
-    List<NodeId> holders = world.pick(chunk.targetNodes(), REPLICAS);
+    List<NodeId> holders = world.pick(chunk.state().nodes(), REPLICAS);
     faulty = world.node(holders.get(0));
     intact = world.node(holders.get(1));
     lagging = world.node(holders.get(2));
-    copiedEvents = faulty.replicaOf(chunk).events();
-    copiedPromises = faulty.promises().facts();
+    backup = faulty.backup();
     within(
         100,
         () -> {
-          crash(lagging);
+          lagging.crash(false);
+          within(600, () -> backup = faulty.backup());
           within(600, () -> world.stopOwnersOn(world.pick(world.nodes)));
           within(1_000, this::loseWrites);
         });
   }
 
   private void loseWrites() {
-    crash(faulty);
-    crash(intact);
-    world.trace.log(() -> faulty + " has a storage fault: " + kind);
-    SimulatedReplica replica = faulty.replicaOf(chunk);
-    if (kind == Kind.ROLLED_BACK_DIRECTORY) {
-      world.counters.count(Counter.ROLLED_BACK_DIRECTORIES);
-      chunk.ledger.allowFork();
-      faulty.restorePromises(copiedPromises);
-      replica.rollBack(copiedEvents, false);
+    intact.crash(false);
+    if (kind == Kind.LOST_TAIL) {
+      faulty.crash(false);
+      faulty.replicaOf(chunk).loseTail(backup.journals().get(chunk).size());
     } else {
-      world.counters.count(Counter.ROLLED_BACK_FILES);
-      int kept =
-          kind == Kind.OLDER_FILE ? copiedEvents : world.random.nextInt(replica.events() + 1);
-      replica.rollBack(kept, world.rules.keepsHighWaterMarks());
+      faulty.rollBack(backup, kind == Kind.DETECTED_ROLLBACK);
     }
     within(200, faulty::restart);
     within(200, lagging::restart);
@@ -124,29 +101,8 @@ final class StorageFaults {
         3_000,
         () -> {
           Node node = world.pick(world.nodes);
-          crash(node);
+          node.crash(false);
           within(300, node::restart);
         });
-    if (replica.isUnreadable()) {
-      quarantineOnceTheOthersAnswer();
-    }
-  }
-
-  private void quarantineOnceTheOthersAnswer() {
-    if (faulty.isUp() && intact.isUp() && lagging.isUp()) {
-      faulty.drop(chunk, faulty.replicaOf(chunk).log());
-    } else {
-      world.timeline.schedule(
-          world.random.nextInt(1, 300),
-          () -> faulty + " asks for the other replicas",
-          this::quarantineOnceTheOthersAnswer);
-    }
-  }
-
-  private void crash(Node node) {
-    world.trace.log(() -> node + " crashes");
-    world.counters.count(Counter.CRASHES);
-    world.stopOwnersOn(node);
-    node.crash(false);
   }
 }

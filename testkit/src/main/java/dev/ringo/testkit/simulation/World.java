@@ -6,10 +6,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** The state of a simulation. */
@@ -22,21 +21,19 @@ final class World {
   final Counters counters = new Counters();
   final Timeline timeline;
   final Network network;
+  final SimulatedLog log = new SimulatedLog(this);
   final List<Node> nodes = new ArrayList<>();
   private final Map<NodeId, Node> nodesById = new HashMap<>();
   final List<Chunk> chunks = new ArrayList<>();
   private boolean healed;
 
+  /** Whether there are no faults from the start. */
+  boolean isHealthy;
+
   /**
-   * Whether the faults are {@link LongPartitions}. In other worlds, expelled nodes are forgotten.
+   * Whether owners take running nodes for failed, and make changes that are safe but not useful.
    */
-  boolean hasLongPartitions;
-
-  /** The fault in a world of {@link StorageFaults}; empty in other worlds. */
-  Optional<StorageFaults.Kind> storageFault = Optional.empty();
-
-  /** Empty in worlds whose replica count is fixed. */
-  Optional<CountChanges> counts = Optional.empty();
+  boolean hasErraticOwners;
 
   World(SplittableRandom random, Scenario scenario, Rules rules, Trace trace) {
     this.random = random;
@@ -62,6 +59,10 @@ final class World {
     return healed;
   }
 
+  boolean hasFaults() {
+    return !healed && !isHealthy;
+  }
+
   boolean chance(int percent) {
     return random.nextInt(100) < percent;
   }
@@ -82,33 +83,41 @@ final class World {
 
   /** Returns the store ids of the members. */
   Map<NodeId, Long> stores() {
-    Map<NodeId, Long> stores = new TreeMap<>();
-    nodes.stream().filter(Node::isMember).forEach(node -> stores.put(node.id(), node.store()));
+    return stores(Node::isMember);
+  }
+
+  Map<NodeId, Long> stores(Predicate<Node> selected) {
+    Map<NodeId, Long> stores = new HashMap<>();
+    nodes.stream().filter(selected).forEach(node -> stores.put(node.id(), node.storeId().store()));
     return stores;
   }
 
+  List<SimulatedOwner> ownersOn(Node node) {
+    return chunks.stream()
+        .flatMap(chunk -> chunk.owners.stream())
+        .filter(owner -> owner.node().equals(node))
+        .toList();
+  }
+
   void stopOwnersOn(Node node) {
-    for (Chunk chunk : chunks) {
-      List.copyOf(chunk.owners).stream()
-          .filter(owner -> owner.node().equals(node))
-          .forEach(owner -> owner.stop("its node is gone"));
-    }
+    ownersOn(node).forEach(owner -> owner.stop("its node is gone"));
+  }
+
+  /** Schedules a step of a fault, unless the world is healed by then. */
+  void after(int minMillis, int maxMillis, Runnable fault) {
+    timeline.schedule(
+        random.nextInt(minMillis, maxMillis),
+        () -> "the faults proceed",
+        () -> {
+          if (!healed) {
+            fault.run();
+          }
+        });
   }
 
   /** Whether two nodes are up and connected in both directions. */
   boolean areInContact(Node one, Node other) {
     return one.isUp() && other.isUp() && network.areConnected(one.index(), other.index());
-  }
-
-  /** Whether a node can reach a majority of the cluster. */
-  boolean reachesMajority(Node node) {
-    long members = nodes.stream().filter(other -> !other.isRetired()).count();
-    long reachable = nodes.stream().filter(other -> areInContact(node, other)).count();
-    return 2 * reachable > members;
-  }
-
-  boolean hasDurableNodes() {
-    return nodes.stream().anyMatch(Node::isDurable);
   }
 
   Node node(NodeId id) {
@@ -121,11 +130,16 @@ final class World {
 
   /** Sends a request from a node to another one. */
   void ask(Node from, Node to, Supplier<String> description, Consumer<Node> request) {
+    int sentIn = log.incarnation();
     network.send(
         from.index(),
         to.index(),
         () -> from + " to " + to + ": " + description.get(),
-        () -> request.accept(to));
+        () -> {
+          if (sentIn == log.incarnation()) {
+            request.accept(to);
+          }
+        });
   }
 
   /** Sends a request from a node to one replica of a chunk. */

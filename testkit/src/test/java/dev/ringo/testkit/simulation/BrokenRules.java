@@ -1,107 +1,148 @@
 package dev.ringo.testkit.simulation;
 
-import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.Capacity;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.ConfirmedRead;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.Ownership;
-import dev.ringo.replication.Protocol.Claim;
-import dev.ringo.replication.Quorum;
+import dev.ringo.replication.Protocol;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog;
-import dev.ringo.replication.ReplicaSet;
-import dev.ringo.replication.ReplicaSetAt;
-import dev.ringo.replication.Rollover;
+import dev.ringo.replication.ReplicaTracker;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToLongFunction;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The production rules, each with one injected bug. Three further bugs cause harm too rarely to be
- * found like this: to commit entries of older epochs by counting, to go idle while a replica is
- * excused, and to read a domain with the reply of a majority. Tests of the rules cover them.
+ * The production rules, each with one injected bug. {@link MetadataScenarioTest} has a voter that
+ * forgets its vote.
  */
 enum BrokenRules implements Rules {
-  A_REPLICA_GRANTS_A_LOWER_EPOCH {
+  /** The old owner's exclusion of Z succeeds after the new owner has read that Z is in sync. */
+  A_LATE_EXCLUSION_SUCCEEDS {
     @Override
-    public ReplicaLog replicaLog() {
-      return new ReplicaLog() {
-        @Override
-        public Optional<Event> claimed(Claim claim) {
-          return claim.epoch().equals(promised())
-              ? Optional.empty()
-              : Optional.of(
-                  new Claimed(claim.replica(), claim.epoch(), claim.info(), claim.replicaSet()));
-        }
-      };
-    }
-  },
-
-  A_LEARNER_VOTES(24_700) {
-    @Override
-    public Ownership ownership(
-        Epoch epoch, ChunkInfo info, ReplicaSetAt replicas, Ownership.Effects effects) {
-      Set<ReplicaId> learners = new HashSet<>();
-      Quorum withLearners =
-          new Quorum(replicas) {
-            @Override
-            protected long reachedByMajority(
-                ReplicaSet inForce, ToLongFunction<ReplicaId> reached) {
-              Stream<ReplicaId> others =
-                  learners.stream().filter(learner -> !inForce.contains(learner));
-              long[] sorted =
-                  LongStream.concat(
-                          inForce.members().stream().mapToLong(reached), others.mapToLong(reached))
-                      .sorted()
-                      .toArray();
-              return sorted[sorted.length - inForce.majority()];
+    public Ownership ownership(ChunkState claimed, Ownership.Effects effects) {
+      var tracker =
+          new ReplicaTracker(claimed) {
+            Optional<ChunkState> afterExclusion() {
+              return undecided()
+                  .filter(it -> it.outOfSync().size() > state().outOfSync().size())
+                  .flatMap(it -> state().with(it, it.replicaCount()));
             }
           };
-      return new Ownership(epoch, info, withLearners, effects) {
+      return new Ownership(tracker, effects) {
         @Override
-        public void addLearner(ReplicaId replica) {
-          learners.add(replica);
-          super.addLearner(replica);
+        public void onState(ChunkState next) {
+          super.onState(
+              next.epoch().equals(epoch()) ? next : tracker.afterExclusion().orElse(next));
         }
       };
     }
   },
 
-  ONE_REPLICA_IS_ENOUGH_TO_COMMIT {
+  /** Z continues alone and stops. X and Y return, and elect their old log. */
+  AN_OUT_OF_SYNC_MAJORITY_IS_ELECTED {
     @Override
-    public Quorum quorum(ReplicaSetAt replicas) {
-      return new Quorum(replicas) {
+    public Ownership ownership(ChunkState claimed, Ownership.Effects effects) {
+      return new Ownership(claimed, effects) {
         @Override
-        protected long reachedByMajority(ReplicaSet inForce, ToLongFunction<ReplicaId> reached) {
-          return inForce.members().stream().mapToLong(reached).max().orElseThrow();
+        protected ChunkState electorate() {
+          return claimed.outOfSync().size() > claimed.inSync().size()
+              ? trusting(claimed, claimed.replicas())
+              : claimed;
         }
       };
     }
   },
 
-  A_MAJORITY_IS_ENOUGH_TO_COMMIT {
+  /** X and Y commit, a reader sees the entry, and Z recovers without it. */
+  A_MAJORITY_COMMITS {
     @Override
-    public Quorum quorum(ReplicaSetAt replicas) {
-      return new Quorum(replicas) {
+    public ReplicaTracker tracker(ChunkState claimed) {
+      return new ReplicaTracker(claimed) {
         @Override
-        protected boolean canCommitWithout(ReplicaId replica) {
-          return true;
+        protected long committable(ToLongFunction<ReplicaId> match) {
+          return ofMajority(required(), match);
         }
       };
     }
   },
 
-  NOBODY_SAYS_THAT_IT_WENT_ON_ALONE(5_950) {
+  /** X and Y confirm a table's read after Z has taken writes. */
+  A_MAJORITY_CONFIRMS_A_READ {
+    @Override
+    public ReplicaTracker tracker(ChunkState claimed) {
+      return new ReplicaTracker(claimed) {
+        @Override
+        protected long confirmable(ToLongFunction<ReplicaId> round) {
+          return claimed.info().isTable()
+              ? ofMajority(required(), round)
+              : super.confirmable(round);
+        }
+      };
+    }
+  },
+
+  A_MAJORITY_CONFIRMS_A_READ_TO_A_CLIENT {
+    @Override
+    public ConfirmedRead confirmedRead() {
+      return new ConfirmedRead() {
+        @Override
+        protected boolean isQuorum(List<ReplicaId> replicas, Set<ReplicaId> agreeing) {
+          return 2 * replicas.stream().filter(agreeing::contains).count() > replicas.size();
+        }
+      };
+    }
+  },
+
+  /** Z was replaced while it was absent, and returns looking complete. */
+  A_REPLACED_REPLICA_IS_TRUSTED {
+    @Override
+    public ChunkState claimed(ChunkState recorded, ReplicaLog local) {
+      return local.everCommitted() > 0 && !recorded.contains(local.self())
+          ? trusting(
+              recorded, Stream.concat(recorded.inSync().stream(), Stream.of(local.self())).toList())
+          : recorded;
+    }
+  },
+
+  AN_EXCLUSION_COUNTS_BEFORE_IT_IS_RECORDED {
+    @Override
+    public ReplicaTracker tracker(ChunkState claimed) {
+      return new ReplicaTracker(claimed) {
+        @Override
+        protected List<ReplicaId> required() {
+          return undecided().map(ChunkState.Change::inSync).orElse(state().inSync());
+        }
+      };
+    }
+  },
+
+  AN_ADMISSION_COUNTS_ONLY_ONCE_IT_IS_RECORDED {
+    @Override
+    public ReplicaTracker tracker(ChunkState claimed) {
+      return new ReplicaTracker(claimed) {
+        @Override
+        protected List<ReplicaId> required() {
+          return state().inSync();
+        }
+      };
+    }
+  },
+
+  A_REPLICA_ACCEPTS_A_LOWER_EPOCH {
     @Override
     public ReplicaLog replicaLog() {
       return new ReplicaLog() {
         @Override
-        public ReplicaSetAt replicaSet() {
-          ReplicaSetAt known = super.replicaSet();
-          return new ReplicaSetAt(known.position(), known.replicas(), LogPosition.ORIGIN);
+        public Protocol.AppendReply reply(Protocol.Append append, Capacity capacity) {
+          return append.epoch().equals(promised())
+              ? super.reply(append, capacity)
+              : new Protocol.Accepted(append.epoch(), append.end().index(), 0, capacity);
         }
       };
     }
@@ -121,40 +162,6 @@ enum BrokenRules implements Rules {
     }
   },
 
-  A_LOST_STORE_KEEPS_ITS_ID {
-    @Override
-    public boolean lossMakesNewStore() {
-      return false;
-    }
-  },
-
-  A_CREATOR_IS_PROMISED_NOTHING {
-    @Override
-    public boolean creationIsReserved() {
-      return false;
-    }
-  },
-
-  THE_PROMISE_TO_A_CREATOR_IS_FORGOTTEN(8_400) {
-    @Override
-    public boolean reservationSurvivesRestart() {
-      return false;
-    }
-  },
-
-  EVERY_OWNER_OF_A_SEALED_CHUNK_PERMITS_A_CREATION(1_750) {
-    @Override
-    public Rollover rollover(
-        Ownership ownership, Rollover.Timeouts timeouts, Rollover.Successor successor) {
-      return new Rollover(ownership, timeouts, successor) {
-        @Override
-        protected boolean mayPermit() {
-          return true;
-        }
-      };
-    }
-  },
-
   READS_ARE_NOT_CONFIRMED {
     @Override
     public boolean readsAreConfirmed() {
@@ -162,10 +169,10 @@ enum BrokenRules implements Rules {
     }
   },
 
-  A_CLIENT_ASKS_NO_OTHER_REPLICA(250) {
+  A_CLIENT_ASKS_NO_OTHER_REPLICA {
     @Override
-    public ConfirmedRead confirmedRead(boolean isOfTable) {
-      return new ConfirmedRead(isOfTable) {
+    public ConfirmedRead confirmedRead() {
+      return new ConfirmedRead() {
         @Override
         public State state() {
           return basis().isPresent() ? State.CONFIRMED : State.WAITING;
@@ -174,10 +181,10 @@ enum BrokenRules implements Rules {
     }
   },
 
-  A_CLIENT_DOES_NOT_ASK_WHICH_EPOCH_A_REPLICA_FOLLOWS(250) {
+  A_CLIENT_DOES_NOT_ASK_WHICH_EPOCH_A_REPLICA_FOLLOWS {
     @Override
-    public ConfirmedRead confirmedRead(boolean isOfTable) {
-      return new ConfirmedRead(isOfTable) {
+    public ConfirmedRead confirmedRead() {
+      return new ConfirmedRead() {
         private final Set<ReplicaId> answered = new HashSet<>();
 
         @Override
@@ -187,9 +194,32 @@ enum BrokenRules implements Rules {
 
         @Override
         public State state() {
-          return basis().filter(by -> by.replicas().hasMajority(answered)).isPresent()
+          return basis().filter(by -> answered.containsAll(by.replicas())).isPresent()
               ? State.CONFIRMED
               : State.WAITING;
+        }
+      };
+    }
+  },
+
+  A_TABLE_SKIPS_NO_VERSIONS {
+    @Override
+    public Ownership ownership(ChunkState claimed, Ownership.Effects effects) {
+      ChunkState clean =
+          new ChunkState(
+              claimed.info(),
+              claimed.epoch(),
+              0,
+              ChunkState.Status.NEW,
+              claimed.inSync(),
+              claimed.outOfSync(),
+              claimed.committed(),
+              false);
+      return new Ownership(
+          claimed.status() == ChunkState.Status.UNCLEAN ? clean : claimed, effects) {
+        @Override
+        protected ChunkState electorate() {
+          return claimed;
         }
       };
     }
@@ -202,28 +232,24 @@ enum BrokenRules implements Rules {
     }
   };
 
-  private final long firstSeed;
-
-  BrokenRules() {
-    this(1);
+  private static long ofMajority(List<ReplicaId> replicas, ToLongFunction<ReplicaId> reached) {
+    return replicas.stream()
+        .mapToLong(reached)
+        .sorted()
+        .skip((replicas.size() - 1) / 2)
+        .findFirst()
+        .orElse(0);
   }
 
-  BrokenRules(long firstSeed) {
-    this.firstSeed = firstSeed;
-  }
-
-  /**
-   * Returns the first seed of the search for a broken world. For rare bugs, it is a little below a
-   * known one, which saves thousands of worlds. After a change of the protocol, the search finds
-   * another one.
-   */
-  long firstSeed() {
-    return firstSeed;
-  }
-
-  /** None of these bugs involves a transfer, which would change the schedules of known seeds. */
-  @Override
-  public boolean transfersChunks() {
-    return false;
+  private static ChunkState trusting(ChunkState state, List<ReplicaId> inSync) {
+    return new ChunkState(
+        state.info(),
+        state.epoch(),
+        state.version(),
+        state.status(),
+        inSync,
+        state.outOfSync(),
+        LogPosition.ORIGIN,
+        state.mayHaveLostEntries());
   }
 }

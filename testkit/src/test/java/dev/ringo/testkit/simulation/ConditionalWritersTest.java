@@ -9,8 +9,6 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Competing conditional puts across seals, takeovers and network partitions. */
 @Tag("system")
@@ -40,14 +38,6 @@ final class ConditionalWritersTest {
         .hasSizeGreaterThan(50);
   }
 
-  /** A takeover discards an attempt, and its replica returns only after a forced recovery. */
-  @ParameterizedTest
-  @ValueSource(longs = {81_315, 90_389})
-  void aMergeDoesNotStoreAPutThatHasLost(long seed) {
-    assertThat(Simulation.runConditionalPuts(seed, Rules.PRODUCTION, Trace.off()).failure())
-        .isEmpty();
-  }
-
   @Test
   void twoWinIfAReadStaysValidAfterTheSeal() {
     assertTwoWin(
@@ -55,17 +45,6 @@ final class ConditionalWritersTest {
           @Override
           public Optional<PutCondition> condition(PutCondition read, long chunk) {
             return Optional.of(read.chunk() == chunk ? read : new PutCondition(chunk, 1, true));
-          }
-        });
-  }
-
-  @Test
-  void twoWinIfAnUnresolvedTailCountsAsEmpty() {
-    assertTwoWin(
-        new Rules() {
-          @Override
-          public boolean conditionsAwaitTails() {
-            return false;
           }
         });
   }

@@ -2,7 +2,13 @@ package dev.ringo.testkit.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.metadata.image.ChunkRecord;
+import dev.ringo.metadata.image.MetadataImage;
+import dev.ringo.metadata.image.MetadataRecord;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ChunkState;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -39,8 +45,24 @@ final class CountChangesTest {
     assertViolates(
         new Rules() {
           @Override
-          public boolean countIsConfirmed() {
-            return false;
+          public Optional<MetadataImage> apply(
+              MetadataRecord record, MetadataImage image, long offset) {
+            if (record instanceof ChunkRecord.ChangeReplicas proposal) {
+              ChunkState.Change stale = proposal.change();
+              ChunkInfo info = image.chunks().find(proposal.chunk()).orElseThrow().info();
+              int count = image.domains().policy(info.domain()).replicas().of(info);
+              return new ChunkRecord.ChangeReplicas(
+                      proposal.chunk(),
+                      new ChunkState.Change(
+                          stale.epoch(),
+                          stale.version(),
+                          stale.inSync(),
+                          stale.outOfSync(),
+                          stale.committed(),
+                          count))
+                  .applyTo(image, offset);
+            }
+            return record.applyTo(image, offset);
           }
         },
         "no replica is removed on a stale count");

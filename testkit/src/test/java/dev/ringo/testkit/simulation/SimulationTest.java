@@ -2,10 +2,12 @@ package dev.ringo.testkit.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.metadata.image.ClusterRecord;
+import dev.ringo.metadata.image.MetadataImage;
+import dev.ringo.metadata.image.MetadataRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,24 +48,22 @@ class SimulationTest {
 
   @ParameterizedTest
   @EnumSource(BrokenRules.class)
-  @Tag("nightly")
   void aBrokenRuleIsFound(BrokenRules rules) {
-    assertThat(
-            firstBroken(
-                rules, seed -> Simulation.runWith(world -> where(rules, world), seed, rules)))
-        .isPresent();
+    long seed = firstBroken(rules).seed();
+
+    assertThat(Simulation.run(seed, Rules.PRODUCTION, Trace.off()).failure()).isEmpty();
   }
 
-  /**
-   * Makes a node more likely to restart between two messages of a creation, to expose one of the
-   * injected bugs.
-   */
-  private static Scenario where(BrokenRules rules, Scenario world) {
-    return switch (rules) {
-      case THE_PROMISE_TO_A_CREATOR_IS_FORGOTTEN -> raceToCreate(world);
-      case EVERY_OWNER_OF_A_SEALED_CHUNK_PERMITS_A_CREATION -> earlyRollover(world, 1);
-      default -> world;
-    };
+  @Test
+  void aHealthyChunkWritesNoRecordAfterItsCreation() {
+    assertThat(LongStream.rangeClosed(1, 30).mapToObj(Simulation::runHealthy))
+        .allSatisfy(
+            report -> {
+              assertThat(report.failure()).isEmpty();
+              assertThat(report.counters().of(Counter.ENTRIES_ACKNOWLEDGED)).isPositive();
+              assertThat(report.counters().of(Counter.TAKEOVERS)).isOne();
+              assertThat(report.counters().of(Counter.CHANGES_OF_REPLICAS)).isOne();
+            });
   }
 
   @Test
@@ -101,36 +101,21 @@ class SimulationTest {
         false);
   }
 
-  private static Scenario raceToCreate(Scenario world) {
-    return new Scenario(
-        world.nodes(),
-        1,
-        1,
-        100,
-        world.network(),
-        world.persistMillis(),
-        1,
-        40,
-        10,
-        300,
-        world.movesPercent(),
-        12,
-        400,
-        0,
-        false);
-  }
-
   /**
-   * Returns the first world with a violated invariant. A world that does not settle is not enough.
+   * Returns the first world with a violated invariant. An exception, or a world that does not
+   * settle, is not enough.
    */
-  private static Optional<SimulationReport> firstBroken(
-      BrokenRules rules, LongFunction<SimulationReport> simulation) {
-    return LongStream.range(rules.firstSeed(), rules.firstSeed() + SEEDS_UNTIL_FOUND)
-        .mapToObj(simulation)
+  private static SimulationReport firstBroken(BrokenRules rules) {
+    return LongStream.rangeClosed(1, SEEDS_UNTIL_FOUND)
+        .mapToObj(seed -> Simulation.run(seed, rules, Trace.off()))
         .filter(
             report ->
-                report.failure().filter(what -> !what.startsWith("a healed world")).isPresent())
-        .findFirst();
+                report
+                    .failure()
+                    .filter(what -> !what.matches("(a healed world|java).*"))
+                    .isPresent())
+        .findFirst()
+        .orElseThrow();
   }
 
   @ParameterizedTest
@@ -138,6 +123,14 @@ class SimulationTest {
   void aStorageFaultLosesEntriesIfReplicasTrustTheirDisks(StorageFaults.Kind kind) {
     Rules trusting =
         new Rules() {
+          @Override
+          public Optional<MetadataImage> apply(
+              MetadataRecord record, MetadataImage image, long offset) {
+            return record
+                .applyTo(image, offset)
+                .map(next -> record instanceof ClusterRecord ? next.with(image.chunks()) : next);
+          }
+
           @Override
           public boolean keepsHighWaterMarks() {
             return false;
@@ -176,9 +169,8 @@ class SimulationTest {
 
   @Test
   void aFailureReportsHowToReproduceIt() {
-    BrokenRules rules = BrokenRules.ONE_REPLICA_IS_ENOUGH_TO_COMMIT;
-    SimulationReport broken =
-        firstBroken(rules, seed -> Simulation.run(seed, rules, Trace.off())).orElseThrow();
+    BrokenRules rules = BrokenRules.A_MAJORITY_COMMITS;
+    SimulationReport broken = firstBroken(rules);
     List<String> trace = new ArrayList<>();
     SimulationReport again = Simulation.run(broken.seed(), rules, Trace.to(trace::add));
     assertThat(again.failure()).isEqualTo(broken.failure());
