@@ -97,7 +97,7 @@ final class ReplicaCountIT {
     }
   }
 
-  /** Waits until each chunk is on this many nodes, and all of them vote. */
+  /** Waits until each chunk is on this many nodes, and none of them is a learner. */
   private static void awaitReplicas(String name, int count) {
     eventually(
         () ->
@@ -112,7 +112,7 @@ final class ReplicaCountIT {
                             .hasSize(count)
                             .allMatch(
                                 it ->
-                                    it.state().list().replicas().members().size() == count
+                                    it.state().list().size() == count
                                         && it.targetReplicas() == count)));
   }
 

@@ -142,7 +142,7 @@ final class ScenarioCluster implements AutoCloseable {
   }
 
   private static boolean isActive(JsonNode replica) {
-    return replica.path("voter").asBoolean() && replica.path("assigned").asBoolean();
+    return replica.path("in_sync").asBoolean() && replica.path("assigned").asBoolean();
   }
 
   NodeId awaitOwner(TestDomain domain) {

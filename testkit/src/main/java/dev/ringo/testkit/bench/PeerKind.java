@@ -21,7 +21,7 @@ enum PeerKind {
           RingoPeers.domains(
               Processes.endpoints(processes.startNodes(false)),
               IntStream.range(0, 4).mapToObj(i -> "peers-" + i).toList())),
-  /** A table. A majority of replicas confirms each get. */
+  /** A table. The in-sync replicas confirm each get. */
   RINGO_TABLES(processes -> RingoPeers.table(Processes.endpoints(processes.startNodes(false)))),
   /** Like {@link #RINGO_HTTP}, on disk. */
   RINGO_DISK(DiskPeers::ringo),

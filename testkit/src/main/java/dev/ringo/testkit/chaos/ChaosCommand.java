@@ -24,6 +24,7 @@ import picocli.CommandLine.Spec;
       "  ringo chaos",
       "  ringo chaos --minutes 10 --nodes 5",
       "  ringo chaos --tables --domains 0",
+      "  ringo chaos --data data --tables --s3 --at-once 2",
       "  ringo chaos --soak"
     })
 public final class ChaosCommand implements Callable<Integer> {

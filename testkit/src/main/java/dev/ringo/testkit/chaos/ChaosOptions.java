@@ -94,6 +94,9 @@ final class ChaosOptions {
       })
   boolean tables;
 
+  @Option(names = "--s3", description = "Also puts, deletes and gets objects through the S3 API.")
+  boolean s3;
+
   @Option(
       names = "--removals",
       description =
@@ -126,6 +129,15 @@ final class ChaosOptions {
           "Faults to inject: ${COMPLETION-CANDIDATES}; by default all that this machine"
               + " allows.")
   Set<FaultKind> kinds = EnumSet.allOf(FaultKind.class);
+
+  @Option(
+      names = "--at-once",
+      defaultValue = "1",
+      paramLabel = "N",
+      description =
+          "Nodes that each RESTART, STOP and PARTITION affects: 1, or 2 with --data and at least"
+              + " five nodes (${DEFAULT-VALUE}).")
+  int atOnce;
 
   @Option(
       names = "--every",
@@ -167,6 +179,7 @@ final class ChaosOptions {
   /** Applies {@code --soak} to the options that were not given. */
   void applySoak(Predicate<String> isGiven) {
     tables = true;
+    s3 = true;
     removals = true;
     minutes = isGiven.test("--minutes") ? minutes : 60;
     rate = isGiven.test("--rate") ? rate : 3;
@@ -194,8 +207,14 @@ final class ChaosOptions {
     if (soak && (domains == 0 || minutes < 2)) {
       return "--soak needs at least one domain and two minutes";
     }
-    if (data == null && !soak && kinds.equals(Set.of(FaultKind.INDEX))) {
-      return "--faults INDEX requires --data";
+    if (data == null && !soak && kinds.stream().allMatch(FaultKind::needsDisks)) {
+      return "the faults INDEX and POWER_CUT require --data";
+    }
+    if (soak && kinds.contains(FaultKind.POWER_CUT)) {
+      return "--soak keeps one node running, so it allows no POWER_CUT";
+    }
+    if (atOnce != 1 && (atOnce != 2 || data == null || nodes < 5)) {
+      return "--at-once must be 1, or 2 with --data and at least five nodes";
     }
     if (nodes < 3) {
       return "--nodes must be at least 3, so that a minority can fail";
@@ -204,7 +223,7 @@ final class ChaosOptions {
       return "--settle must be at least "
           + MIN_TABLE_SETTLE_SECONDS
           + " with --tables: a node may be removed a few seconds after a network partition"
-          + " heals, and a table does not survive a second failure in that time";
+          + " heals, and a second failure in that time can take the last in-sync replica";
     }
     return every < 1 || settle < 0
         ? "--every must be positive, and --settle must not be negative"

@@ -32,10 +32,7 @@ final class ChaosRun {
   private static final NodeSpec SPEC = NodeSpec.small("768m");
 
   private static final List<String> PERMANENT_LOSS_SETTINGS =
-      List.of(
-          "ringo.leave.hand-over-on-shutdown=on",
-          "ringo.replication.replace-after=10s",
-          "ringo.replication.forced-recovery-after=8s");
+      List.of("ringo.leave.hand-over-on-shutdown=on", "ringo.replication.replace-after=10s");
 
   private final ChaosOptions options;
   private final RunLog log;
@@ -89,10 +86,13 @@ final class ChaosRun {
       workloads.add(domains);
       if (options.soak) {
         ProcessNode spared = fleet.spare();
-        workloads.add(new S3Workload(options, fleet::anyS3Endpoint));
+
         workloads.add(new BackupWorkload(options, spared.gateway(), domains));
         workloads.add(new ResourceMonitor(options, spared));
       }
+    }
+    if (options.s3) {
+      workloads.add(new S3Workload(options, fleet::anyS3Endpoint));
     }
     if (options.removals) {
       for (RemovalWorkload.Removal removal : RemovalWorkload.Removal.values()) {

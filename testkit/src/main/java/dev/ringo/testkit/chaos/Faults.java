@@ -1,5 +1,6 @@
 package dev.ringo.testkit.chaos;
 
+import dev.ringo.ring.NodeId;
 import dev.ringo.testkit.harness.ProcessHarness;
 import dev.ringo.testkit.harness.ProcessNode;
 import dev.ringo.testkit.harness.RunLog;
@@ -23,6 +24,9 @@ final class Faults {
 
   private static final int MAX_DOWN_SECONDS = 6;
 
+  /** Added to a fault of several nodes, so that the others also serve and repair without them. */
+  private static final int MAX_EXTRA_SECONDS = 25;
+
   /** The longest time that a fault waits for the cluster to recover from the previous one. */
   private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(5);
 
@@ -34,6 +38,7 @@ final class Faults {
   private final RunLog log;
   private final Random random;
   private final int size;
+  private final int atOnce;
 
   /** The parent of the nodes' directories; empty for nodes in memory. */
   private final Optional<Path> data;
@@ -68,11 +73,12 @@ final class Faults {
     this.takesTurns = options.soak;
     // A JOIN fault temporarily adds one node.
     this.size = options.nodes;
+    this.atOnce = options.atOnce;
     this.data = Optional.ofNullable(options.data);
     this.kinds =
         options.kinds.stream()
             .filter(kind -> kind != FaultKind.PARTITION || cluster.canPartition())
-            .filter(kind -> kind != FaultKind.INDEX || data.isPresent())
+            .filter(kind -> !kind.needsDisks() || data.isPresent())
             .toList();
   }
 
@@ -102,11 +108,17 @@ final class Faults {
       return false;
     }
     next = Optional.empty();
-    ProcessNode node = fleet.any();
+    List<ProcessNode> targets =
+        fleet.any(
+            switch (kind) {
+              case RESTART, STOP, PARTITION -> atOnce;
+              case POWER_CUT -> nodes;
+              default -> 1;
+            });
     workloads.forEach(work -> work.gaps.fault(kind.name()));
     done.merge(kind, 1, Integer::sum);
-    log.info(kind + ": " + kind.description() + (kind == FaultKind.JOIN ? "" : ", " + node));
-    begin(kind, node);
+    log.info(kind + ": " + kind.description() + (kind == FaultKind.JOIN ? "" : ", " + targets));
+    begin(kind, targets);
     return true;
   }
 
@@ -123,19 +135,26 @@ final class Faults {
     return kinds.stream().filter(kind -> !done.containsKey(kind)).toList();
   }
 
-  private void begin(FaultKind kind, ProcessNode node) {
+  private void begin(FaultKind kind, List<ProcessNode> targets) {
+    ProcessNode node = targets.get(0);
+    List<NodeId> ids = targets.stream().map(ProcessNode::id).toList();
+    int extra = targets.size() > 1 ? random.nextInt(MAX_EXTRA_SECONDS) : 0;
     switch (kind) {
       case RESTART -> {
-        fleet.kill(node);
-        later(random.nextInt(MAX_DOWN_SECONDS), () -> fleet.restart(node.id()));
+        fleet.kill(targets);
+        later(extra + random.nextInt(MAX_DOWN_SECONDS), () -> fleet.restart(ids));
+      }
+      case POWER_CUT -> {
+        fleet.kill(targets);
+        restorePower(ids, MAX_FAULT_SECONDS + extra);
       }
       case INDEX -> {
-        fleet.kill(node);
+        fleet.kill(targets);
         damageIndex(node);
-        fleet.restart(node.id());
+        fleet.restart(ids);
       }
       case REPLACE -> {
-        fleet.kill(node);
+        fleet.kill(targets);
         later(
             random.nextInt(MAX_DOWN_SECONDS),
             () -> {
@@ -158,16 +177,27 @@ final class Faults {
       }
       case STOP -> {
         fleet.markDown();
-        node.stop();
-        later(1 + random.nextInt(MAX_FAULT_SECONDS), () -> resume(node));
+        targets.forEach(ProcessNode::stop);
+        later(1 + extra + random.nextInt(MAX_FAULT_SECONDS), () -> resume(targets));
       }
       case PARTITION -> {
         fleet.markDown();
         List<ProcessNode> others =
-            fleet.nodes().stream().filter(other -> !other.equals(node)).toList();
-        cluster.partition(List.of(node), others);
-        later(1 + random.nextInt(MAX_FAULT_SECONDS), this::heal);
+            fleet.nodes().stream().filter(other -> !targets.contains(other)).toList();
+        cluster.partition(targets, others);
+        later(1 + extra + random.nextInt(MAX_FAULT_SECONDS), this::heal);
       }
+    }
+  }
+
+  /** Restarts all nodes. Every other time, as many as the voters can spare start only later. */
+  private void restorePower(List<NodeId> ids, int delaySeconds) {
+    if (done.get(FaultKind.POWER_CUT) % 2 == 0) {
+      fleet.restart(ids);
+    } else {
+      int late = ids.size() >= 5 ? 2 : 1;
+      fleet.restart(ids.subList(late, ids.size()));
+      later(delaySeconds, () -> fleet.restart(ids.subList(0, late)));
     }
   }
 
@@ -197,9 +227,9 @@ final class Faults {
     }
   }
 
-  private void resume(ProcessNode node) {
-    log.info("SIGCONT, " + node);
-    node.resume();
+  private void resume(List<ProcessNode> nodes) {
+    log.info("SIGCONT, " + nodes);
+    nodes.forEach(ProcessNode::resume);
     fleet.markUp();
   }
 

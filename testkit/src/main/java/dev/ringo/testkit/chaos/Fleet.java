@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -22,7 +23,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
@@ -61,7 +61,7 @@ final class Fleet {
     this.spec = spec;
     this.random = random;
     this.settleNanos = Duration.ofSeconds(options.settle).toNanos();
-    this.servesS3 = options.soak;
+    this.servesS3 = options.s3;
     this.log = log;
   }
 
@@ -80,11 +80,15 @@ final class Fleet {
     return spec.withId(id).withSettings(settings.toArray(String[]::new));
   }
 
-  /** Returns the S3 endpoint of a random node. Thread-safe. */
-  URI anyS3Endpoint() {
-    List<ProcessNode> running = cluster.nodes();
-    ProcessNode node = running.get(ThreadLocalRandom.current().nextInt(running.size()));
-    return URI.create("http://" + node.gateway().getHost() + ":" + s3Ports.get(node.id()));
+  /** Returns the S3 endpoint of a random node, if any is running. Thread-safe. */
+  Optional<URI> anyS3Endpoint() {
+    List<ProcessNode> running = new ArrayList<>(cluster.nodes());
+    Collections.shuffle(running);
+    return running.stream()
+        .findFirst()
+        .map(
+            node ->
+                URI.create("http://" + node.gateway().getHost() + ":" + s3Ports.get(node.id())));
   }
 
   private NodeId newId() {
@@ -97,7 +101,7 @@ final class Fleet {
     return List.copyOf(nodes);
   }
 
-  /** Whether a fault may begin. Ringo does not promise to survive more than one at a time. */
+  /** Whether a fault may begin. The replicas need time to get in sync after the last one. */
   boolean isSettled() {
     return settledAt.isPresent() && System.nanoTime() - settledAt.getAsLong() >= 0;
   }
@@ -117,17 +121,20 @@ final class Fleet {
     return spared.get();
   }
 
-  /** Returns the target of a fault. */
-  ProcessNode any() {
+  /** Returns the targets of a fault, in random order. */
+  List<ProcessNode> any(int count) {
     List<ProcessNode> targets = new ArrayList<>(nodes);
     spared.ifPresent(targets::remove);
-    return targets.get(random.nextInt(targets.size()));
+    Collections.shuffle(targets, random);
+    return targets.subList(0, count);
   }
 
-  void kill(ProcessNode node) {
-    nodes.remove(node);
+  /** Suspends the nodes first, so that none reacts to the exit of another. */
+  void kill(List<ProcessNode> targets) {
+    nodes.removeAll(targets);
     markDown();
-    node.kill();
+    targets.forEach(ProcessNode::stop);
+    targets.forEach(ProcessNode::kill);
   }
 
   void leave(ProcessNode node) {
@@ -195,26 +202,27 @@ final class Fleet {
   }
 
   boolean startNew() {
-    return start(newId());
+    return start(List.of(newId()));
   }
 
-  /** Restarts a node with its former id. */
-  void restart(NodeId id) {
+  /** Restarts nodes with their former ids, together, as each may need the others for a majority. */
+  void restart(List<NodeId> ids) {
     markDown();
-    if (start(id)) {
+    if (start(ids)) {
       markUp();
     }
   }
 
-  private boolean start(NodeId id) {
+  private boolean start(List<NodeId> ids) {
     try {
-      ProcessNode node = cluster.start(specOf(id));
-      nodes.add(node);
-      log.info("started " + node);
+      for (ProcessNode node : cluster.start(ids.stream().map(this::specOf).toList())) {
+        nodes.add(node);
+        log.info("started " + node);
+      }
       return true;
     } catch (IllegalStateException e) {
-      problem("node " + id + " could not be started: " + e.getMessage());
-      missing.add(id);
+      problem(ids + " could not be started: " + e.getMessage());
+      missing.addAll(ids);
       return false;
     }
   }
@@ -236,7 +244,9 @@ final class Fleet {
     }
     List<NodeId> toRestart = List.copyOf(missing);
     missing.clear();
-    toRestart.forEach(this::restart);
+    if (!toRestart.isEmpty()) {
+      restart(toRestart);
+    }
   }
 
   /** Records a finding that fails the run. */

@@ -45,6 +45,7 @@ final class Members implements AutoCloseable {
 
   private ApplicationMember join() {
     for (int i = 0; i < MAX_JOINS; i++) {
+      Awaitility.await("a running node").atMost(TIMEOUT).until(() -> !cluster.nodes().isEmpty());
       ApplicationMember member = ApplicationMember.join(settings.withFallback(cluster.joining()));
       CompletableFuture<Boolean> found = member.client().awaitNodes(TIMEOUT).toCompletableFuture();
       Awaitility.await()

@@ -53,7 +53,7 @@ final class S3Workload extends Workload {
   private static final int INLINE_BYTES = 300;
   private static final int MAX_VIOLATIONS = 20;
 
-  private final Supplier<URI> endpoints;
+  private final Supplier<Optional<URI>> endpoints;
   private final GatewayTransport transport = new GatewayTransport(Optional.empty(), TIMEOUT);
   private final RequestSigner signer = new RequestSigner("chaos", "tokens-are-off");
 
@@ -63,7 +63,7 @@ final class S3Workload extends Workload {
   private final List<String> violations = new CopyOnWriteArrayList<>();
   private int writes;
 
-  S3Workload(ChaosOptions options, Supplier<URI> endpoints) {
+  S3Workload(ChaosOptions options, Supplier<Optional<URI>> endpoints) {
     super(options);
     this.endpoints = endpoints;
   }
@@ -138,7 +138,10 @@ final class S3Workload extends Workload {
 
   /** Sends a request once, to a random node. */
   private Optional<Reply> send(String method, String suffix, String content) {
-    URI endpoint = endpoints.get();
+    return endpoints.get().flatMap(endpoint -> send(endpoint, method, suffix, content));
+  }
+
+  private Optional<Reply> send(URI endpoint, String method, String suffix, String content) {
     String path = "/" + BUCKET + suffix;
     byte[] body = content.getBytes(StandardCharsets.US_ASCII);
     GatewayRequest request = GatewayRequest.of(method, path);

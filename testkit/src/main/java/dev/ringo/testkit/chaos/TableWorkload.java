@@ -126,9 +126,7 @@ final class TableWorkload extends Workload {
     return history.size() > MAX_OPERATIONS;
   }
 
-  /**
-   * Whether replicas may be lost. A partition without a majority of its replicas stays unavailable.
-   */
+  /** Whether replicas may be lost. A partition without an in-sync replica stays unavailable. */
   @Override
   boolean toleratesLoss(int nodes) {
     RingoClient client = members.client(0);

@@ -82,7 +82,7 @@ abstract class Workload implements AutoCloseable {
     gaps.longest()
         .forEach(
             (fault, gap) ->
-                text.append(String.format("%n         %-8s %,d ms", fault, gap.toMillis())));
+                text.append(String.format("%n         %-9s %,d ms", fault, gap.toMillis())));
     unavailable.forEach(
         (name, asked) ->
             text.append("\nUNAVAILABLE at the end: " + unit + " " + name + ", " + asked));

@@ -32,6 +32,16 @@ final class ChaosIT {
         data.toString());
   }
 
+  @Test
+  @Tag("nightly")
+  void nothingIsLostInPowerCutsAndFaultsOfTwoNodes(@TempDir Path data) {
+    assertGuaranteesHold(
+        "chaos-two-of-five",
+        "--tables --s3 --at-once 2 --faults RESTART,STOP,PARTITION,POWER_CUT --minutes 5",
+        "--data",
+        data.toString());
+  }
+
   private static void assertGuaranteesHold(String name, String options, String... more) {
     List<String> arguments = new ArrayList<>(List.of(options.split(" ")));
     arguments.addAll(List.of(more));
@@ -58,6 +68,7 @@ final class ChaosIT {
     command.setErr(new PrintWriter(printed, true));
     assertThat(command.execute("--rate", "0")).isEqualTo(2);
     assertThat(command.execute("--domains", "0")).isEqualTo(2);
+    assertThat(command.execute("--at-once", "2")).isEqualTo(2);
     assertThat(command.execute("--tables", "--settle", "9")).isEqualTo(2);
     assertThat(printed.toString())
         .contains("--rate must be positive", "or 0 with --tables", "--settle must be at least 10");

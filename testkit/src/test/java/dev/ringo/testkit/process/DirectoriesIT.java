@@ -56,10 +56,10 @@ final class DirectoriesIT {
       empty(data.resolve(nodes.get(1).id().toString()));
       putAll(client);
       ProcessNode emptied = cluster.start(spec.withId(nodes.get(1).id()));
-      Awaitility.await("the emptied node has a whole replica that counts")
+      Awaitility.await("the emptied node has a replica that is in sync")
           .atMost(AWAIT_TIMEOUT)
           .ignoreExceptionsInstanceOf(IOException.class)
-          .until(() -> HeldReplicas.completeVoters(cluster, 3).contains(emptied));
+          .until(() -> HeldReplicas.inSync(cluster, 3).contains(emptied));
       nodes.get(2).kill();
       putAll(client);
       IntStream.range(0, KEYS).forEach(key -> assertThat(client.get("key" + key)).isPresent());

@@ -64,7 +64,7 @@ final class ErasureIT {
         String person = "person-" + round + "@example.com";
         put(client, cluster.nodes(), person, round);
         Path before = proof(cluster.nodes().get(0), "");
-        // The replicas of the last victim have to vote before another node is killed.
+        // The replicas of the last victim have to be in sync before another node is killed.
         cluster.awaitHealthy();
         ProcessNode victim = cluster.nodes().get(random.nextInt(3));
         ProcessNode gateway =

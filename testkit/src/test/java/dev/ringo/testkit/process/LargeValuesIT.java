@@ -121,7 +121,7 @@ final class LargeValuesIT {
           .ignoreExceptionsInstanceOf(UncheckedIOException.class)
           .until(() -> completeBlobsOf(back) == CONNECTIONS);
       assertThat(chunksOf(back)).as("chunks, by the lengths of their values").isGreaterThan(3);
-      // A new replica has its values before it votes.
+      // A new replica has its values before it is in sync.
       cluster.awaitHealthy();
       nodes.get(1).kill();
 

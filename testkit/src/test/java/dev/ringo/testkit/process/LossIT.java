@@ -31,6 +31,7 @@ final class LossIT {
 
   private static final String DOMAIN = "loss";
   private static final int ENTRIES = 200;
+  private static final NodeSpec SPEC = NodeSpec.SMALL.withSettings(HeldReplicas.STAY_IN_SYNC);
 
   /** Allows for a machine under any load. The test prints the actual time. */
   private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(10);
@@ -41,7 +42,7 @@ final class LossIT {
   @Test
   void acknowledgedWritesSurviveWhileOneReplicaRemains() throws Exception {
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "loss"))) {
-      cluster.start(5, NodeSpec.SMALL);
+      cluster.start(5, SPEC);
       GatewayClient client = GatewayClient.of(cluster, DOMAIN, history, AWAIT_TIMEOUT);
       client.create();
       for (int i = 0; i < ENTRIES; i++) {
@@ -53,11 +54,9 @@ final class LossIT {
       long both = System.nanoTime();
       holders.get(0).kill();
       holders.get(1).kill();
-
-      // A firewall can fake both exits, so reads are incomplete until the nodes are replaced.
-      cluster.start(List.of(again(holders.get(0)), again(holders.get(1))));
-      report("the owner's node and another with a replica killed and restarted", both, client);
+      report("the owner's node and another with a replica killed simultaneously", both, client);
       checkAll(client);
+      cluster.start(List.of(again(holders.get(0)), again(holders.get(1))));
 
       holders(cluster);
       long first = System.nanoTime();
@@ -92,7 +91,7 @@ final class LossIT {
   }
 
   private static NodeSpec again(ProcessNode node) {
-    return NodeSpec.SMALL.withId(node.id());
+    return SPEC.withId(node.id());
   }
 
   private void putAndGet(GatewayClient client) {
@@ -114,12 +113,12 @@ final class LossIT {
     assertThat(DomainChecker.check(history).violations()).isEmpty();
   }
 
-  /** Returns the nodes with complete replicas that vote, beginning with the owner's. */
+  /** Returns the nodes with in-sync replicas, beginning with the owner's. */
   private List<ProcessNode> holders(ProcessHarness cluster) {
     return Awaitility.await("three complete replicas")
         .atMost(AWAIT_TIMEOUT)
         .ignoreExceptionsInstanceOf(IOException.class)
-        .until(() -> HeldReplicas.completeVoters(cluster, 3), holders -> holders.size() == 3);
+        .until(() -> HeldReplicas.inSync(cluster, 3), holders -> holders.size() == 3);
   }
 
   private ProcessNode owner(ProcessHarness cluster) {

@@ -86,8 +86,7 @@ final class LostNodesIT {
   @Test
   void ofTwoNodesOnlyTheVoterContinuesAlone() throws Exception {
     try (ProcessHarness harness = ProcessHarness.onLoopback(Path.of("target", "one-of-two"))) {
-      NodeSpec onDisk =
-          NodeSpec.SMALL.withData(data).withSettings("ringo.replication.forced-recovery-after=5s");
+      NodeSpec onDisk = NodeSpec.SMALL.withData(data);
       List<ProcessNode> nodes = harness.start(2, onDisk);
       ProcessNode voter = nodes.get(0);
       create(voter, 1);
@@ -103,6 +102,7 @@ final class LostNodesIT {
       voter.stop();
       awaitStatus(other, 1, "1 of 2 answer");
       assertThat(put(other, "unsure")).isNotEqualTo(200);
+      assertThat(get(other, "before?single")).isEqualTo("before");
       voter.resume();
       awaitPut(other, "resumed");
       awaitStatus(voter, 0, "ok");

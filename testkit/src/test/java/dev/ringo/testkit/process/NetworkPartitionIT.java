@@ -3,6 +3,7 @@ package dev.ringo.testkit.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.jr.ob.JSON;
 import com.typesafe.config.ConfigFactory;
@@ -28,7 +29,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -85,16 +85,6 @@ final class NetworkPartitionIT {
         harness.partition(nodes.subList(0, 2), nodes.subList(2, NODES));
       }
     },
-    /** Nodes 0 and 1 are isolated, and lose their links to node 2 first. */
-    LINK_BY_LINK {
-      @Override
-      void begin(ProcessHarness harness, List<ProcessNode> nodes) throws InterruptedException {
-        harness.partition(nodes.subList(0, 2), nodes.subList(2, 3));
-        // The nodes have to notice the first broken links before the others break.
-        TimeUnit.SECONDS.sleep(3);
-        harness.partition(nodes.subList(0, 2), nodes.subList(3, NODES));
-      }
-    },
     /** No side has a majority. */
     IN_THREE {
       @Override
@@ -130,8 +120,7 @@ final class NetworkPartitionIT {
       }
     };
 
-    abstract void begin(ProcessHarness harness, List<ProcessNode> nodes)
-        throws InterruptedException;
+    abstract void begin(ProcessHarness harness, List<ProcessNode> nodes);
   }
 
   private final HttpClient http = HttpClient.newHttpClient();
@@ -157,7 +146,7 @@ final class NetworkPartitionIT {
         int writer = i;
         writing.add(writers.submit(() -> write(writer, nodes.get(writer).gateway())));
       }
-      for (Partition partition : EnumSet.complementOf(EnumSet.of(Partition.LINK_BY_LINK))) {
+      for (Partition partition : Partition.values()) {
         partitionAndHeal(partition, harness, nodes);
       }
       isOver.set(true);
@@ -180,16 +169,19 @@ final class NetworkPartitionIT {
     }
   }
 
-  /** The chunks with two replicas on nodes 0 and 1 acknowledge puts that node 2 never receives. */
+  /**
+   * Two replicas of each chunk are isolated: first while the third is out of sync, then in sync.
+   */
   @Test
-  void domainsContinueDuringALongPartitionAndKeepTheirOrder(@TempDir Path data) throws Exception {
+  void domainsContinueOnlyFromAnInSyncReplicaAndKeepTheirOrder(@TempDir Path data)
+      throws Exception {
     ExecutorService clients = Executors.newCachedThreadPool();
     try (ProcessHarness harness = ProcessHarness.inNamespaces(Path.of("target", "long-cut"))) {
       assumeTrue(harness.canPartition(), "support for network partitions");
-      // The partition outlasts this timeout, as one of 75 s does the default.
-      String timeout = "ringo.replication.forced-recovery-after=3s";
+
       List<ProcessNode> nodes =
-          harness.start(NODES, NodeSpec.SMALL.withData(data).withSettings(timeout));
+          harness.start(
+              NODES, NodeSpec.SMALL.withData(data).withSettings(HeldReplicas.STAY_IN_SYNC));
       DomainHistory history = new DomainHistory();
       List<String> domains = List.of(domainOn(nodes, 0, 1, 2), domainOn(nodes, 1, 0, 2));
       List<Future<?>> load = new ArrayList<>();
@@ -205,7 +197,15 @@ final class NetworkPartitionIT {
       harness.awaitHealthy();
       Awaitility.await("load").atMost(LIMIT).until(() -> history.size() > 100);
 
-      Partition.LINK_BY_LINK.begin(harness, nodes);
+      harness.partition(nodes.subList(0, 2), nodes.subList(2, 3));
+      for (String domain : domains) {
+        assertThat(putOne(clientOf(nodes.get(0), domain, history, LIMIT))).isTrue();
+      }
+      Partition.IN_TWO.begin(harness, nodes);
+      assertOffline(nodes, domains, history);
+      heal(harness, nodes);
+
+      Partition.IN_TWO.begin(harness, nodes);
       long cut = System.nanoTime();
       for (String domain : domains) {
         GatewayClient client = clientOf(nodes.get(4), domain, history, BRIEF);
@@ -214,16 +214,11 @@ final class NetworkPartitionIT {
       System.out.printf("puts resumed after %.1f s%n", (System.nanoTime() - cut) / 1e9);
       TimeUnit.NANOSECONDS.sleep(cut + PARTITION_DURATION.toNanos() - System.nanoTime());
       for (String domain : domains) {
-        URI absent = nodes.get(4).gateway().resolve("/mon/data/" + domain + "/absent");
-        assertThat(send(HttpRequest.newBuilder(absent).build()))
-            .contains(nodes.get(0).id().toString());
+        GatewayClient client = clientOf(nodes.get(4), domain, history, HEALED);
+        assertThat(client.get("k")).isPresent();
+        assertThat(client.get("absent")).contains(List.of());
       }
-
-      harness.heal();
-      Awaitility.await("one cluster")
-          .atMost(HEALED)
-          .until(() -> nodes.stream().allMatch(this::reachesAll));
-      harness.awaitHealthy();
+      heal(harness, nodes);
       isOver.set(true);
       for (Future<?> client : load) {
         client.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
@@ -238,6 +233,36 @@ final class NetworkPartitionIT {
       isOver.set(true);
       clients.shutdownNow();
     }
+  }
+
+  /** Checks that the majority refuses the domains, and names them and the isolated nodes. */
+  private void assertOffline(List<ProcessNode> nodes, List<String> domains, DomainHistory history) {
+    ProcessNode gateway = nodes.get(4);
+    Awaitility.await()
+        .atMost(LIMIT)
+        .pollInterval(Duration.ofSeconds(1))
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .untilAsserted(
+            () -> {
+              JsonNode health = gateway.get("/mon/ring/health");
+              assertThat(health.path("state").asText()).isEqualTo("some domains unavailable");
+              assertThat(health.path("offline").toString())
+                  .contains(domains)
+                  .contains(nodes.get(0).id().toString(), nodes.get(1).id().toString());
+            });
+    for (String domain : domains) {
+      GatewayClient client = clientOf(gateway, domain, history, BRIEF);
+      assertThat(putOne(client)).isFalse();
+      assertThat(client.get("absent")).isEmpty();
+    }
+  }
+
+  private void heal(ProcessHarness harness, List<ProcessNode> nodes) {
+    harness.heal();
+    Awaitility.await("one cluster")
+        .atMost(HEALED)
+        .until(() -> nodes.stream().allMatch(this::reachesAll));
+    harness.awaitHealthy();
   }
 
   /** Each side finds proof that the other has exited. The isolated node is the leader. */

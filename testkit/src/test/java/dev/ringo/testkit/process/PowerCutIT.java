@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** All nodes are killed, and all but the leader start again. No operator acts. */
+/**
+ * All nodes are killed, and a majority starts again, if possible without the leader. No operator
+ * acts.
+ */
 @Tag("system")
 final class PowerCutIT {
   private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -42,7 +45,7 @@ final class PowerCutIT {
   @Test
   void twoOfThreeServeAtNewAddressesAndRefuseTheThirdOnceItIsForgotten() throws Exception {
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "power-cut-3"))) {
-      NodeSpec off = cutPower(cluster, 3, cluster::changeAddresses);
+      NodeSpec off = cutPower(cluster, 3, cluster::changeAddresses).get(0);
       NodeId id = off.id().orElseThrow();
       Map<Path, Long> replicas = replicasOf(id);
       ProcessNode running = cluster.nodes().get(0);
@@ -68,29 +71,40 @@ final class PowerCutIT {
   }
 
   @Test
-  void fourOfFiveServe() throws Exception {
+  void threeOfFiveServe() throws Exception {
     try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "power-cut-5"))) {
       cutPower(cluster, 5, () -> {});
     }
   }
 
-  /** Checks that no request fails once the nodes are ready. Returns the node that stays off. */
-  private NodeSpec cutPower(ProcessHarness cluster, int count, Runnable whileOff) throws Exception {
+  @Test
+  void aSingleNodeServesAgain() throws Exception {
+    try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "power-cut-1"))) {
+      cutPower(cluster, 1, () -> {});
+    }
+  }
+
+  /** Checks that no request fails once the nodes are ready. Returns the nodes that stay off. */
+  private List<NodeSpec> cutPower(ProcessHarness cluster, int count, Runnable whileOff)
+      throws Exception {
     List<NodeSpec> specs =
         new ArrayList<>(
             Stream.generate(NodeId::random)
                 .limit(count)
-                .map(NodeSpec.SMALL.withData(data)::withId)
+                .map(NodeSpec.SMALL.withData(data).withSettings(HeldReplicas.STAY_IN_SYNC)::withId)
                 .toList());
-    specs.set(1, specs.get(1).withSettings("ringo.http.s3.port=" + s3Port));
+    int off = count / 2;
+    specs.set(
+        off,
+        specs.get(off).withSettings(HeldReplicas.STAY_IN_SYNC, "ringo.http.s3.port=" + s3Port));
     List<ProcessNode> nodes = cluster.start(specs);
     cluster.awaitHealthy();
-    write(nodes.get(1), "before");
+    write(nodes.get(off), "before");
 
     nodes.forEach(ProcessNode::stop);
     nodes.forEach(ProcessNode::kill);
     whileOff.run();
-    ProcessNode node = cluster.start(specs.subList(1, count)).get(0);
+    ProcessNode node = cluster.start(specs.subList(off, count)).get(0);
 
     write(node, "after");
     for (int i = 0; i < BUCKETS; i++) {
@@ -103,7 +117,7 @@ final class PowerCutIT {
     assertThat(send(node.gateway(), "GET", "/mon/data/before/key", ""))
         .isEqualTo("6 ok before5 ok after");
     assertThat(send(node.gateway(), "GET", "/mon/table/before-map/key", "")).isEqualTo("before");
-    return specs.get(0);
+    return specs.subList(0, off);
   }
 
   /** Creates buckets, a domain and a table, each with a value. */
