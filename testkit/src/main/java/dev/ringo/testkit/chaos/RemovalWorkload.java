@@ -195,6 +195,9 @@ final class RemovalWorkload extends Workload {
   /** Sends a request once, to a random node. Returns the body of a complete 200 reply. */
   private Optional<String> send(GatewayRequest request) {
     List<ProcessNode> nodes = cluster.nodes();
+    if (nodes.isEmpty()) {
+      return Optional.empty();
+    }
     URI gateway = nodes.get(ThreadLocalRandom.current().nextInt(nodes.size())).gateway();
     try (GatewayResponse response = transport.send(gateway, request, TIMEOUT)) {
       String body = new String(response.readAllBytes(), StandardCharsets.ISO_8859_1);

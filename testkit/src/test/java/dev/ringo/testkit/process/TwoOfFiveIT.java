@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.ringo.node.Main;
 import dev.ringo.reader.DomainReader;
 import dev.ringo.ring.NodeId;
+import dev.ringo.testkit.harness.DiskFaults;
 import dev.ringo.testkit.harness.FreePorts;
 import dev.ringo.testkit.harness.InParallel;
 import dev.ringo.testkit.harness.NodeSpec;
@@ -79,6 +80,7 @@ final class TwoOfFiveIT {
   }
 
   @TempDir private Path root;
+  private DiskFaults disks;
 
   private final Map<NodeId, Integer> s3Ports = new ConcurrentHashMap<>();
 
@@ -96,6 +98,7 @@ final class TwoOfFiveIT {
   void everythingWorksAfterTwoNodesAreKilledFallSilentOrLoseTheirDisks() throws Exception {
     try (cluster;
         load) {
+      disks = new DiskFaults(root);
       healthy = cluster.start(Stream.generate(NodeId::random).limit(5).map(this::specOf).toList());
       cluster.awaitHealthy();
       startLoad();
@@ -107,7 +110,7 @@ final class TwoOfFiveIT {
       loseTwo("silent", ProcessNode::stop).forEach(ProcessNode::resume);
       awaitReturn();
 
-      // EIO
+      loseTwo("eio", node -> disks.fail(root.resolve(node.id().toString())));
       awaitThreeReplicas(any -> true);
       load.finish();
     }
@@ -126,7 +129,8 @@ final class TwoOfFiveIT {
       settings.add(HeldReplicas.STAY_IN_SYNC);
       settings.add("akka.cluster.failure-detector.acceptable-heartbeat-pause=12s");
     }
-    return NodeSpec.SMALL.withData(root).withId(id).withSettings(settings.toArray(String[]::new));
+    return disks.injectInto(
+        NodeSpec.SMALL.withData(root).withId(id).withSettings(settings.toArray(String[]::new)));
   }
 
   /** Half of the buckets stay idle. */
