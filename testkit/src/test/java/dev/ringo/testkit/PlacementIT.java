@@ -2,6 +2,7 @@ package dev.ringo.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.replica.LocalReplicaInventory;
@@ -53,8 +54,7 @@ final class PlacementIT {
       Awaitility.await()
           .atMost(TIMEOUT)
           .until(
-              () -> health(cluster).summary(),
-              it -> it.endsWith("no majority of nodes or replicas: a."));
+              () -> health(cluster).summary(), it -> it.endsWith("no majority of the nodes: a."));
       List.of("b", "c", "c").forEach(zone -> cluster.add("ringo.store.zone=" + zone));
       awaitRings(cluster, ring -> ring.nodes().size() == 6);
       List<Future<?>> writers = new ArrayList<>();
@@ -64,7 +64,18 @@ final class PlacementIT {
         writers.add(threads.submit(() -> write(client(cluster, domain), domain)));
       }
       awaitMorePuts();
-      Awaitility.await("no zone to have two replicas of a chunk")
+      Awaitility.await("each chunk to be in sync in all zones")
+          .atMost(TIMEOUT)
+          .untilAsserted(
+              () ->
+                  assertThat(Catalog.get(cluster.system(2)).states().all().values())
+                      .isNotEmpty()
+                      .allSatisfy(
+                          chunk ->
+                              assertThat(chunk.inSync())
+                                  .extracting(it -> cluster.indexOf(it.node()) / 2)
+                                  .contains(0, 1, 2)));
+      Awaitility.await("no zone to be critical")
           .atMost(TIMEOUT)
           .until(
               () -> health(cluster),

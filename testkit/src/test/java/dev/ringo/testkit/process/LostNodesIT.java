@@ -63,10 +63,7 @@ final class LostNodesIT {
       // Nodes count as missing later than they stop answering.
       Awaitility.await()
           .atMost(LIMIT)
-          .untilAsserted(
-              () ->
-                  assertThat(forget(lost, left))
-                      .contains("as a majority of their replicas are lost: 1"));
+          .untilAsserted(() -> assertThat(forget(lost, left)).contains("Nothing has been changed"));
       assertThat(forget(lost, left, "--yes")).contains("The cluster continues without them.");
       awaitPut(left, "alone");
       assertThat(get(left, "before")).isEqualTo("6 ok before");

@@ -246,8 +246,8 @@ final class NetworkPartitionIT {
             () -> {
               JsonNode health = gateway.get("/mon/ring/health");
               assertThat(health.path("state").asText()).isEqualTo("some domains unavailable");
-              assertThat(health.path("offline").toString())
-                  .contains(domains)
+              assertThat(health.path("unavailable_domains").toString()).contains(domains);
+              assertThat(health.path("awaited_nodes").toString())
                   .contains(nodes.get(0).id().toString(), nodes.get(1).id().toString());
             });
     for (String domain : domains) {
