@@ -799,6 +799,26 @@ paths:
             text/plain: {}
         default:
           $ref: '#/components/responses/Error'
+  /mon/ring/accept-loss:
+    post:
+      summary: Makes the offline chunks of a domain or table continue from replicas that are out of sync
+      description: >-
+        /mon/ring/health lists the names in unavailable_domains and unavailable_tables. Acknowledged
+        writes may be lost.
+      parameters:
+        - $ref: '#/components/parameters/command'
+        - name: name
+          in: query
+          required: true
+          schema:
+            type: string
+      responses:
+        '202':
+          description: The number of chunks
+          content:
+            text/plain: {}
+        default:
+          $ref: '#/components/responses/Error'
   /mon/ring/clock:
     get:
       summary: Returns the cluster's time, and whether it is trusted
@@ -1436,7 +1456,7 @@ components:
     command:
       in: header
       name: Ringo-Command
-      description: 'leave, forget, scrub or confirm'
+      description: 'leave, forget, accept-loss, scrub or confirm'
       schema:
         type: string
   responses:

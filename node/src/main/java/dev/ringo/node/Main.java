@@ -75,7 +75,7 @@ public final class Main {
   private static final List<String> NAMES =
       List.of(
           ("start start-nodes create-node invite config create replicas retention delete put get head versions ls keys status"
-                  + " erase erasures prove check-proof ring leave forget confirm-recovery scrub clock domains table token cat tail import export"
+                  + " erase erasures prove check-proof ring leave forget accept-loss confirm-recovery scrub clock domains table token cat tail import export"
                   + " backup backups verify-backup restore salvage verify info completion")
               .split(" ", -1));
 
@@ -141,6 +141,7 @@ public final class Main {
       case "replicas" -> method(ReplicasCommand.class, name);
       case "versions" -> method(Versions.class, name);
       case "retention", "clock" -> method(RetentionCommands.class, name);
+      case "accept-loss" -> method(ClusterCommands.class, "acceptLoss");
       case "confirm-recovery" -> method(ClusterCommands.class, "confirmRecovery");
       case "domains" -> method(DomainsCommand.class, name);
       case "status", "ring", "leave", "forget", "scrub" -> method(ClusterCommands.class, name);

@@ -260,6 +260,15 @@ public interface RingoClient {
    */
   CompletionStage<Boolean> forget(List<String> nodes, Duration timeout);
 
+  /**
+   * Makes the offline chunks of a domain or table continue from the replicas on the reachable
+   * nodes, which may lack acknowledged writes. Fails with a {@link ReadException} if a node or the
+   * metadata log does not respond; some chunks may have changed then.
+   *
+   * @return the number of those chunks; 0 if none is offline and has such a replica
+   */
+  CompletionStage<Integer> acceptLoss(DomainName name, Duration timeout);
+
   /** Returns whether this node is leaving, and the replicas that it must still hand over. */
   LeaveStatus leaveStatus();
 

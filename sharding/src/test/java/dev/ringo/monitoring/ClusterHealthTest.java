@@ -12,6 +12,7 @@ import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
+import dev.ringo.ring.StoreId;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -25,36 +26,17 @@ final class ClusterHealthTest {
 
   private static final Report DISK = new Report(Optional.empty(), 1, 2, 0, 0, 0, 0);
 
-  private static NodeHealth of(int known, int chunks, int incomplete, int unavailable) {
-    return new NodeHealth(
-        known,
-        chunks,
-        incomplete,
-        unavailable,
-        3,
-        0,
-        0,
-        0,
-        0,
-        List.of(),
-        List.of(),
-        DISK,
-        Map.of(),
-        AbsentChunks.NONE,
-        AbsentChunks.NONE,
-        Outage.NONE,
-        IndexProgress.NONE,
-        RebuildProgress.NONE,
-        Optional.empty());
+  private static final NodeHealth IDLE = on(DISK);
+
+  private static ChunkAvailability.Totals chunks(
+      int chunks, int missing, int incomplete, int unavailable) {
+    return new ChunkAvailability.Totals(
+        3, chunks, missing, incomplete, unavailable, 0, List.of(), List.of());
   }
 
   private static NodeHealth on(Report disk) {
     return new NodeHealth(
-        1,
-        1,
-        0,
-        0,
-        3,
+        List.of(),
         0,
         0,
         0,
@@ -63,9 +45,6 @@ final class ClusterHealthTest {
         List.of(),
         disk,
         Map.of(),
-        AbsentChunks.NONE,
-        AbsentChunks.NONE,
-        Outage.NONE,
         IndexProgress.NONE,
         RebuildProgress.NONE,
         Optional.empty());
@@ -78,11 +57,7 @@ final class ClusterHealthTest {
             .mapToObj(i -> new CatchUpProgress(info, 5, behind / replicas + i))
             .toList();
     return new NodeHealth(
-        1,
-        1,
-        0,
-        0,
-        3,
+        List.of(),
         replicas,
         0,
         0,
@@ -91,9 +66,6 @@ final class ClusterHealthTest {
         List.of(),
         DISK,
         Map.of(),
-        AbsentChunks.NONE,
-        AbsentChunks.NONE,
-        Outage.NONE,
         IndexProgress.NONE,
         RebuildProgress.NONE,
         Optional.empty());
@@ -105,11 +77,21 @@ final class ClusterHealthTest {
   }
 
   private static ClusterHealth health(NodeHealth... nodes) {
-    return ClusterHealth.of(
+    return health(chunks(1, 0, 0, 0), nodes);
+  }
+
+  private static ClusterHealth health(ChunkAvailability.Totals chunks, NodeHealth... nodes) {
+    return health(
+        chunks,
         IntStream.range(0, nodes.length)
             .mapToObj(i -> member(i, true, Optional.of(nodes[i])))
             .toList(),
         List.of());
+  }
+
+  private static ClusterHealth health(
+      ChunkAvailability.Totals chunks, List<MemberReport> members, List<MissingNode> missing) {
+    return ClusterHealth.of(members, missing, chunks, Outage.NONE, MetadataHealth.UNKNOWN);
   }
 
   private static void says(ClusterHealth health, State state, String sentence) {
@@ -120,19 +102,23 @@ final class ClusterHealthTest {
   @Test
   void aHealthyClusterIsOk() {
     says(
-        health(of(1200, 600, 0, 0), of(1200, 400, 0, 0), of(1200, 200, 0, 0)),
+        health(chunks(1200, 0, 0, 0), IDLE, IDLE, IDLE),
         State.OK,
         "All 3 nodes are up, and 1,200 chunks are fully replicated.");
-    says(health(of(0, 0, 0, 0)), State.OK, "The only node is up; there are no domains yet.");
+    says(
+        health(chunks(0, 0, 0, 0), IDLE),
+        State.OK,
+        "The only node is up; there are no domains yet.");
   }
 
   @Test
   void aMinorityIsUnavailableEvenIfItHasAllReplicas() {
     ClusterHealth health =
         ClusterHealth.of(
-            List.of(member(0, true, Optional.of(of(1, 1, 0, 0)))),
+            List.of(member(0, true, Optional.of(IDLE))),
             List.of(),
-            List::of,
+            chunks(1, 0, 0, 0),
+            Outage.NONE,
             new MetadataHealth(true, 7, 0, List.of()));
     says(
         health,
@@ -153,11 +139,11 @@ final class ClusterHealthTest {
   @Test
   void tooFewReplicasAreReportedWithTheReason() {
     says(
-        health(of(2, 1, 1, 0), of(2, 1, 1, 0)),
+        health(chunks(2, 0, 2, 0), IDLE, IDLE),
         State.UNDER_REPLICATED,
         "2 chunks are under-replicated: 3 nodes are required, and there are 2.");
     says(
-        health(of(1, 1, 1, 0), of(1, 0, 1, 0), of(1, 0, 0, 0)),
+        health(chunks(1, 0, 1, 0), IDLE, IDLE, IDLE),
         State.UNDER_REPLICATED,
         "1 chunk is under-replicated.");
   }
@@ -165,9 +151,9 @@ final class ClusterHealthTest {
   @Test
   void aNodeThatDoesNotAnswerIsCounted() {
     says(
-        ClusterHealth.of(
-            List.of(
-                member(0, true, Optional.of(of(2, 2, 2, 0))), member(1, false, Optional.empty())),
+        health(
+            chunks(2, 0, 2, 0),
+            List.of(member(0, true, Optional.of(IDLE)), member(1, false, Optional.empty())),
             List.of(new MissingNode("b", Instant.EPOCH))),
         State.UNDER_REPLICATED,
         "1 of 2 nodes does not answer; 2 chunks are under-replicated. Missing: b since"
@@ -180,11 +166,7 @@ final class ClusterHealthTest {
     MissingNode later = new MissingNode("b", Instant.EPOCH.plusSeconds(9));
     NodeHealth misses =
         new NodeHealth(
-            0,
-            0,
-            0,
-            0,
-            3,
+            List.of(),
             0,
             0,
             0,
@@ -193,48 +175,22 @@ final class ClusterHealthTest {
             List.of(new MissingNode("b", Instant.EPOCH), new MissingNode(first, Instant.EPOCH)),
             DISK,
             Map.of(),
-            AbsentChunks.NONE,
-            AbsentChunks.NONE,
-            Outage.NONE,
             IndexProgress.NONE,
             RebuildProgress.NONE,
             Optional.empty());
     ClusterHealth health =
-        ClusterHealth.of(
-            List.of(
-                member(0, true, Optional.of(of(0, 0, 0, 0))), member(1, true, Optional.of(misses))),
+        health(
+            chunks(0, 0, 0, 0),
+            List.of(member(0, true, Optional.of(IDLE)), member(1, true, Optional.of(misses))),
             List.of(later));
     assertThat(health.missingNodes()).containsExactly(new MissingNode("b", Instant.EPOCH));
   }
 
   @Test
-  void aChunkMayBeOnANodeThatIsOnlySlow() {
-    MemberReport one = member(0, true, Optional.of(of(5, 2, 0, 0)));
-    ClusterHealth slow =
-        ClusterHealth.of(List.of(one, member(1, true, Optional.empty())), List.of());
-    assertThat(slow.missing()).isZero();
-    assertThat(slow.unreachable()).hasSize(1);
-    assertThat(slow.state()).isEqualTo(State.UNDER_REPLICATED);
-
-    ClusterHealth away =
-        ClusterHealth.of(List.of(one, member(1, false, Optional.empty())), List.of());
-    says(away, State.SOME_UNAVAILABLE, "3 chunks have no replica on any reachable node.");
-
-    ClusterHealth gone = ClusterHealth.of(List.of(one), List.of());
-    assertThat(gone.missing()).isEqualTo(3);
-    assertThat(gone.state()).isEqualTo(State.SOME_UNAVAILABLE);
-  }
-
-  /** Happened when a fourth node joined: another replica reported the chunk between two sums. */
-  @Test
-  void whileReplicasMoveTheirChunksAreNotMissing() {
+  void movingReplicasAndOwnersAreOk() {
     NodeHealth moves =
         new NodeHealth(
-            9,
-            5,
-            0,
-            0,
-            3,
+            List.of(),
             1,
             2,
             1,
@@ -243,51 +199,39 @@ final class ClusterHealthTest {
             List.of(),
             DISK,
             Map.of(),
-            AbsentChunks.NONE,
-            AbsentChunks.NONE,
-            Outage.NONE,
             IndexProgress.NONE,
             RebuildProgress.NONE,
             Optional.empty());
     says(
-        health(moves, of(9, 2, 0, 0)),
+        health(moves, IDLE),
         State.OK,
         "Data is moving: 2 replicas and 1 owner are on their way to other nodes, with 4 entries to"
             + " go.");
-    assertThat(health(moves, of(9, 0, 0, 0)).missing()).isEqualTo(1);
   }
 
   @Test
   void unavailabilityIsTheWorstState() {
     says(
-        health(of(3, 3, 2, 1), catchingUp(1, 9)),
+        health(chunks(3, 0, 2, 1), IDLE, catchingUp(1, 9)),
         State.SOME_UNAVAILABLE,
-        "1 chunk rejects writes: a majority of the replicas is unreachable.");
+        "1 chunk is offline: no in-sync replica is reachable.");
     says(
-        health(of(9, 4, 0, 0), of(9, 3, 0, 0)),
+        health(chunks(7, 2, 0, 0), IDLE, IDLE),
         State.SOME_UNAVAILABLE,
         "2 chunks have no replica on any reachable node.");
     says(
-        health(of(2, 2, 2, 2)),
+        health(chunks(2, 0, 2, 2), IDLE),
         State.UNAVAILABLE,
-        "2 chunks reject writes: a majority of the replicas is unreachable.");
-    says(
-        ClusterHealth.of(List.of(), List.of()),
-        State.UNAVAILABLE,
-        "The cluster has no storage nodes.");
-  }
-
-  @Test
-  void aChunkThatNotAllNodesKnowYetIsNotMissing() {
-    assertThat(health(of(3, 1, 0, 0), of(2, 1, 0, 0)).missing()).isZero();
+        "2 chunks are offline: no in-sync replica is reachable.");
+    says(health(chunks(0, 0, 0, 0)), State.UNAVAILABLE, "The cluster has no storage nodes.");
   }
 
   private static ClusterHealth since(Map<State, Instant> one, Map<State, Instant> other) {
-    return ClusterHealth.of(
+    return health(
+        chunks(1, 0, 1, 0),
         List.of(
-            member(0, true, Optional.of(of(1, 1, 1, 0).with(one, Outage.NONE, Optional.empty()))),
-            member(
-                1, true, Optional.of(of(1, 0, 0, 0).with(other, Outage.NONE, Optional.empty())))),
+            member(0, true, Optional.of(IDLE.with(one, Optional.empty()))),
+            member(1, true, Optional.of(IDLE.with(other, Optional.empty())))),
         List.of(new MissingNode("b", Instant.EPOCH.plusSeconds(7))));
   }
 
@@ -299,7 +243,7 @@ final class ClusterHealthTest {
         Map.of(State.UNDER_REPLICATED, first, State.READ_ONLY, Instant.EPOCH);
     assertThat(since(later, both).since()).contains(first);
     assertThat(since(Map.of(), Map.of()).since()).contains(Instant.EPOCH.plusSeconds(7));
-    assertThat(health(of(1, 1, 0, 0)).since()).isEmpty();
+    assertThat(health(IDLE).since()).isEmpty();
   }
 
   @Test
@@ -324,9 +268,9 @@ final class ClusterHealthTest {
 
   @Test
   void eachProblemComesWithARemedy() {
-    assertThat(health(of(1, 1, 0, 0)).advice()).isEmpty();
+    assertThat(health(IDLE).advice()).isEmpty();
     advises(
-        health(of(2, 1, 1, 0), of(2, 1, 1, 0)),
+        health(chunks(2, 0, 2, 0), IDLE, IDLE),
         "./ringo start --data DIRECTORY --join HOST:PORT",
         "run/add-and-remove-nodes");
     advises(
@@ -343,17 +287,34 @@ final class ClusterHealthTest {
         "run/replace-a-machine");
 
     String gone = "ringo-%032x@h".formatted(9);
-    NodeHealth stuck = of(1, 1, 1, 1);
-    List<MemberReport> members = List.of(member(0, true, Optional.of(stuck)));
+    Outage outage =
+        new Outage(
+            List.of(),
+            List.of(),
+            List.of(new Outage.AwaitedStore(new StoreId(NodeId.random(), 1), gone, false)),
+            List.of(),
+            0,
+            List.of(),
+            List.of());
+    List<MemberReport> members = List.of(member(0, true, Optional.of(IDLE)));
     MissingNode missing = new MissingNode(gone, Instant.EPOCH);
+    advises(health(chunks(1, 0, 1, 1), IDLE), "./ringo accept-loss DOMAIN", "run/most-nodes-lost");
     advises(
-        ClusterHealth.of(members, List.of(missing)),
+        ClusterHealth.of(
+            members, List.of(missing), chunks(1, 0, 1, 1), outage, MetadataHealth.UNKNOWN),
         "./ringo forget " + gone,
         "run/most-nodes-lost");
     advises(
-        ClusterHealth.of(List.of(member(0, true, Optional.of(of(1, 1, 0, 0)))), List.of(missing)),
+        health(chunks(1, 0, 0, 0), List.of(member(0, true, Optional.of(IDLE))), List.of(missing)),
         "./ringo start --data DIRECTORY/%032x --join HOST:PORT".formatted(9),
         "run/replace-a-machine");
+  }
+
+  @Test
+  void writesGoToASingleDiskOnlyIfThereIsNoOther() {
+    var lone = new ChunkAvailability.Totals(3, 1, 0, 1, 0, 1, List.of(), List.of());
+    assertThat(health(lone, IDLE).summary()).endsWith("Writes go to a single disk.");
+    assertThat(health(lone, IDLE, IDLE).summary()).doesNotContain("single disk");
   }
 
   @Test

@@ -42,6 +42,7 @@ public enum Route {
   HEALTH("/mon/ring/health", GET, HEAD),
   LEAVE("/mon/ring/leave", GET, HEAD, POST),
   FORGET("/mon/ring/forget", POST),
+  ACCEPT_LOSS("/mon/ring/accept-loss", POST),
   RECOVERY("/mon/ring/recovery", POST),
   SCRUB("/mon/ring/scrub", GET, HEAD, POST),
   CLOCK("/mon/ring/clock", GET, HEAD, POST),
@@ -162,7 +163,7 @@ public enum Route {
               || call.parameters().flag("watch")
               || call.parameters().flag("confirmed");
       case VERSIONS, RETENTION, REPLICA_COUNT, STATE, PROOF, ERASURES, TOKENS, TOKEN, READY -> true;
-      case LEAVE, CLOCK -> !call.isGet();
+      case LEAVE, ACCEPT_LOSS, CLOCK -> !call.isGet();
       default -> false;
     };
   }
@@ -190,7 +191,7 @@ public enum Route {
       case TABLE -> ofName(call, Call.TABLES, ADMIN);
       case ENTRY -> ofName(call, Call.TABLES, WRITE);
       case MEMBERS, SHARDS, CLUSTER_EVENTS -> RequiredPermission.TOKEN;
-      case LEAVE, FORGET, RECOVERY, SCRUB, CLOCK, MEMBER ->
+      case LEAVE, FORGET, ACCEPT_LOSS, RECOVERY, SCRUB, CLOCK, MEMBER ->
           call.isGet() ? RequiredPermission.TOKEN : RequiredPermission.forAll(ADMIN);
       case REPLICAS -> replicas(call);
       case REPLICAS_ON_NODE -> RequiredPermission.forAll(READ);

@@ -93,8 +93,14 @@ public final class Metrics {
           ClusterHealth::missing,
           gauge("ringo_cluster_chunks_incomplete", "Under-replicated chunks"),
           ClusterHealth::incomplete,
-          gauge("ringo_cluster_chunks_unavailable", "Chunks that cannot accept writes"),
+          gauge(
+              "ringo_cluster_chunks_unavailable",
+              "Chunks whose reachable replicas are all out of sync"),
           ClusterHealth::unavailable,
+          gauge(
+              "ringo_cluster_chunks_single_copy",
+              "Under-replicated chunks with one complete replica"),
+          ClusterHealth::lone,
           gauge("ringo_cluster_entries_behind", "Total replication lag in entries"),
           ClusterHealth::behind);
 

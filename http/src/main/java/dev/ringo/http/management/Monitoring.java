@@ -18,6 +18,7 @@ import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.Route;
 import dev.ringo.http.exchange.Timeouts;
 import dev.ringo.monitoring.LoadSpan;
+import dev.ringo.ring.DomainName;
 import dev.ringo.rpc.tls.CertificateAuthority;
 import dev.ringo.rpc.tls.Certificates;
 import dev.ringo.rpc.tls.Invitation;
@@ -100,6 +101,7 @@ public final class Monitoring {
           call.isGet()
               ? () -> status.scrubs(StatusCodes.OK, timeout)
               : requireCommandHeader(call, "scrub", () -> scrub(timeout));
+      case ACCEPT_LOSS -> requireCommandHeader(call, "accept-loss", acceptLoss(call));
       case FORGET -> {
         Optional<String> node = call.parameters().latin1("name");
         Duration limit = call.timeout(any -> FORGET_TIMEOUT);
@@ -206,6 +208,26 @@ public final class Monitoring {
                         node.get()
                             + " is not missing: it is responding, left gracefully, or was never a member."))
         .exceptionally(failed -> Failures.coded(ReadException.failureOf(failed)));
+  }
+
+  private Operation acceptLoss(Call call) {
+    Duration timeout = call.timeout(any -> FORGET_TIMEOUT);
+    Optional<DomainName> domain =
+        call.parameters().latin1("name").flatMap(name -> call.named("domain", name));
+    if (domain.isEmpty()) {
+      return Operation.reply(ErrorCode.BAD_PARAMETER.reply(nameMissing("a domain or table")));
+    }
+    return () ->
+        client
+            .acceptLoss(domain.get(), timeout)
+            .thenApply(
+                chunks ->
+                    chunks > 0
+                        ? Replies.json(StatusCodes.ACCEPTED, Map.of("chunks", chunks))
+                        : ErrorCode.BAD_PARAMETER.reply(
+                            domain.get()
+                                + " has no offline chunk with a replica on a running node. If no replica is left, restore it from a backup."))
+            .exceptionally(failed -> Failures.coded(ReadException.failureOf(failed)));
   }
 
   private CompletionStage<HttpResponse> scrub(Duration timeout) {

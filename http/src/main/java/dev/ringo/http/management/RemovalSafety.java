@@ -72,12 +72,11 @@ final class RemovalSafety {
     }
   }
 
-  /** Health may count too few lost chunks while replicas move, and none while a node is slow. */
+  /** Health may count too few lost chunks while a node is slow. */
   private static Optional<String> uncertainty(ClusterHealth health) {
     List<String> missing = health.missingNodes().stream().map(MissingNode::name).toList();
-    return health.catchingUp() + health.leaving() > 0
-            || !health.unreachable().stream().map(Object::toString).allMatch(missing::contains)
-        ? Optional.of("data loss cannot be ruled out while replicas move or nodes are slow")
+    return !health.unreachable().stream().map(Object::toString).allMatch(missing::contains)
+        ? Optional.of("data loss cannot be ruled out while nodes are slow")
         : Optional.empty();
   }
 }

@@ -174,7 +174,7 @@ record ReplicaRequests(RingoClient client) {
         "open", state.open(),
         "replicas", replicasOf(state),
         "target_replicas", replica.targetReplicas(),
-        "voter", state.counts(),
+        "in_sync", state.counts(),
         "assigned", replica.assigned(),
         "owner", replica.owner(),
         "preferred_owner", replica.preferredOwner(),

@@ -57,7 +57,7 @@ function Put({ domain, folder, path, version, onDone }) {
 
 function roleOf(replica) {
   if (replica.owner) return 'owner';
-  if (!replica.voter) return replica.assigned ? 'learner' : 'to be dropped';
+  if (!replica.in_sync) return replica.assigned ? 'out of sync' : 'to be dropped';
   if (!replica.assigned) return 'moving away';
   return replica.behind > 0 ? `catching up: ${count(replica.behind)} behind` : 'in sync';
 }

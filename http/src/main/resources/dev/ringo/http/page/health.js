@@ -47,6 +47,7 @@ const Indexing = ({ index }) => index?.pending > 0 && html`
 
 export function Health({ health }) {
   const nodes = nodesOf(health);
+  const offline = [...health.unavailable_domains ?? [], ...health.unavailable_tables ?? []];
   // The full names of nodes have a row of their own.
   const summary = health.summary.split(' Missing: ')[0].replace(/ringo-(\w{8})\w{24}@\S+/g, '$1');
   const state = health.state === 'ok' && health.advice ? 'node missing' : health.state;
@@ -67,6 +68,8 @@ export function Health({ health }) {
           ${nodes.length > 0 && html`<dt>Where</dt><dd><ul>${nodes.slice(0, 5).map(({ node, reason }) => html`
             <li key=${node}><b title=${node}>${nodeName(node)}</b> ${hostOf(node)} ${reason}</li>`)}
             ${nodes.length > 5 && html`<li>and ${counted(nodes.length - 5, 'other node')}</li>`}</ul></dd>`}
+          ${offline.length > 0 && html`<dt>Unavailable</dt><dd>${offline.join(', ')}</dd>`}
+          ${health.awaited_nodes && html`<dt>Bring back</dt><dd>${health.awaited_nodes.map((node) => `${nodeName(node)} ${hostOf(node)}`).join(', ')}</dd>`}
           ${health.advice && html`<${Advice} advice=${health.advice} />`}
         </dl>`}
     </section>`;

@@ -15,10 +15,13 @@ import dev.ringo.client.ReplicaCountResult;
 import dev.ringo.client.internal.AbstractRingoClient;
 import dev.ringo.format.EntryId;
 import dev.ringo.maintenance.repair.Scrubber;
+import dev.ringo.monitoring.ChunkAvailability;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.DomainSize;
 import dev.ringo.monitoring.LoadReport;
 import dev.ringo.monitoring.LoadSpan;
+import dev.ringo.monitoring.MetadataHealth;
+import dev.ringo.monitoring.Outage;
 import dev.ringo.replica.StoreHealth;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.ChunkSpan;
@@ -169,7 +172,22 @@ abstract class FakeStatus extends AbstractRingoClient {
 
   @Override
   public CompletionStage<ClusterHealth> health(Duration timeout) {
-    return done(ClusterHealth.of(health, List.of()));
+    var chunks =
+        new ChunkAvailability.Totals(
+            3,
+            health.stream().filter(it -> it.health().isPresent()).count(),
+            0,
+            0,
+            0,
+            0,
+            List.of(),
+            List.of());
+    return done(ClusterHealth.of(health, List.of(), chunks, Outage.NONE, MetadataHealth.UNKNOWN));
+  }
+
+  @Override
+  public CompletionStage<Integer> acceptLoss(DomainName name, Duration timeout) {
+    return done(name.equals(DomainName.of("offline")) ? 2 : 0);
   }
 
   @Override

@@ -13,8 +13,6 @@ import dev.ringo.replica.TreeRoot;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.ReplicaId;
-import dev.ringo.replication.ReplicaSet;
-import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -79,7 +77,7 @@ final class MonitoringTest {
             new ChunkInfo(name, 0, 2, false, false, 0),
             open,
             false,
-            ReplicaSetAt.first(epoch, new ReplicaSet(members)),
+            members,
             true,
             false,
             17,
@@ -215,7 +213,7 @@ final class MonitoringTest {
     isJson(
         gateway.get("/mon/domains/node?name=" + A + "&detail"),
         200,
-        "[{'id':'%s','domain':'D','path':'D','chunk':0,'node':'%s','open':true,'replicas':3,'target_replicas':3,'voter':true,"
+        "[{'id':'%s','domain':'D','path':'D','chunk':0,'node':'%s','open':true,'replicas':3,'target_replicas':3,'in_sync':true,"
                 .formatted(ChunkId.of(0, DomainName.of("D")), A)
             + "'assigned':true,'owner':false,'preferred_owner':false,'epoch':2,'num_entries':17,'size':1000,'last':19,'committed':18,"
             + "'behind':0,'blocked_at':7}]");
@@ -246,6 +244,16 @@ final class MonitoringTest {
     Reply again = gateway.post(path, "", "Ringo-Command: forget");
     assertThat(again.status()).isEqualTo(400);
     assertThat(again.text()).contains("is not missing");
+  }
+
+  @Test
+  void aLossIsAcceptedOnlyIfTheHeaderSaysSoAndAChunkIsOffline() {
+    String path = "/mon/ring/accept-loss";
+    String header = "Ringo-Command: accept-loss";
+    assertThat(gateway.post(path + "?name=offline", "").text()).contains(header);
+    assertThat(gateway.post(path, "", header).text()).contains("name is missing");
+    assertThat(gateway.post(path + "?name=online", "", header).text()).contains("no offline chunk");
+    assertThat(gateway.post(path + "?name=offline", "", header).text()).isEqualTo("{\"chunks\":2}");
   }
 
   @Test

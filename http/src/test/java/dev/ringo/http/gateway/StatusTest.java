@@ -3,13 +3,11 @@ package dev.ringo.http.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.NodeReport;
-import dev.ringo.monitoring.AbsentChunks;
 import dev.ringo.monitoring.ClusterHealth.MemberReport;
 import dev.ringo.monitoring.IndexProgress;
 import dev.ringo.monitoring.LoadReport;
 import dev.ringo.monitoring.NodeHealth;
 import dev.ringo.monitoring.NodeHealth.CatchUpProgress;
-import dev.ringo.monitoring.Outage;
 import dev.ringo.monitoring.RebuildProgress;
 import dev.ringo.replica.StoreHealth.Report;
 import dev.ringo.replication.ChunkInfo;
@@ -99,11 +97,7 @@ final class StatusTest {
     ChunkInfo info = new ChunkInfo(DomainName.of("a/b"), 3, 2, false, false, 1);
     NodeHealth health =
         new NodeHealth(
-            1,
-            1,
-            0,
-            0,
-            3,
+            List.of(),
             1,
             0,
             0,
@@ -112,9 +106,6 @@ final class StatusTest {
             List.of(),
             new Report(Optional.empty(), 1, 2, 5, 0, 0, 0),
             Map.of(),
-            AbsentChunks.NONE,
-            AbsentChunks.NONE,
-            Outage.NONE,
             new IndexProgress(7, 2, 900, 4096),
             new RebuildProgress(3, 1000, 40),
             Optional.empty());
@@ -123,7 +114,7 @@ final class StatusTest {
         .isEqualTo(
             "{'state':'ok','summary':'Data is moving: 1 replica is catching up, with 60 entries to go.',"
                 + "'nodes':1,'unreachable':[],'missing_nodes':[],'joining':0,'leaving_nodes':0,'chunks':1,'missing':0,'incomplete':0,"
-                + "'unavailable':0,'catching_up':1,'leaving':0,'misplaced_owners':0,'behind_entries':60,"
+                + "'unavailable':0,'single_copy':0,'catching_up':1,'leaving':0,'misplaced_owners':0,'behind_entries':60,"
                 + "'damaged':0,'repaired':5,'differing':0,'quarantined':0,'read_only_nodes':[],"
                 + "'moving':[{'id':'"
                 + info.id()

@@ -25,7 +25,7 @@ final class RemovalSafetyTest {
   private List<NodeName> unresponsive = List.of(LOST);
   private long missing;
   private long unavailable;
-  private long moving;
+
   private Outage outage = Outage.NONE;
 
   private ClusterHealth health() {
@@ -39,7 +39,8 @@ final class RemovalSafetyTest {
         missing,
         0,
         unavailable,
-        moving,
+        0,
+        0,
         0,
         0,
         0,
@@ -74,7 +75,7 @@ final class RemovalSafetyTest {
     assertThat(leave(4)).isEqualTo("safe");
     assertThat(leave(0)).contains("no other node");
     unavailable = 2;
-    assertThat(leave(4)).contains("2 chunks have no quorum");
+    assertThat(leave(4)).contains("2 chunks are offline");
   }
 
   @Test
@@ -92,14 +93,14 @@ final class RemovalSafetyTest {
     assertThat(down()).contains("none of their replicas is left: 2");
     missing = 0;
     unavailable = 3;
-    assertThat(down()).contains("a majority of their replicas are lost: 3");
+    assertThat(down()).contains("their in-sync replicas are lost: 3");
     outage =
         new Outage(
+            List.of(),
             List.of(DomainName.of("prices")),
             List.of(),
             List.of(),
             0,
-            List.of(),
             List.of(),
             List.of());
     assertThat(down()).contains("last writes: prices");
@@ -107,9 +108,7 @@ final class RemovalSafetyTest {
 
   @Test
   void downIsRefusedWhileTheLossIsUnknown() {
-    moving = 1;
-    assertThat(down()).contains("cannot be ruled out");
-    moving = 0;
+
     unresponsive = List.of(LOST, new NodeName(NodeId.random(), "slow"));
     assertThat(down()).contains("cannot be ruled out");
   }

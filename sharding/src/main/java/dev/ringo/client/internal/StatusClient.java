@@ -1,5 +1,6 @@
 package dev.ringo.client.internal;
 
+import static java.util.concurrent.CompletableFuture.failedFuture;
 import static java.util.function.Function.identity;
 import static java.util.stream.Collectors.toMap;
 
@@ -11,10 +12,12 @@ import dev.ringo.client.ChunkReplicas;
 import dev.ringo.client.ChunkStatus;
 import dev.ringo.client.DeleteResult;
 import dev.ringo.client.DomainEnd;
+import dev.ringo.client.Failure;
 import dev.ringo.client.LeaveStatus;
 import dev.ringo.client.NodeReport;
 import dev.ringo.client.NodeStatus;
 import dev.ringo.client.PolicyResult;
+import dev.ringo.client.ReadException;
 import dev.ringo.client.RemovalStatus;
 import dev.ringo.client.ReplicaCountResult;
 import dev.ringo.cluster.ClusterClock;
@@ -24,6 +27,7 @@ import dev.ringo.cluster.MetadataLog;
 import dev.ringo.entity.HandOver;
 import dev.ringo.maintenance.erasure.Eraser;
 import dev.ringo.maintenance.repair.Scrubber;
+import dev.ringo.metadata.image.ChunkRecord;
 import dev.ringo.metadata.image.ClusterRecord;
 import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.metadata.image.StoreRegistration;
@@ -66,9 +70,6 @@ import java.util.stream.Stream;
  */
 abstract class StatusClient extends AbstractRingoClient {
 
-  /**
-   * Delay before health is checked again; usually long enough for all nodes to notice a failure.
-   */
   private record Counted(ChunkAvailability chunks, ChunkAvailability.Totals totals) {}
 
   /**
@@ -440,6 +441,61 @@ abstract class StatusClient extends AbstractRingoClient {
                         .run()
                         .thenApply(done -> true)
                     : CompletableFuture.completedFuture(false));
+  }
+
+  @Override
+  public final CompletionStage<Integer> acceptLoss(DomainName name, Duration timeout) {
+    Duration step = timeout.dividedBy(3);
+    return metadata
+        .sync(step)
+        .thenCompose(
+            isSynced ->
+                isSynced
+                    ? lossesOf(name, step)
+                    : failedFuture(new ReadException(Failure.NO_MAJORITY)))
+        .thenCompose(
+            records ->
+                records.stream()
+                    .map(record -> accept(record, step))
+                    .reduce(
+                        CompletableFuture.completedFuture(0),
+                        (sum, next) -> sum.thenCombine(next, Integer::sum)));
+  }
+
+  /**
+   * The image precedes the reports, so the log rejects a record if its chunk was repaired
+   * meanwhile.
+   */
+  private CompletionStage<List<ChunkRecord.AcceptLoss>> lossesOf(
+      DomainName name, Duration timeout) {
+    MetadataImage image = metadata.image();
+    Membership membership = view.membership();
+    return healthReports(membership, true, timeout)
+        .thenApply(
+            members -> {
+              if (members.stream().anyMatch(it -> it.reachable() && it.health().isEmpty())) {
+                throw unavailable("a node that may have a replica did not respond: try again");
+              }
+              return ChunkAvailability.of(image, membership.stores(), members)
+                  .acceptLoss(image.domains().current(name));
+            });
+  }
+
+  private CompletionStage<Integer> accept(ChunkRecord.AcceptLoss record, Duration timeout) {
+    return metadata
+        .propose(record, timeout)
+        .thenApply(
+            outcome -> {
+              if (outcome != ProposalOutcome.APPLIED) {
+                throw unavailable(
+                    "not all chunks have confirmed it: see 'ringo status', and try again");
+              }
+              return 1;
+            });
+  }
+
+  private static ReadException unavailable(String reason) {
+    return new ReadException(new Failure(Failure.Reason.UNAVAILABLE, reason));
   }
 
   /**

@@ -6,14 +6,18 @@ import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.catalog.Catalog;
+import dev.ringo.catalog.ChunkStates;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
+import dev.ringo.cluster.ClusterView;
 import dev.ringo.entity.Owners;
 import dev.ringo.entity.ReconcileStats;
+import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
 import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.Epoch;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.PolicyChange;
@@ -33,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Counts the work that closed chunks cause while nodes are idle, restart and are replaced. */
+/** Counts the work that idle chunks cause while nodes are idle, restart and are replaced. */
 @Tag("system")
 final class ColdChunksTest {
 
@@ -46,9 +50,14 @@ final class ColdChunksTest {
           0,
           0,
           Map.of(
-              "ringo.domain.chunk-size", 1000,
-              "ringo.ring.rebalance-delay", "1 ms",
-              "ringo.replication.max-concurrent-reconciliations", 4));
+              "ringo.domain.chunk-size",
+              1000,
+              "ringo.domain.passivate-after",
+              "2 s",
+              "ringo.ring.rebalance-delay",
+              "1 ms",
+              "ringo.replication.max-concurrent-reconciliations",
+              4));
 
   private DomainName domain;
 
@@ -60,10 +69,8 @@ final class ColdChunksTest {
       cluster.join(NodeDirectory.create(root, NodeId.random()));
       cluster.join(third);
       load();
-      // Marks clear even if the replica needs nothing, or the chunk does not exist.
-      LocalReplicaInventory.get(cluster.system(0)).markBehind(ChunkId.of(3, domain));
-      LocalReplicaInventory.get(cluster.system(0)).markBehind(ChunkId.of(0, DomainName.of("gone")));
       List<Epoch> loaded = awaitIdle();
+      restartsWithoutWork(third);
 
       cluster.crash(2);
       // The node returns without one of its replicas.
@@ -86,6 +93,27 @@ final class ColdChunksTest {
     }
   }
 
+  private void restartsWithoutWork(NodeDirectory third) {
+    ChunkStates states = Catalog.get(cluster.system(0)).states();
+    Map<ChunkId, ChunkState> before = states.all();
+    long woken = stats(0).woken() + stats(1).woken();
+    cluster.crash(2);
+    Awaitility.await("an absence beyond the grace period")
+        .atMost(AWAIT_TIMEOUT)
+        .until(
+            () ->
+                ClusterView.get(cluster.system(0)).absence(third.node(), third.store()).toSeconds()
+                    > 4);
+    cluster.join(third);
+    awaitIdle();
+    assertThat(stats(0).woken() + stats(1).woken() + stats(2).woken())
+        .as("owners woken")
+        .isEqualTo(woken);
+    assertThat(states.all()).as("each claim or exclusion changes a state").isEqualTo(before);
+    assertThat(closed(2).map(it -> it.info().id()))
+        .noneMatch(LocalReplicaInventory.get(cluster.system(2)).active()::contains);
+  }
+
   private void load() throws Exception {
     domain = cluster.create("cold", CreateOptions.within(AWAIT_TIMEOUT));
     List<PolicyChange> keep = List.of(PolicyChange.retentionTime(Duration.ofDays(1)));
@@ -105,7 +133,11 @@ final class ColdChunksTest {
   private List<Epoch> awaitIdle() {
     Awaitility.await("closed replicas on all nodes, and no owners")
         .atMost(AWAIT_TIMEOUT)
-        .until(() -> IntStream.range(0, 3).allMatch(this::isCold));
+        .until(
+            () ->
+                IntStream.range(0, 3).allMatch(this::isCold)
+                    && await(cluster.client(0).health(AWAIT_TIMEOUT)).state()
+                        == ClusterHealth.State.OK);
     AtomicLong last = new AtomicLong(-1);
     Awaitility.await("a whole interval in which no replica is examined")
         .atMost(AWAIT_TIMEOUT)
@@ -120,14 +152,9 @@ final class ColdChunksTest {
 
   private boolean isCold(int node) {
     LocalReplicaInventory local = LocalReplicaInventory.get(cluster.system(node));
-    return local.newer().isComplete()
-        && local.behind().isEmpty()
-        && stats(node).queued() == 0
-        && closed(node)
-                .filter(replica -> replica.replicas().contains(replica.replica()))
-                .filter(replica -> !local.owned().chunks().contains(replica.info().id()))
-                .count()
-            == CHUNKS;
+    return stats(node).queued() == 0
+        && local.owned().chunks().isEmpty()
+        && closed(node).count() == CHUNKS;
   }
 
   private Stream<PublishedReplica> closed(int node) {

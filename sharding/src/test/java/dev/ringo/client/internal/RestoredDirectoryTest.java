@@ -9,13 +9,11 @@ import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
+import dev.ringo.cluster.LogFiles;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.ClusterHealth.State;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
-import dev.ringo.replica.PublishedReplica;
-import dev.ringo.replication.LogPosition;
-import dev.ringo.replication.ReplicaSetAt;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -30,8 +28,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that returns with an old copy of its directory, as from a snapshot of its machine. */
 @Tag("system")
@@ -99,8 +98,9 @@ final class RestoredDirectoryTest {
     }
   }
 
-  @Test
-  void itsReplicasCatchUpWithoutNewPuts() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void itsReplicasCatchUpWithoutNewPuts(boolean isDetectable) throws Exception {
     try (cluster) {
       List<NodeDirectory> nodes =
           List.of(
@@ -121,6 +121,10 @@ final class RestoredDirectoryTest {
       awaitReplicas(2);
 
       cluster.crash(2);
+      if (!isDetectable) {
+        delete(old.resolve(LogFiles.DIRECTORY));
+        copy(directory.resolve(LogFiles.DIRECTORY), old.resolve(LogFiles.DIRECTORY));
+      }
       delete(directory);
       copy(old, directory);
       List<Runnable> owners =
@@ -129,29 +133,20 @@ final class RestoredDirectoryTest {
           LocalReplicaInventory.get(cluster.system(cluster.join(nodes.get(2))));
       Awaitility.await("the replica to be compared with the others")
           .atMost(AWAIT_TIMEOUT)
-          .until(() -> restored.newer().isComplete());
+          .until(
+              () ->
+                  restored
+                      .replicaOf(ChunkId.of(0, QUIET))
+                      .filter(restored.peerLogs()::areAheadOf)
+                      .isPresent());
       Awaitility.await("the health to tell of the replica that no owner fills")
           .atMost(AWAIT_TIMEOUT)
           .until(
               this::health,
-              health -> health.catchingUp() == 1 && health.state() == State.UNDER_REPLICATED);
+              health -> health.incomplete() == 1 && health.state() == State.UNDER_REPLICATED);
       owners.forEach(Runnable::run);
       awaitReplicas(2);
       Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> health().state() == State.OK);
-      forgetsTheNewerSetOfADroppedLog(restored, nodes.get(0).node());
     }
-  }
-
-  /** After a storage fault, the log with the newer set can be the one that is quarantined. */
-  private void forgetsTheNewerSetOfADroppedLog(LocalReplicaInventory local, NodeId other) {
-    ChunkId chunk = ChunkId.of(0, QUIET);
-    PublishedReplica replica = local.replicaOf(chunk).orElseThrow();
-    LogPosition forced = replica.log().lastPosition();
-    local
-        .newer()
-        .update(other, Map.of(chunk, new ReplicaSetAt(forced, replica.replicas(), forced)));
-    Awaitility.await("the set that no node has any more to be forgotten")
-        .atMost(AWAIT_TIMEOUT)
-        .until(() -> !local.newer().isMissedBy(local.replicaOf(chunk).orElseThrow()));
   }
 }

@@ -6,6 +6,7 @@ import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.ActorSystem;
+import dev.ringo.catalog.Catalog;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateTableResult;
 import dev.ringo.client.FetchResult;
@@ -132,23 +133,27 @@ final class StorageFaultsTest {
   }
 
   @Test
-  void entriesThatARolledBackDirectoryOutvotedAreQuarantined() throws Exception {
-    Path old = acknowledgeOnTwoNodesAndStop();
-    // As if the snapshot were newer than all that the others know of the node.
-    keep("votes", old);
-    keep("committed", old);
+  void entriesThatAnUndetectedRollbackHasLostAreQuarantined() throws Exception {
+    cluster.crash(cluster.indexOf(nodes.get(2).node()));
+    put(3, 3);
+    // The snapshot is newer than all that the metadata log knows of the node.
+    Path old = snapshotOfFirstNode();
+    put(4, 6);
+    cluster.crash(1, 1);
+    Files.move(old.resolve(LogFiles.DIRECTORY), root.resolve("old-log"));
+    Files.move(nodes.get(0).path().resolve(LogFiles.DIRECTORY), old.resolve(LogFiles.DIRECTORY));
     rollBack(old);
     start(0);
     start(2);
     put(7, 7);
     start(1);
 
-    awaitEverywhere(DOMAIN, 3);
-    awaitEverywhere(TABLE, 3);
+    awaitEverywhere(DOMAIN, 4);
+    awaitEverywhere(TABLE, 4);
     assertThat(quarantined(1)).isEqualTo(2);
     try (DirectoryStream<Path> found = Files.newDirectoryStream(nodes.get(1).path(), "damaged.*")) {
       for (Path replica : found) {
-        assertThat(textOf(replica.resolve("data"))).contains("value 3", "value 6");
+        assertThat(textOf(replica.resolve("data"))).contains("value 4", "value 6");
       }
     }
   }
@@ -198,8 +203,7 @@ final class StorageFaultsTest {
     return old;
   }
 
-  private Path copyOfFirstNode() throws IOException {
-    cluster.crash(cluster.indexOf(nodes.get(0).node()));
+  private Path snapshotOfFirstNode() throws IOException {
     Path from = nodes.get(0).path();
     Path copy = root.resolve("copy");
     try (Stream<Path> files = Files.walk(from)) {
@@ -207,6 +211,12 @@ final class StorageFaultsTest {
         Files.copy(file, copy.resolve(from.relativize(file)));
       }
     }
+    return copy;
+  }
+
+  private Path copyOfFirstNode() throws IOException {
+    cluster.crash(cluster.indexOf(nodes.get(0).node()));
+    Path copy = snapshotOfFirstNode();
     start(0);
     Awaitility.await("a checkpoint of this start")
         .atMost(AWAIT_TIMEOUT)
@@ -249,7 +259,10 @@ final class StorageFaultsTest {
                 assertThat(
                         Stream.of(0, 1, 2)
                             .flatMap(node -> replica(node, name).stream())
-                            .filter(PublishedReplica::canServeWithoutOwner)
+                            .filter(
+                                it ->
+                                    it.canServeWithoutOwner(
+                                        Catalog.get(cluster.system(0)).states()))
                             .map(replica -> replica.entries().entries()))
                     .containsExactly(entries, entries, entries));
   }

@@ -7,9 +7,10 @@ import dev.ringo.client.Failure.Reason;
 import dev.ringo.client.SizeResult;
 import dev.ringo.client.SizeResult.NotCounted;
 import dev.ringo.cluster.MissingNode;
-import dev.ringo.monitoring.AbsentChunks;
+import dev.ringo.monitoring.ChunkAvailability;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.IndexProgress;
+import dev.ringo.monitoring.MetadataHealth;
 import dev.ringo.monitoring.NodeHealth;
 import dev.ringo.monitoring.Outage;
 import dev.ringo.monitoring.RebuildProgress;
@@ -31,11 +32,7 @@ final class LostTableTest {
     Report disk = new Report(Optional.empty(), 1, 1, 0, 0, 0, 0);
     NodeHealth health =
         new NodeHealth(
-            1,
-            1,
-            0,
-            unavailable,
-            3,
+            List.of(),
             0,
             0,
             0,
@@ -44,16 +41,16 @@ final class LostTableTest {
             List.of(missing),
             disk,
             Map.of(),
-            AbsentChunks.NONE,
-            AbsentChunks.NONE,
-            Outage.NONE,
             IndexProgress.NONE,
             RebuildProgress.NONE,
             Optional.empty());
     NodeName node = NodeName.parse("ringo-0000000000000000000000000000000a@one");
     return ClusterHealth.of(
         List.of(new ClusterHealth.MemberReport(node, true, false, true, Optional.of(health))),
-        List.of());
+        List.of(),
+        new ChunkAvailability.Totals(3, 1, 0, 0, unavailable, 0, List.of(), List.of()),
+        Outage.NONE,
+        MetadataHealth.UNKNOWN);
   }
 
   @Test
@@ -65,7 +62,7 @@ final class LostTableTest {
   }
 
   @Test
-  void aTableWithoutMostOfItsReplicasIsDeletedOnceNoNodeIsMissing() {
+  void anOfflineTableIsDeletedOnceNoNodeIsMissing() {
     MissingNode missing = new MissingNode("b", Instant.EPOCH);
     assertThat(TableRequests.refusal(UNRESPONSIVE, health(1, missing))).isPresent();
     assertThat(TableRequests.refusal(UNRESPONSIVE, health(1))).isEmpty();

@@ -46,12 +46,9 @@ public final class ClusterCommands {
       System.out.println(Json.text(health));
     } else {
       System.out.println(state + ": " + health.get("summary"));
-      if (health.get("unavailable_tables") instanceof List<?> tables) {
-        System.out.println(
-            tables.stream()
-                .map(String::valueOf)
-                .collect(Collectors.joining(", ", "unavailable tables: ", "")));
-      }
+      printNames("unavailable domains", health.get("unavailable_domains"));
+      printNames("unavailable tables", health.get("unavailable_tables"));
+      printNames("bring back", health.get("awaited_nodes"));
       printAdvice(health);
       printRemoval(health);
       printNodes(gateway.get(Paths.NODES).rows(), missing(health));
@@ -75,6 +72,13 @@ public final class ClusterCommands {
       printStats(health);
     }
     return "ok".equals(state) ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  private static void printNames(String label, Object field) {
+    if (field instanceof List<?> names) {
+      System.out.println(
+          names.stream().map(String::valueOf).collect(Collectors.joining(", ", label + ": ", "")));
+    }
   }
 
   private static void printAdvice(Map<?, ?> health) {
@@ -296,6 +300,42 @@ public final class ClusterCommands {
       footer = "  ringo confirm-recovery")
   static void confirmRecovery(@Mixin GatewayClient gateway, @Mixin JsonOption json) {
     json.report("confirmed", gateway.post("/mon/ring/recovery").with(COMMAND, "confirm").map());
+  }
+
+  @Command(
+      name = "accept-loss",
+      description =
+          "Makes an unavailable domain or table continue from replicas that are out of sync. Without --yes it only reports what may be lost.",
+      footer = {"  ringo status", "  ringo accept-loss archive --yes"})
+  static void acceptLoss(
+      @Mixin GatewayClient gateway,
+      @Parameters(
+              paramLabel = "DOMAIN",
+              description = "A domain or table, as listed by 'ringo status'.")
+          String name,
+      @Option(names = "--yes", description = "Confirms the operation.") boolean confirmed) {
+    if (confirmed) {
+      Map<?, ?> reply =
+          gateway
+              .post("/mon/ring/accept-loss?name=" + PercentEncoding.encode(name))
+              .with(COMMAND, "accept-loss")
+              .map();
+      System.out.println(
+          "Chunks of "
+              + name
+              + " that continue from their remaining replicas: "
+              + reply.get("chunks"));
+      return;
+    }
+    Map<?, ?> health = gateway.get(Paths.HEALTH).map();
+    if (Stream.of("unavailable_domains", "unavailable_tables")
+        .noneMatch(field -> health.get(field) instanceof List<?> names && names.contains(name))) {
+      throw CommandFailure.failed("'ringo status' does not list " + name + " as unavailable");
+    }
+    System.out.println(
+        name + " would lose the writes that its remaining replicas have missed. This is final.");
+    printNames("To lose nothing, bring back", health.get("awaited_nodes"));
+    System.out.println("Nothing has been changed. Add --yes to accept the loss.");
   }
 
   @Command(

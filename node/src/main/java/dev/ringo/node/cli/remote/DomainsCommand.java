@@ -56,7 +56,7 @@ public final class DomainsCommand {
     }
 
     private static boolean isHealthy(Map<?, ?> replica) {
-      return Reply.is(replica, "voter")
+      return Reply.is(replica, "in_sync")
           && Reply.number(replica, "replicas") == Reply.number(replica, "target_replicas")
           && Reply.is(replica, "assigned")
           && (!Reply.is(replica, "owner") || Reply.is(replica, "preferred_owner"))
@@ -69,7 +69,7 @@ public final class DomainsCommand {
       long percent = 100 * last / Math.max(1, last + Reply.number(replica, "behind"));
       return shortName(String.valueOf(replica.get("node")))
           + (Reply.is(replica, "owner") ? "*" : "")
-          + (Reply.is(replica, "voter") ? "" : "(" + percent + "%)")
+          + (Reply.is(replica, "in_sync") ? "" : "(" + percent + "%)")
           + (Reply.is(replica, "assigned") ? "" : "-");
     }
 

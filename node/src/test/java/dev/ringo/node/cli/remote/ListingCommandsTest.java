@@ -293,7 +293,7 @@ final class ListingCommandsTest {
             "GET /mon/domains/domain?name=d&detail&chunks=498-499",
             200,
             """
-            [{"id":"BB","domain":"d","chunk":499,"node":"n","voter":true,"assigned":true,
+            [{"id":"BB","domain":"d","chunk":499,"node":"n","in_sync":true,"assigned":true,
               "replicas":1,"target_replicas":1,"num_entries":4,"last":5,"behind":0}]
             """);
     assertThat(run("domains").out()).containsPattern("d +10000 +7 +2.0 KiB +3\nok: Fine.");

@@ -1,0 +1,139 @@
+package dev.ringo.client.internal;
+
+import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
+import static dev.ringo.client.internal.LocalCluster.await;
+import static dev.ringo.client.internal.LocalCluster.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.client.CreateOptions;
+import dev.ringo.client.GetOptions;
+import dev.ringo.client.PutOptions;
+import dev.ringo.client.PutResult;
+import dev.ringo.client.ValuesResult;
+import dev.ringo.cluster.ClusterView;
+import dev.ringo.monitoring.ClusterHealth;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.NodeDirectory;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import dev.ringo.ring.Ring;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two of five nodes are lost, after the third replica has missed a put. */
+@Tag("system")
+final class OfflineChunksTest {
+  @TempDir private Path root;
+  private final LocalCluster cluster =
+      LocalCluster.start(0, 1, Map.of("ringo.domain.passivate-after", "2 s"));
+  private final List<NodeDirectory> nodes = new ArrayList<>();
+
+  @Test
+  void anOutOfSyncSurvivorWaitsForANodeOrAnOperator() throws Exception {
+    try (cluster) {
+      for (int i = 0; i < 5; i++) {
+        nodes.add(NodeDirectory.create(root, NodeId.random()));
+        cluster.join(nodes.get(i));
+      }
+      DomainName awaited = createOnLastThreeNodes("awaited");
+      DomainName accepted = createOnLastThreeNodes("accepted");
+      DomainName idle = createOnLastThreeNodes("idle");
+      List<String> lost =
+          Stream.of(4, 5)
+              .map(i -> ClusterView.get(cluster.system(i)).self().orElseThrow().toString())
+              .sorted()
+              .toList();
+      awaitHealth(it -> it.metadata().votersUp() == 5);
+      Awaitility.await("no owners")
+          .atMost(AWAIT_TIMEOUT)
+          .until(
+              () ->
+                  IntStream.rangeClosed(1, 5)
+                      .allMatch(
+                          i ->
+                              LocalReplicaInventory.get(cluster.system(i))
+                                  .owned()
+                                  .chunks()
+                                  .isEmpty()));
+
+      cluster.crash(3);
+      put(awaited, "missed");
+      put(accepted, "missed");
+      cluster.crash(3, 1);
+      cluster.join(nodes.get(2));
+
+      ClusterHealth health =
+          awaitHealth(
+              it -> it.nodes() == 3 && it.unavailable() == 2 && it.missingNodes().size() == 2);
+      assertThat(health.state()).isEqualTo(ClusterHealth.State.SOME_UNAVAILABLE);
+      assertThat(health.outage().domains()).containsExactly(accepted, awaited);
+      assertThat(health.outage().awaitedNodes()).isEqualTo(lost);
+      assertThat(await(cluster.client(0).acceptLoss(idle, AWAIT_TIMEOUT))).isZero();
+      // The lone replica of the idle domain is copied twice, long before replace-after.
+      awaitHealth(it -> it.incomplete() == 2);
+
+      assertThat(await(cluster.client(0).acceptLoss(accepted, AWAIT_TIMEOUT))).isOne();
+      awaitHealth(it -> it.incomplete() == 1);
+      assertThat(values(accepted, "first")).hasSize(1);
+      assertThat(values(accepted, "missed")).isEmpty();
+      put(accepted, "later");
+      assertThat(
+              await(
+                  cluster
+                      .client(0)
+                      .get(awaited, bytes("missed"), GetOptions.within(Duration.ofSeconds(2)))))
+          .isInstanceOf(ValuesResult.Failed.class);
+
+      cluster.join(nodes.get(3));
+      awaitHealth(it -> it.unavailable() == 0);
+      assertThat(values(awaited, "missed")).hasSize(1);
+      assertThat(values(accepted, "missed")).isEmpty();
+    }
+  }
+
+  private DomainName createOnLastThreeNodes(String prefix) throws Exception {
+    List<NodeId> holders = nodes.subList(2, 5).stream().map(NodeDirectory::node).toList();
+    Ring ring = ClusterView.get(cluster.system(0)).membership().ring();
+    String name =
+        IntStream.range(0, 10_000)
+            .mapToObj(i -> prefix + i)
+            .filter(it -> holders.containsAll(ring.placement(ChunkId.of(0, DomainName.of(it)), 3)))
+            .findFirst()
+            .orElseThrow();
+    DomainName domain = cluster.create(name, CreateOptions.within(AWAIT_TIMEOUT));
+    put(domain, "first");
+    return domain;
+  }
+
+  private void put(DomainName domain, String key) throws Exception {
+    assertThat(
+            await(
+                cluster
+                    .client(0)
+                    .put(domain, bytes(key), bytes("v"), PutOptions.within(AWAIT_TIMEOUT))))
+        .isInstanceOf(PutResult.Stored.class);
+  }
+
+  private List<?> values(DomainName domain, String key) throws Exception {
+    var result = await(cluster.client(0).get(domain, bytes(key), GetOptions.within(AWAIT_TIMEOUT)));
+    assertThat(result).isInstanceOf(ValuesResult.Found.class);
+    return ((ValuesResult.Found<?>) result).values();
+  }
+
+  private ClusterHealth awaitHealth(Predicate<ClusterHealth> condition) {
+    return Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> await(cluster.client(0).health(Duration.ofSeconds(5))), condition);
+  }
+}

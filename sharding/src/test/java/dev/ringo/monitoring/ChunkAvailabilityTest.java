@@ -1,0 +1,148 @@
+package dev.ringo.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ringo.metadata.image.ChunkRecord.AcceptLoss;
+import dev.ringo.metadata.image.ChunksImage;
+import dev.ringo.metadata.image.DomainRecord;
+import dev.ringo.metadata.image.MetadataImage;
+import dev.ringo.metadata.image.MetadataRecord;
+import dev.ringo.monitoring.ChunkAvailability.Totals;
+import dev.ringo.monitoring.ClusterHealth.MemberReport;
+import dev.ringo.monitoring.Discrepancy.Kind;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ChunkState;
+import dev.ringo.replication.Epoch;
+import dev.ringo.replication.LogPosition;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import dev.ringo.ring.NodeName;
+import dev.ringo.ring.Ring;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** One chunk with the replicas X, Y and Z. */
+final class ChunkAvailabilityTest {
+  private static final ChunkInfo INFO = new ChunkInfo(DomainName.of("d"), 0, 2, false, false, 1);
+  private static final ReplicaId X = new ReplicaId(NodeId.random(), 1, 0);
+  private static final ReplicaId Y = new ReplicaId(NodeId.random(), 2, 0);
+  private static final ReplicaId Z = new ReplicaId(NodeId.random(), 3, 0);
+
+  private final Map<ReplicaId, Map<ChunkId, Kind>> discrepancies = new HashMap<>();
+  private MetadataImage image = MetadataImage.EMPTY;
+
+  private void list(List<ReplicaId> inSync, ReplicaId... outOfSync) {
+    ChunkState state =
+        new ChunkState(
+            INFO,
+            new Epoch(1, 1),
+            0,
+            ChunkState.Status.ACTIVE,
+            inSync,
+            List.of(outOfSync),
+            LogPosition.ORIGIN,
+            false);
+    image =
+        MetadataImage.EMPTY.with(new ChunksImage(ChunksImage.EMPTY.byId().plus(INFO.id(), state)));
+    apply(new DomainRecord.AddChunk(INFO));
+  }
+
+  private void apply(MetadataRecord record) {
+    image = record.applyTo(image, 1).orElseThrow();
+  }
+
+  private void report(ReplicaId replica, Kind kind) {
+    discrepancies.put(replica, Map.of(INFO.id(), kind));
+  }
+
+  private ChunkAvailability with(ReplicaId... reachable) {
+    return new ChunkAvailability(
+        image.domains(),
+        image.chunks(),
+        Stream.of(reachable)
+            .collect(
+                Collectors.toMap(
+                    ReplicaId::storeId, it -> discrepancies.getOrDefault(it, Map.of()))),
+        3);
+  }
+
+  @Test
+  void aChunkIsCompleteOnlyIfAllReplicasAreInSyncAndPresent() {
+    list(List.of(X, Y), Z);
+    assertThat(with(X, Y, Z).totals().incomplete()).isOne();
+    list(List.of(X, Y, Z));
+    assertThat(with(X, Y, Z).totals().incomplete()).isZero();
+    assertThat(with(X, Y).totals().incomplete()).isOne();
+    report(X, Kind.UNVERIFIED);
+    report(Y, Kind.UNVERIFIED);
+    assertThat(with(X, Y, Z).totals().incomplete()).isOne();
+  }
+
+  @Test
+  void oneInSyncOrClosedReplicaKeepsAChunkAvailable() {
+    list(List.of(X, Y), Z);
+    report(Z, Kind.CLOSED);
+    for (ReplicaId survivor : List.of(X, Z)) {
+      assertThat(with(survivor).totals())
+          .isEqualTo(new Totals(3, 1, 0, 1, 0, 1, List.of(), List.of()));
+      assertThat(with(survivor).acceptLoss(INFO.domain())).isEmpty();
+    }
+  }
+
+  @Test
+  void anOfflineChunkAwaitsItsInSyncReplicas() {
+    list(List.of(X), Y, Z);
+    Totals totals = with(Z).totals();
+    assertThat(totals).isEqualTo(new Totals(3, 1, 0, 1, 1, 0, List.of(INFO), List.of(X.storeId())));
+    Outage outage = Outage.of(totals, image.cluster(), Ring.of(Map.of(), 1));
+    assertThat(outage.storesOf(outage.awaitedNodes().get(0)))
+        .as("an unregistered store can be forgotten")
+        .containsExactly(X.storeId());
+  }
+
+  @Test
+  void aLossIsAcceptedWithTheReplicasThatExist() {
+    list(List.of(X, Y), Z);
+    report(X, Kind.MISSING);
+    report(Y, Kind.TRUNCATED);
+    AcceptLoss record = new AcceptLoss(INFO.id(), List.of(X, Y), List.of(Y, Z));
+    assertThat(with(X, Y, Z).acceptLoss(DomainName.of("other"))).isEmpty();
+    assertThat(with(X, Y, Z).acceptLoss(INFO.domain())).containsExactly(record);
+    apply(record);
+    assertThat(with(Y, Z).totals().unavailable()).isZero();
+    assertThat(with(Y).totals().awaited()).containsExactly(Z.storeId());
+  }
+
+  @Test
+  void chunksWithoutAReplicaOrAStateAreMissing() {
+    list(List.of(X));
+    assertThat(with(Y).totals().missing()).isOne();
+    assertThat(with(Y).acceptLoss(INFO.domain())).isEmpty();
+    apply(new DomainRecord.AddChunk(INFO.at(2)));
+    assertThat(with(X).totals().missing()).isEqualTo(2);
+    assertThat(with(X).totals().offline()).containsExactly(INFO);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, true, 0", "true, false, 1", "false, true, 1"})
+  void aSilentNodeHasItsReplicasIfItIsOnTheRingAndReachable(
+      boolean onRing, boolean reachable, long missing) {
+    list(List.of(X));
+    MemberReport silent =
+        new MemberReport(new NodeName(X.node(), "h"), onRing, !onRing, reachable, Optional.empty());
+    assertThat(
+            ChunkAvailability.of(image, Map.of(X.node(), X.store()), List.of(silent))
+                .totals()
+                .missing())
+        .isEqualTo(missing);
+  }
+}
