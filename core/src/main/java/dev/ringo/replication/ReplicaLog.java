@@ -225,7 +225,9 @@ public class ReplicaLog {
    * Returns the event that closes this replica; empty if the replica is closed, or may not be yet.
    */
   public Optional<Event> closeEvent() {
-    return !closed && end.isClosedBy(committed) ? Optional.of(new Closed(end)) : Optional.empty();
+    return !closed && end.isClosedBy(everCommitted())
+        ? Optional.of(new Closed(end))
+        : Optional.empty();
   }
 
   /** Returns the event that grants a claim; empty if the claim is refused, or granted already. */

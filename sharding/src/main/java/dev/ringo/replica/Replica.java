@@ -472,6 +472,10 @@ public final class Replica extends ReplicaActor<ReplicaState> {
     if (!isPartial) {
       state.sortKeys();
     }
+    closeIfDue(state);
+  }
+
+  private void closeIfDue(ReplicaState state) {
     if (state.log().closeEvent().isPresent()) {
       context.getSelf().tell(Close.INSTANCE);
     }
@@ -548,6 +552,8 @@ public final class Replica extends ReplicaActor<ReplicaState> {
     passivated = Optional.empty();
     publish(state);
     receiver.onRecovered();
+    // No append follows if the replica has persisted the final commit index.
+    closeIfDue(state);
     buildIndex(state);
   }
 

@@ -25,17 +25,15 @@ import org.junit.jupiter.api.io.TempDir;
 /** Pins the layout of an inventory row. A different layout needs a new version byte. */
 final class InventoryFileTest {
 
-  private static final String VERSION_1 =
-      "b566da472602edac0000000000000000020000001bdf05a501000000040985465701000001010000"
+  private static final String VERSION_2 =
+      "b566da4781bb1f9b000000000000000002000000a18e0c3c01000000ede6a0780301000002010000"
           + "00000000000200000003000000000000000400000000000000070000000000000008000000000000"
           + "0009000000000000000a000000000000000100000064050000000000000002000000010006000000"
-          + "000000000b000000000000000c000000000000000000000000000000010000000700000000000000"
-          + "080000000000000009000000000000000a0000000000000000000000000000000000000000000000"
-          + "00000000000000000d000000000000000e0000000000000011000000000000000100000001000000"
-          + "000000000b000000000000000c0000000000000010000000000000000f0000000000000001120000"
-          + "000000000013000000000000000100000001000000000000000b000000000000000c000000000000"
-          + "00001400000000000000150000000000000016000000000000001700000000000000110000000101"
-          + "02000000180000000000000019000000000000005d0fc5ac";
+          + "000000000d000000000000000e000000000000001100000000000000010000000100000000000000"
+          + "0b000000000000000c0000000000000010000000000000000f000000000000000112000000000000"
+          + "0013000000000000000100000001000000000000000b000000000000000c00000000000000001400"
+          + "00000000000015000000000000001600000000000000170000000000000011000000010102000000"
+          + "180000000000000019000000000000005d0fc5ac";
 
   private static final ChunkInfo INFO = new ChunkInfo(DomainName.of("d"), 5, 2, true, false, 6);
 
@@ -70,12 +68,12 @@ final class InventoryFileTest {
   void aRowIsWrittenInTheLayoutOfItsVersion() throws IOException {
     new InventoryFile(directory, chunk -> true).append(sample());
     byte[] written = Files.readAllBytes(directory.resolve(InventoryFile.NAME));
-    assertThat(HexFormat.of().formatHex(written)).isEqualTo(VERSION_1);
+    assertThat(HexFormat.of().formatHex(written)).isEqualTo(VERSION_2);
   }
 
   @Test
   void aStoredRowKeepsItsMeaning() throws IOException {
-    Files.write(directory.resolve(InventoryFile.NAME), HexFormat.of().parseHex(VERSION_1));
+    Files.write(directory.resolve(InventoryFile.NAME), HexFormat.of().parseHex(VERSION_2));
     InventoryRow row = new InventoryFile(directory, chunk -> true).read().get(INFO.id());
     assertThat(row).usingRecursiveComparison().isEqualTo(sample());
     // The sample's positional arguments would not reveal swapped components of the same type.

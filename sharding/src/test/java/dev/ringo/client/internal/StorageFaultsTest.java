@@ -22,6 +22,7 @@ import dev.ringo.cluster.LogFiles;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
 import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.ReplicaOnDisk;
 import dev.ringo.replica.StoreHealth;
 import dev.ringo.ring.ChunkId;
@@ -156,6 +157,26 @@ final class StorageFaultsTest {
         assertThat(textOf(replica.resolve("data"))).contains("value 4", "value 6");
       }
     }
+  }
+
+  @Test
+  void twoUnreadableReplicasAreRebuiltFromTheThird() throws Exception {
+    for (int node = 0; node < 2; node++) {
+      for (DomainName name : List.of(DOMAIN, TABLE)) {
+        ReplicaOnDisk.zero(dataOf(nodes.get(node).path(), name), 0, 4096);
+        ClusterView.get(system(node))
+            .tell(
+                nodes.get(node).node(),
+                ReplicaHost.NAME,
+                new ReplicaHost.Reload(ChunkId.of(0, name)));
+      }
+    }
+    Awaitility.await("the quarantines")
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> quarantined(0) == 2 && quarantined(1) == 2);
+    awaitEverywhere(DOMAIN, 2);
+    awaitEverywhere(TABLE, 2);
+    put(3, 3);
   }
 
   @Test
