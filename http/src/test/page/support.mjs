@@ -36,8 +36,7 @@ export let url;
 let secured;
 
 before(async () => {
-  // Postpone forced recovery until the tests are over.
-  cluster = await Cluster.start(3, ['--set', 'ringo.replication.forced-recovery-after=10m']);
+  cluster = await Cluster.start(3);
   url = cluster.nodes[0].url;
   browser = await chromium.launch({
     executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: ['--no-sandbox', '--disable-gpu'],

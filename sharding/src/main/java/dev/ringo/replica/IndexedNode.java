@@ -36,7 +36,8 @@ interface IndexedNode {
     return new IndexedNode() {
       @Override
       public Optional<PublishedReplica> replicaOf(ChunkId chunk) {
-        return Optional.ofNullable(replicas.get(chunk));
+        return Optional.ofNullable(replicas.get(chunk))
+            .filter(replica -> !replica.mayHaveDiverged(catalog.states()));
       }
 
       @Override

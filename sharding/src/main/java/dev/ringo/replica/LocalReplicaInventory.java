@@ -8,6 +8,7 @@ import akka.actor.typed.ExtensionId;
 import akka.actor.typed.Props;
 import akka.cluster.typed.Cluster;
 import dev.ringo.catalog.Catalog;
+import dev.ringo.catalog.ChunkStates;
 import dev.ringo.cluster.Membership;
 import dev.ringo.cluster.MetadataLog;
 import dev.ringo.extension.OnePerSystem;
@@ -100,9 +101,10 @@ public final class LocalReplicaInventory implements Extension, PublishedReplicas
         ReplicaReader.create(readable, metadata::find, store.onDisk() ? DISK_READERS : 0),
         ReplicaReader.NAME,
         Props.empty());
+    ChunkStates states = Catalog.get(system).states();
     OwnedReader.start(
         system,
-        readable,
+        readable.andThen(it -> it == null || it.mayHaveDiverged(states) ? null : it),
         owned,
         store.onDisk()
             ? system.dispatchers().lookup(DispatcherSelector.fromConfig("ringo.store.dispatcher"))

@@ -1,7 +1,10 @@
 package dev.ringo.replica;
 
 import akka.actor.typed.ActorSystem;
+import dev.ringo.catalog.Catalog;
+import dev.ringo.catalog.ChunkStates;
 import dev.ringo.journal.FileJournal;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.lsm.DiskStorage;
 import dev.ringo.storage.lsm.IndexStorage;
@@ -46,6 +49,14 @@ final class NodeKeyIndex implements SealedKeyIndex {
                 ? new DiskStorage(FileJournal.directory(system).resolve(DiskStorage.DIRECTORY))
                 : new MemoryStorage(limit::add),
             system.settings().config().getDuration("ringo.scrub.period")));
+    // After an unclean election, only in-sync replicas are indexed.
+    ChunkStates states = Catalog.get(system).states();
+    states.subscribe(
+        chunk -> {
+          if (states.find(chunk).filter(ChunkState::mayHaveLostEntries).isPresent()) {
+            replicas.changed(chunk);
+          }
+        });
     // Callbacks run in reverse order, so this one precedes the release of the directory's lock.
     system.classicSystem().registerOnTermination(this::stop);
   }

@@ -98,6 +98,11 @@ public record PublishedReplica(
     return canServeIn(states.find(info.id()));
   }
 
+  /** Whether the replica is closed, but an unclean election may have replaced its log. */
+  boolean mayHaveDiverged(ChunkStates states) {
+    return isClosed && !canServeWithoutOwner(states);
+  }
+
   boolean canServeIn(Optional<ChunkState> state) {
     boolean isInSync = state.filter(it -> it.inSync().contains(replica)).isPresent();
     return isClosed

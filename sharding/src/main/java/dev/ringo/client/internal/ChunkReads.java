@@ -105,6 +105,9 @@ final class ChunkReads {
 
   /** Reads a replica on this node; empty if another replica must be asked. */
   private Optional<ChunkRead> answer(PublishedReplica replica, ReadRequest request) {
+    if (!replica.canServeWithoutOwner(states)) {
+      return Optional.empty();
+    }
     ReadReply reply = ReplicaReader.execute(replica, request.toMessage(0, null), erased);
     boolean isEnough =
         reply.status() == ReadStatus.OK
@@ -138,8 +141,7 @@ final class ChunkReads {
       found =
           local
               .inMemory(request.chunk())
-              .filter(
-                  replica -> isSealed ? replica.isClosed() : replica.canServeWithoutOwner(states))
+              .filter(replica -> !isSealed || replica.isClosed())
               .flatMap(replica -> answer(replica, fullRead));
     }
     return found.isPresent()

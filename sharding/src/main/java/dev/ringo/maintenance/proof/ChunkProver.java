@@ -189,7 +189,7 @@ final class ChunkProver {
   }
 
   private boolean mayAnswer(PublishedReplica replica, Prove request) {
-    return request.isClosed() ? replica.isClosed() : replica.canServeWithoutOwner(states);
+    return replica.canServeWithoutOwner(states) && (replica.isClosed() || !request.isClosed());
   }
 
   private LeafHashes leavesOf(PublishedReplica replica) {

@@ -14,6 +14,7 @@ import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
@@ -368,10 +369,11 @@ final class DomainExpiry {
 
   /** Whether no node is missing, and each one answers that it has no replica of a chunk. */
   private boolean isLost(ChunkId chunk) {
+    // A retired store is neither missing nor a member, but may return with its replicas.
+    Set<NodeId> nodes = new HashSet<>(view.membership().addresses().keySet());
+    catalog.states().find(chunk).map(ChunkState::nodes).ifPresent(nodes::addAll);
     boolean isLost =
-        view.missingNodes().isEmpty()
-            && view.membership().addresses().keySet().stream()
-                .allMatch(node -> hasNoReplica(node, chunk));
+        view.missingNodes().isEmpty() && nodes.stream().allMatch(node -> hasNoReplica(node, chunk));
     if (!isLost) {
       nextProbe = System.nanoTime() + RECHECK_INTERVAL.toNanos();
       effects.examineAfter(RECHECK_INTERVAL);

@@ -5,6 +5,7 @@ import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.typed.ActorSystem;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.FailedResult;
 import dev.ringo.client.GetOptions;
@@ -14,8 +15,12 @@ import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.Table;
 import dev.ringo.client.TableOptions;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.MetadataLog;
+import dev.ringo.metadata.image.ChunkRecord;
+import dev.ringo.replica.LookupServer;
 import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.ReplicaReader;
+import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.Ring;
@@ -23,8 +28,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -144,6 +151,35 @@ final class UnresponsiveNodeTest {
   @Test
   void aReplicaWithoutASubstituteDoesNotStopARollover() throws Exception {
     fillWithoutLastNode(create("everywhere", NODES, name -> true), 1);
+  }
+
+  @Test
+  void theKeyIndexDoesNotCoverAReplicaThatWasGivenUp() throws Exception {
+    DomainName domain = create("unclean", NODES, name -> true);
+    fill(domain, 1);
+    ChunkId chunk = ChunkId.of(0, domain);
+    ActorSystem<Void> last = cluster.system(NODES - 1);
+    Callable<Boolean> isCovered =
+        () -> await(LookupServer.get(last).execute(domain, List.of())).coverage().contains(0);
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(isCovered);
+    List<ReplicaId> inSync =
+        Awaitility.await()
+            .atMost(AWAIT_TIMEOUT)
+            .until(
+                () -> cluster.states(0).find(chunk).orElseThrow().inSync(),
+                all -> all.size() == NODES);
+    List<ReplicaId> others =
+        inSync.stream().filter(it -> cluster.indexOf(it.node()) != NODES - 1).toList();
+    // The replica cannot be dropped meanwhile.
+    Runnable resume = silenceLastNode();
+    try {
+      await(
+          MetadataLog.get(last)
+              .propose(new ChunkRecord.AcceptLoss(chunk, inSync, others), AWAIT_TIMEOUT));
+      Awaitility.await().atMost(PUT.timeout()).until(() -> !isCovered.call());
+    } finally {
+      resume.run();
+    }
   }
 
   @Test
