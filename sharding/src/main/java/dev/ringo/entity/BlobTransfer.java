@@ -29,8 +29,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Transfers a blob to a majority of the replicas of a domain's newest chunk. The value's entry is
- * put only afterwards, so that later entries in the log need not wait for the value.
+ * Transfers a blob to a majority of the running in-sync replicas of a domain's newest chunk. The
+ * value's entry is put only afterwards, so that later entries in the log need not wait for the
+ * value.
  *
  * <pre>
  *   ask the owner for the nodes ──> let each pull the value ──majority has it──> wait 1 s ──> end
@@ -60,10 +61,7 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
 
   private static final Duration TICK = Duration.ofMillis(100);
 
-  /**
-   * The wait for the remaining replicas once a majority has the value. Lost nodes are not waited
-   * for.
-   */
+  /** The wait for the remaining replicas once a majority has the value. */
   private static final Duration GRACE = Duration.ofSeconds(1);
 
   /** Retry interval for an unresponsive owner. */
@@ -248,16 +246,19 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
 
   private Behavior<Command> check() {
     long now = System.nanoTime();
-    if (nodes.stream().filter(completeNodes::contains).count() > nodes.size() / 2) {
-      boolean allHave =
-          nodes.stream()
-              .allMatch(node -> completeNodes.contains(node) || hosts.hostOn(node).isEmpty());
-      boolean isDone = allHave || now - noMajorityNanos > GRACE.toNanos();
+    // The owner excludes lost replicas only once the entry waits for them.
+    List<NodeId> members = nodes.stream().filter(node -> hosts.hostOn(node).isPresent()).toList();
+    long complete = members.stream().filter(completeNodes::contains).count();
+    long failed = members.stream().filter(failedNodes::contains).count();
+    if (complete > members.size() / 2) {
+      boolean isDone =
+          complete + failed >= members.size() || now - noMajorityNanos > GRACE.toNanos();
       return isDone ? finish(PutStatus.STORED) : this;
     }
     noMajorityNanos = now;
-    long failed = nodes.stream().filter(failedNodes::contains).count();
-    return failed > 0 && nodes.size() - failed <= nodes.size() / 2 ? finish(PutStatus.FULL) : this;
+    return failed > 0 && members.size() - failed <= members.size() / 2
+        ? finish(PutStatus.FULL)
+        : this;
   }
 
   private Behavior<Command> finish(PutStatus status) {
