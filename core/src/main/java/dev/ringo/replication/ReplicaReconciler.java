@@ -135,7 +135,7 @@ public final class ReplicaReconciler {
 
   /** Whether all replicas are in place and up to date. */
   public boolean isSettled() {
-    return ownership.isSettled() && plan().isDone();
+    return ownership.isSettled() && tracker.count(it -> it.isUnreachable) == 0 && plan().isDone();
   }
 
   /** Whether only the return or the replacement of absent nodes is outstanding. */

@@ -1,12 +1,9 @@
 package dev.ringo.replication;
 
-import static dev.ringo.replication.Scripts.A;
-import static dev.ringo.replication.Scripts.B;
 import static dev.ringo.replication.Scripts.at;
 import static dev.ringo.replication.Scripts.data;
 import static dev.ringo.replication.Scripts.epoch;
 import static dev.ringo.replication.Scripts.frames;
-import static dev.ringo.replication.Scripts.listed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.format.IdempotencyKey;
@@ -59,14 +56,7 @@ class BatchTest {
     assertThat(batch.canJoin(data(1, 3, 1))).isTrue();
     assertThat(batch.canJoin(data(1, 4, 1))).isFalse();
     assertThat(batch.canJoin(data(2, 3, 1))).isFalse();
-    assertThat(batch.canJoin(Batch.replicaSet(listed(1, 3, A)))).isFalse();
-    assertThat(Batch.barrier(listed(1, 1, A)).canJoin(data(1, 2, 1))).isFalse();
-  }
-
-  @Test
-  void aReplicaSetSurvivesTheFrame() {
-    ReplicaSetAt list = new ReplicaSetAt(at(4, 9), new ReplicaSet(List.of(B, A)), at(3, 5));
-    assertThat(Batch.replicaSet(list).replicaSet()).isEqualTo(list);
-    assertThat(Batch.barrier(list).replicaSet()).isEqualTo(list);
+    assertThat(batch.canJoin(Batch.seal(at(1, 3)))).isFalse();
+    assertThat(Batch.barrier(at(1, 1)).canJoin(data(1, 2, 1))).isFalse();
   }
 }

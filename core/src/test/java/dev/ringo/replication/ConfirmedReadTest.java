@@ -16,31 +16,21 @@ class ConfirmedReadTest {
   private final ReplicaId owners = replica();
   private final ReplicaId second = replica();
   private final ReplicaId third = replica();
-  private final ReplicaSet replicas = new ReplicaSet(List.of(owners, second, third));
-  private final ConfirmedRead read = new ConfirmedRead(true);
+  private final List<ReplicaId> replicas = List.of(owners, second, third);
+  private final ConfirmedRead read = new ConfirmedRead();
 
   private static ReplicaId replica() {
     return new ReplicaId(NodeId.random(), 1, 1);
   }
 
   @Test
-  void theAnswerAndOneMoreOfThreeReplicasAreEnough() {
-    read.onReply(new ReadBasis(EPOCH, owners, replicas));
-    assertThat(read.state()).isEqualTo(State.WAITING);
-    read.onConfirmed(owners, EPOCH);
-    assertThat(read.state()).isEqualTo(State.WAITING);
-    read.onConfirmed(third, EPOCH);
-    assertThat(read.state()).isEqualTo(State.CONFIRMED);
-  }
+  void everyInSyncReplicaMustConfirm() {
 
-  @Test
-  void aDomainReadNeedsConfirmationFromEveryCountedReplica() {
-    ConfirmedRead ofDomain = new ConfirmedRead(false);
-    ofDomain.onReply(new ReadBasis(EPOCH, owners, replicas));
-    ofDomain.onConfirmed(third, EPOCH);
-    assertThat(ofDomain.state()).isEqualTo(State.WAITING);
-    ofDomain.onConfirmed(second, EPOCH);
-    assertThat(ofDomain.state()).isEqualTo(State.CONFIRMED);
+    read.onReply(new ReadBasis(EPOCH, owners, replicas));
+    read.onConfirmed(third, EPOCH);
+    assertThat(read.state()).isEqualTo(State.WAITING);
+    read.onConfirmed(second, EPOCH);
+    assertThat(read.state()).isEqualTo(State.CONFIRMED);
   }
 
   @Test
@@ -55,6 +45,7 @@ class ConfirmedReadTest {
   @Test
   void replicasOutsideTheReplicaSetDoNotCount() {
     read.onReply(new ReadBasis(EPOCH, owners, replicas));
+    read.onConfirmed(second, EPOCH);
     read.onConfirmed(replica(), EPOCH);
     assertThat(read.state()).isEqualTo(State.WAITING);
   }
@@ -73,8 +64,9 @@ class ConfirmedReadTest {
     read.onReply(new ReadBasis(NEXT, owners, replicas));
     read.onConfirmed(second, EPOCH);
     assertThat(read.state()).isEqualTo(State.WAITING);
-    assertThat(read.isBehind(second)).isTrue();
     read.onConfirmed(third, NEXT);
+    assertThat(read.state()).isEqualTo(State.WAITING);
+    read.onConfirmed(second, NEXT);
     assertThat(read.state()).isEqualTo(State.CONFIRMED);
   }
 

@@ -3,31 +3,25 @@ package dev.ringo.replication;
 import static dev.ringo.replication.Scripts.A;
 import static dev.ringo.replication.Scripts.B;
 import static dev.ringo.replication.Scripts.C;
-import static dev.ringo.replication.Scripts.INFO;
-import static dev.ringo.replication.Scripts.epoch;
-import static dev.ringo.replication.Scripts.first;
+import static dev.ringo.replication.Scripts.frames;
 import static dev.ringo.replication.Scripts.granted;
 import static dev.ringo.replication.Scripts.log;
+import static dev.ringo.replication.Scripts.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.replication.Ownership.Phase;
 import dev.ringo.replication.Protocol.Claim;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /** An ownership of the replicas A, B and C in epoch 5, whose effects are recorded. */
 abstract class OwnershipScript {
 
   final List<String> effects = new ArrayList<>();
-  final Ownership ownership = owner(first(A, B, C));
+  Ownership ownership = owner(state(LogPosition.ORIGIN, A, B, C));
 
-  final Ownership owner(ReplicaSetAt replicas) {
-    return owner(epoch(5), replicas);
-  }
-
-  final Ownership owner(Epoch claimed, ReplicaSetAt replicas) {
-    return new Ownership(claimed, INFO, replicas, new Recorder());
+  final Ownership owner(ChunkState claimed) {
+    return new Ownership(claimed, new Recorder());
   }
 
   /** Records the effects of an ownership. */
@@ -45,6 +39,11 @@ abstract class OwnershipScript {
     @Override
     public void drop(ReplicaId replica) {
       effects.add("drop " + name(replica));
+    }
+
+    @Override
+    public void propose(ChunkState.Change change) {
+      effects.add("propose " + change.inSync().stream().map(OwnershipScript::name).toList());
     }
 
     @Override
@@ -96,17 +95,34 @@ abstract class OwnershipScript {
     return since;
   }
 
-  final void excuse(ReplicaId... outOfReach) {
-    ownership.excuse(Set.of(outOfReach), Set.of(), replica -> true);
+  /** Lets the metadata log accept the undecided change, if there is one. */
+  final void decide() {
+    ownership
+        .tracker
+        .undecided()
+        .flatMap(it -> ownership.state().with(it, 3))
+        .ifPresent(ownership::onState);
   }
 
+  final void match(long index, ReplicaId... replicas) {
+    List.of(replicas).forEach(it -> ownership.onMatched(it, index, Capacity.ALL));
+  }
+
+  final long append() {
+    return ownership.append(frames(1, 1), 1);
+  }
+
+  /** Serves with A and B in sync. C has not answered. */
   final void serve() {
-    ownership.start(Set.of(), true);
-    ownership.onGranted(A, granted(5, log(), first(A, B, C)));
-    ownership.onGranted(B, granted(5, log(), first(A, B, C)));
-    ownership.onMatched(A, 1, Capacity.ALL);
-    ownership.onMatched(B, 1, Capacity.ALL);
-    excuse(C);
+    serveWith(A, B);
+  }
+
+  final void serveWith(ReplicaId... inSync) {
+    ownership.start();
+    List.of(inSync).forEach(it -> ownership.onGranted(it, granted(5, log())));
+    match(1, inSync);
+    ownership.change(List.of(inSync), List.of());
+    decide();
     assertThat(ownership.phase()).isEqualTo(Phase.SERVING);
     effects.clear();
   }

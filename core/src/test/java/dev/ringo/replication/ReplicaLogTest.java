@@ -1,17 +1,11 @@
 package dev.ringo.replication;
 
-import static dev.ringo.replication.Scripts.A;
-import static dev.ringo.replication.Scripts.B;
-import static dev.ringo.replication.Scripts.C;
-import static dev.ringo.replication.Scripts.D;
 import static dev.ringo.replication.Scripts.append;
 import static dev.ringo.replication.Scripts.at;
 import static dev.ringo.replication.Scripts.claim;
 import static dev.ringo.replication.Scripts.data;
 import static dev.ringo.replication.Scripts.epoch;
-import static dev.ringo.replication.Scripts.first;
 import static dev.ringo.replication.Scripts.granted;
-import static dev.ringo.replication.Scripts.listed;
 import static dev.ringo.replication.Scripts.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -55,13 +49,13 @@ class ReplicaLogTest {
   }
 
   private void claimAndFill(int epoch, int count) {
-    take(claim(epoch, first(A, B, C)));
+    take(claim(epoch));
     take(append(epoch, LogPosition.ORIGIN, 0, data(epoch, 1, count)));
   }
 
   @Test
   void anAppendWithAnyFlippedBitIsNotStored() {
-    take(claim(1, first(A, B, C)));
+    take(claim(1));
     for (int bit = 0; bit < 8 * data(1, 1, 2).bytes().length; bit++) {
       Batch batch = data(1, 1, 2);
       batch.bytes()[bit / 8] ^= (byte) (1 << bit % 8);
@@ -73,7 +67,7 @@ class ReplicaLogTest {
 
   @Test
   void placeholdersAndStubsAreIntactEntries() {
-    take(claim(1, first(A, B, C)));
+    take(claim(1));
     byte[] entry = Frame.encode(new EntryId(1), 0, new byte[1], new byte[200]);
     Batch erased =
         new Batch(
@@ -89,9 +83,9 @@ class ReplicaLogTest {
 
   @Test
   void aClaimIsGrantedWithWhatTheReplicaHolds() {
-    assertThat(take(claim(1, first(A, B, C)))).isEqualTo(granted(1, log(), first(A, B, C)));
+    assertThat(take(claim(1))).isEqualTo(granted(1, log()));
     take(append(1, LogPosition.ORIGIN, 0, data(1, 1, 2)));
-    assertThat(take(claim(2, first(A, B)))).isEqualTo(granted(2, log(1, 1), first(A, B, C)));
+    assertThat(take(claim(2))).isEqualTo(granted(2, log(1, 1)));
   }
 
   @Test
@@ -107,15 +101,15 @@ class ReplicaLogTest {
 
   @Test
   void aClaimWithALowerEpochIsRefused() {
-    take(claim(3, first(A, B, C)));
-    assertThat(take(claim(2, first(A, B, C)))).isEqualTo(new ClaimRefused(epoch(2), epoch(3)));
+    take(claim(3));
+    assertThat(take(claim(2))).isEqualTo(new ClaimRefused(epoch(2), epoch(3)));
     assertThat(replica.promised()).isEqualTo(epoch(3));
   }
 
   @Test
   void aClaimThatIsRepeatedIsGrantedAgainAndPersistedOnce() {
-    take(claim(3, first(A, B, C)));
-    assertThat(take(claim(3, first(A, B, C)))).isEqualTo(granted(3, log(), first(A, B, C)));
+    take(claim(3));
+    assertThat(take(claim(3))).isEqualTo(granted(3, log()));
     assertThat(journal).hasSize(1);
   }
 
@@ -132,7 +126,7 @@ class ReplicaLogTest {
   @Test
   void anAppendThatDoesNotFollowIsAMismatch() {
     claimAndFill(1, 2);
-    take(claim(2, first(A, B, C)));
+    take(claim(2));
     assertThat(take(append(2, at(1, 3), 0, data(2, 4, 1))))
         .isEqualTo(new Mismatch(epoch(2), log(1, 1)));
     assertThat(take(append(2, at(2, 2), 0, data(2, 3, 1))))
@@ -142,7 +136,7 @@ class ReplicaLogTest {
   @Test
   void aTailThatConflictsIsTruncated() {
     claimAndFill(1, 3);
-    take(claim(2, first(A, B, C)));
+    take(claim(2));
     assertThat(take(append(2, at(1, 1), 0, data(2, 2, 1))))
         .isEqualTo(new Accepted(epoch(2), 2, 0, Capacity.ALL));
     assertThat(replica.log()).isEqualTo(log(1, 2));
@@ -184,44 +178,17 @@ class ReplicaLogTest {
   void committedEntriesAreNeverTruncated() {
     claimAndFill(1, 3);
     take(append(1, at(1, 3), 3));
-    take(claim(2, first(A, B, C)));
+    take(claim(2));
     assertThatThrownBy(() -> take(append(2, at(1, 1), 0, data(2, 2, 1))))
         .isInstanceOf(IllegalStateException.class);
   }
 
   @Test
-  void truncationRestoresTheOlderReplicaSet() {
-    claimAndFill(1, 1);
-    take(append(1, at(1, 1), 0, Batch.replicaSet(listed(1, 2, A, B))));
-    assertThat(replica.replicaSet()).isEqualTo(listed(1, 2, A, B));
-    take(claim(2, first(A, B, C)));
-    take(append(2, at(1, 1), 0, data(2, 2, 1)));
-    assertThat(replica.replicaSet()).isEqualTo(first(A, B, C));
-  }
-
-  /** Found by the simulation, seed 1: a learner lost its replica set when its log was truncated. */
-  @Test
-  void aLearnerKeepsTheReplicaSetItCameWith() {
-    take(claim(5, listed(5, 50, A, B, C, D)));
-    take(append(5, LogPosition.ORIGIN, 0, data(1, 1, 2)));
-    assertThat(replica.replicaSet()).isEqualTo(listed(5, 50, A, B, C, D));
-  }
-
-  /** Otherwise a learner could revive an abandoned replica set. */
-  @Test
-  void aBarrierStatesTheCurrentReplicaSet() {
-    take(claim(5, listed(5, 50, A, B, C, D)));
-    take(claim(6, first(A, B, C)));
-    take(append(6, LogPosition.ORIGIN, 0, Batch.barrier(listed(6, 1, A, B, C))));
-    assertThat(replica.replicaSet()).isEqualTo(listed(6, 1, A, B, C));
-  }
-
-  @Test
   void eventsReplayedGiveTheSameState() {
     claimAndFill(1, 3);
-    take(append(1, at(1, 3), 0, Batch.replicaSet(listed(1, 4, A, B))));
-    take(claim(2, first(A, B, C)));
-    take(append(2, at(1, 2), 0, Batch.barrier(listed(2, 3, A, B, C))));
+    take(append(1, at(1, 3), 0, Batch.seal(at(1, 4))));
+    take(claim(2));
+    take(append(2, at(1, 2), 0, Batch.barrier(at(2, 3))));
     ReplicaLog replayed = new ReplicaLog();
     journal.forEach(replayed::apply);
     assertThat(replayed).usingRecursiveComparison().isEqualTo(replica);
@@ -256,7 +223,7 @@ class ReplicaLogTest {
   void aTruncatedSealDoesNotCloseTheChunk() {
     claimAndFill(1, 2);
     take(append(1, at(1, 2), 2, Batch.seal(at(1, 3)), Batch.next(at(1, 4))));
-    take(claim(2, first(A, B, C)));
+    take(claim(2));
     assertThat(take(append(2, at(1, 2), 2, data(2, 3, 2)))).isInstanceOf(Accepted.class);
     assertThat(replica.end()).isEqualTo(ChunkEnd.NONE);
     take(append(2, at(2, 4), 4));

@@ -3,184 +3,256 @@ package dev.ringo.replication;
 import static dev.ringo.replication.Scripts.A;
 import static dev.ringo.replication.Scripts.B;
 import static dev.ringo.replication.Scripts.C;
-import static dev.ringo.replication.Scripts.first;
-import static dev.ringo.replication.Scripts.frames;
-import static dev.ringo.replication.Scripts.granted;
-import static dev.ringo.replication.Scripts.log;
+import static dev.ringo.replication.Scripts.D;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.replication.Ownership.Phase;
 import dev.ringo.ring.NodeId;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+/** Which replicas are in sync, on disks with given latencies. Times are in milliseconds. */
 final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReconciler.Nodes {
+  private static final int MAX_LAG = 1_000;
+  private static final int TICK = 100;
+  private static final int FAST = 2;
+  private static final int NEVER = Integer.MAX_VALUE;
 
-  private final ReplicaReconciler keeper = new ReplicaReconciler(ownership, 2, 1, this);
-  private final Set<ReplicaId> away = new HashSet<>();
+  private record Write(long index, long round, long start) {}
 
-  /** The absent replicas that no operator has forgotten. */
-  private final Set<ReplicaId> awaited = new HashSet<>();
-
+  private final ReplicaReconciler reconciler = new ReplicaReconciler(ownership, MAX_LAG, this);
+  private final List<ReplicaId> members = new ArrayList<>(List.of(A, B, C));
+  private final Set<ReplicaId> unreachable = new HashSet<>();
+  private final Map<NodeId, Integer> latencies = new HashMap<>();
+  private final Map<ReplicaId, Write> writes = new HashMap<>();
   private long now;
 
-  @Test
-  void aLongAbsentReplicaResumesUnchanged() {
-    serve();
-    away.add(C);
-    keeper.tick();
+  /** The time between puts, of which one is in flight. */
+  private int putInterval = 10;
 
-    away.remove(C);
-    ownership.onGranted(C, granted(5, log(), first(A, B, C)));
-    ownership.onMatched(C, 1, Capacity.ALL);
-    keeper.tick();
-    assertThat(happened()).containsExactly("begin C at 1", "committed 1, by all 1");
-    assertThat(keeper.isSettled()).isTrue();
+  @BeforeEach
+  void start() {
+    serveWith(A, B, C);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {10, 500, 2_000})
+  void aDiskThatAlwaysTakes200MillisecondsStaysOutUntilItIsFast(int interval) {
+    putInterval = interval;
+    setLatency(200, C);
+    run(20_000);
+    assertInSync(A, B);
+    assertThat(run(60_000)).as("the longest put").isLessThan(10);
+
+    setLatency(FAST, C);
+    run(60_000);
+    assertInSync(A, B, C);
   }
 
   @Test
-  void survivorsContinueWithoutALongAbsentMajority() {
-    serve();
-    away.addAll(Set.of(B, C));
-    keeper.tick();
-    assertThat(ownership.phase()).isEqualTo(Phase.LOST);
+  void aFlappingDiskStaysOut() {
+    flap(10);
+
+    assertThat(flap(20)).as("the longest put").isLessThan(10);
+    assertInSync(A, B);
+  }
+
+  private long flap(int times) {
+    long longest = 0;
+    for (int i = 0; i < times; i++) {
+      setLatency(FAST, C);
+      longest = Math.max(longest, run(3_000));
+      setLatency(NEVER, C);
+      longest = Math.max(longest, run(2_000));
+    }
+    return longest;
   }
 
   @Test
-  void aReadDoesNotWaitForAReplicaThatCannotBeReadAfterItsRestart() {
-    serve();
-    ownership.onMatched(C, 1, Capacity.ALL);
-    keeper.tick();
-    happened();
-    // The effect of Replicator.restarted.
-    ownership.onMatched(C, 0, Capacity.ALL);
+  void oneShortPauseExcludesNoReplica() {
+    setLatency(NEVER, C);
+    run(MAX_LAG - TICK);
+    setLatency(FAST, C);
+    run(5_000);
+
+    assertThat(ownership.state().version()).isOne();
+  }
+
+  @Test
+  void disksThatAreEquallySlowAreNotExcluded() {
+    setLatency(2_000, A, B, C);
+    run(30_000);
+
+    assertThat(ownership.state().version()).isOne();
+  }
+
+  @Test
+  void slowAndUnreachableReplicasLeaveAMajority() {
+    setLatency(NEVER, B, C);
+    unreachable.addAll(List.of(B, C));
+    run(10_000);
+
+    assertThat(ownership.state().inSync()).hasSize(2).contains(A);
+    assertThat(ownership.committed()).isOne();
+  }
+
+  @Test
+  void aSlowReplicaReturnsWhenAnotherFails() {
+    setLatency(200, C);
+    run(5_000);
+    assertInSync(A, B);
+
+    fail(B);
+    run(1_000);
+    assertInSync(A, C);
+  }
+
+  @Test
+  void aFailureDoesNotChangeAnIdleChunk() {
+    putInterval = NEVER;
+    fail(C);
+    run(5_000);
+    assertThat(reconciler.awaitsOnlyAbsentNodes()).isTrue();
+
+    members.add(C);
+    run(TICK);
+    assertThat(happened()).isEmpty();
+    assertThat(reconciler.isSettled()).isTrue();
+  }
+
+  /** Otherwise no tick would notice its return, and finish a move. */
+  @Test
+  void anOwnerIsNotSettledWhileAReplicaIsUnreachable() {
+    unreachable.add(C);
+    reconciler.tick();
+
+    assertThat(reconciler.isSettled()).isFalse();
+  }
+
+  @Test
+  void aReadDoesNotWaitLongForASilentReplica() {
+    putInterval = NEVER;
+    setLatency(NEVER, C);
     ownership.read();
-    ownership.onConfirmed(A, 1);
-    ownership.onConfirmed(B, 1);
-    keeper.tick();
-    assertThat(happened()).containsExactly("confirm 1");
-    now += 2;
-    keeper.tick();
-    assertThat(happened()).containsExactly("confirmed 1");
-    assertThat(keeper.isSettled()).isFalse();
+    run(MAX_LAG + 2 * TICK);
+
+    assertThat(happened()).containsExactly("confirm 1", "propose [A, B]", "confirmed 1");
   }
 
   @Test
-  void aLearnerThatIsAlwaysOneWriteBehindIsAdmittedWithAllThatIsCommitted() {
-    serve();
-    ownership.changeReplicaSet(new ReplicaSet(List.of(A, B)));
-    write();
-    ReplicaId learner = ownership.learners().keySet().iterator().next();
-    write();
-    now += 2;
-    ownership.onMatched(learner, 4, Capacity.ALL);
-    write();
-    assertThat(write()).as("a slow learner is not waited for").isEqualTo(6);
+  void aFullReplicaIsExcludedAtOnce() {
+    match(append(), A, B);
+    ownership.onMatched(C, 1, Capacity.NONE);
 
-    ownership.onMatched(learner, 5, Capacity.ALL);
-    keeper.tick();
-    assertThat(write()).as("one that keeps pace is").isEqualTo(6);
-    now += 2;
-    assertThat(write()).as("but not for long").isEqualTo(8);
+    reconciler.advance();
+    decide();
+    reconciler.advance();
+    match(append(), A, B);
 
-    for (int i = 0; i < 5 && !ownership.replicas().contains(learner); i++) {
-      ownership.onMatched(learner, ownership.log().last(), Capacity.ALL);
-      write();
-    }
-    assertThat(ownership.replicas().members()).contains(learner);
-    assertThat(ownership.matchOf(learner)).isEqualTo(ownership.committed());
+    assertThat(ownership.committed()).isEqualTo(3);
   }
 
-  /**
-   * The learner cannot be promoted before the replica set is committed, and that waits for the
-   * learner.
-   */
   @Test
-  void anUnresponsiveCaughtUpLearnerIsNotAwaitedForever() {
-    serve();
-    ownership.changeReplicaSet(new ReplicaSet(List.of(A, B)));
-    long committed = write();
-    ReplicaId learner = ownership.learners().keySet().iterator().next();
-    ownership.changeReplicaSet(new ReplicaSet(List.of(A)));
-    ownership.onMatched(learner, committed, Capacity.ALL);
-    keeper.tick();
-    keeper.tick();
-    assertThat(write()).isEqualTo(committed);
+  void aLoneSurvivorTakesWritesOnlyWhileThereIsNoOtherDisk() {
+    fail(B, C);
+    run(1_000);
+    assertInSync(A);
+    assertThat(ownership.committed()).isGreaterThan(50);
 
-    for (int i = 0; i < 5; i++) {
+    members.add(D);
+    setLatency(NEVER, D);
+    run(TICK);
+    assertThat(ownership.needsSecondReplica()).isTrue();
+
+    setLatency(FAST, D);
+    run(TICK);
+    assertInSync(A, D);
+    assertThat(ownership.needsSecondReplica()).isFalse();
+  }
+
+  @Test
+  void anOwnerWithoutAnyInSyncReplicaResigns() {
+    fail(A, B, C);
+    reconciler.tick();
+
+    assertThat(happened()).containsExactly("lost to 5");
+  }
+
+  @Test
+  void aLearnerThatIsAlwaysSomeWritesBehindIsAdmitted() {
+    members.add(0, D);
+    setLatency(30, D);
+    run(1_000);
+
+    assertInSync(A, B, D);
+  }
+
+  @Test
+  void aLearnerThatStopsIsNotAwaitedForLong() {
+    members.add(0, D);
+    setLatency(80, D);
+    run(TICK);
+    setLatency(NEVER, D);
+
+    assertThat(run(5_000)).isBetween((long) TICK, MAX_LAG + 2L * TICK);
+    assertInSync(A, B, C);
+  }
+
+  private void assertInSync(ReplicaId... replicas) {
+    assertThat(ownership.state().inSync()).containsExactlyInAnyOrder(replicas);
+  }
+
+  private void setLatency(int millis, ReplicaId... replicas) {
+    List.of(replicas).forEach(it -> latencies.put(it.node(), millis));
+  }
+
+  private void fail(ReplicaId... replicas) {
+    setLatency(NEVER, replicas);
+    members.removeAll(List.of(replicas));
+  }
+
+  /** Lets time pass, and returns the latency of the longest put. */
+  private long run(int millis) {
+    long longest = 0;
+    long idleAt = now;
+    for (int i = 0; i < millis; i++) {
       now++;
-      keeper.tick();
+      if (ownership.uncommittedBytes() == 0) {
+        idleAt = now;
+        if (now % putInterval == 0 && !ownership.needsSecondReplica()) {
+          append();
+        }
+      }
+      longest = Math.max(longest, now - idleAt);
+      decide();
+      reconciler.advance();
+      List.copyOf(ownership.tracker.all()).forEach(this::write);
+      if (now % TICK == 0) {
+        reconciler.tick();
+      }
     }
-    assertThat(ownership.committed()).isGreaterThan(committed);
+    return longest;
   }
 
-  @Test
-  void aFullLearnerIsNotWaitedFor() {
-    serve();
-    ownership.changeReplicaSet(new ReplicaSet(List.of(A, B)));
-    long committed = write();
-    ReplicaId learner = ownership.learners().keySet().iterator().next();
-    write();
-    ownership.onMatched(learner, committed, Capacity.NONE);
-    keeper.tick();
-
-    assertThat(write()).isEqualTo(ownership.log().last());
-    assertThat(ownership.replicas().members()).doesNotContain(learner);
-  }
-
-  private void loseUntilForgotten(ReplicaId... replicas) {
-    away.addAll(List.of(replicas));
-    awaited.addAll(List.of(replicas));
-  }
-
-  private Ownership finalClaim(ReplicaSetAt replicas) {
-    Ownership claim = owner(Epoch.FIRST_FINAL, replicas);
-    claim.start(Set.of(A), true);
-    EpochRuns log = EpochRuns.EMPTY.plus(Scripts.epoch(1), 4).plus(Scripts.epoch(2), 3);
-    claim.onGranted(A, new Protocol.Granted(claim.epoch(), 0, log, replicas, 0, ChunkEnd.NONE));
-    new ReplicaReconciler(claim, 2, 1, this).tick();
-    return claim;
-  }
-
-  @Test
-  void aLastReplicaIsRecoveredOnlyWhenAllOthersAreForgotten() {
-    loseUntilForgotten(B, C);
-    ReplicaSetAt replicas = Scripts.first(A, B, C);
-    assertThat(finalClaim(replicas).committedPrefix()).contains(new CommittedPrefix(A, 5));
-    awaited.remove(B);
-    assertThat(finalClaim(replicas).isSuspended()).isTrue();
-    awaited.remove(C);
-    assertThat(finalClaim(replicas).phase()).isEqualTo(Ownership.Phase.RECOVERING);
-  }
-
-  @Test
-  void aDroppedReplicaMayHaveMovedToAnAbsentNode() {
-    loseUntilForgotten(C);
-    Ownership claim = finalClaim(Scripts.first(A, B));
-    claim.markGone(B);
-    assertThat(claim.isSuspended()).isTrue();
-  }
-
-  @Test
-  void oneOfTwoReplicasIsRecoveredUnlessAnotherNodeIsAbsentToo() {
-    loseUntilForgotten(B);
-    assertThat(finalClaim(Scripts.first(A, B)).phase()).isEqualTo(Ownership.Phase.RECOVERING);
-    loseUntilForgotten(C);
-    assertThat(finalClaim(Scripts.first(A, B)).isSuspended()).isTrue();
-  }
-
-  /** Lets A and B store one more entry before the next tick. Returns the commit index. */
-  private long write() {
-    long index = ownership.append(frames(1, 1), 1);
-    ownership.onMatched(A, index, Capacity.ALL);
-    ownership.onMatched(B, index, Capacity.ALL);
-    keeper.tick();
-    return ownership.committed();
+  private void write(Progress replica) {
+    Write next = new Write(ownership.log().last(), ownership.roundInFlight(), now);
+    if (!replica.hasReached(next.index(), next.round())) {
+      Write write = writes.computeIfAbsent(replica.replica, any -> next);
+      if (now - write.start() >= latencies.getOrDefault(replica.replica.node(), FAST)) {
+        writes.remove(replica.replica);
+        match(write.index(), replica.replica);
+        ownership.onConfirmed(replica.replica, write.round());
+        reconciler.advance();
+      }
+    }
   }
 
   @Override
@@ -189,55 +261,43 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
   }
 
   @Override
-  public boolean isLost(ReplicaId replica) {
-    return false;
-  }
-
-  @Override
-  public boolean isForgotten(ReplicaId replica) {
-    return away.contains(replica);
-  }
-
-  @Override
-  public boolean mayReturn(ReplicaId replica) {
-    return awaited.contains(replica);
-  }
-
-  @Override
-  public boolean isAway(ReplicaId replica) {
-    return awaited.contains(replica);
-  }
-
-  @Override
-  public int absentNodes() {
-    return awaited.size();
+  public boolean hasFailed(ReplicaId replica) {
+    return !members.contains(replica);
   }
 
   @Override
   public boolean isUnreachable(ReplicaId replica) {
-    return away.contains(replica);
-  }
-
-  @Override
-  public boolean mayBeExcluded(ReplicaId replica) {
-    return true;
-  }
-
-  @Override
-  public List<NodeId> placement() {
-    return List.of(A.node(), B.node(), C.node());
-  }
-
-  @Override
-  public Map<NodeId, Long> stores() {
-    return Stream.of(A, B, C)
-        .filter(replica -> !away.contains(replica))
-        .collect(Collectors.toMap(ReplicaId::node, ReplicaId::store));
+    return hasFailed(replica) || unreachable.contains(replica);
   }
 
   @Override
   public boolean mayComeBack(ReplicaId replica) {
-    return away.contains(replica);
+    return hasFailed(replica);
+  }
+
+  @Override
+  public boolean areOnDisk() {
+    return true;
+  }
+
+  @Override
+  public boolean hasRoomBesides(NodeId node) {
+    return members.size() > 1;
+  }
+
+  @Override
+  public List<NodeId> placement() {
+    return members.stream().map(ReplicaId::node).limit(replicaCount()).toList();
+  }
+
+  @Override
+  public int replicaCount() {
+    return 3;
+  }
+
+  @Override
+  public Map<NodeId, Long> stores() {
+    return members.stream().collect(Collectors.toMap(ReplicaId::node, ReplicaId::store));
   }
 
   @Override
@@ -250,6 +310,6 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
 
   @Override
   public long newNumber() {
-    return 2;
+    return D.number();
   }
 }

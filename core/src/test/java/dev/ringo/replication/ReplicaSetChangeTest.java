@@ -4,13 +4,12 @@ import static dev.ringo.replication.Scripts.A;
 import static dev.ringo.replication.Scripts.B;
 import static dev.ringo.replication.Scripts.C;
 import static dev.ringo.replication.Scripts.D;
-import static dev.ringo.replication.Scripts.first;
 import static dev.ringo.replication.Scripts.frames;
 import static dev.ringo.replication.Scripts.granted;
 import static dev.ringo.replication.Scripts.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.replication.Quorum.Source;
+import dev.ringo.replication.ReplicaTracker.Source;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +23,7 @@ final class ReplicaSetChangeTest extends OwnershipScript {
   void anUnneededLearnerIsClosed() {
     serve();
     ownership.addLearner(D);
-    ownership.onGranted(D, granted(5, log(), first(A, B, C)));
+    ownership.onGranted(D, granted(5, log()));
     ownership.onMatched(D, 1, Capacity.ALL);
     assertThat(ownership.learners()).containsExactly(Map.entry(D, 1L));
     ownership.dropLearner(D);
@@ -43,75 +42,6 @@ final class ReplicaSetChangeTest extends OwnershipScript {
     assertThat(ownership.committed()).isEqualTo(1);
     ownership.onMatched(B, 2, Capacity.ALL);
     assertThat(ownership.committed()).isEqualTo(2);
-  }
-
-  @Test
-  void replicasChangeByOneAndOnlyAfterTheChangeBeforeIsCommitted() {
-    serve();
-    excuse(D);
-    assertThat(ownership.changeReplicaSet(new ReplicaSet(List.of(A, D)))).isFalse();
-    assertThat(ownership.changeReplicaSet(new ReplicaSet(List.of(A, B, C, D)))).isTrue();
-    assertThat(happened()).containsExactly("open D", "offer REPLICA_SET 2 to 2");
-    assertThat(ownership.changeReplicaSet(new ReplicaSet(List.of(A, B, D)))).isFalse();
-
-    ownership.onMatched(A, 2, Capacity.ALL);
-    ownership.onMatched(B, 2, Capacity.ALL);
-    assertThat(ownership.committed()).isEqualTo(1);
-    ownership.onMatched(C, 2, Capacity.ALL);
-    assertThat(ownership.changeReplicaSet(new ReplicaSet(List.of(A, B, D)))).isTrue();
-  }
-
-  /** Found by the simulation, seed 30008170: the owner was isolated while it removed a replica. */
-  @Test
-  void aRemovedReplicaMustStoreItsRemovalUnlessExcused() {
-    serve();
-    excuse();
-    ownership.changeReplicaSet(new ReplicaSet(List.of(A, B)));
-    ownership.onMatched(A, 2, Capacity.ALL);
-    ownership.onMatched(B, 2, Capacity.ALL);
-    assertThat(ownership.committed()).isEqualTo(1);
-    ownership.onMatched(C, 2, Capacity.ALL);
-    assertThat(ownership.committed()).isEqualTo(2);
-  }
-
-  @Test
-  void aRemovedReplicaReceivesAppendsUntilItsRemovalIsCommitted() {
-    serve();
-    ownership.changeReplicaSet(new ReplicaSet(List.of(A, B)));
-    ownership.onMatched(A, 2, Capacity.ALL);
-    assertThat(happened()).doesNotContain("close C");
-    ownership.onMatched(B, 2, Capacity.ALL);
-    assertThat(happened()).contains("close C");
-  }
-
-  /** Found by the simulation, seed 1214: reads waited for ever. */
-  @Test
-  void aNewMemberJoinsTheReadRoundInFlight() {
-    serve();
-    ownership.addLearner(D);
-    ownership.read();
-    ownership.onConfirmed(A, 1);
-    effects.clear();
-    ownership.changeReplicaSet(new ReplicaSet(List.of(A, B, C, D)));
-    assertThat(happened()).contains("confirm 1");
-  }
-
-  /** Found by the simulation: the last replies arrived while a larger replica set was in force. */
-  @Test
-  void aSmallerReplicaSetMayConfirmTheRoundInFlight() {
-    serve();
-    excuse(D);
-    ownership.changeReplicaSet(new ReplicaSet(List.of(A, B, C, D)));
-    ownership.onMatched(A, 2, Capacity.ALL);
-    ownership.onMatched(B, 2, Capacity.ALL);
-    ownership.onMatched(C, 2, Capacity.ALL);
-    excuse(C, D);
-    ownership.read();
-    ownership.onConfirmed(A, 1);
-    ownership.onConfirmed(B, 1);
-    effects.clear();
-    ownership.changeReplicaSet(new ReplicaSet(List.of(A, B, C)));
-    assertThat(happened()).contains("confirmed 1");
   }
 
   /**
@@ -139,5 +69,45 @@ final class ReplicaSetChangeTest extends OwnershipScript {
     assertThat(named)
         .containsExactlyInAnyOrder(Optional.of(new Source(A, 1)), Optional.of(new Source(B, 1)));
     assertThat(ownership.source(D, 2)).isEmpty();
+  }
+
+  @Test
+  void aReplicaIsAwaitedAndKeptUntilItsRemovalIsRecorded() {
+    serveWith(A, B, C);
+    ownership.change(List.of(A, B), List.of(C));
+    match(append(), A, B);
+    ownership.read();
+    ownership.onConfirmed(A, 1);
+    ownership.onConfirmed(B, 1);
+    assertThat(happened()).containsExactly("propose [A, B]", "offer DATA 2 to 2", "confirm 1");
+    assertThat(ownership.change(List.of(A), List.of())).as("a second change").isFalse();
+
+    decide();
+    assertThat(happened())
+        .containsExactly("close C", "drop C", "committed 2, by all 2", "confirmed 1");
+  }
+
+  @Test
+  void aReplicaIsAdmittedWithAllCommittedEntriesAndAwaitedAtOnce() {
+    serve();
+    assertThat(ownership.change(List.of(A, B, C), List.of())).isFalse();
+    match(1, C);
+    assertThat(ownership.change(List.of(A, B, C), List.of())).isTrue();
+
+    match(append(), A, B);
+    assertThat(ownership.committed()).isEqualTo(1);
+    match(2, C);
+    assertThat(ownership.committed()).isEqualTo(2);
+  }
+
+  @Test
+  void aLearnerJoinsTheReadRoundInFlight() {
+    serve();
+    ownership.read();
+    effects.clear();
+
+    ownership.addLearner(D);
+
+    assertThat(happened()).contains("confirm 1");
   }
 }

@@ -1,12 +1,8 @@
 package dev.ringo.replication;
 
-import static dev.ringo.replication.Scripts.A;
-import static dev.ringo.replication.Scripts.B;
-import static dev.ringo.replication.Scripts.C;
 import static dev.ringo.replication.Scripts.claim;
 import static dev.ringo.replication.Scripts.data;
 import static dev.ringo.replication.Scripts.epoch;
-import static dev.ringo.replication.Scripts.first;
 import static dev.ringo.replication.Scripts.frames;
 import static dev.ringo.replication.Scripts.granted;
 import static dev.ringo.replication.Scripts.log;
@@ -16,13 +12,11 @@ import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.replication.Protocol.Accepted;
 import dev.ringo.replication.Protocol.AppendRefused;
-import dev.ringo.replication.Protocol.Claim;
 import dev.ringo.replication.Protocol.ClaimRefused;
 import dev.ringo.replication.Protocol.Confirmed;
 import dev.ringo.replication.Protocol.Mismatch;
 import dev.ringo.replication.Protocol.StoreFull;
 import dev.ringo.replication.Replicator.Limits;
-import dev.ringo.ring.DomainName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -34,7 +28,7 @@ class ReplicatorTest {
 
   private final ReplicatorRecorder recorder = new ReplicatorRecorder();
   private final Replicator feed =
-      new Replicator(claim(5, first(A, B, C)), new Limits(2 * ENTRY, 3 * ENTRY), recorder);
+      new Replicator(claim(5), new Limits(2 * ENTRY, 3 * ENTRY), recorder);
 
   private List<String> happened() {
     return recorder.happened();
@@ -43,7 +37,7 @@ class ReplicatorTest {
   /** Starts replicating to a replica with one log from an owner with another log. */
   private void begin(EpochRuns copys, EpochRuns owners) {
     feed.start();
-    feed.onReply(granted(5, copys, first(A, B, C)));
+    feed.onReply(granted(5, copys));
     feed.begin(owners);
   }
 
@@ -74,8 +68,8 @@ class ReplicatorTest {
     feed.start();
     feed.tick();
     assertThat(happened()).containsExactly("claim", "claim");
-    feed.onReply(granted(5, log(), first(A, B, C)));
-    feed.onReply(granted(5, log(), first(A, B, C)));
+    feed.onReply(granted(5, log()));
+    feed.onReply(granted(5, log()));
     assertThat(happened()).containsExactly("granted");
   }
 
@@ -163,7 +157,7 @@ class ReplicatorTest {
   void entriesOfferedBeforeReplicationBeginsAreNotFetched() {
     feed.start();
     feed.offer(data(5, 2, 1));
-    feed.onReply(granted(5, log(1), first(A, B, C)));
+    feed.onReply(granted(5, log(1)));
     feed.begin(log(1, 5));
     assertThat(happened()).contains("matched 1", "append after 1 to 2, committed 0");
   }
@@ -247,7 +241,7 @@ class ReplicatorTest {
     feed.offer(data(5, 3, 1));
     happened();
     feed.onRestarted();
-    feed.onReply(granted(5, 1, log(1), first(A, B, C)));
+    feed.onReply(granted(5, 1, log(1)));
     assertThat(happened()).contains("append after 1 to 3, committed 0");
     assertThat(recorder.lastAppend().batches())
         .allSatisfy(batch -> assertThat(batch.count()).isPositive());
@@ -268,7 +262,7 @@ class ReplicatorTest {
     feed.onRestarted();
     feed.tick();
     assertThat(happened()).containsExactly("matched 0", "claim", "claim");
-    feed.onReply(granted(5, 1, log(5), first(A, B, C)));
+    feed.onReply(granted(5, 1, log(5)));
     assertThat(happened()).contains("append after 1 to 2, committed 1");
   }
 
@@ -282,13 +276,13 @@ class ReplicatorTest {
     feed.onRestarted();
     accept(1);
     assertThat(happened()).containsExactly("matched 0", "claim");
-    feed.onReply(granted(5, 1, log(5), first(A, B, C)));
+    feed.onReply(granted(5, 1, log(5)));
     assertThat(happened()).containsExactly("granted", "matched 1");
   }
 
   /** The replica's directory may have been restored from a backup. */
   @Test
-  void aReplicaThatLostEntriesCatchesUp() {
+  void aReplicaThatLostEntriesIsAbandoned() {
     begin(log(), log());
     feed.offer(data(5, 1, 1));
     accept(1);
@@ -296,8 +290,8 @@ class ReplicatorTest {
     accept(2);
     feed.onRestarted();
     happened();
-    feed.onReply(granted(5, 1, log(5), first(A, B, C)));
-    assertThat(happened()).containsExactly("granted", "matched 1", "fetch 2");
+    feed.onReply(granted(5, 1, log(5)));
+    assertThat(happened()).containsExactly("gone");
   }
 
   /** Found by the simulation, seed 200498056: the only replica of a chunk seemed to be empty. */
@@ -308,27 +302,10 @@ class ReplicatorTest {
     accept(1);
     feed.onRestarted();
     happened();
-    feed.onReply(granted(5, log(), first(A, B, C)));
+    feed.onReply(granted(5, log()));
     assertThat(happened()).isEmpty();
-    feed.onReply(granted(5, 1, log(5), first(A, B, C)));
+    feed.onReply(granted(5, 1, log(5)));
     assertThat(happened()).containsExactly("granted", "matched 1");
-  }
-
-  /** The replica may lack deletions that the other replicas have dropped already. */
-  @Test
-  void aTableReplicaThatLostEntriesIsAbandoned() {
-    ChunkInfo table = ChunkInfo.ofTable(DomainName.of("t"), 0, 2, 8);
-    Replicator fed =
-        new Replicator(
-            new Claim(A, epoch(5), table, first(A, B, C)), new Limits(ENTRY, ENTRY), recorder);
-    fed.onReply(granted(5, log(), first(A, B, C)));
-    fed.begin(log());
-    fed.offer(data(5, 1, 1));
-    fed.onReply(new Accepted(epoch(5), 1, 0, Capacity.ALL));
-    fed.onRestarted();
-    happened();
-    fed.onReply(granted(5, 1, log(), first(A, B, C)));
-    assertThat(happened()).containsExactly("gone");
   }
 
   /**

@@ -33,17 +33,21 @@ final class Scripts {
     return new Epoch(number, 7);
   }
 
-  static ReplicaSetAt first(ReplicaId... members) {
-    return listed(1, 0, members);
+  /** Returns an active chunk in epoch 5. Those of A, B and C that are not named are out of sync. */
+  static ChunkState state(LogPosition committed, ReplicaId... inSync) {
+    return new ChunkState(
+        INFO,
+        epoch(5),
+        0,
+        ChunkState.Status.ACTIVE,
+        List.of(inSync),
+        ChunkState.except(List.of(A, B, C), List.of(inSync)::contains),
+        committed,
+        false);
   }
 
-  static ReplicaSetAt listed(int epoch, long index, ReplicaId... members) {
-    LogPosition position = new LogPosition(epoch(epoch), index);
-    return new ReplicaSetAt(position, new ReplicaSet(List.of(members)), LogPosition.ORIGIN);
-  }
-
-  static Claim claim(int epoch, ReplicaSetAt replicas) {
-    return new Claim(A, epoch(epoch), INFO, replicas);
+  static Claim claim(int epoch) {
+    return new Claim(A, epoch(epoch), INFO, false);
   }
 
   /** Returns entries with the ids {@code first}, {@code first + 1} and so on. */
@@ -76,11 +80,11 @@ final class Scripts {
     return log;
   }
 
-  static Granted granted(int epoch, EpochRuns log, ReplicaSetAt replicas) {
-    return granted(epoch, 0, log, replicas);
+  static Granted granted(int epoch, EpochRuns log) {
+    return granted(epoch, 0, log);
   }
 
-  static Granted granted(int epoch, int round, EpochRuns log, ReplicaSetAt replicas) {
-    return new Granted(epoch(epoch), round, log, replicas, 0, ChunkEnd.NONE);
+  static Granted granted(int epoch, int round, EpochRuns log) {
+    return new Granted(epoch(epoch), round, log, 0, ChunkEnd.NONE);
   }
 }

@@ -99,13 +99,14 @@ final class TransferRulesTest extends OwnershipScript {
     ownership.addLearner(D);
     assertThat(ownership.transferTo(D).orElseThrow().sources()).containsExactlyInAnyOrder(A, B);
     ownership.onMatched(C, 3, Capacity.ALL);
+    ownership.tracker.of(C).isUnreachable = true;
 
     Map<ReplicaId, Integer> preferred = new HashMap<>();
     for (long number : new Random(1).longs(100).toArray()) {
       ReplicaId learner = new ReplicaId(D.node(), D.store(), number);
       ownership.addLearner(learner);
       List<ReplicaId> sources = ownership.transferTo(learner).orElseThrow().sources();
-      assertThat(sources).endsWith(C);
+      assertThat(sources).doesNotContain(C);
       preferred.merge(sources.get(0), 1, Integer::sum);
     }
 
