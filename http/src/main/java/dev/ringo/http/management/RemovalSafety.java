@@ -58,6 +58,7 @@ final class RemovalSafety {
     }
     if (health.metadata().isInMinority() || 2 * health.unreachable().size() >= health.nodes()) {
       risks.add("this node reaches no majority, so the cluster splits if the others still run");
+      risks.add("any domain or table may lose its last writes, if the remaining nodes missed them");
       risks.add(
           "a recently revoked token may be valid until you revoke it again, and a new one may be lost");
       risks.add("recent locks, legal holds and erasures may have to be repeated");

@@ -84,7 +84,8 @@ final class RemovalSafetyTest {
     assertThat(down()).isEqualTo("safe");
     nodes = 2;
     assertThat(down())
-        .contains("no majority", "revoked token", "locks", "object lock", "confirm=true");
+        .contains("no majority", "revoked token", "locks", "object lock", "confirm=true")
+        .contains("may lose its last writes");
   }
 
   @Test

@@ -118,14 +118,14 @@ final class LastReplicaIT {
   private void forgetAfterRestart(List<ProcessNode> lost) {
     NodeSpec same = spec.withId(target.id());
     CompletableFuture<ProcessNode> start = CompletableFuture.supplyAsync(() -> harness.start(same));
-    awaitStatus("unavailable tables: prices", "ringo forget");
+    awaitStatus("reaches no majority", "ringo forget");
     await("GET", "/ready", "", 503);
     await("GET", PRICE, "", 503);
     assertThat(await("GET", PRICE + "?partial", "", 200).body()).isEqualTo("old");
     assertThat(ringo("get", "letters", "last", "--single")).startsWith("xxx");
     await("GET", "/mon/data/letters/mistake?partial", "", 503);
     assertThat(ringo("forget", name(lost.get(0)), name(lost.get(1))))
-        .contains("last writes: prices", "revoked token", "Nothing has been changed");
+        .contains("may lose its last writes", "revoked token", "Nothing has been changed");
     assertThat(start).isNotDone();
     ringo("forget", name(lost.get(0)), name(lost.get(1)), "--yes");
     target = start.join();
@@ -160,7 +160,7 @@ final class LastReplicaIT {
     NodeSpec empty = spec.withData(Files.createDirectory(root.resolve("new")));
     List.of(empty.withId(lost.get(0).id()), empty).forEach(harness::launch);
     target = survivor;
-    awaitStatus("unavailable tables: prices", name(lost.get(0)), name(lost.get(1)));
+    awaitStatus("reaches no majority", name(lost.get(0)), name(lost.get(1)));
     ringo("forget", name(lost.get(0)), name(lost.get(1)), "--yes");
     harness.awaitHealthy(LIMIT);
   }

@@ -63,7 +63,7 @@ final class LostNodesIT {
       // Nodes count as missing later than they stop answering.
       Awaitility.await()
           .atMost(LIMIT)
-          .untilAsserted(() -> assertThat(forget(lost, left)).contains("Nothing has been changed"));
+          .untilAsserted(() -> assertThat(forget(lost, left)).contains("may lose its last writes"));
       assertThat(forget(lost, left, "--yes")).contains("The cluster continues without them.");
       awaitPut(left, "alone");
       assertThat(get(left, "before")).isEqualTo("6 ok before");

@@ -238,7 +238,7 @@ final class TwoOfFiveIT {
     assertThat(ringo("check-proof", after.toString(), "--since=" + before)).isZero();
   }
 
-  private void checkBackup(String round) {
+  private void checkBackup(String round) throws IOException {
     Path backup = root.resolve("backup");
     EVENTUALLY.until(
         () -> ringo("backup", backup.toString(), "--url=" + healthy.get(0).gateway()) == 0);
