@@ -40,6 +40,12 @@ final class ReplicaLag {
 
   private boolean isExcluded;
 
+  /**
+   * Whether every delay since the exclusion was long. Each one then fills the bucket, however rare
+   * they are.
+   */
+  private boolean isAlwaysSlow;
+
   ReplicaLag(Progress progress, long maxLag, long now) {
     this.progress = progress;
     this.maxLag = maxLag;
@@ -78,7 +84,9 @@ final class ReplicaLag {
         counts
             && delay() > Math.max(maxLag / NOISE_DIVISOR, NOISE_FACTOR * (lastDuration - delay()));
     long added = isExcluded ? delay() : Math.min(delay(), maxLag / 2);
-    level = Math.min(leaked() + (isLong ? added : 0), maxLag * (isExcluded ? penalty : 1));
+    isAlwaysSlow &= isLong && isExcluded;
+    long size = maxLag * (isExcluded ? penalty : 1);
+    level = isAlwaysSlow ? size : Math.min(leaked() + (isLong ? added : 0), size);
     lastSampled = now;
     sample = Optional.empty();
     overtaken = OptionalLong.empty();
@@ -115,6 +123,7 @@ final class ReplicaLag {
     if (isSlow() && progress.match > 0) {
       penalty = Math.min(Math.max(1, 2 * penalty), MAX_PENALTY);
       isExcluded = true;
+      isAlwaysSlow = true;
       level = maxLag * penalty;
       lastSampled = now;
     }

@@ -337,7 +337,7 @@ public final class Replicator {
     if (!isExpected
         || batches.get(0).first() > next
         || batches.get(batches.size() - 1).last() < next
-        || !batches.stream().allMatch(Batch::isIntact)) {
+        || !batches.stream().allMatch(batch -> isInLog(batch) && batch.isIntact())) {
       return;
     }
     if (batches.stream().anyMatch(this::omitsNeededTombstones)) {
@@ -352,6 +352,11 @@ public final class Replicator {
       }
     }
     send(fresh);
+  }
+
+  /** A source may have been rolled back, or truncated by a later owner. */
+  private boolean isInLog(Batch batch) {
+    return log.holds(new LogPosition(batch.epoch(), batch.last()));
   }
 
   /**

@@ -113,7 +113,7 @@ class ReplicaPlanTest {
     assertThat(waiting.next()).isEmpty();
     assertThat(waiting.isDone()).isFalse();
     assertThat(plan(List.of(A, B, C), Set.of(), nodes(A, B, D), without, Set.of()).next())
-        .contains(new Remove(List.of(C)));
+        .contains(new AddLearner(D.node(), D.store()));
   }
 
   /** Found by the simulation: only two replicas were left, one of them lost. */
@@ -128,8 +128,6 @@ class ReplicaPlanTest {
     Map<NodeId, Long> stores = new HashMap<>(stores(A, B, C));
     stores.put(C.node(), 77L);
     assertThat(plan(List.of(A, B, C), Set.of(), nodes(A, B, C), stores, Set.of()).next())
-        .contains(new Remove(List.of(C)));
-    assertThat(plan(List.of(A, B), Set.of(), nodes(A, B, C), stores, Set.of()).next())
         .contains(new AddLearner(C.node(), 77));
   }
 

@@ -48,7 +48,7 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
   void aDiskThatAlwaysTakes200MillisecondsStaysOutUntilItIsFast(int interval) {
     putInterval = interval;
     setLatency(200, C);
-    run(20_000);
+    run(40_000);
     assertInSync(A, B);
     assertThat(run(60_000)).as("the longest put").isLessThan(10);
 

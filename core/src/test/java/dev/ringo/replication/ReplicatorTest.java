@@ -113,6 +113,18 @@ class ReplicatorTest {
     assertThat(happened()).containsExactly("fetch 1");
   }
 
+  /** The source may have been rolled back, or truncated by a later owner. */
+  @Test
+  void fetchedEntriesOfAnotherLogAreNotSent() {
+    begin(log(1), log(1, 3));
+    happened();
+
+    feed.onFetched(List.of(data(2, 2, 1)));
+    feed.onFetched(List.of(data(6, 2, 1)));
+
+    assertThat(happened()).isEmpty();
+  }
+
   @Test
   void onlyLargeAppendsAndTheFetchesAfterThemBackOff() {
     begin(log(), log(1, 1));

@@ -95,7 +95,10 @@ final class Chunk {
   }
 
   boolean isDamaged(ReplicaId replica) {
-    return damaged.contains(replica) || world.nodeOf(replica).isRolledBack();
+    Node node = world.nodeOf(replica);
+    return damaged.contains(replica)
+        || node.storeId().store() != replica.store()
+        || node.isRolledBack();
   }
 
   boolean hasAllEntries(ReplicaId replica) {

@@ -12,13 +12,22 @@ import java.util.List;
  * spares a replica that is in sync at that moment.
  */
 final class Faults {
+  private static final int KINDS = 20;
+
   private final World world;
   private final boolean acceptsLosses;
   private int expulsions;
 
+  /**
+   * A world has only some kinds, because one can hide the effects of another (Groce et al., "Swarm
+   * Testing", 2012).
+   */
+  private final List<Integer> kinds;
+
   Faults(World world, boolean acceptsLosses) {
     this.world = world;
     this.acceptsLosses = acceptsLosses;
+    this.kinds = world.random.ints(world.random.nextInt(2, 2 * KINDS), 0, KINDS).boxed().toList();
   }
 
   void start() {
@@ -44,7 +53,7 @@ final class Faults {
   }
 
   private void injectFault(Node node) {
-    switch (world.random.nextInt(20)) {
+    switch (world.pick(kinds)) {
       case 0, 1, 2 -> crash(node, world.chance(30));
       case 3 -> loseAllButOne(false);
       case 4 -> isolate(node);
@@ -299,7 +308,15 @@ final class Faults {
 
   private void startOwner(Node node) {
     if (node.isUp()) {
-      SimulatedOwner.start(world, world.pick(world.chunks), node);
+      Chunk chunk = world.pick(world.chunks);
+      if (world.chance(60)) {
+        // Only the replicas can then stop the earlier owners.
+        chunk.owners.stream()
+            .map(SimulatedOwner::node)
+            .filter(it -> !it.equals(node))
+            .forEach(it -> it.lag(world.random.nextInt(400)));
+      }
+      SimulatedOwner.start(world, chunk, node);
     }
   }
 

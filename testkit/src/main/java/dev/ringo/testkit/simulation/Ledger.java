@@ -33,6 +33,7 @@ final class Ledger {
 
   private final Map<LogPosition, Content> written = new HashMap<>();
 
+  private final Map<Epoch, EpochRuns> logs = new HashMap<>();
   private final Map<Epoch, SimulatedOwner> serving = new HashMap<>();
   private EpochRuns committed = EpochRuns.EMPTY;
 
@@ -132,7 +133,8 @@ final class Ledger {
   }
 
   /** Records a batch that an owner appends. */
-  void written(Batch batch) {
+  void written(Batch batch, EpochRuns log) {
+    logs.put(batch.epoch(), log);
     long index = batch.first();
     for (EntryScan scan = new EntryScan(batch.bytes(), 0); scan.next(); index++) {
       Content content = content(batch, scan);
@@ -151,7 +153,11 @@ final class Ledger {
   }
 
   /** Checks the entries that a replica has persisted. */
-  void stored(List<Batch> batches) {
+  void stored(List<Batch> batches, EpochRuns log) {
+    Violation.unless(
+        batches.isEmpty() || logs.get(log.lastPosition().epoch()).upTo(log.last()).equals(log),
+        "a replica's log is a prefix of an owner's",
+        log);
     for (Batch batch : batches) {
       long index = batch.first();
       for (EntryScan scan = new EntryScan(batch.bytes(), 0); scan.next(); index++) {

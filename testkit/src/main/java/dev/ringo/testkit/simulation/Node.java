@@ -6,10 +6,6 @@ import dev.ringo.metadata.image.StoreLocation;
 import dev.ringo.metadata.image.VoterId;
 import dev.ringo.metadata.image.VoterProgress;
 import dev.ringo.replication.ChunkState;
-import dev.ringo.replication.Epoch;
-import dev.ringo.replication.Protocol;
-import dev.ringo.replication.Protocol.Claim;
-import dev.ringo.replication.Protocol.ClaimReply;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog;
 import dev.ringo.ring.NodeId;
@@ -20,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A node with its store, its copy of the metadata, and the rules of the host of its replicas. */
+/** A node with its store and its copy of the metadata. */
 final class Node {
   private enum State {
     UP,
@@ -183,26 +179,6 @@ final class Node {
   /** Whether the node has a replica with a log. The node may be down. */
   boolean holds(Chunk chunk, ReplicaId replica) {
     return replica.equals(replicaOf(chunk).log().self());
-  }
-
-  /**
-   * Returns the host's reply to a claim; empty if the replica answers it. The image must have
-   * reached its epoch.
-   */
-  Optional<ClaimReply> refusal(Chunk chunk, Claim claim) {
-    ChunkState known = stateOf(chunk).orElseThrow();
-    if (!known.epoch().equals(claim.epoch())) {
-      return Optional.of(new Protocol.ClaimRefused(claim.epoch(), known.epoch()));
-    }
-    return holds(chunk, claim.replica())
-            || (claim.replica().store() == store && known.allowsCreation(claim))
-        ? Optional.empty()
-        : Optional.of(new Protocol.ReplicaGone(claim.epoch()));
-  }
-
-  /** Returns a chunk's epoch in the node's image. */
-  Epoch epochOf(Chunk chunk) {
-    return stateOf(chunk).map(ChunkState::epoch).orElse(Epoch.NONE);
   }
 
   /** Delivers a message to the replica of a chunk in the node's current store. */

@@ -2,6 +2,7 @@ package dev.ringo.testkit.simulation;
 
 import dev.ringo.format.EntryId;
 import dev.ringo.replication.Epoch;
+import java.util.HashSet;
 import java.util.List;
 
 /** A client that reads a whole chunk repeatedly, from any owner. */
@@ -76,6 +77,6 @@ final class Reader {
     world.counters.count(Counter.READS_CONFIRMED);
     world.trace.log(() -> "reader " + number + " finds " + found.size() + " entries");
     read.check(epoch, upTo, found);
-    foundAll = found.containsAll(chunk.ledger.acknowledged());
+    foundAll = world.isHealed() && new HashSet<>(found).containsAll(chunk.ledger.acknowledged());
   }
 }

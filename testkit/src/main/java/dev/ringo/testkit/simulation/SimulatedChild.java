@@ -32,12 +32,7 @@ final class SimulatedChild implements ChildProtocol.Child {
   private boolean isStopped;
   private boolean isRetryScheduled;
 
-  /**
-   * The actor that sent the last reply to a claim, and the one whose grant the replicator has
-   * taken.
-   */
-  private int repliedActor;
-
+  /** The only actor of the replica that receives appends. */
   private int grantingActor;
 
   SimulatedChild(World world, Chunk chunk, SimulatedOwner owner, ChildId id, Claim claim) {
@@ -89,9 +84,7 @@ final class SimulatedChild implements ChildProtocol.Child {
     reports.post(() -> owner.input(() -> owner.onChildFailed(id)));
   }
 
-  @Override
-  public void granted(Protocol.Granted grant) {
-    int actor = repliedActor;
+  private void follow(int actor) {
     grantingActor = actor;
     world
         .nodeOf(id.replica())
@@ -103,7 +96,6 @@ final class SimulatedChild implements ChildProtocol.Child {
                 handle(replicator::onRestarted);
               }
             });
-    ChildProtocol.Child.super.granted(grant);
   }
 
   private void post(Runnable message) {
@@ -170,7 +162,9 @@ final class SimulatedChild implements ChildProtocol.Child {
     answer(
         reply,
         () -> {
-          repliedActor = actor;
+          if (reply instanceof Protocol.Granted grant && replicator.expects(grant)) {
+            follow(actor);
+          }
           replicator.onReply(reply);
         });
   }

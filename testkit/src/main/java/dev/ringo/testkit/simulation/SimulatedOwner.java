@@ -327,7 +327,7 @@ final class SimulatedOwner extends Replicators implements Takeover.Effects {
 
   @Override
   public void offer(Batch batch) {
-    chunk.ledger.written(batch);
+    chunk.ledger.written(batch, ownership.log());
     super.offer(batch);
   }
 

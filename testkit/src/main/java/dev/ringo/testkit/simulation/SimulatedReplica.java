@@ -5,6 +5,8 @@ import dev.ringo.format.file.HighWaterMark;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Capacity;
 import dev.ringo.replication.ChildProtocol;
+import dev.ringo.replication.ChunkState;
+import dev.ringo.replication.ClaimDecision;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.IncomingLog;
@@ -24,7 +26,6 @@ import dev.ringo.replication.ReplicaLog.Appended;
 import dev.ringo.replication.ReplicaLog.Event;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -91,7 +92,7 @@ final class SimulatedReplica {
 
   /** Returns the epoch with which its node answers confirmations. */
   Epoch followedEpoch() {
-    return Collections.max(List.of(log.promised(), node.epochOf(chunk)));
+    return node.stateOf(chunk).map(it -> it.epochToConfirm(log.promised())).orElse(log.promised());
   }
 
   /** Identifies the current actor. */
@@ -229,7 +230,7 @@ final class SimulatedReplica {
     boolean truncates = event instanceof Appended appended && appended.keep() < log().log().last();
     apply(persisted);
     if (event instanceof Appended appended) {
-      chunk.ledger.stored(appended.batches());
+      chunk.ledger.stored(appended.batches(), log.log());
     }
     if (truncates) {
       world.counters.count(Counter.LOGS_TRUNCATED);
@@ -240,13 +241,14 @@ final class SimulatedReplica {
   void claim(Claim claim, Consumer<ClaimReply> reply) {
     handle(
         () -> {
-          if (node.epochOf(chunk).compareTo(claim.epoch()) < 0) {
-            return;
-          }
-          Optional<ClaimReply> refusal = node.refusal(chunk, claim);
-          if (refusal.isPresent()) {
-            reply.accept(refusal.get());
-          } else if (log().isOrMayBe(claim.replica())) {
+          Optional<ChunkState> state = node.stateOf(chunk);
+          ClaimDecision decision = ClaimDecision.of(claim, state, node.storeId().store());
+          if (decision == ClaimDecision.REFUSE) {
+            reply.accept(new Protocol.ClaimRefused(claim.epoch(), state.orElseThrow().epoch()));
+          } else if (decision == ClaimDecision.GONE
+              || (decision == ClaimDecision.OPEN && !node.holds(chunk, claim.replica()))) {
+            reply.accept(new Protocol.ReplicaGone(claim.epoch()));
+          } else if (decision != ClaimDecision.WAIT && log.isOrMayBe(claim.replica())) {
             persist(log().claimed(claim), () -> reply.accept(log().reply(claim)));
           }
         });
@@ -355,7 +357,7 @@ final class SimulatedReplica {
     handle(
         () -> {
           if (!log().mayBeDroppedBy(epoch)
-              || node.stateOf(chunk).filter(it -> !it.contains(log.self())).isEmpty()) {
+              || node.stateOf(chunk).filter(it -> it.allowsDrop(log.self(), epoch)).isEmpty()) {
             return;
           }
           quarantineAfter(log().log().commonWith(ownerLog));
