@@ -95,6 +95,7 @@ final class JournalFiles implements Extension, AutoCloseable {
           files.computeIfAbsent(persistenceId, id -> new DataFile(root, id, true, marks)).recover();
         }
       }
+      new UnsyncedWrites(root).onOpen(settings.fsync() == Fsync.ALWAYS);
       InfoFile.write(root, Map.of("fsync", nameOf(settings.fsync())));
     } catch (IOException e) {
       lock.close();
@@ -278,10 +279,12 @@ final class JournalFiles implements Extension, AutoCloseable {
     committer.close();
     syncTask.ifPresent(task -> task.cancel(false));
     checkpointer.shutdown();
+    boolean isSynced = true;
     for (DataFile file : files.values()) {
       try {
         file.close();
       } catch (IOException e) {
+        isSynced = false;
         LOG.error("could not sync {}: {}", file.path(), e.toString());
       }
     }
@@ -289,6 +292,9 @@ final class JournalFiles implements Extension, AutoCloseable {
     try (lock) {
       if (log.isPresent()) {
         log.get().close();
+      }
+      if (isSynced) {
+        new UnsyncedWrites(root).onCleanStop();
       }
     } catch (IOException e) {
       LOG.warn("the journal in {} was not closed: {}", root, e.toString());

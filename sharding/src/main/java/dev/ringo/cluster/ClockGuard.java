@@ -5,7 +5,6 @@ import akka.actor.typed.DispatcherSelector;
 import com.typesafe.config.Config;
 import dev.ringo.retention.ClockRule;
 import dev.ringo.retention.ExpectedTime;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -44,13 +43,13 @@ final class ClockGuard {
     Config ringo = system.settings().config().getConfig("ringo");
     return new ClockGuard(
         ringo.getDuration("clock.max-step"),
-        ringo.getBoolean("store.on-disk")
-            ? Optional.of(
-                new ClockFile(
-                    Path.of(ringo.getString("journal.directory")),
-                    ringo.getDuration("clock.max-downtime"),
-                    system.dispatchers().lookup(DispatcherSelector.blocking())))
-            : Optional.empty());
+        MetadataDirectory.of(system.settings().config())
+            .map(
+                directory ->
+                    new ClockFile(
+                        directory,
+                        ringo.getDuration("clock.max-downtime"),
+                        system.dispatchers().lookup(DispatcherSelector.blocking()))));
   }
 
   /** Returns the expectation, advanced to the present. */

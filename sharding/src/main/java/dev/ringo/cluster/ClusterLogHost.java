@@ -5,9 +5,12 @@ import akka.actor.AddressFromURIString;
 import akka.actor.RootActorPath;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
 import akka.cluster.Cluster;
 import akka.cluster.Member;
 import com.typesafe.config.Config;
+import dev.ringo.metadata.image.DiskFailure;
+import dev.ringo.metadata.image.DiskState;
 import dev.ringo.metadata.image.Incarnation;
 import dev.ringo.metadata.image.MetadataRecord;
 import dev.ringo.metadata.image.StoreLocation;
@@ -41,6 +44,8 @@ final class ClusterLogHost implements LogHost {
   private final Cluster cluster;
   private final Optional<LogFiles> files;
   private final LogMemory memory;
+  private final Optional<DiskFailure> failure;
+  private final Optional<CheckpointFile> checkpoint;
   private final SecureRandom random = new SecureRandom();
 
   private final Set<String> configuredSeeds = new LinkedHashSet<>();
@@ -52,10 +57,19 @@ final class ClusterLogHost implements LogHost {
     this.system = system;
     cluster = Cluster.get(system);
     memory = system.settings().setup().get(LogMemory.class).orElseGet(LogMemory::new);
-    files =
-        Members.storeOf(cluster.selfMember())
-            .filter(any -> config.getBoolean("ringo.store.on-disk"))
-            .map(any -> new LogFiles(Path.of(config.getString("ringo.journal.directory"))));
+    Optional<Path> metadata =
+        Members.storeOf(cluster.selfMember()).flatMap(any -> MetadataDirectory.of(config));
+    Optional<Path> data = metadata.map(any -> Path.of(config.getString("ringo.journal.directory")));
+    files = metadata.map(it -> new LogFiles(it, data.orElseThrow()));
+    failure = Membership.failureOf(cluster.selfMember().getRoles());
+    checkpoint =
+        data.filter(any -> failure.isEmpty())
+            .map(
+                it ->
+                    new CheckpointFile(
+                        it,
+                        config.getString("ringo.journal.fsync").equalsIgnoreCase("always"),
+                        system.dispatchers().lookup(DispatcherSelector.blocking())));
     addSeeds(
         config.getStringList("akka.cluster.seed-nodes").stream()
             .map(AddressFromURIString::parse)
@@ -136,7 +150,7 @@ final class ClusterLogHost implements LogHost {
                 Members.of(cluster)
                     .filter(it -> Members.hostPort(it.address()).equals(address))
                     .findAny()
-                    .map(it -> it.hasRole(Membership.STORE_ROLE))
+                    .map(it -> Members.storeOf(it).isPresent())
                     .orElse(configuredSeeds.contains(address)));
   }
 
@@ -184,6 +198,19 @@ final class ClusterLogHost implements LogHost {
   @Override
   public void onSnapshot() {
     applied = Optional.empty();
+  }
+
+  @Override
+  public DiskState disk() {
+    return checkpoint
+        .map(CheckpointFile::state)
+        .or(() -> failure.map(DiskState::failed))
+        .orElse(DiskState.synced(0));
+  }
+
+  @Override
+  public void saveCheckpoint(long offset) {
+    checkpoint.ifPresent(it -> it.save(offset));
   }
 
   @Override

@@ -18,8 +18,9 @@ import akka.cluster.typed.Subscribe;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.metadata.image.ClusterImage;
+import dev.ringo.metadata.image.ClusterRecord;
+import dev.ringo.metadata.image.DiskFailure;
 import dev.ringo.metadata.image.StoreRegistration;
-import dev.ringo.metadata.image.VoterId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
 import dev.ringo.ring.NodeProfile;
@@ -53,9 +54,10 @@ public final class ClusterView implements Extension {
   /** Refresh delay after an event, because the cluster state may lag behind it. */
   private static final Duration REFRESH_SOON = Duration.ofMillis(20);
 
+  private static final Duration RETIRE_TIMEOUT = Duration.ofSeconds(30);
   private static final String NAME = "ringo-cluster-view";
 
-  /** The {@link #absence} of a forgotten store, which exceeds every timeout. */
+  /** The {@link #absence} of a forgotten or retired store, which exceeds every timeout. */
   public static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
 
   private enum Refresh {
@@ -65,12 +67,18 @@ public final class ClusterView implements Extension {
   /** Announces that a store is leaving and must receive no new replicas. */
   record Leaving(long store) implements ControlMessage {}
 
+  /** Asks the members to retire the store of a process, whose own log may have failed too. */
+  record DiskFailed(long uid, DiskFailure failure) implements ControlMessage {}
+
   private final Cluster cluster;
   private final ActorRefResolver resolver;
   private final int tokensPerNode;
   private final NodeProfiles profiles;
   private final ActorSystem<?> system;
   private volatile Membership membership;
+
+  /** The reachable members whose stores are retired. */
+  private volatile Map<NodeId, Address> gateways = Map.of();
 
   /** The stores that are about to leave. */
   private final Set<Long> leaving = ConcurrentHashMap.newKeySet();
@@ -151,6 +159,8 @@ public final class ClusterView implements Extension {
   private void onChange(Object event) {
     if (event instanceof Leaving other) {
       leaving.add(other.store());
+    } else if (event instanceof DiskFailed failed) {
+      log.propose(new ClusterRecord.RetireStore(failed.uid(), failed.failure()), RETIRE_TIMEOUT);
     } else if (isSelfLeaving) {
       announceLeaving();
     }
@@ -167,13 +177,33 @@ public final class ClusterView implements Extension {
     List<Long> sameProcesses = now.storesNotRestartedSince(membership);
 
     membership = now;
+    gateways = findGateways();
     absences.update(membership, exits::isProvenDead);
     leaving.retainAll(sameProcesses);
     // A node that is shutting down no longer sees any members.
     if (!cluster.isTerminated()) {
-      missing.update(now, metadata);
+      missing.update(now, gateways.keySet(), metadata);
     }
     repeatAnnouncement();
+  }
+
+  private Map<NodeId, Address> findGateways() {
+    Map<NodeId, Address> found = new HashMap<>();
+    for (Member member : cluster.state().getMembers()) {
+      image()
+          .findProcess(Members.uidOf(member))
+          .filter(
+              it ->
+                  it.isRetired()
+                      && !image().downed().contains(it.location().uid())
+                      && !cluster.state().getUnreachable().contains(member))
+          .ifPresent(it -> found.put(it.store().node(), member.address()));
+    }
+    return found;
+  }
+
+  void retire(DiskFailure failure) {
+    tellAll(new DiskFailed(Members.uidOf(cluster.selfMember()), failure));
   }
 
   private Set<Long> memberUids() {
@@ -249,21 +279,6 @@ public final class ClusterView implements Extension {
     return log.isInMinority();
   }
 
-  /**
-   * Whether the log has a leader, and most of its voters are reachable. After their exits, this is
-   * false seconds before {@link MetadataLog#isInMinority} is true.
-   */
-  public boolean reachesMostVoters() {
-    List<VoterId> voters = log.status().map(it -> it.voters().voters()).orElse(List.of());
-    long reachable =
-        image().stores().stream()
-            .filter(it -> voters.contains(it.voter().id()))
-            .map(StoreRegistration::store)
-            .filter(store -> membership.reaches(store) && !isDead(store.node(), store.store()))
-            .count();
-    return 2 * reachable > voters.size();
-  }
-
   /** Announces that this node is leaving. Repeated for members that join meanwhile. */
   private void announceLeaving() {
     Membership.storeOf(cluster.selfMember().getRoles())
@@ -297,9 +312,14 @@ public final class ClusterView implements Extension {
     return System.nanoTime() - joinedNanos > rebalanceDelay.toNanos();
   }
 
-  /** Returns how long a store has been absent: zero if present, {@link #FOREVER} if forgotten. */
+  /**
+   * Returns how long a store has been absent: zero if present, {@link #FOREVER} if forgotten or
+   * retired.
+   */
   public Duration absence(NodeId node, long store) {
-    return isForgotten(node, store) ? FOREVER : absences.of(node, store);
+    boolean isRetired =
+        image().find(new StoreId(node, store)).filter(StoreRegistration::isRetired).isPresent();
+    return isRetired || isForgotten(node, store) ? FOREVER : absences.of(node, store);
   }
 
   /** Reuses the last ring if possible, as a new one costs a few milliseconds. */
@@ -323,6 +343,16 @@ public final class ClusterView implements Extension {
   public Optional<NodeName> self() {
     return Membership.nodeOf(cluster.selfMember().getRoles())
         .map(id -> new NodeName(id, Membership.hostOf(cluster.selfMember().getRoles()).orElse("")));
+  }
+
+  /** Returns this node's id, even if its store is retired. */
+  public Optional<NodeId> ownNode() {
+    return Membership.anyNodeOf(cluster.selfMember().getRoles());
+  }
+
+  /** Returns a well-known actor on a node that runs without its store. */
+  public <T> Optional<ActorRef<T>> actorOnGateway(NodeId node, String name) {
+    return Optional.ofNullable(gateways.get(node)).map(member -> actorAt(member, name));
   }
 
   /** Returns the full name of a node, with an empty host if it is not a member. */
@@ -374,7 +404,7 @@ public final class ClusterView implements Extension {
     return actorAt(cluster.selfMember().address(), name);
   }
 
-  private <Q, A> CompletionStage<Optional<A>> ask(
+  <Q, A> CompletionStage<Optional<A>> ask(
       Optional<ActorRef<Q>> actor, Function<ActorRef<A>, Q> request, Duration timeout) {
     return actor.isEmpty()
         ? CompletableFuture.completedFuture(Optional.empty())

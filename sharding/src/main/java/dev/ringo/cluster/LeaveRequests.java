@@ -48,7 +48,9 @@ public final class LeaveRequests {
   public static CompletionStage<Boolean> send(
       ClusterView view, NodeId node, UniqueAddress incarnation, Duration timeout) {
     return view.<Leave, Accepted>ask(
-            node, NAME, replyTo -> new Leave(incarnation.longUid(), replyTo), timeout)
+            view.<Leave>actorOn(node, NAME).or(() -> view.actorOnGateway(node, NAME)),
+            replyTo -> new Leave(incarnation.longUid(), replyTo),
+            timeout)
         .thenApply(Optional::isPresent);
   }
 }

@@ -13,14 +13,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files of the metadata log in a node's directory, as in {@code docs/disk-format.md}. Not
- * thread-safe.
+ * The files of the metadata log in a node's {@link MetadataDirectory}, as in {@code
+ * docs/disk-format.md}. Not thread-safe.
  */
 public final class LogFiles {
   /** The name of the log's directory. */
@@ -40,25 +42,30 @@ public final class LogFiles {
   private static final String FORGOTTEN = "forgotten";
 
   private final Path node;
+
+  /**
+   * That directory and the data directory. Each has the marker files, because either can be lost.
+   */
+  private final Set<Path> marked;
+
+  private boolean isClusterIdSaved;
+
   private final JournalLock lock;
   private final Map<String, FileLogStorage> open = new HashMap<>();
-  private Optional<String> clusterId;
+  private Optional<String> clusterId = Optional.empty();
 
   /** Locks the log of a node directory. Throws a {@link JournalException} if that fails. */
-  LogFiles(Path node) {
+  LogFiles(Path node, Path data) {
     this.node = node;
-    if (!Files.isDirectory(node)) {
-      throw new JournalException("ringo.journal.directory: " + node + " is not a directory", null);
+    this.marked = Set.copyOf(List.of(node, data));
+    if (!Files.isDirectory(data)) {
+      throw new JournalException("ringo.journal.directory: " + data + " is not a directory", null);
     }
     try {
-      if (Files.exists(node.resolve(FORGOTTEN))) {
-        throw new JournalException(Files.readString(node.resolve(FORGOTTEN)), null);
+      for (Path directory : marked) {
+        readMarkers(directory);
       }
-      clusterId =
-          Files.exists(node.resolve(CLUSTER_ID))
-              ? Optional.of(
-                  Files.readString(node.resolve(CLUSTER_ID), StandardCharsets.ISO_8859_1).strip())
-              : Optional.empty();
+      isClusterIdSaved = marked.stream().allMatch(it -> Files.exists(it.resolve(CLUSTER_ID)));
       Path directory = Files.createDirectories(node.resolve(DIRECTORY));
       Disk.forceDirectory(node);
       lock =
@@ -73,12 +80,29 @@ public final class LogFiles {
     }
   }
 
+  private void readMarkers(Path directory) throws IOException {
+    if (Files.exists(directory.resolve(FORGOTTEN))) {
+      throw new JournalException(Files.readString(directory.resolve(FORGOTTEN)), null);
+    }
+    if (Files.exists(directory.resolve(CLUSTER_ID))) {
+      String id =
+          Files.readString(directory.resolve(CLUSTER_ID), StandardCharsets.ISO_8859_1).strip();
+      if (!clusterId.orElse(id).equals(id)) {
+        throw new JournalException(
+            marked + " belong to different clusters: compare their files " + CLUSTER_ID, null);
+      }
+      clusterId = Optional.of(id);
+    }
+  }
+
   /**
    * Reads the newest image in a node directory, and changes nothing; empty if its log is missing or
    * damaged.
    */
   public static Optional<MetadataImage> readImage(Path node) throws IOException {
-    return Optional.of(FileLogStorage.framesOf(node.resolve(DIRECTORY).resolve(COMMITTED)))
+    return Optional.of(
+            FileLogStorage.framesOf(
+                MetadataDirectory.of(node).resolve(DIRECTORY).resolve(COMMITTED)))
         .filter(frames -> !frames.isEmpty())
         .map(frames -> MetadataSnapshot.read(frames).image());
   }
@@ -97,8 +121,9 @@ public final class LogFiles {
 
   void saveClusterId(String id) {
     try {
-      if (!clusterId.equals(Optional.of(id))) {
-        Disk.replace(node.resolve(CLUSTER_ID), (id + "\n").getBytes(StandardCharsets.ISO_8859_1));
+      if (!isClusterIdSaved || !clusterId.equals(Optional.of(id))) {
+        mark(CLUSTER_ID, id + "\n");
+        isClusterIdSaved = true;
         clusterId = Optional.of(id);
       }
     } catch (IOException e) {
@@ -108,9 +133,15 @@ public final class LogFiles {
 
   void markForgotten(String reason) {
     try {
-      Disk.replace(node.resolve(FORGOTTEN), reason.getBytes(StandardCharsets.UTF_8));
+      mark(FORGOTTEN, reason);
     } catch (IOException e) {
       LOG.warn("{} cannot be written: {}", node.resolve(FORGOTTEN), e.toString());
+    }
+  }
+
+  private void mark(String name, String text) throws IOException {
+    for (Path directory : marked) {
+      Disk.replace(directory.resolve(name), text.getBytes(StandardCharsets.UTF_8));
     }
   }
 

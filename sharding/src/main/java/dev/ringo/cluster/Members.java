@@ -17,9 +17,10 @@ final class Members {
     return StreamSupport.stream(cluster.state().getMembers().spliterator(), false);
   }
 
+  /** Returns the store of a member, even a retired one. */
   static Optional<StoreId> storeOf(Member member) {
     Set<String> roles = member.getRoles();
-    return Membership.nodeOf(roles)
+    return Membership.anyNodeOf(roles)
         .flatMap(node -> Membership.storeOf(roles).map(store -> new StoreId(node, store)));
   }
 

@@ -5,11 +5,13 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
 import dev.ringo.metadata.image.ClusterImage;
+import dev.ringo.metadata.image.DiskFailure;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.Ring;
 import dev.ringo.ring.StoreId;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -18,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The storage nodes, known from the roles of the cluster's members, and their ring. Immutable.
@@ -43,6 +46,7 @@ public record Membership(
 
   public static final String STORE_ROLE = "ringo-store";
 
+  private static final String RETIRED_ROLE = "retired-";
   private static final String ID_ROLE = "id-";
   private static final String HOST_ROLE = "host-";
   private static final String STORE_ID_ROLE = "store-";
@@ -82,14 +86,6 @@ public record Membership(
     return contains(store) && reachable.contains(store.node());
   }
 
-  /** Whether this node reaches most members, or half of them including the lowest id. */
-  public boolean reachesQuorum() {
-    int excess = 2 * reachable.size() - addresses.size();
-    return excess > 0
-        || (excess == 0
-            && addresses.keySet().stream().sorted().limit(1).anyMatch(reachable::contains));
-  }
-
   /** Returns the stores whose process has not changed since an earlier membership. */
   List<Long> storesNotRestartedSince(Membership before) {
     return stores.keySet().stream()
@@ -109,6 +105,30 @@ public record Membership(
   public static Set<String> roles(NodeId id, long store, String host) {
     return Set.of(
         STORE_ROLE, ID_ROLE + id, HOST_ROLE + host, STORE_ID_ROLE + Long.toHexString(store));
+  }
+
+  /**
+   * Returns the roles of a node whose store is retired. It keeps its vote, and is otherwise a
+   * client member.
+   */
+  public static Set<String> roles(NodeId id, long store, String host, DiskFailure failure) {
+    Set<String> roles = new HashSet<>(roles(id, store, host));
+    roles.remove(STORE_ROLE);
+    roles.add(RETIRED_ROLE + failure);
+    return roles;
+  }
+
+  /** Returns why a node runs without its store. */
+  public static Optional<DiskFailure> failureOf(Collection<String> roles) {
+    return Stream.of(DiskFailure.values())
+        .filter(it -> roles.contains(RETIRED_ROLE + it))
+        .findAny();
+  }
+
+  /** Like {@link #nodeOf}, also for a node whose store is retired. */
+  public static Optional<NodeId> anyNodeOf(Set<String> roles) {
+    return nodeOf(roles)
+        .or(() -> failureOf(roles).flatMap(any -> valueOf(roles, ID_ROLE)).map(NodeId::parse));
   }
 
   public static Optional<NodeId> nodeOf(Set<String> roles) {
@@ -163,7 +183,8 @@ public record Membership(
       }
       long store = storeOf(member.getRoles()).orElse(0L);
       boolean hasUnregistered = leaving.contains(store) && image.find(node.get()).isEmpty();
-      if (image.findProcess(Members.uidOf(member)).isEmpty() && !hasUnregistered) {
+      if (image.findProcess(Members.uidOf(member)).filter(it -> !it.isRetired()).isEmpty()
+          && !hasUnregistered) {
         continue;
       }
       addresses.put(node.get(), member.uniqueAddress());

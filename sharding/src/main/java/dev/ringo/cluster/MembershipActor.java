@@ -130,7 +130,7 @@ final class MembershipActor implements MembershipRule.Effects {
     MembershipView view =
         new MembershipView(
             members.stream().map(Members::uidOf).toList(),
-            uidsOf(members, it -> it.hasRole(Membership.STORE_ROLE)),
+            uidsOf(members, it -> Members.storeOf(it).isPresent()),
             uidsOf(members, Membership::isJoining),
             UnreachableLinks.of(cluster),
             uidsOf(members, it -> exits.isProvenDead(it.uniqueAddress())));

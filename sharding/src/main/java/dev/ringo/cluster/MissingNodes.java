@@ -3,6 +3,7 @@ package dev.ringo.cluster;
 import dev.ringo.metadata.image.ClusterImage;
 import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.metadata.image.StoreRegistration;
+import dev.ringo.ring.NodeId;
 import dev.ringo.ring.StoreId;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +44,7 @@ final class MissingNodes {
     this.self = self;
   }
 
-  void update(Membership membership, LogState log) {
+  void update(Membership membership, Set<NodeId> gateways, LogState log) {
     ClusterImage image = log.snapshot().cluster();
     long now = System.nanoTime();
     image.stores().stream()
@@ -58,7 +60,7 @@ final class MissingNodes {
     Map<String, Long> before = missingSince;
     Map<String, Long> missing = new TreeMap<>();
     image.stores().stream()
-        .filter(it -> isMissing(it, membership, log))
+        .filter(it -> !gateways.contains(it.store().node()) && isMissing(it, membership, log))
         .map(it -> it.name().toString())
         .forEach(name -> missing.put(name, before.getOrDefault(name, now)));
     missingSince = missing;

@@ -12,7 +12,9 @@ import com.typesafe.config.ConfigException;
 import dev.ringo.bucket.PartExpiry;
 import dev.ringo.bucket.UploadCleaner;
 import dev.ringo.client.ValueLimits;
+import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Connectivity;
+import dev.ringo.cluster.DiskMonitor;
 import dev.ringo.cluster.LeaveRequests;
 import dev.ringo.cluster.MetadataLog;
 import dev.ringo.entity.HandOver;
@@ -55,8 +57,25 @@ public final class RingoStore {
   public static void start(ActorSystem<?> system) {
     Config ringo = system.settings().config().getConfig("ringo");
     checkFrameSize(system.settings().config());
-    long maxBytes = new ConfigSection(ringo, "ringo").bytesOrShare("memory.max-bytes");
     ErasedKeys.start(system);
+    if (isRetired(system)) {
+      LocalReplicaInventory.get(system)
+          .startBlobs(system, ClusterView.get(system).ownNode().orElseThrow());
+      Owners.get(system);
+    } else {
+      startStore(system, new ConfigSection(ringo, "ringo").bytesOrShare("memory.max-bytes"));
+    }
+    HandOver.install(system);
+    LeaveRequests.start(system, () -> HandOver.get(system).leave());
+    DiskMonitor.get(system).start();
+  }
+
+  private static boolean isRetired(ActorSystem<?> system) {
+    ClusterView view = ClusterView.get(system);
+    return view.self().isEmpty() && view.ownNode().isPresent();
+  }
+
+  private static void startStore(ActorSystem<?> system, long maxBytes) {
     ActorRef<ReplicaHost.Command> host = LocalReplicaInventory.get(system).start(system, maxBytes);
     ExpiryHook.get(system).install(replica -> new PartExpiry(system, replica));
     RepairService.start(system, host);
@@ -66,8 +85,6 @@ public final class RingoStore {
         ReplicaBounds.NAME,
         Props.empty());
     Connectivity.get(system);
-    HandOver.install(system);
-    LeaveRequests.start(system, () -> HandOver.get(system).leave());
     Owners.get(system);
     Eraser.start(system, host);
     Compactor.start(system, host);
@@ -85,6 +102,8 @@ public final class RingoStore {
   public static CompletionStage<Boolean> isReady(ActorSystem<?> system) {
     if (!MetadataLog.get(system).hasJoined()) {
       return CompletableFuture.completedFuture(false);
+    } else if (isRetired(system)) {
+      return CompletableFuture.completedFuture(true);
     }
     ClusterShardingHealthCheck shards = new ClusterShardingHealthCheck(Adapter.toClassic(system));
     return FutureConverters.asJava(shards.apply())

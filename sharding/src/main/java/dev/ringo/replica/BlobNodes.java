@@ -30,7 +30,8 @@ public interface BlobNodes {
     return new BlobNodes() {
       @Override
       public Optional<ActorRef<BlobHost.Command>> hostOn(NodeId node) {
-        return view.actorOn(node, BlobHost.NAME);
+        return view.<BlobHost.Command>actorOn(node, BlobHost.NAME)
+            .or(() -> view.actorOnGateway(node, BlobHost.NAME));
       }
 
       @Override

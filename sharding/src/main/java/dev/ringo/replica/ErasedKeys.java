@@ -3,7 +3,9 @@ package dev.ringo.replica;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
+import com.typesafe.config.Config;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.cluster.Membership;
 import dev.ringo.cluster.MetadataLog;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.format.EntryId;
@@ -65,7 +67,10 @@ public final class ErasedKeys implements Extension {
   private volatile long generation;
 
   private ErasedKeys(ActorSystem<?> system) {
-    boolean isOnDisk = system.settings().config().getBoolean("ringo.store.on-disk");
+    Config config = system.settings().config();
+    boolean isOnDisk =
+        config.getBoolean("ringo.store.on-disk")
+            && Membership.failureOf(config.getStringList("akka.cluster.roles")).isEmpty();
     file =
         isOnDisk ? Optional.of(new ErasureFile(FileJournal.directory(system))) : Optional.empty();
 

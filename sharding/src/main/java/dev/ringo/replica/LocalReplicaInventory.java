@@ -17,6 +17,7 @@ import dev.ringo.format.file.EventReader;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
 import dev.ringo.storage.blob.BlobFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -77,8 +78,7 @@ public final class LocalReplicaInventory implements Extension, PublishedReplicas
     if (store.onDisk()) {
       // Fails here if the directory cannot be used.
       FileJournal.open(system);
-      blobs =
-          Optional.of(LocalBlobs.start(system, store.node(), LocalReplicaInventory::blobNamesIn));
+      startBlobs(system, store.node());
     }
     limit = limit(system, store, maxBytes);
     keyIndex.start(system, published, store, limit);
@@ -111,6 +111,11 @@ public final class LocalReplicaInventory implements Extension, PublishedReplicas
             : Runnable::run);
     ProfileReporter.start(system, limit, store.onDisk());
     return host;
+  }
+
+  /** Starts to receive and serve large values. A node whose store is retired starts only this. */
+  public void startBlobs(ActorSystem<?> system, NodeId node) {
+    blobs = Optional.of(LocalBlobs.start(system, node, LocalReplicaInventory::blobNamesIn));
   }
 
   private static StorageLimit limit(ActorSystem<?> system, NodeStore store, long maxBytes) {

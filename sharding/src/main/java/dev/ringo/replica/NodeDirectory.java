@@ -2,9 +2,11 @@ package dev.ringo.replica;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ringo.cluster.Membership;
 import dev.ringo.format.file.CheckedFile;
 import dev.ringo.format.file.DirectoryFormat;
 import dev.ringo.format.file.Disk;
+import dev.ringo.metadata.image.DiskFailure;
 import dev.ringo.ring.NodeId;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -13,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
@@ -21,8 +24,9 @@ import java.util.stream.Stream;
  * {@code node} has that id and the store id, as in {@code docs/disk-format.md}.
  *
  * @param store the store id, a random number. An emptied directory gets a new one
+ * @param failure present if the store is retired. The path is then that of the metadata directory
  */
-public record NodeDirectory(Path path, NodeId node, long store) {
+public record NodeDirectory(Path path, NodeId node, long store, Optional<DiskFailure> failure) {
 
   private static final String FILE = DirectoryFormat.FILE;
 
@@ -49,13 +53,20 @@ public record NodeDirectory(Path path, NodeId node, long store) {
     return initialize(path, node);
   }
 
+  /** Returns the cluster roles of the node. */
+  public Set<String> roles(String host) {
+    return failure
+        .map(it -> Membership.roles(node, store, host, it))
+        .orElseGet(() -> Membership.roles(node, store, host));
+  }
+
   private static NodeDirectory initialize(Path path, NodeId node) throws IOException {
     long store = ThreadLocalRandom.current().nextLong();
     Contents contents =
         new Contents(DirectoryFormat.VERSION, node.toString(), Long.toHexString(store));
     CheckedFile.replace(path.resolve(FILE), JSON.writeValueAsString(contents));
     Disk.forceDirectory(path.toAbsolutePath().getParent());
-    return new NodeDirectory(path, node, store);
+    return new NodeDirectory(path, node, store, Optional.empty());
   }
 
   /**
@@ -118,17 +129,26 @@ public record NodeDirectory(Path path, NodeId node, long store) {
           "%s is the directory of node %s and must be named after it: a copy cannot be used"
               .formatted(path, node));
     }
-    return new NodeDirectory(path, node, Long.parseUnsignedLong(contents.store(), 16));
+    return new NodeDirectory(
+        path, node, Long.parseUnsignedLong(contents.store(), 16), Optional.empty());
+  }
+
+  /**
+   * Whether a directory has no more than a new file system, or an interrupted {@link #open}, leaves
+   * in it.
+   */
+  static boolean isEmpty(Path path) throws IOException {
+    try (Stream<Path> files = Files.list(path)) {
+      return files.allMatch(
+          file -> file.endsWith("lost+found") || file.endsWith(FILE + Disk.TEMP_SUFFIX));
+    }
   }
 
   private static NodeDirectory openWithoutFile(Path path, String name) throws IOException {
-    try (Stream<Path> files = Files.list(path)) {
-      List<Path> found = files.filter(file -> !file.endsWith(FILE + ".new")).toList();
-      if (!found.isEmpty()) {
-        throw new IOException(
-            path
-                + " is not empty and is not a node directory: create one with './ringo create-node'");
-      }
+    if (!isEmpty(path)) {
+      throw new IOException(
+          path
+              + " is not empty and is not a node directory: create one with './ringo create-node'");
     }
     try {
       return initialize(path, NodeId.parse(name));

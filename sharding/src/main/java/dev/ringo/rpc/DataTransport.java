@@ -62,7 +62,7 @@ public final class DataTransport implements Extension {
       ActorSystem<?> system, TransportSettings settings) {
     try {
       Listener listener = new Listener(settings, frames, EventLoops.of(system));
-      system.getWhenTerminated().thenRun(listener::close);
+      Listener.closeWith(system.classicSystem(), listener::close);
       return Optional.of(
           PermanentActor.start(
               system,

@@ -1,7 +1,12 @@
 package dev.ringo.rpc;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.Done;
+import akka.actor.ActorSystem;
 import akka.actor.Address;
 import akka.actor.AddressFromURIString;
+import akka.actor.CoordinatedShutdown;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
@@ -26,6 +31,7 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -87,6 +93,22 @@ final class Listener {
           "cannot listen at " + settings.host() + ":" + settings.port(), bound.cause());
     }
     this.port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
+  }
+
+  /**
+   * Closes a port when an actor system terminates, or soon if a hanging disk prevents that. {@code
+   * close} may run twice.
+   */
+  static void closeWith(ActorSystem system, Runnable close) {
+    system.registerOnTermination(close);
+    CoordinatedShutdown.get(system)
+        .addTask(
+            CoordinatedShutdown.PhaseActorSystemTerminate(),
+            "ringo-close-port",
+            () -> {
+              CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(close);
+              return completedFuture(Done.done());
+            });
   }
 
   int port() {

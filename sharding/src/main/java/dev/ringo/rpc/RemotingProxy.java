@@ -63,7 +63,7 @@ final class RemotingProxy {
       stop.run();
       throw new IllegalStateException("cannot listen at " + address, bound.cause());
     }
-    system.registerOnTermination(stop);
+    Listener.closeWith(system, stop);
   }
 
   private void accept(Channel peer) {

@@ -76,6 +76,11 @@ public record ClusterImage(
     return stores.stream().filter(it -> it.state() == State.JOINED).toList();
   }
 
+  /** Returns the stores whose disks have failed. */
+  public List<StoreRegistration> retired() {
+    return stores.stream().filter(StoreRegistration::isRetired).toList();
+  }
+
   /** Whether a voter id belongs to a store that is running or may return. */
   public boolean mayVote(VoterId voter) {
     return find(voter).filter(it -> it.state() != State.LOST).isPresent();

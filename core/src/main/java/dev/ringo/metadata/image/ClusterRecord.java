@@ -18,36 +18,39 @@ public sealed interface ClusterRecord extends MetadataRecord {
   @Override
   default Optional<MetadataImage> applyTo(MetadataImage image, long offset) {
     return applyTo(image.cluster(), offset)
-        .map(cluster -> image.with(cluster).with(chunksAfter(image.chunks(), cluster)));
+        .map(cluster -> image.with(cluster).with(chunksAfter(image, cluster)));
   }
 
-  /** Returns the chunks after this record, given the stores after it. */
-  default ChunksImage chunksAfter(ChunksImage chunks, ClusterImage cluster) {
-    return chunks;
+  /** Returns the chunks after this record, given the image before it and the stores after it. */
+  default ChunksImage chunksAfter(MetadataImage before, ClusterImage cluster) {
+    return before.chunks();
   }
 
   /**
    * Adds or updates a store, and downs the processes that it replaces. It replaces an earlier store
    * of its node, and the one at its address if that is in memory or this one is new.
    *
-   * @param checkpoint the last one in its directory; see {@link StoreHistory}
    * @param basedOn the offset that the sender has seen. A late record of an exited process must not
    *     undo a later registration
    */
   @CodecTag(0)
   record RegisterStore(
-      StoreId store, StoreLocation location, VoterProgress voter, long checkpoint, long basedOn)
+      StoreId store, StoreLocation location, VoterProgress voter, DiskState disk, long basedOn)
       implements ClusterRecord {
     @Override
-    public ChunksImage chunksAfter(ChunksImage chunks, ClusterImage cluster) {
+    public ChunksImage chunksAfter(MetadataImage before, ClusterImage cluster) {
+      // Whoever turns fsync off accepts its losses, but not those of an older directory.
+      boolean isAccepted =
+          before.cluster().find(store).filter(it -> it.history().isNewerThan(disk)).isEmpty();
       return cluster.find(store).orElseThrow().isRolledBack()
-          ? chunks.afterRollback(store, false)
-          : chunks;
+          ? before.chunks().afterRollback(store, isAccepted)
+          : before.chunks();
     }
 
     @Override
     public Optional<ClusterImage> applyTo(ClusterImage cluster, long offset) {
-      boolean isNew = checkpoint == 0 && cluster.find(store.node()).isEmpty();
+      boolean isNew =
+          disk.checkpoint().equals(Optional.of(0L)) && cluster.find(store.node()).isEmpty();
       Optional<StoreRegistration> before = cluster.find(store);
       Predicate<StoreRegistration> isReplaced =
           old ->
@@ -59,11 +62,9 @@ public sealed interface ClusterRecord extends MetadataRecord {
         return Optional.empty();
       }
       State state = cluster.hasJoined(location.uid()) ? State.JOINED : State.REGISTERED;
+      StoreHistory known = before.map(StoreRegistration::history).orElse(StoreHistory.NONE);
       StoreHistory history =
-          before
-              .map(StoreRegistration::history)
-              .orElse(StoreHistory.NONE)
-              .afterStart(checkpoint, offset);
+          cluster.findProcess(location.uid()).isPresent() ? known : known.afterStart(disk, offset);
       return Optional.of(
           cluster
               .down(isReplaced.and(old -> old.location().uid() != location.uid()))
@@ -95,8 +96,8 @@ public sealed interface ClusterRecord extends MetadataRecord {
   @CodecTag(2)
   record ForgetStores(List<StoreId> stores) implements ClusterRecord {
     @Override
-    public ChunksImage chunksAfter(ChunksImage chunks, ClusterImage cluster) {
-      return chunks.afterForgetting(stores);
+    public ChunksImage chunksAfter(MetadataImage before, ClusterImage cluster) {
+      return before.chunks().afterForgetting(stores);
     }
 
     @Override
@@ -116,11 +117,7 @@ public sealed interface ClusterRecord extends MetadataRecord {
           .findProcess(uid)
           .map(StoreRegistration::history)
           .filter(it -> it.checkpoint() < checkpoint)
-          .map(
-              old ->
-                  cluster.update(
-                      List.of(uid),
-                      it -> it.with(new StoreHistory(checkpoint, old.rolledBackAt()))));
+          .map(old -> cluster.update(List.of(uid), it -> it.with(old.withCheckpoint(checkpoint))));
     }
   }
 
@@ -181,6 +178,26 @@ public sealed interface ClusterRecord extends MetadataRecord {
     @Override
     public Optional<ClusterImage> applyTo(ClusterImage cluster, long offset) {
       return Optional.of(cluster.withUnconfirmedRecovery(false));
+    }
+  }
+
+  /**
+   * Downs a process whose disk has failed, and retires its store until that registers with a
+   * working disk.
+   */
+  @CodecTag(8)
+  record RetireStore(long uid, DiskFailure failure) implements ClusterRecord {
+    @Override
+    public Optional<ClusterImage> applyTo(ClusterImage cluster, long offset) {
+      return cluster
+          .findProcess(uid)
+          .filter(it -> !it.isRetired())
+          .map(
+              any ->
+                  cluster
+                      .down(List.of(uid))
+                      .update(List.of(uid), it -> it.with(it.history().retired(failure)))
+                      .at(offset));
     }
   }
 }

@@ -35,9 +35,13 @@ public record StoreRegistration(
     return new NodeName(store.node(), location.host());
   }
 
-  /** Whether the process that has registered started on a rolled-back directory. */
+  /** Whether the process that has registered started on a directory that may have lost writes. */
   public boolean isRolledBack() {
     return history.rolledBackAt() == offset;
+  }
+
+  public boolean isRetired() {
+    return history.failure().isPresent();
   }
 
   StoreRegistration in(State next) {

@@ -10,13 +10,13 @@ import java.util.Optional;
 /**
  * A member's durable copy of the committed log, which it fetches like an observer in Kafka's KRaft
  * (KIP-595). Voters have one too, because Raft's own state does not tell what is committed. The
- * first frame is a snapshot, and the others are fetched entries and checkpoints.
+ * first frame is a snapshot, and the others are fetched entries.
  */
 final class LocalCopy {
 
   private static final BinaryCodec<Appended> CODEC = BinaryCodec.of(Appended.class);
 
-  private record Appended(long checkpoint, List<byte[]> entries) {}
+  private record Appended(List<byte[]> entries) {}
 
   private final LogStorage storage;
   private final LogSettings settings;
@@ -24,8 +24,6 @@ final class LocalCopy {
 
   /** The size of the frames after the snapshot. */
   private long entryBytes;
-
-  private long checkpoint;
 
   private final List<byte[]> downloaded = new ArrayList<>();
   private MetadataPosition downloading = MetadataSnapshot.NONE.position();
@@ -38,35 +36,15 @@ final class LocalCopy {
     List<byte[]> frames = storage.read();
     frames.stream().findFirst().map(MetadataSnapshot.CODEC::read).ifPresent(log::reset);
     entryBytes = frames.stream().skip(1).mapToLong(frame -> frame.length).sum();
-    frames.stream()
-        .skip(1)
-        .map(CODEC::read)
-        .forEach(
-            frame -> {
-              checkpoint = frame.checkpoint();
-              frame.entries().forEach(log::apply);
-            });
+    frames.stream().skip(1).map(CODEC::read).forEach(frame -> frame.entries().forEach(log::apply));
   }
 
   MetadataSnapshot current() {
     return log.current();
   }
 
-  /**
-   * Returns the last checkpoint that this copy has saved. Unlike its offset, catching up does not
-   * change it.
-   */
-  long checkpoint() {
-    return checkpoint;
-  }
-
-  void saveCheckpoint() {
-    checkpoint = current().position().offset();
-    write(List.of());
-  }
-
   private void write(List<byte[]> entries) {
-    byte[] frame = CODEC.encode(new Appended(checkpoint, entries));
+    byte[] frame = CODEC.encode(new Appended(entries));
     storage.append(frame);
     entryBytes += frame.length;
   }
@@ -130,10 +108,7 @@ final class LocalCopy {
   }
 
   private void save(MetadataSnapshot snapshot) {
-    storage.replace(
-        List.of(
-            MetadataSnapshot.CODEC.encode(snapshot),
-            CODEC.encode(new Appended(checkpoint, List.of()))));
+    storage.replace(List.of(MetadataSnapshot.CODEC.encode(snapshot)));
     entryBytes = 0;
   }
 }

@@ -1,5 +1,6 @@
 package dev.ringo.metadata.log;
 
+import dev.ringo.metadata.image.DiskState;
 import dev.ringo.metadata.image.Incarnation;
 import dev.ringo.metadata.image.MetadataRecord;
 import dev.ringo.metadata.storage.LogStorage;
@@ -45,6 +46,12 @@ public interface LogHost {
 
   /** Reports that a snapshot has replaced the image. */
   default void onSnapshot() {}
+
+  /** Returns the state of this store's data directory, without blocking. */
+  DiskState disk();
+
+  /** Starts saving a checkpoint in the data directory. {@link #disk} has it once it is durable. */
+  void saveCheckpoint(long offset);
 
   /** Returns the storage for the copy of the committed log. */
   LogStorage committedStorage();

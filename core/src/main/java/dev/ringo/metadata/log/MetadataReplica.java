@@ -103,7 +103,7 @@ public final class MetadataReplica {
   public static MetadataReplica ofStore(
       LogHost host, LogSettings settings, StoreId store, StoreLocation location) {
     return new MetadataReplica(
-        host, settings, location.address(), Optional.of(new Registrar(store, location)));
+        host, settings, location.address(), Optional.of(new Registrar(host, store, location)));
   }
 
   /** Opens the replica of a client member, which never votes. */

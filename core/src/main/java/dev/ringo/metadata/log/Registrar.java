@@ -20,6 +20,7 @@ final class Registrar {
   /** The interval of checkpoints while the members do not change. A longer rollback is detected. */
   private static final long CHECKPOINT_MILLIS = 10 * 60_000;
 
+  private final LogHost host;
   private final StoreId store;
   private final StoreLocation location;
   private CompletableFuture<ProposalOutcome> inFlight = completedFuture(ProposalOutcome.APPLIED);
@@ -30,7 +31,8 @@ final class Registrar {
   /** The voter id with which this process was seen registered. */
   private Optional<VoterId> registered = Optional.empty();
 
-  Registrar(StoreId store, StoreLocation location) {
+  Registrar(LogHost host, StoreId store, StoreLocation location) {
+    this.host = host;
     this.store = store;
     this.location = location;
   }
@@ -82,27 +84,29 @@ final class Registrar {
         || !registered.equals(Optional.of(voter.id()))) {
       return isInvited || !voter.isUnused() || cluster.find(store).isPresent()
           ? Optional.of(
-              new ClusterRecord.RegisterStore(store, location, voter, copy.checkpoint(), offset))
+              new ClusterRecord.RegisterStore(store, location, voter, host.disk(), offset))
           : Optional.empty();
-    } else if (isCheckpointDue(cluster, now)) {
-      checkpointMillis = now;
-      copy.saveCheckpoint();
-      return Optional.of(new ClusterRecord.Checkpoint(location.uid(), copy.checkpoint()));
     }
-    return Optional.empty();
+    return cluster
+        .findProcess(location.uid())
+        .filter(own -> !location.isInMemory() && !own.isRetired())
+        .flatMap(own -> checkpoint(own.history().checkpoint(), copy.current(), now));
   }
 
-  /** Waits for a heartbeat's time, so that a burst of changes costs few checkpoints. */
-  private boolean isCheckpointDue(ClusterImage cluster, long now) {
-    return !location.isInMemory()
-        && cluster
-            .findProcess(location.uid())
-            .filter(
-                own ->
-                    now - checkpointMillis
-                        >= (own.history().checkpoint() < cluster.version()
-                            ? LogSettings.HEARTBEAT_MILLIS
-                            : CHECKPOINT_MILLIS))
-            .isPresent();
+  /**
+   * Records a saved checkpoint, or saves one. Waits for a heartbeat's time, so that a burst of
+   * changes costs few.
+   */
+  private Optional<ClusterRecord> checkpoint(long recorded, MetadataSnapshot current, long now) {
+    long interval =
+        recorded < current.cluster().version() ? LogSettings.HEARTBEAT_MILLIS : CHECKPOINT_MILLIS;
+    if (now - checkpointMillis >= interval) {
+      checkpointMillis = now;
+      host.saveCheckpoint(Math.max(recorded, current.position().offset()));
+    }
+    return host.disk()
+        .checkpoint()
+        .filter(saved -> saved > recorded)
+        .map(saved -> new ClusterRecord.Checkpoint(location.uid(), saved));
   }
 }

@@ -1,6 +1,7 @@
 package dev.ringo.http.auth;
 
 import com.typesafe.config.Config;
+import dev.ringo.cluster.MetadataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,11 +42,9 @@ public record TokenSettings(
         };
     String file = config.getString(ADMIN);
     Optional<String> secret = file.isEmpty() ? Optional.empty() : Optional.of(read(file));
-    Optional<Path> directory =
-        config.getBoolean("ringo.store.on-disk")
-            ? Optional.of(Path.of(config.getString("ringo.journal.directory")))
-            : Optional.empty();
-    return new TokenSettings(isOn, secret, MasterKey.configured(config), directory);
+
+    return new TokenSettings(
+        isOn, secret, MasterKey.configured(config), MetadataDirectory.of(config));
   }
 
   private static String read(String file) {

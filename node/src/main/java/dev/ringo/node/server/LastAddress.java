@@ -48,7 +48,7 @@ public record LastAddress(Path file) {
   /** Returns the last address of the node in a data directory as settings, if it exists. */
   static Optional<Config> asSettings(Path data) {
     try {
-      return NodeDirectory.find(data).map(LastAddress::in).flatMap(LastAddress::settings);
+      return in(NodeDirectory.find(data).orElse(data)).settings();
     } catch (IOException e) {
       throw CommandFailure.usage("--data: " + e.getMessage());
     }

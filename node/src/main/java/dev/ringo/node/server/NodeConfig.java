@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import dev.ringo.cluster.Membership;
+import dev.ringo.cluster.MetadataDirectory;
 import dev.ringo.cluster.NodeProfiles;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Version;
@@ -19,6 +20,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The settings of a node. Options have the highest priority, then system properties, the settings
@@ -81,7 +83,7 @@ public final class NodeConfig {
   /** Adds the roles for a storage node's zone and capacity, and for an S3 port. */
   private static Config withRoles(Config config) {
     List<String> roles = new ArrayList<>(config.getStringList(ROLES));
-    if (roles.contains(Membership.STORE_ROLE)) {
+    if (Membership.anyNodeOf(Set.copyOf(roles)).isPresent()) {
       try {
         roles.addAll(NodeProfiles.roles(config));
       } catch (ConfigException e) {
@@ -109,7 +111,8 @@ public final class NodeConfig {
     Optional<String> own =
         options
             .directory()
-            .map(directory -> directory.path().resolve("tls").toAbsolutePath())
+            .flatMap(any -> MetadataDirectory.of(config))
+            .map(directory -> directory.resolve("tls").toAbsolutePath())
             .filter(path -> !options.address().isLoopback() || Files.exists(path))
             .filter(path -> !config.getBoolean("ringo.tls.insecure"))
             .map(Path::toString);

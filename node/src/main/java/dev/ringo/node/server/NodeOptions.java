@@ -25,8 +25,12 @@ public record NodeOptions(
 
   public Set<String> roles() {
     return directory
-        .map(found -> Membership.roles(id, found.store(), address.host()))
+        .map(found -> found.roles(address.host()))
         .orElseGet(() -> Membership.roles(id, address.host()));
+  }
+
+  NodeOptions with(NodeDirectory other, List<Endpoint> seeds) {
+    return new NodeOptions(id, Optional.of(other), address, seeds, configFile, settings);
   }
 
   /** Whether the node waits for others to form the cluster. */

@@ -10,20 +10,26 @@ import akka.cluster.Cluster;
 import akka.cluster.MemberStatus;
 import com.typesafe.config.Config;
 import dev.ringo.client.RingoClient;
+import dev.ringo.cluster.DiskMonitor;
 import dev.ringo.cluster.LogFiles;
 import dev.ringo.cluster.LogMemory;
+import dev.ringo.cluster.MetadataDirectory;
 import dev.ringo.cluster.MetadataLog;
 import dev.ringo.embedded.RingoStore;
 import dev.ringo.http.auth.Tokens;
 import dev.ringo.http.gateway.Gateway;
 import dev.ringo.http.gateway.GatewaySettings;
+import dev.ringo.journal.JournalLock;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
+import dev.ringo.replica.NodeDirectory;
+import dev.ringo.replica.NodeDisks;
 import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.rpc.tls.Invitation;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,6 +37,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +52,8 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>The others remove a node that they could not reach for a while. It joins them again with what
- * it holds, on disk or in memory.
+ * it holds, on disk or in memory. A node removes itself when its disk breaks, and when it has one
+ * again ({@link DiskRecovery}).
  */
 final class NodeRun {
 
@@ -68,14 +77,15 @@ final class NodeRun {
 
     final NodeMemory replicas = new NodeMemory();
     final LogMemory log = new LogMemory();
-    final Set<String> roles;
+    Set<String> roles;
+    Optional<DiskRecovery> disks = Optional.empty();
     Optional<TlsBootstrap> encryption = Optional.empty();
 
     boolean isReady;
 
     ProcessState(NodeOptions options) {
 
-      // Computed once, as the roles contain the id of the store.
+      // Kept, as the roles contain the id of the store.
       roles = options.roles();
     }
   }
@@ -99,12 +109,15 @@ final class NodeRun {
   /** Runs the node until it stops, and returns the exit code. */
   static int run(
       NodeOptions options,
+      Optional<NodeDisks> disks,
       Optional<Invitation> invitation,
       boolean untilStdinEnds,
       PrintStream out) {
     ProcessState processState = new ProcessState(options);
     Config config = NodeConfig.of(options, processState.roles);
     NodeLog.apply(config);
+    processState.disks =
+        disks.map(it -> new DiskRecovery(it, config.getDuration("ringo.node.disk-probation")));
     checkGateway(config, options);
     Ports.requireFree(options.address().host(), options.address().ports());
     boolean mayFormCluster = options.mayFormCluster(hasOtherNodes(options), Endpoint::isListening);
@@ -130,7 +143,8 @@ final class NodeRun {
 
   /** Runs the node, and restarts it whenever the cluster has removed it. */
   private static void runUntilStopped(
-      NodeOptions options, ProcessState processState, GracefulShutdown stop, PrintStream out) {
+      NodeOptions first, ProcessState processState, GracefulShutdown stop, PrintStream out) {
+    NodeOptions options = first;
     for (int attempt = 1; ; attempt++) {
       NodeRun run = new NodeRun(options, processState, createSystem(options, processState));
       boolean serves = false;
@@ -144,9 +158,61 @@ final class NodeRun {
         if (e.exitCode() != ExitCode.DOWNED || attempt == MAX_ATTEMPTS) {
           throw e;
         }
-        LOG.warn("The cluster removed this node as unreachable; rejoining");
+        options = run.prepareRejoin();
       }
     }
+  }
+
+  /** Returns the options for the next actor system, once that can start. */
+  private NodeOptions prepareRejoin() {
+    if (!DiskMonitor.get(system).hasFailed() && !isRetired()) {
+      LOG.warn("The cluster removed this node as unreachable; rejoining");
+      return options;
+    }
+    try {
+      NodeDirectory directory =
+          processState.disks.orElseThrow().next(system, options.directory().orElseThrow());
+      awaitRelease();
+      // On a new disk, the node may have neither a log nor certificates.
+      NodeOptions next = options.with(directory, otherNodes());
+      processState.roles = next.roles();
+      processState.encryption =
+          TlsBootstrap.prepare(
+              NodeConfig.of(next, processState.roles), next.address(), false, Optional.empty());
+      return next;
+    } catch (IOException e) {
+      throw CommandFailure.failed("--data: " + e.getMessage());
+    }
+  }
+
+  private boolean isRetired() {
+    return options.directory().flatMap(NodeDirectory::failure).isPresent();
+  }
+
+  private List<Endpoint> otherNodes() {
+    return Stream.concat(
+            options.join().stream(),
+            MetadataLog.get(system).image().cluster().stores().stream()
+                .filter(it -> !it.store().node().equals(options.id()))
+                .map(it -> Endpoint.parse(it.location().address())))
+        .filter(it -> !SeedNodes.isSame(it, options.cluster()))
+        .distinct()
+        .toList();
+  }
+
+  /** Waits for the port and the metadata log of an actor system that may never terminate. */
+  private void awaitRelease() throws IOException {
+    Path log = metadataDirectory().orElseThrow().resolve(LogFiles.DIRECTORY);
+    long begin = System.nanoTime();
+    while (!system.whenTerminated().isCompleted()
+        && System.nanoTime() - begin < TERMINATION_TIMEOUT.toNanos()
+        && (options.cluster().isListening() || JournalLock.isHeld(log))) {
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+    }
+  }
+
+  private Optional<Path> metadataDirectory() {
+    return MetadataDirectory.of(system.settings().config());
   }
 
   private static boolean hasOtherNodes(NodeOptions options) {
@@ -187,6 +253,9 @@ final class NodeRun {
     // Before it joins, the node has no cluster to leave.
     stop.register(system);
     join(cluster);
+    if (isRetired()) {
+      processState.disks.orElseThrow().watch(system);
+    }
 
     processState.encryption.ifPresent(encryption -> encryption.scheduleRenewal(system));
     InetSocketAddress gateway = boundGateway.orElseGet(this::bindGateway);
@@ -232,10 +301,9 @@ final class NodeRun {
   /** Prints the first token, or only the path of its file if systemd would log the output. */
   private void printToken(PrintStream out, String token) {
     out.println(
-        options
-            .directory()
+        metadataDirectory()
             .filter(found -> System.getenv("JOURNAL_STREAM") != null)
-            .map(found -> "The administrator's token is in " + found.path().resolve("admin-token"))
+            .map(found -> "The administrator's token is in " + found.resolve("admin-token"))
             .orElse(
                 "export RINGO_TOKEN=" + token + "    # the administrator's token, shown only now"));
     out.flush();
@@ -270,9 +338,7 @@ final class NodeRun {
       joinOthers(log, cluster, seeds, up);
     }
     awaitReady(log, up);
-    options
-        .directory()
-        .ifPresent(directory -> LastAddress.in(directory.path()).write(options.address()));
+    metadataDirectory().ifPresent(directory -> LastAddress.in(directory).write(options.address()));
   }
 
   /**
@@ -352,9 +418,8 @@ final class NodeRun {
 
   /** A clone looks like a node that has moved, and waits for the cluster of its original. */
   private void warnIfMoved() {
-    options
-        .directory()
-        .flatMap(directory -> LastAddress.in(directory.path()).otherThan(options.cluster()))
+    metadataDirectory()
+        .flatMap(directory -> LastAddress.in(directory).otherThan(options.cluster()))
         .ifPresent(
             former ->
                 LOG.warn(

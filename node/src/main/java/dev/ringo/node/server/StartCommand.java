@@ -2,10 +2,12 @@ package dev.ringo.node.server;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.ringo.cluster.MetadataDirectory;
 import dev.ringo.cluster.NodeProfiles;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.InvitedNode;
 import dev.ringo.replica.NodeDirectory;
+import dev.ringo.replica.NodeDisks;
 import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.tls.Invitation;
 import java.io.IOException;
@@ -59,6 +61,13 @@ public final class StartCommand implements Callable<Integer> {
   }
 
   @Option(
+      names = "--metadata",
+      paramLabel = "DIR",
+      description =
+          "A directory on another device for this node's metadata log and certificates. The node then keeps voting and serving if its data disk breaks.")
+  private Optional<Path> metadata = Optional.empty();
+
+  @Option(
       names = "--join",
       paramLabel = "HOST:PORT",
       split = ",",
@@ -110,6 +119,7 @@ public final class StartCommand implements Callable<Integer> {
     return addresses
         .given()
         .with("--id", UserSettings.DATA, storage.id.map(inMemory -> ""))
+        .with("--metadata", MetadataDirectory.SETTING, metadata.map(Path::toString))
         .with("--zone", NodeProfiles.ZONE, zone)
         .with("--data", UserSettings.DATA, storage.data.map(Path::toString))
         .with("--invitation", UserSettings.INVITATION, invitation.map(Invitation::toString))
@@ -124,7 +134,13 @@ public final class StartCommand implements Callable<Integer> {
     NodeConfig.checkFileAndProperties(addresses.configFile());
     UserSettings given = given();
     Optional<Path> data = given.text(UserSettings.DATA).map(Path::of);
-    Config last = data.flatMap(LastAddress::asSettings).orElse(ConfigFactory.empty());
+    Config last =
+        given
+            .text(MetadataDirectory.SETTING)
+            .map(Path::of)
+            .or(() -> data)
+            .flatMap(LastAddress::asSettings)
+            .orElse(ConfigFactory.empty());
     return NodeConfig.withDefaults(given.all().withFallback(last), data.isPresent());
   }
 
@@ -134,21 +150,27 @@ public final class StartCommand implements Callable<Integer> {
     UserSettings given = given();
     join = given.join();
     invitation = given.invitation();
-    Optional<NodeDirectory> directory = given.text(UserSettings.DATA).map(Path::of).map(this::open);
+    metadata = given.text(MetadataDirectory.SETTING).map(Path::of);
+    Optional<NodeDisks> disks = given.text(UserSettings.DATA).map(Path::of).map(this::disks);
+    if (metadata.isPresent() && disks.isEmpty()) {
+      throw CommandFailure.usage("--metadata needs --data");
+    }
+    Optional<NodeDirectory> directory = disks.map(StartCommand::open);
+    Optional<Path> own = metadata.or(() -> directory.map(NodeDirectory::path));
     NodeOptions options =
         new NodeOptions(
             directory.map(NodeDirectory::node).or(() -> storage.id).orElseGet(NodeId::random),
             directory,
             addresses.address(
                 () ->
-                    directory
-                        .flatMap(found -> LastAddress.in(found.path()).read())
+                    own.flatMap(found -> LastAddress.in(found).read())
                         .or(this::addressSeenByInviter)),
             join.isEmpty() ? inviterEndpoints() : join,
             addresses.configFile(),
             Stream.of(
-                    ownCertificates(given, directory),
+                    ownCertificates(given, own),
                     addresses.settings().stream(),
+                    metadata.map(path -> MetadataDirectory.SETTING + "=" + path).stream(),
                     zone.map(name -> NodeProfiles.ZONE + "=" + name).stream())
                 .flatMap(settings -> settings)
                 .toList());
@@ -157,16 +179,16 @@ public final class StartCommand implements Callable<Integer> {
           "--join: %s cannot reach this node at %s: add --host with the address of this machine"
               .formatted(options.join().get(0), options.cluster()));
     }
-    return NodeRun.run(options, invitation, untilStdinEnds, System.out);
+    return NodeRun.run(options, disks, invitation, untilStdinEnds, System.out);
   }
 
   /** Returns the setting for the certificates of an invited node, unless another one is given. */
-  private Stream<String> ownCertificates(UserSettings given, Optional<NodeDirectory> directory) {
+  private Stream<String> ownCertificates(UserSettings given, Optional<Path> directory) {
     String setting = "ringo.tls.directory";
     boolean hasOther = invitation.isEmpty() || given.text(setting).isPresent();
     return directory
         .filter(found -> !hasOther)
-        .map(found -> setting + "=" + found.path().resolve("tls").toAbsolutePath())
+        .map(found -> setting + "=" + found.resolve("tls").toAbsolutePath())
         .stream();
   }
 
@@ -179,19 +201,25 @@ public final class StartCommand implements Callable<Integer> {
     return invitation.map(from -> new Endpoint(from.host(), from.port())).stream().toList();
   }
 
-  private NodeDirectory open(Path path) {
+  private NodeDisks disks(Path path) {
     try {
-      Optional<Path> found = NodeDirectory.find(path);
-      if (join.isEmpty() && invitation.isEmpty() && found.map(NodeDirectory::isNew).orElse(true)) {
+      NodeDisks disks = new NodeDisks(path, metadata);
+      if (join.isEmpty() && invitation.isEmpty() && disks.isNew()) {
         throw CommandFailure.usage(
             ("--data: %s is empty, and does not say which cluster the node belongs to. Add"
                     + " --join HOST:PORT of a running node. For the first node of a new cluster, 'ringo"
                     + " create-node' creates a directory")
                 .formatted(path));
       }
-      return found.isPresent()
-          ? NodeDirectory.open(found.get())
-          : NodeDirectory.create(path, NodeId.random());
+      return disks;
+    } catch (IOException e) {
+      throw CommandFailure.usage("--data: " + e.getMessage());
+    }
+  }
+
+  private static NodeDirectory open(NodeDisks disks) {
+    try {
+      return disks.open();
     } catch (IOException e) {
       throw CommandFailure.usage("--data: " + e.getMessage());
     }

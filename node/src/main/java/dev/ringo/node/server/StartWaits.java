@@ -4,6 +4,7 @@ import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.CoordinatedShutdown.Reason;
 import akka.actor.typed.ActorSystem;
+import dev.ringo.cluster.DiskMonitor;
 import dev.ringo.cluster.MetadataLog;
 import dev.ringo.node.cli.CommandFailure;
 import java.time.Duration;
@@ -20,6 +21,9 @@ import java.util.concurrent.TimeoutException;
  * reason.
  */
 final class StartWaits {
+
+  /** The time after which an actor system is left to the threads that hang on its disk. */
+  private static final Duration BROKEN_DISK_TIMEOUT = Duration.ofSeconds(1);
 
   static final class Stopped extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -47,8 +51,9 @@ final class StartWaits {
             CoordinatedShutdown.PhaseActorSystemTerminate(),
             "ringo-end-limit",
             () -> {
-              overdue.completeOnTimeout(
-                  Done.done(), terminationTimeout.toMillis(), TimeUnit.MILLISECONDS);
+              Duration timeout =
+                  DiskMonitor.get(system).hasFailed() ? BROKEN_DISK_TIMEOUT : terminationTimeout;
+              overdue.completeOnTimeout(Done.done(), timeout.toMillis(), TimeUnit.MILLISECONDS);
               return CompletableFuture.completedFuture(Done.done());
             });
   }
@@ -121,7 +126,7 @@ final class StartWaits {
   /** Waits for the actor system to terminate. Fails unless the shutdown was requested. */
   void awaitTermination() {
     CompletableFuture.anyOf(terminated(), overdue).join();
-    if (!terminated().isDone()) {
+    if (!terminated().isDone() && !DiskMonitor.get(system).hasFailed()) {
       throw CommandFailure.failed("the node was stopped, but its actor system did not terminate");
     }
     Reason reason =

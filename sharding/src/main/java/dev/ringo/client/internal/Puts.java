@@ -100,7 +100,7 @@ final class Puts {
   /** Returns the other nodes on which the ring places the domain's newest known chunk. */
   private List<NodeId> expectedReplicas(DomainName domain) {
     Membership members = view.membership();
-    NodeId self = view.self().orElseThrow().id();
+    NodeId self = view.ownNode().orElseThrow();
     return chunks.newest(domain).stream()
         .flatMap(
             chunk ->
@@ -246,7 +246,7 @@ final class Puts {
                 domain,
                 chunks.of(domain) - 1,
                 value,
-                view.self().orElseThrow().id(),
+                view.ownNode().orElseThrow(),
                 put.deadlineNanos()),
             outcome -> {
               if (outcome.equals(Optional.of(PutStatus.STORED))) {

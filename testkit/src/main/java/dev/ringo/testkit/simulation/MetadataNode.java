@@ -1,6 +1,7 @@
 package dev.ringo.testkit.simulation;
 
 import dev.ringo.metadata.image.ClusterImage;
+import dev.ringo.metadata.image.DiskState;
 import dev.ringo.metadata.image.Incarnation;
 import dev.ringo.metadata.image.MetadataRecord;
 import dev.ringo.metadata.image.StoreLocation;
@@ -35,6 +36,7 @@ final class MetadataNode implements LogHost {
   private long pausedUntilMillis;
   private boolean crashesAtNextWrite;
   private int fsyncMillis;
+  private long checkpoint;
 
   MetadataNode(MetadataWorld world, int number, String zone, boolean isStore) {
     this.world = world;
@@ -146,6 +148,13 @@ final class MetadataNode implements LogHost {
   void wipe() {
     overwrite(committed, List.of());
     overwrite(votes, List.of());
+    replaceDataDisk();
+  }
+
+  /** Stops the node, and gives it a new store beside its log. */
+  void replaceDataDisk() {
+    crash();
+    checkpoint = 0;
     store = store.map(old -> new StoreId(old.node(), world.random.nextLong()));
   }
 
@@ -221,6 +230,16 @@ final class MetadataNode implements LogHost {
   @Override
   public void onApplied(long offset, MetadataRecord record) {
     world.ledger.onApplied(replica().current().incarnation(), offset, record);
+  }
+
+  @Override
+  public DiskState disk() {
+    return DiskState.synced(checkpoint);
+  }
+
+  @Override
+  public void saveCheckpoint(long offset) {
+    checkpoint = offset;
   }
 
   @Override

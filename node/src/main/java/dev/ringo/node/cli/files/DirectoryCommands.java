@@ -1,5 +1,6 @@
 package dev.ringo.node.cli.files;
 
+import dev.ringo.cluster.MetadataDirectory;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.format.file.EntryReader;
 import dev.ringo.journal.FileJournal;
@@ -60,7 +61,7 @@ public final class DirectoryCommands {
               description = "The directory of a node on this machine, or that of its --tls.")
           Path directory)
       throws IOException {
-    Path inNode = directory.resolve("tls");
+    Path inNode = MetadataDirectory.of(directory).resolve("tls");
     System.out.println(TlsBootstrap.invitation(Files.isDirectory(inNode) ? inNode : directory));
   }
 
