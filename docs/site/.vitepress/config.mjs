@@ -126,6 +126,7 @@ export default defineConfig({
         'docs/run/kubernetes',
         'docs/run/replace-a-machine',
         'docs/run/disk-full',
+        'docs/run/broken-disk',
         'docs/run/damaged-data',
         'docs/run/minority',
         'docs/run/salvage',

@@ -16,7 +16,7 @@ import java.util.Optional;
  *     commit
  * @param done nodes that have erased the values from all their replicas
  * @param working nodes that are still scanning their replicas
- * @param unreachable unreachable nodes; they erase the values when they return
+ * @param unreachable unreachable nodes and retired stores; they erase the values when they return
  */
 public record ErasureReport(
     String id,

@@ -35,8 +35,19 @@ public final class MetadataDirectory {
         : data;
   }
 
-  /** Makes {@link #of(Path)} return a separate directory. */
+  /**
+   * Makes {@link #of(Path)} return a separate directory. Writes only a change, since the disk may
+   * be full.
+   */
   public static void link(Path data, Path metadata) throws IOException {
-    CheckedFile.replace(data.resolve(LINK), metadata.toAbsolutePath().toString());
+    String path = metadata.toAbsolutePath().toString();
+    try {
+      if (CheckedFile.read(data.resolve(LINK)).equals(path)) {
+        return;
+      }
+    } catch (IOException e) {
+      // The file is missing or damaged.
+    }
+    CheckedFile.replace(data.resolve(LINK), path);
   }
 }

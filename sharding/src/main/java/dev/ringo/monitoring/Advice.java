@@ -21,6 +21,13 @@ public record Advice(String works, String todo, String command, String page) {
   static final Advice WAIT =
       new Advice(ALL, "Wait: the replicas are being rebuilt.", "./ringo status", "run/monitor");
 
+  static final Advice REPLACE_DISK =
+      new Advice(
+          ALL,
+          "Repair the disk, or mount an empty one in its place. The node then fills it by itself.",
+          "./ringo status",
+          "run/broken-disk");
+
   static final Advice SCRUB =
       new Advice(
           ALL,

@@ -1,8 +1,10 @@
 package dev.ringo.monitoring;
 
 import dev.ringo.metadata.image.ClusterImage;
+import dev.ringo.metadata.image.DiskFailure;
 import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeName;
 import dev.ringo.ring.Ring;
 import dev.ringo.ring.StoreId;
 import java.util.List;
@@ -26,10 +28,11 @@ public record Outage(
     List<String> forgotten,
     long forgetVersion,
     List<String> rolledBack,
-    List<String> criticalZones) {
+    List<String> criticalZones,
+    List<RetiredStore> retired) {
 
   public static final Outage NONE =
-      new Outage(List.of(), List.of(), List.of(), List.of(), 0, List.of(), List.of());
+      new Outage(List.of(), List.of(), List.of(), List.of(), 0, List.of(), List.of(), List.of());
 
   private static final int MAX_NAMED = 100;
 
@@ -40,6 +43,14 @@ public record Outage(
    *     an empty disk
    */
   public record AwaitedStore(StoreId store, String name, boolean isReplaced) {}
+
+  /** A node whose data disk is broken. */
+  public record RetiredStore(NodeName node, DiskFailure failure) {
+    @Override
+    public String toString() {
+      return node + " (" + failure.description() + ")";
+    }
+  }
 
   public static Outage of(ChunkAvailability.Totals chunks, ClusterImage image, Ring ring) {
     return new Outage(
@@ -57,7 +68,10 @@ public record Outage(
             image.stores().stream()
                 .filter(StoreRegistration::isRolledBack)
                 .map(StoreRegistration::name)),
-        sorted(ring.criticalZones(ring.nodes()).stream()));
+        sorted(ring.criticalZones(ring.nodes()).stream()),
+        image.retired().stream()
+            .map(it -> new RetiredStore(it.name(), it.history().failure().orElseThrow()))
+            .toList());
   }
 
   private static List<DomainName> offline(ChunkAvailability.Totals chunks, boolean isTable) {

@@ -18,6 +18,7 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
   static Verdict on(ClusterHealth health) {
     Verdict verdict =
         worst(health)
+            .withRetired(health.outage().retired())
             .withSingleDisk(health)
             .withCertificate(health.certificate())
             .withRollbacks(health.outage())
@@ -29,6 +30,16 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
         verdict.state(),
         verdict.advice().orElseGet(() -> Advice.restart(health)),
         verdict.summary() + " Missing: " + names(health.missingNodes()));
+  }
+
+  private Verdict withRetired(List<Outage.RetiredStore> retired) {
+    boolean isServing = state == State.OK || state == State.UNDER_REPLICATED;
+    return retired.isEmpty()
+        ? this
+        : new Verdict(
+            state,
+            isServing ? Optional.of(Advice.REPLACE_DISK) : advice,
+            summary + " Retired stores: " + names(retired));
   }
 
   private Verdict withSingleDisk(ClusterHealth health) {

@@ -295,6 +295,7 @@ final class ClusterHealthTest {
             List.of(),
             0,
             List.of(),
+            List.of(),
             List.of());
     List<MemberReport> members = List.of(member(0, true, Optional.of(IDLE)));
     MissingNode missing = new MissingNode(gone, Instant.EPOCH);

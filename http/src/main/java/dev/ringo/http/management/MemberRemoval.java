@@ -54,7 +54,7 @@ final class MemberRemoval {
     if (isUnreachable(member)) {
       return refuse("it is unreachable. Restart it, or use operation=down if it is lost");
     }
-    Optional<NodeId> node = Membership.nodeOf(member.getRoles());
+    Optional<NodeId> node = Membership.anyNodeOf(member.getRoles());
     if (node.isEmpty()) {
       cluster.leave(member.address());
       return accept("Leaving", member);

@@ -85,6 +85,8 @@ public final class Metrics {
               "ringo_cluster_nodes_missing",
               "Nodes that are unresponsive and have not left the cluster"),
           health -> health.missingNodes().size(),
+          gauge("ringo_cluster_stores_retired", "Nodes whose data disks are broken"),
+          health -> health.outage().retired().size(),
           gauge("ringo_cluster_nodes_full", "Nodes that reject writes"),
           health -> health.readOnlyNodes().size(),
           gauge("ringo_cluster_chunks", "Chunks of all domains and tables"),

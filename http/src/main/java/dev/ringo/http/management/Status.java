@@ -342,6 +342,10 @@ public record Status(RingoClient client, boolean isInsecure) {
         health.unreachable().stream().map(Object::toString).toList(),
         "missing_nodes",
         health.missingNodes().stream().map(Status::missing).toList(),
+        "retired_stores",
+        health.outage().retired().stream()
+            .map(it -> Map.of("node", it.node().toString(), "reason", it.failure().description()))
+            .toList(),
         "joining",
         health.joining(),
         "leaving_nodes",

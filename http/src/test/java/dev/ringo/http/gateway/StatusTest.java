@@ -113,7 +113,7 @@ final class StatusTest {
     assertThat(gateway.get("/mon/ring/health").text().replace('"', '\''))
         .isEqualTo(
             "{'state':'ok','summary':'Data is moving: 1 replica is catching up, with 60 entries to go.',"
-                + "'nodes':1,'unreachable':[],'missing_nodes':[],'joining':0,'leaving_nodes':0,'chunks':1,'missing':0,'incomplete':0,"
+                + "'nodes':1,'unreachable':[],'missing_nodes':[],'retired_stores':[],'joining':0,'leaving_nodes':0,'chunks':1,'missing':0,'incomplete':0,"
                 + "'unavailable':0,'single_copy':0,'catching_up':1,'leaving':0,'misplaced_owners':0,'behind_entries':60,"
                 + "'damaged':0,'repaired':5,'differing':0,'quarantined':0,'read_only_nodes':[],"
                 + "'moving':[{'id':'"

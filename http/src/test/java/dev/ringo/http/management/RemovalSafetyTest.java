@@ -103,6 +103,7 @@ final class RemovalSafetyTest {
             List.of(),
             0,
             List.of(),
+            List.of(),
             List.of());
     assertThat(down()).contains("last writes: prices");
   }

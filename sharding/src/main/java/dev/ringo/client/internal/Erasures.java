@@ -482,7 +482,9 @@ record Erasures(StatusClient client) {
                 reports.stream()
                     .filter(node -> node.report().isEmpty())
                     .map(node -> node.node().toString()),
-                client.view.missing().stream())
+                Stream.concat(
+                    client.view.missing().stream(),
+                    client.view.image().retired().stream().map(it -> it.name().toString())))
             .distinct()
             .sorted()
             .toList());
