@@ -44,6 +44,13 @@ groups:
         annotations:
           summary: '{{ $value }} nodes are unreachable and did not leave the cluster.'
           runbook: docs/run/replace-a-machine.md
+      - alert: RingoDiskBroken
+        expr: max(ringo_cluster_stores_retired) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value }} nodes have broken data disks.'
+          runbook: docs/run/broken-disk.md
       - alert: RingoNodeDown
         expr: up{job="ringo"} == 0
         for: 5m

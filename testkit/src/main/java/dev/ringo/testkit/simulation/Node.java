@@ -1,6 +1,7 @@
 package dev.ringo.testkit.simulation;
 
 import dev.ringo.metadata.image.ClusterRecord;
+import dev.ringo.metadata.image.DiskState;
 import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.metadata.image.StoreLocation;
 import dev.ringo.metadata.image.VoterId;
@@ -158,7 +159,7 @@ final class Node {
         storeId(),
         new StoreLocation(toString(), process, "host", "", !durable),
         new VoterProgress(new VoterId(process), process, 0, 0),
-        0,
+        DiskState.synced(0),
         offset);
   }
 

@@ -105,7 +105,7 @@ final class BrokenDisksIT {
   void hangingDisksAreRetiredAndReturnWithTheirReplicas() throws Exception {
     start(ProcessHarness.onLoopback(Path.of("target", "hanging-disks")).encrypted(), true);
     GatewayClient single = GatewayClient.of(cluster, "single", new DomainHistory(), LIMIT);
-    single.create("&nrepl=1");
+    single.create("nrepl=1");
     assertThat(single.put("key", "only copy")).isEqualTo(Outcome.STORED);
     String replica = ChunkId.of(0, DomainName.of("single")).directoryName();
     int holder =

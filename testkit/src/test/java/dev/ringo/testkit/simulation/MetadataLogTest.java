@@ -128,13 +128,17 @@ final class MetadataLogTest {
         world.nodes.stream().filter(it -> !world.voters().contains(it)).findAny().orElseThrow();
     List<MetadataNode> others = followers();
     List<byte[]> old = restored.committed.read();
-    restored.crash();
+    long checkpoint = restored.disk().checkpoint().orElseThrow();
+    restored.overwrite(restored.committed, List.of());
     restored.start();
     world.awaitSettled();
-    assertThat(restored.cluster().lastRollback()).isZero();
+    assertThat(restored.cluster().stores())
+        .as("after losing only the log")
+        .noneMatch(StoreRegistration::isRolledBack);
 
     others.forEach(MetadataNode::crash);
     restored.overwrite(restored.committed, old);
+    restored.saveCheckpoint(checkpoint);
     world.runFor(LONG_MILLIS);
     restored.start();
     world.runFor(SOON.toMillis());
@@ -143,9 +147,20 @@ final class MetadataLogTest {
     others.get(0).start();
     world.awaitSettled();
 
-    assertThat(restored.cluster().awaitedAfterRollback(any -> true, restored.store()::equals))
-        .extracting(StoreRegistration::store)
-        .containsExactly(others.get(1).store());
+    assertThat(restored.cluster().find(restored.store()).orElseThrow().isRolledBack()).isTrue();
+  }
+
+  @Test
+  void votesOutlastTheReplacementOfMostDataDisks() {
+    grow(3);
+    List<MetadataNode> replaced = List.of(world.leader(), followers().get(0));
+    List<VoterId> voters = replaced.stream().map(MetadataLogTest::voterOf).toList();
+
+    replaced.forEach(MetadataNode::replaceDataDisk);
+    replaced.forEach(MetadataNode::start);
+    world.awaitSettled();
+
+    assertThat(replaced).map(MetadataLogTest::voterOf).isEqualTo(voters);
   }
 
   @Test
