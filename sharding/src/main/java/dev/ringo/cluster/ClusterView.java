@@ -42,7 +42,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** The current membership, and references to the actors of other nodes. */
 public final class ClusterView implements Extension {
@@ -258,20 +257,6 @@ public final class ClusterView implements Extension {
 
   public boolean isForgotten(NodeId node, long store) {
     return image().isForgotten(new StoreId(node, store));
-  }
-
-  /** Returns the absent stores that may return with their replicas. */
-  public Set<StoreId> awaitedStores() {
-    return image().stores().stream()
-        .filter(it -> it.state() != StoreRegistration.State.LOST)
-        .map(StoreRegistration::store)
-        .filter(store -> !membership.contains(store))
-        .filter(store -> !isInMemory || !isDead(store.node(), store.store()))
-        .collect(Collectors.toSet());
-  }
-
-  public List<String> forgottenNodes() {
-    return image().forgottenStores().stream().map(it -> it.name().toString()).toList();
   }
 
   /** See {@link MetadataLog#isInMinority}. */

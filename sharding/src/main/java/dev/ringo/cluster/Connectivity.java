@@ -121,7 +121,7 @@ public final class Connectivity implements Extension {
    * Whether a majority of the storage nodes, including this one, has replied to a ping sent within
    * the given time.
    */
-  public boolean reachesMajority(Duration maxAge) {
+  private boolean reachesMajority(Duration maxAge) {
     Set<NodeId> members = view.membership().addresses().keySet();
     long responsive = members.stream().filter(node -> reaches(node, maxAge)).count();
     return 2 * responsive > members.size();
