@@ -188,14 +188,6 @@ class CatalogView {
     return policy(chunk.domain()).isExpired(chunk.number()) || isDeleted(chunk.domain());
   }
 
-  /**
-   * Whether only previously created replicas of a chunk are valid, because its domain or table was
-   * deleted or it has expired. It may still be retained for a legal hold.
-   */
-  public boolean isRetired(ChunkInfo chunk) {
-    return chunk.number() < policy(chunk.domain()).first() || isDeleted(chunk.domain());
-  }
-
   /** See {@link DomainsImage#current}. */
   public DomainName current(DomainName visibleName) {
     return domains.current(visibleName);

@@ -13,6 +13,7 @@ import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
+import dev.ringo.replication.Protocol;
 import dev.ringo.replication.Protocol.Granted;
 import dev.ringo.replication.Protocol.ReplicaGone;
 import dev.ringo.replication.ReplicaId;
@@ -142,10 +143,13 @@ final class TableReplicaOnDiskTest extends ReplicaOnDisk {
     append(EPOCH, 0, entry("a", "of the other part"));
     ReplicaId next = new ReplicaId(NODE, 1, 2);
     Epoch later = EPOCH.next(1);
+    metadata.put(FakeMetadata.active(PARTITION, EPOCH, List.of(next)));
     quarantine(next, later);
     quarantine(REPLICA, new Epoch(1, 1));
-    assertThat(claim(REPLICA, EPOCH).reply()).isInstanceOf(Granted.class);
+    assertThat(claim(new Protocol.Claim(REPLICA, EPOCH, PARTITION, false)).reply())
+        .isInstanceOf(Granted.class);
 
+    metadata.put(FakeMetadata.active(PARTITION, later, List.of(next)));
     quarantine(REPLICA, later);
     Awaitility.await()
         .atMost(LIMIT)
