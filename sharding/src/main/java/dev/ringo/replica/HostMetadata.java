@@ -1,12 +1,12 @@
 package dev.ringo.replica;
 
 import dev.ringo.catalog.ChunkStates;
-import dev.ringo.cluster.MetadataLog;
 import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.replication.ChunkState;
 import dev.ringo.ring.ChunkId;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The chunk states on which a node's replicas may act. Thread-safe. */
 interface HostMetadata {
@@ -20,11 +20,11 @@ interface HostMetadata {
   /** Calls a listener, which must not block, after a state was added or changed. */
   void subscribe(Consumer<ChunkId> listener);
 
-  static HostMetadata of(MetadataLog log, ChunkStates states, long processUid) {
+  static HostMetadata of(Supplier<MetadataImage> current, ChunkStates states, long processUid) {
     return new HostMetadata() {
       @Override
       public Optional<ChunkState> find(ChunkId chunk) {
-        MetadataImage image = log.image();
+        MetadataImage image = current.get();
         return image.cluster().findProcess(processUid).flatMap(any -> image.chunks().find(chunk));
       }
 

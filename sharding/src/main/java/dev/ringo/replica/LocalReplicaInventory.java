@@ -84,7 +84,7 @@ public final class LocalReplicaInventory implements Extension, PublishedReplicas
     keyIndex.start(system, published, store, limit);
     HostMetadata metadata =
         HostMetadata.of(
-            MetadataLog.get(system),
+            MetadataLog.get(system)::image,
             Catalog.get(system).states(),
             Cluster.get(system).selfMember().uniqueAddress().longUid());
     ActorRef<ReplicaHost.Command> host =
