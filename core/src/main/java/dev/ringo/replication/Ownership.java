@@ -218,6 +218,9 @@ public class Ownership extends OwnershipState {
 
   /** Whether a replica has, or will report, the entries that the others need to catch up. */
   final boolean isSource(Progress progress) {
+    if (progress.fetchesUpTo > 0) {
+      return false;
+    }
     return progress.match >= admissionIndex()
         || (phase == Phase.RECOVERING
             ? elected.equals(Optional.of(progress.replica))
@@ -250,6 +253,7 @@ public class Ownership extends OwnershipState {
     Progress progress = tracker.of(replica);
     if (hasLog() && !progress.isGone) {
       progress.match = index;
+      progress.fetchesUpTo = index < progress.fetchesUpTo ? progress.fetchesUpTo : 0;
       progress.capacity = capacity;
       commit();
     }
@@ -291,6 +295,7 @@ public class Ownership extends OwnershipState {
   public void addLearner(ReplicaId replica) {
     checkServing("a learner");
     tracker.add(replica, committed());
+    tracker.of(replica).fetchesUpTo = log().last();
     effects.open(replica, new Claim(replica, epoch, state().info(), true));
     effects.committed(committed(), fullyReplicatedIndex());
     rounds.resend();

@@ -10,6 +10,12 @@ final class Progress {
   /** For a learner, the commit index when it began; otherwise 0. */
   final long liveUpTo;
 
+  /**
+   * For a learner, the end of the log when it began, until it has that. Its replicator lacks those
+   * entries.
+   */
+  long fetchesUpTo;
+
   /** Its last grant of the owner's epoch. */
   Optional<Granted> grant = Optional.empty();
 

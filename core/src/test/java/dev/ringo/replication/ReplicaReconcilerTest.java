@@ -187,6 +187,19 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
   }
 
   @Test
+  void anOwnerResignsIfOnlyFailedReplicasWereSentItsUncommittedEntries() {
+    append();
+    members.add(D);
+    ownership.addLearner(D);
+    match(1, D);
+
+    fail(A, B, C);
+    reconciler.tick();
+
+    assertThat(happened()).endsWith("lost to 5");
+  }
+
+  @Test
   void aLearnerThatIsAlwaysSomeWritesBehindIsAdmitted() {
     members.add(0, D);
     setLatency(30, D);

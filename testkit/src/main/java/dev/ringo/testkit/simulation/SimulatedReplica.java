@@ -342,6 +342,10 @@ final class SimulatedReplica {
     AppendReply answer = log().reply(append, node.isFull() ? Capacity.NONE : Capacity.ALL);
     chunk.ledger.checkCommitted(this);
     reply.accept(answer);
+    closeIfDue();
+  }
+
+  private void closeIfDue() {
     if (log().closeEvent().isPresent()) {
       persist(log().closeEvent(), this::closed);
     }
@@ -404,6 +408,9 @@ final class SimulatedReplica {
         log().log().equals(before.log()) && log().promised().equals(before.promised()),
         "events replayed give the state that they gave before",
         node);
+    if (!isUnreadable) {
+      closeIfDue();
+    }
   }
 
   @Override
