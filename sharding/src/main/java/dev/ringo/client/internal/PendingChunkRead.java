@@ -57,6 +57,9 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
 
   private boolean wasSentToOwner;
 
+  /** Whether the owner's last reply said that it has no replica to read. */
+  private boolean isWithoutReplicas;
+
   /** Null before the read is sent. */
   private Messenger messenger;
 
@@ -146,6 +149,9 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
   protected Optional<ChunkRead> outcomeOf(Reply response) {
     ReadReply reply = (ReadReply) response;
     isResentImmediately = false;
+    if (wasSentToOwner) {
+      isWithoutReplicas = reply.status() == ReplicaReader.ReadStatus.NO_REPLICA;
+    }
 
     isUnsorted = reply.status() == ReplicaReader.ReadStatus.UNSORTED;
     return switch (reply.status()) {
@@ -231,7 +237,7 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
                   .formatted(position, resumeAt)));
     }
     return new ChunkRead.Failed(
-        isOffline()
+        isWithoutReplicas || isOffline()
             ? Failure.NO_REPLICA
             : new Failure(
                 Reason.TIMEOUT, "timed out waiting for the owner and the in-sync replicas"));

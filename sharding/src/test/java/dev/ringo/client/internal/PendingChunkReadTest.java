@@ -72,6 +72,7 @@ final class PendingChunkReadTest {
     }
 
     assertThat(messenger.nodes).contains(nodes);
+    assertThat(pending.timedOut()).isEqualTo(new ChunkRead.Failed(Failure.NO_REPLICA));
     assertThat(outcome)
         .isEqualTo(
             isPartial && isOffline ? Optional.of(ChunkRead.unknown(read, 1)) : Optional.empty());
