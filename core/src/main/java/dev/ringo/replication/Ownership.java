@@ -153,6 +153,29 @@ public class Ownership extends OwnershipState {
     effects.onLost(epoch);
   }
 
+  /**
+   * Resigns, once no later owner can elect an in-sync replica that this one has seen losing
+   * entries. Call it until then.
+   */
+  final void recordCommitAndResign() {
+    if (committed() <= state().committed().index()
+        || state().inSync().stream().noneMatch(it -> tracker.of(it).isGone)) {
+      resign();
+      return;
+    }
+    if (!isChanging()) {
+      tracker.propose(
+          new ChunkState.Change(
+              epoch,
+              state().version(),
+              state().inSync(),
+              state().outOfSync(),
+              log().positionAt(committed()),
+              tracker.replicaCount()));
+    }
+    resendChange();
+  }
+
   /** Returns the state whose in-sync replicas may be elected. */
   protected ChunkState electorate() {
     return state();

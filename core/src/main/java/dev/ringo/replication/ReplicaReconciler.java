@@ -104,7 +104,7 @@ public final class ReplicaReconciler {
         tracker.hasLoneSurvivor() && nodes.hasRoomBesides(ownership.state().inSync().get(0).node());
     ownership.elect(it -> !it.isUnreachable && nodes.now() - electionDeadline < 0);
     if (needsNewEpoch()) {
-      ownership.resign();
+      ownership.recordCommitAndResign();
     } else if (ownership.hasLog()) {
       ownership.resendChange();
       inSync.observe();

@@ -4,6 +4,7 @@ import static dev.ringo.replication.Scripts.A;
 import static dev.ringo.replication.Scripts.B;
 import static dev.ringo.replication.Scripts.C;
 import static dev.ringo.replication.Scripts.D;
+import static dev.ringo.replication.Scripts.granted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.ring.NodeId;
@@ -145,6 +146,22 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
     run(MAX_LAG + 2 * TICK);
 
     assertThat(happened()).containsExactly("confirm 1", "propose [A, B]", "confirmed 1");
+  }
+
+  @Test
+  void aLastReplicaThatLostEntriesIsNotElectedAgain() {
+    run(1_000);
+    Protocol.Granted shortened = granted(6, ownership.log().upTo(2));
+    fail(B, C);
+    ownership.markGone(A);
+    reconciler.tick();
+    decide();
+    reconciler.tick();
+    assertThat(ownership.phase()).isEqualTo(Ownership.Phase.LOST);
+
+    Ownership next = owner(ownership.state().claimedBy(shortened.epoch()).orElseThrow());
+    next.onGranted(A, shortened);
+    assertThat(new ReplicaReconciler(next, MAX_LAG, this).isOffline()).isTrue();
   }
 
   @Test

@@ -47,7 +47,10 @@ final class Acknowledgements {
 
   /** Sends the reply once its condition is met. Replaces an earlier attempt of the same request. */
   void add(ActorRef<?> replyTo, long request, Condition condition, Runnable reply) {
-    Request key = new Request(replyTo, request);
+    add(new Request(replyTo, request), condition, reply);
+  }
+
+  private void add(Object key, Condition condition, Runnable reply) {
     waiting.remove(key);
     if (isMet(condition)) {
       reply.run();
@@ -61,8 +64,7 @@ final class Acknowledgements {
     if (waiting.size() >= chunk.settings().maxPending()) {
       read.refuse(ReadStatus.BUSY, chunk.self());
     } else {
-      Condition condition = new Condition(0, false, chunk.ownership().read());
-      waiting.put(new Object(), new PendingReply(condition, reply, System.nanoTime()));
+      add(new Object(), new Condition(0, false, chunk.ownership().read()), reply);
     }
   }
 

@@ -346,7 +346,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
       passivateAfter(owned.idleTimeout());
       if (waiting.hasRequests() && owned.acceptsRequests()) {
 
-        waiting.serve(owned.isReadyForPuts(), this::serve);
+        waiting.serve(waiting.hasWrites() && owned.admitsPut(), this::serve);
       }
     }
   }

@@ -145,11 +145,6 @@ final class OwnedChunk extends Replicators {
     if (isServing()) {
       step(service::beforePut);
     }
-    return isReadyForPuts();
-  }
-
-  /** Whether puts can be accepted or refused now, rather than wait. */
-  boolean isReadyForPuts() {
     return isServing() && service.isReadyForPuts();
   }
 
@@ -346,7 +341,7 @@ final class OwnedChunk extends Replicators {
     step(placement::tick);
   }
 
-  /** Starts to serve a request. Puts are allowed only if {@link #isReadyForPuts}. */
+  /** Starts to serve a request. Puts are allowed only if {@link #admitsPut}. */
   void serve(Request request) {
     markUsed();
     wasReadClosed |= ownership.isClosed() && request instanceof ReplicaReader.Read;

@@ -133,6 +133,8 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
     } else if (request instanceof Read get) {
       reads.addRead(get, () -> readConfirmed(get));
     } else if (request instanceof GetReplicaNodes ask) {
+      // It begins the put of a large value.
+      beforePut();
       ask.replyTo().tell(nodes(ask));
     } else if (request instanceof EnforceFence fence) {
       enforce(fence);

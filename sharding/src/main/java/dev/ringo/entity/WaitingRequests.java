@@ -61,6 +61,10 @@ final class WaitingRequests {
     return !queue.isEmpty();
   }
 
+  boolean hasWrites() {
+    return queue.stream().map(Waiting::request).anyMatch(WaitingRequests::isWrite);
+  }
+
   /** Records a node's report that the replicas need reconciling. */
   void requestReconcile() {
     keepNeededFor(RECONCILE_WINDOW);
