@@ -37,6 +37,7 @@ import dev.ringo.monitoring.LoadSpan;
 import dev.ringo.objects.Bucket;
 import dev.ringo.replica.NodeDirectory;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ReplicaId;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
@@ -118,7 +119,7 @@ final class CatalogTest {
         Awaitility.await()
             .atMost(AWAIT_TIMEOUT)
             .until(() -> reasonOfGet(client, GetOptions.within(BRIEF)) == Reason.UNAVAILABLE);
-        GetOptions any = GetOptions.within(AWAIT_TIMEOUT).withRead(GetOptions.Read.ANY);
+        GetOptions any = GetOptions.within(BRIEF).withRead(GetOptions.Read.ANY);
         assertThat(reasonOfGet(client, any)).isEqualTo(Reason.UNAVAILABLE);
         assertThat(await(client.create(DOMAIN, CREATE))).isInstanceOf(AlreadyExists.class);
         assertThat(names(client)).containsExactly("events");
@@ -217,7 +218,7 @@ final class CatalogTest {
     assertThat(await(catalog.mayRemoveUnder(name, seen))).isFalse();
   }
 
-  /** Two replicas of chunk 0 have missed its fence, and form its majority after the power cut. */
+  /** Two replicas of chunk 0 were replaced while they were away, and return after the power cut. */
   @Test
   void anotherMajorityKnowsThatADomainHasContinued(@TempDir Path root) throws Exception {
     List<NodeDirectory> nodes = new ArrayList<>();
@@ -232,14 +233,18 @@ final class CatalogTest {
       nodes.sort(
           Comparator.comparing(node -> Files.exists(node.path().resolve(first.directoryName()))));
       nodes.subList(3, 5).forEach(node -> cluster.crash(cluster.indexOf(node.node())));
-      Awaitility.await("the next chunk")
-          .atMost(AWAIT_TIMEOUT)
-          .until(
-              () -> {
-                await(cluster.client(0).get(DOMAIN, bytes("k"), GetOptions.within(BRIEF)));
-                return Catalog.get(cluster.system(0)).chunks().contains(ChunkId.of(1, DOMAIN));
-              });
       put(cluster.client(0), "continued");
+      List<NodeId> running = nodes.subList(0, 3).stream().map(NodeDirectory::node).toList();
+      Awaitility.await("three new replicas")
+          .atMost(AWAIT_TIMEOUT)
+          .untilAsserted(
+              () ->
+                  assertThat(cluster.states(0).all().values())
+                      .allSatisfy(
+                          state ->
+                              assertThat(state.inSync())
+                                  .extracting(ReplicaId::node)
+                                  .hasSameElementsAs(running)));
     }
 
     try (LocalCluster cluster = LocalCluster.start(0, 0, Map.of())) {
@@ -252,8 +257,8 @@ final class CatalogTest {
           client
               .domain(DOMAIN, Codec.utf8(), Codec.utf8())
               .withGets(GetOptions.within(AWAIT_TIMEOUT));
-      assertThat(await(domain.getLatest("k"))).isNotEqualTo(new ValueResult.Found<>("old"));
-      assertThat(put(client, "new").chunk()).isNotEqualTo(first);
+      assertThat(await(domain.getLatest("k"))).isEqualTo(new ValueResult.Found<>("continued"));
+      put(client, "new");
 
       DomainName other = DomainName.of("other");
       assertThat(FailedResult.isNoSuchDomain(await(client.domain(other).get(bytes("k"))))).isTrue();
@@ -271,10 +276,9 @@ final class CatalogTest {
     }
   }
 
-  private static PutResult.Stored put(RingoClient client, String value) throws Exception {
-    PutOptions options = PutOptions.within(AWAIT_TIMEOUT).withAck(PutOptions.Ack.ALL);
-    return (PutResult.Stored)
-        FailedResult.orThrow(await(client.put(DOMAIN, bytes("k"), bytes(value), options)));
+  private static void put(RingoClient client, String value) throws Exception {
+    PutOptions options = PutOptions.within(AWAIT_TIMEOUT);
+    FailedResult.orThrow(await(client.put(DOMAIN, bytes("k"), bytes(value), options)));
   }
 
   @Test

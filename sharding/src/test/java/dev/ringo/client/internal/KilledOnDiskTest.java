@@ -6,6 +6,7 @@ import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import dev.ringo.catalog.Catalog;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.GetOptions;
@@ -85,6 +86,7 @@ final class KilledOnDiskTest {
       cluster.join(directory);
       TestProbe<CreateChunk.CreateReply> made = TestProbe.create(cluster.system(0));
       ChunkInfo second = new ChunkInfo(DOMAIN, 1, 0, false, false, 1);
+      await(Catalog.get(cluster.system(0)).beginCreation(second.at(0), List.of(), AWAIT_TIMEOUT));
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
           .until(
