@@ -19,7 +19,7 @@ import java.util.Set;
 public class ConfirmedRead {
 
   /**
-   * The replica that answered, and the epoch and replica set that its reply is based on.
+   * The replica that answered, and the epoch and in-sync replicas that its reply is based on.
    *
    * @param epoch that the replica follows and its owner serves in
    * @param replica the replica that answered, a member of {@code replicas}

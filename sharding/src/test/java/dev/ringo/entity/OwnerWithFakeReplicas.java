@@ -108,6 +108,7 @@ abstract class OwnerWithFakeReplicas {
 
   TestProbe<ClusterSharding.ShardCommand> shard;
 
+  ChunkEnd end = ChunkEnd.NONE;
   String idleAfter = "10 minutes";
 
   static Epoch epoch(int number) {
@@ -187,8 +188,7 @@ abstract class OwnerWithFakeReplicas {
         context -> {
           ReplicaLog log = new ReplicaLog();
 
-          log.apply(
-              new ReplicaLog.Snapshot(OWN, chunk, epoch(4), log(1, 1, 2), 3, ChunkEnd.NONE, false));
+          log.apply(new ReplicaLog.Snapshot(OWN, chunk, epoch(4), log(1, 1, 2), 3, end, false));
           replica =
               context.spawn(
                   Behaviors.receiveMessage(
@@ -245,6 +245,16 @@ abstract class OwnerWithFakeReplicas {
             answer(identify, List.of());
           } else if (message instanceof IdentitiesRequest identify) {
             identifies.add(identify);
+          } else if (message instanceof ReplicaReader.Read read) {
+            read.replyTo()
+                .tell(
+                    new ReplicaReader.ReadReply(
+                        read.request(),
+                        ReplicaReader.ReadStatus.OK,
+                        List.of(),
+                        0,
+                        read.upTo(),
+                        read.chunks()));
           } else if (message instanceof TableReadRequest read) {
             reads.add(read);
           } else if (message instanceof ReplicaReader.ConfirmEpoch ask) {

@@ -6,12 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.cluster.sharding.typed.javadsl.ClusterSharding;
+import dev.ringo.replica.ReplicaReader;
 import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.ChildProtocol;
 import dev.ringo.replication.ChildProtocol.ChildId;
+import dev.ringo.replication.ChunkEnd;
 import dev.ringo.replication.Protocol.Claim;
 import dev.ringo.replication.PutStatus;
+import dev.ringo.storage.log.Selection;
 import java.util.List;
+import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -74,6 +78,20 @@ final class ReplicaChildTest extends OwnerWithFakeReplicas {
     owner.tell(
         new ChunkOwner.ChildReport(new ChildId(second.epoch(), second.replica(), 2), fenced));
     kit.createTestProbe().expectTerminated(current, AWAIT_TIMEOUT);
+  }
+
+  @Test
+  void aClosedChunkIsReadWithoutABarrierOrAConfirmation() {
+    end = new ChunkEnd(2, 3);
+    startOwner(INFO, "60 s", "60 s");
+    TestProbe<ReplicaReader.ReadReply> replies = kit.createTestProbe();
+
+    owner.tell(
+        new ReplicaReader.Read(
+            Optional.empty(), INFO.id(), Selection.ALL, 1, 0, 10, 1000, 0, 7, replies.ref()));
+
+    assertThat(replies.receiveMessage(AWAIT_TIMEOUT))
+        .isEqualTo(new ReplicaReader.ReadReply(7, ReplicaReader.ReadStatus.OK, List.of(), 0, 3, 2));
   }
 
   @Test

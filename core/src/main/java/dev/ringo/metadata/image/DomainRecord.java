@@ -106,8 +106,8 @@ public sealed interface DomainRecord extends MetadataRecord {
    * Records that a chunk and all before it have replicas, so that they are never created again. A
    * table's first partition stands for all of them.
    *
-   * <p>Also restores a domain that a recovery has lost, without its policy. That hides an earlier
-   * domain of its name, but does not delete it.
+   * <p>A {@link ChunkRecord} applies it. It is proposed only after a recovery, for the lost
+   * successor of a closed chunk.
    */
   @CodecTag(17)
   record AddChunk(ChunkInfo chunk) implements DomainRecord {

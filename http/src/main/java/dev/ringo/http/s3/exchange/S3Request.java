@@ -37,10 +37,6 @@ public record S3Request(
     return Optional.ofNullable(parameters.get(name));
   }
 
-  public byte[] keyBytes() {
-    return key.getBytes(UTF_8);
-  }
-
   /** Returns the domain of the request's bucket. */
   public DomainName domain() {
     return domainOf(bucket);
