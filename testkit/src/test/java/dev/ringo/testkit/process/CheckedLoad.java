@@ -37,7 +37,7 @@ final class CheckedLoad implements AutoCloseable {
   /** Enough for each partition to have some. */
   private static final int KEYS = 8;
 
-  private static final Duration PAUSE = Duration.ofMillis(300);
+  private static final Duration INTERVAL = Duration.ofMillis(300);
 
   private final RetryingClient client;
   private final DomainHistory domains = new DomainHistory();
@@ -46,32 +46,50 @@ final class CheckedLoad implements AutoCloseable {
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final List<Future<?>> running = new ArrayList<>();
   private volatile boolean isOver;
+  private volatile boolean isPaused = true;
 
   CheckedLoad(RetryingClient client) {
     this.client = client;
   }
 
+  /** Creates the data, and starts the clients, paused. */
   void start() {
     client.send("POST", TABLE + "?create&partitions=4&timeout=30000", "");
     for (String domain : DOMAINS) {
       clientOf(domain).create();
-      repeat(PAUSE, i -> useDomain(domain, "key" + i % KEYS));
+      repeat(i -> useDomain(domain, "key" + i % KEYS));
     }
     for (int user = 0; user < 2; user++) {
-      repeat(PAUSE, i -> useTable("key" + i % KEYS));
+      repeat(i -> useTable("key" + i % KEYS));
     }
   }
 
   /** Runs an operation with increasing numbers, until this load is closed. */
-  void repeat(Duration pause, IntConsumer operation) {
+  void repeat(IntConsumer operation) {
     running.add(
         threads.submit(
             () -> {
               for (int i = 0; !isOver; i++) {
-                operation.accept(i);
-                LockSupport.parkNanos(pause.toNanos());
+                if (!isPaused) {
+                  operation.accept(i);
+                }
+                LockSupport.parkNanos(INTERVAL.toNanos());
               }
             }));
+  }
+
+  /** Returns once the clients are at work. */
+  void resume() {
+    int before = values.get();
+    isPaused = false;
+    Awaitility.await("load")
+        .atMost(RetryingClient.LIMIT)
+        .until(() -> values.get() > before + 2 * running.size());
+  }
+
+  /** Leaves the CPU to other checks. */
+  void pause() {
+    isPaused = true;
   }
 
   /** Writes and reads every key, and checks all operations so far. */

@@ -104,11 +104,10 @@ final class TwoOfFiveIT {
       startLoad();
 
       List<ProcessNode> killed = loseTwo("killed", ProcessNode::kill);
-      cluster.start(killed.stream().map(node -> specOf(node.id())).toList());
-      awaitReturn();
+      awaitReturn(() -> cluster.start(killed.stream().map(node -> specOf(node.id())).toList()));
 
-      loseTwo("silent", ProcessNode::stop).forEach(ProcessNode::resume);
-      awaitReturn();
+      List<ProcessNode> silent = loseTwo("silent", ProcessNode::stop);
+      awaitReturn(() -> silent.forEach(ProcessNode::resume));
 
       loseTwo("eio", node -> disks.fail(root.resolve(node.id().toString())));
       awaitThreeReplicas(any -> true);
@@ -145,7 +144,7 @@ final class TwoOfFiveIT {
                     client,
                     "bucket-" + i,
                     i == 0 ? List.of("p".repeat(5 << 20), "end") : List.of("part"))));
-    load.repeat(Duration.ofMillis(400), i -> buckets.get(i % (BUCKETS / 2)).putAnother());
+    load.repeat(i -> buckets.get(i % (BUCKETS / 2)).putAnother());
   }
 
   /** Injects a fault into two nodes, and returns them once everything works without them. */
@@ -160,9 +159,11 @@ final class TwoOfFiveIT {
     chunks.values().removeIf(chunk -> !chunk.isOn(lost));
     log.info(round + ": " + chunks.size() + " chunks lose two replicas on " + lost);
 
+    load.resume();
     healthy = healthy.stream().filter(node -> !lost.contains(node)).toList();
     lost.forEach(fault);
     awaitService(round);
+    load.pause();
     inEachBucket(bucket -> bucket.checkWrites(round));
     inEachBucket(CheckedBucket::checkReads);
     load.check();
@@ -249,8 +250,11 @@ final class TwoOfFiveIT {
     }
   }
 
-  private void awaitReturn() throws Exception {
+  private void awaitReturn(Runnable endFault) throws Exception {
+    load.resume();
+    endFault.run();
     cluster.awaitHealthy(RetryingClient.LIMIT);
+    load.pause();
     healthy = cluster.nodes();
     inEachBucket(CheckedBucket::checkReads);
     load.check();
