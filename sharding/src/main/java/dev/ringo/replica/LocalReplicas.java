@@ -304,6 +304,7 @@ final class LocalReplicas {
     ChunkId chunk = replica.chunk();
     if (replica.exists()) {
       finishRecovery(chunk);
+      health.unread(chunk, !node.published().containsKey(chunk));
 
     } else if (state(chunk) != ReplicaLifecycle.QUARANTINE_STOPPING) {
       if (node.published().remove(chunk) != null) {

@@ -122,8 +122,10 @@ final class RestoredDirectoryTest {
 
       cluster.crash(2);
       if (!isDetectable) {
-        delete(old.resolve(LogFiles.DIRECTORY));
-        copy(directory.resolve(LogFiles.DIRECTORY), old.resolve(LogFiles.DIRECTORY));
+        for (String kept : List.of(LogFiles.DIRECTORY, "checkpoint")) {
+          delete(old.resolve(kept));
+          copy(directory.resolve(kept), old.resolve(kept));
+        }
       }
       delete(directory);
       copy(old, directory);
@@ -144,6 +146,9 @@ final class RestoredDirectoryTest {
           .until(
               this::health,
               health -> health.incomplete() == 1 && health.state() == State.UNDER_REPLICATED);
+      if (!isDetectable) {
+        assertThat(health().outage().rolledBack()).isEmpty();
+      }
       owners.forEach(Runnable::run);
       awaitReplicas(2);
       Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> health().state() == State.OK);

@@ -141,8 +141,10 @@ final class StorageFaultsTest {
     Path old = snapshotOfFirstNode();
     put(4, 6);
     cluster.crash(1, 1);
-    Files.move(old.resolve(LogFiles.DIRECTORY), root.resolve("old-log"));
-    Files.move(nodes.get(0).path().resolve(LogFiles.DIRECTORY), old.resolve(LogFiles.DIRECTORY));
+    for (String kept : List.of(LogFiles.DIRECTORY, "checkpoint")) {
+      Files.move(old.resolve(kept), root.resolve(kept));
+      Files.move(nodes.get(0).path().resolve(kept), old.resolve(kept));
+    }
     rollBack(old);
     start(0);
     start(2);

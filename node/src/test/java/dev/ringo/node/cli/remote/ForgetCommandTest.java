@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -31,5 +32,20 @@ final class ForgetCommandTest {
         .singleElement()
         .asString()
         .contains(forecast);
+  }
+
+  @Test
+  void aLossIsAcceptedOnlyWithConfirmation() {
+    gateway.on(
+        "GET /mon/ring/health",
+        200,
+        "{\"unavailable_domains\":[\"d\"],\"awaited_nodes\":[\"lost@h\"]}");
+    assertThat(CommandRun.of("accept-loss", "d", "--url", gateway.url()).out())
+        .contains("bring back: lost@h", "Nothing has been changed");
+    assertThat(CommandRun.of("accept-loss", "other", "--url", gateway.url()).err())
+        .contains("does not list other");
+    gateway.on("POST /mon/ring/accept-loss?name=d", 202, "{\"chunks\":2}");
+    assertThat(CommandRun.of("accept-loss", "d", "--yes", "--url", gateway.url()).out())
+        .contains("remaining replicas: 2");
   }
 }
