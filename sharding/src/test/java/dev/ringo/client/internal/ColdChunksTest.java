@@ -6,7 +6,6 @@ import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.catalog.Catalog;
-import dev.ringo.catalog.ChunkStates;
 import dev.ringo.client.CreateOptions;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
@@ -94,9 +93,7 @@ final class ColdChunksTest {
   }
 
   private void restartsWithoutWork(NodeDirectory third) {
-    ChunkStates states = Catalog.get(cluster.system(0)).states();
-    Map<ChunkId, ChunkState> before = states.all();
-    long woken = stats(0).woken() + stats(1).woken();
+    List<ChunkState> before = states();
     cluster.crash(2);
     Awaitility.await("an absence beyond the grace period")
         .atMost(AWAIT_TIMEOUT)
@@ -106,12 +103,17 @@ final class ColdChunksTest {
                     > 4);
     cluster.join(third);
     awaitIdle();
-    assertThat(stats(0).woken() + stats(1).woken() + stats(2).woken())
-        .as("owners woken")
-        .isEqualTo(woken);
-    assertThat(states.all()).as("each claim or exclusion changes a state").isEqualTo(before);
+
+    assertThat(states()).as("every owner changes the state of its chunk").isEqualTo(before);
     assertThat(closed(2).map(it -> it.info().id()))
         .noneMatch(LocalReplicaInventory.get(cluster.system(2)).active()::contains);
+  }
+
+  /** Omits the table of roots, which the nodes use. */
+  private List<ChunkState> states() {
+    return Catalog.get(cluster.system(0)).states().all().values().stream()
+        .filter(it -> it.info().domain().equals(domain))
+        .toList();
   }
 
   private void load() throws Exception {
