@@ -3,6 +3,8 @@ package dev.ringo.replication;
 import dev.ringo.ring.NodeId;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Takes a chunk's next epoch in the metadata log, or creates the chunk there. The owner learns the
@@ -22,8 +24,8 @@ public final class Takeover {
     /** Returns the store ids of the member nodes. */
     Map<NodeId, Long> stores();
 
-    /** Returns the nodes for the replicas of a new chunk. */
-    List<NodeId> placement(ChunkInfo info);
+    /** Returns the nodes for the replicas of a new chunk, if possible without the silent ones. */
+    List<NodeId> placement(ChunkInfo info, Set<NodeId> silent);
 
     void proposeCreation(ChunkInfo info, Epoch epoch, List<ReplicaId> replicas);
 
@@ -41,6 +43,9 @@ public final class Takeover {
 
   /** In flight while it is above {@link #taken}. */
   private Epoch proposed = Epoch.NONE;
+
+  /** The nodes that did not create their replicas of the new chunk in time. */
+  private Set<NodeId> silent = Set.of();
 
   private long lastClaimed;
   private int quickClaims;
@@ -68,7 +73,7 @@ public final class Takeover {
     Map<NodeId, Long> stores = effects.stores();
     // With a fixed number, another attempt reuses the replicas of this one.
     List<ReplicaId> replicas =
-        effects.placement(info).stream()
+        effects.placement(info, silent).stream()
             .filter(stores::containsKey)
             .map(node -> new ReplicaId(node, stores.get(node), 0))
             .toList();
@@ -97,6 +102,29 @@ public final class Takeover {
       propose(state);
     }
     return isWon;
+  }
+
+  /**
+   * Places a new chunk once more, if more of its nodes are silent than can be excluded. That ends
+   * the ownership. Call it periodically.
+   */
+  public void passOverSilentNodes(Ownership ownership) {
+    ChunkState state = ownership.state();
+    int granted = ownership.tracker.count(it -> it.grant.isPresent());
+    if (state.status() == ChunkState.Status.NEW
+        && silent.isEmpty()
+        && granted > 0
+        && granted < ownership.tracker.minInSync()
+        && effects.now() - lastClaimed > 2 * claimBackoff) {
+      silent =
+          ownership.tracker.all().stream()
+              .filter(it -> it.grant.isEmpty())
+              .map(it -> it.replica.node())
+              .collect(Collectors.toSet());
+      if (!state.nodes().containsAll(effects.placement(state.info(), silent))) {
+        create(state.info());
+      }
+    }
   }
 
   private void propose(ChunkState state) {

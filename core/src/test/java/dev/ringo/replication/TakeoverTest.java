@@ -15,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class TakeoverTest implements Takeover.Effects {
@@ -81,7 +82,7 @@ final class TakeoverTest implements Takeover.Effects {
   }
 
   @Override
-  public List<NodeId> placement(ChunkInfo info) {
+  public List<NodeId> placement(ChunkInfo info, Set<NodeId> silent) {
     return List.of(D.node());
   }
 

@@ -389,6 +389,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     waiting.refuseTimedOut();
     if (owned != null) {
       owned.tick();
+      takeover.passOverSilentNodes(owned.ownership());
       if (mustStepDown() || owned.isStuck()) {
         stepDown();
       } else {

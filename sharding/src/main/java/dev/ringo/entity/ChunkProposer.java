@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -68,16 +69,18 @@ final class ChunkProposer implements Takeover.Effects {
     return view.membership().stores();
   }
 
-  /** Passes over the nodes that are about to be removed. */
+  /** Also passes over the nodes that are about to be removed. */
   @Override
-  public List<NodeId> placement(ChunkInfo info) {
+  public List<NodeId> placement(ChunkInfo info, Set<NodeId> silent) {
     Membership membership = view.membership();
     int count = catalog.replicaCount(info);
     return membership
         .ring()
-        .placementOfNew(chunk, membership.isStable() ? count : ChunkInfo.ALL)
+        .placementOfNew(chunk, membership.isStable() && silent.isEmpty() ? count : ChunkInfo.ALL)
         .stream()
-        .sorted(Comparator.comparing(node -> !membership.reachable().contains(node)))
+        .sorted(
+            Comparator.comparing(
+                node -> silent.contains(node) || !membership.reachable().contains(node)))
         .limit(count)
         .toList();
   }

@@ -120,7 +120,7 @@ final class UnresponsiveNodeTest {
   }
 
   @Test
-  void aBystanderDoesNotStopARollover() throws Exception {
+  void neitherABystanderNorAWantedReplicaStopsARollover() throws Exception {
     DomainName domain =
         create(
             "spare",
@@ -128,9 +128,9 @@ final class UnresponsiveNodeTest {
             name ->
                 !placement(name, 0, 2).contains(NODES - 1)
                     && !placement(name, 1, 2).contains(NODES - 1)
-                    && !placement(name, 2, 2).contains(NODES - 1));
+                    && placement(name, 2, 2).contains(NODES - 1));
 
-    fillWithoutLastNode(domain, 2);
+    fillWithoutLastNode(domain, 3);
   }
 
   @Test
@@ -149,7 +149,7 @@ final class UnresponsiveNodeTest {
   }
 
   @Test
-  void oneOfThreeReplicasDoesNotStopARollover() throws Exception {
+  void aReplicaWithoutASubstituteDoesNotStopARollover() throws Exception {
     fillWithoutLastNode(create("everywhere", NODES, name -> true), 1);
   }
 

@@ -20,9 +20,11 @@ import dev.ringo.ring.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -141,6 +143,7 @@ final class SimulatedOwner extends Replicators implements Takeover.Effects {
     }
     if (service == null || !service.isIdle() || !reconciler.isSettled()) {
       reconciler.tick();
+      takeover.passOverSilentNodes(ownership);
     }
     if (isServing()) {
       service.tick();
@@ -203,8 +206,11 @@ final class SimulatedOwner extends Replicators implements Takeover.Effects {
   }
 
   @Override
-  public List<NodeId> placement(ChunkInfo info) {
-    return placement.placement();
+  public List<NodeId> placement(ChunkInfo info, Set<NodeId> silent) {
+    Map<NodeId, Long> responsive = new HashMap<>(stores());
+    responsive.keySet().removeAll(silent);
+    List<NodeId> others = chunk.placement(responsive, node.image());
+    return others.size() < placement.placement().size() ? placement.placement() : others;
   }
 
   @Override
