@@ -121,8 +121,7 @@ final class TwoOfFiveIT {
             List.of(
                 "ringo.http.s3.port=" + s3Ports.computeIfAbsent(id, any -> FreePorts.choose(1)[0]),
                 "ringo.domain.chunk-size=20000",
-                "ringo.ring.rebalance-delay=1s",
-                "ringo.replication.max-concurrent-moves=8"));
+                "ringo.replication.max-concurrent-moves=2"));
     if (!Boolean.getBoolean("ringo.test.default-timeouts")) {
       // A third node that is merely slow would be a third fault.
       settings.add(HeldReplicas.STAY_IN_SYNC);
