@@ -2,11 +2,13 @@ package dev.ringo.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.LogFiles;
 import dev.ringo.cluster.MetadataLog;
 import dev.ringo.embedded.RingoStore;
 import dev.ringo.metadata.image.VoterId;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.testkit.harness.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -94,6 +96,25 @@ final class VotersIT {
 
       awaitVoters(cluster.node(0), 1);
       writeAndRead(cluster.node(0));
+    }
+  }
+
+  @Test
+  void aRebootWithUnsyncedWritesIsRecordedAndNeedsNoOperator() throws IOException {
+    try (RingoCluster cluster = RingoCluster.startOnDisk(1)) {
+      writeAndRead(cluster.node(0));
+      cluster.crash(0);
+      Path directory = cluster.node(0).directory().orElseThrow();
+      Files.writeString(directory.resolve("unsynced"), "another boot");
+
+      cluster.restart(0);
+
+      writeAndRead(cluster.node(0));
+      assertThat(Catalog.get(cluster.node(0).system()).states().all().values())
+          .anyMatch(ChunkState::mayHaveLostEntries);
+      Awaitility.await()
+          .atMost(LIMIT)
+          .until(() -> Files.notExists(directory.resolve("lost-writes")));
     }
   }
 
