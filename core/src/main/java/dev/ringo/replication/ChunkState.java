@@ -157,6 +157,21 @@ public record ChunkState(
         : this;
   }
 
+  /**
+   * Whether an operator has given up all listed replicas of a domain's chunk. A table's learner may
+   * have only some of its keys.
+   */
+  public boolean takesUnlistedReplica() {
+    return status == Status.UNCLEAN && replicas().isEmpty() && !info.isTable();
+  }
+
+  /** Lists a learner or a replaced replica, if the chunk {@link #takesUnlistedReplica}. */
+  public Optional<ChunkState> adopting(ReplicaId unlisted) {
+    return takesUnlistedReplica()
+        ? Optional.of(withoutOwner(inSync, List.of(unlisted)))
+        : Optional.empty();
+  }
+
   private ChunkState withoutOwner(List<ReplicaId> in, List<ReplicaId> out) {
     return new ChunkState(info, epoch.next(0), 0, status, in, out, committed, mayHaveLostEntries);
   }

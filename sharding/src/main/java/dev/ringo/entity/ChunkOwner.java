@@ -196,6 +196,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     if (owned != null) {
       advance();
     } else {
+      proposer.proposeAdoption(request.replica());
       takeOver();
     }
     startTimer();

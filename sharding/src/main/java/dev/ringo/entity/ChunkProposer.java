@@ -95,6 +95,13 @@ final class ChunkProposer implements Takeover.Effects {
     propose(new ChunkRecord.ClaimChunk(chunk, epoch));
   }
 
+  /** Has no effect unless the chunk {@link ChunkState#takesUnlistedReplica}. */
+  void proposeAdoption(ReplicaId reported) {
+    if (reported.isIn(stores())) {
+      propose(new ChunkRecord.AdoptReplica(chunk, reported));
+    }
+  }
+
   void proposeChange(ChunkState.Change change) {
     propose(new ChunkRecord.ChangeReplicas(chunk, change));
   }

@@ -53,7 +53,8 @@ record WakeRule(
     ReplicaId id = replica.replica();
     boolean hasCommitted = replica.log().holds(state.committed());
     List<ReplicaId> survivors = survivors(state, it -> hasCommitted || !it.equals(id));
-    boolean isElectable = replica.isClosed() && hasCommitted && state.contains(id);
+    boolean isElectable =
+        state.takesUnlistedReplica() || (replica.isClosed() && hasCommitted && state.contains(id));
     long bytes = replica.entries().entryBytes();
     if (mustWait(state) || !(isElectable || isOnline(state, survivors))) {
       return Optional.empty();

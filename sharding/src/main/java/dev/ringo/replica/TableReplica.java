@@ -151,6 +151,8 @@ public final class TableReplica extends ReplicaActor<TableState> {
 
   @Override
   void onRecovered(TableState state) {
+    // So a restart needs no owner for an idle partition.
+    state.log().restoreCommitted(state.log().everCommitted());
     super.onRecovered(state);
     updateSlot();
     // The previous process may have exited before it had deleted the events in the snapshot.

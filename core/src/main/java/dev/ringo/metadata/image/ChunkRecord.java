@@ -103,4 +103,13 @@ public sealed interface ChunkRecord extends MetadataRecord {
           .filter(it -> !it.replicas().isEmpty());
     }
   }
+
+  /** See {@link ChunkState#adopting}. */
+  @CodecTag(36)
+  record AdoptReplica(ChunkId chunk, ReplicaId replica) implements ChunkRecord {
+    @Override
+    public Optional<ChunkState> stateAfter(MetadataImage image) {
+      return image.chunks().find(chunk).flatMap(it -> it.adopting(replica));
+    }
+  }
 }

@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.catalog.Catalog;
 import dev.ringo.client.CreateOptions;
+import dev.ringo.client.CreateTableResult;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
+import dev.ringo.client.TableOptions;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.entity.Owners;
 import dev.ringo.entity.ReconcileStats;
@@ -41,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ColdChunksTest {
 
   private static final int CHUNKS = 40;
+  private static final DomainName TABLE = DomainName.of("idle");
 
   @TempDir private Path root;
 
@@ -112,12 +115,19 @@ final class ColdChunksTest {
   /** Omits the table of roots, which the nodes use. */
   private List<ChunkState> states() {
     return Catalog.get(cluster.system(0)).states().all().values().stream()
-        .filter(it -> it.info().domain().equals(domain))
+        .filter(it -> List.of(domain, TABLE).contains(it.info().domain()))
         .toList();
   }
 
   private void load() throws Exception {
     domain = cluster.create("cold", CreateOptions.within(AWAIT_TIMEOUT));
+    assertThat(
+            await(
+                cluster
+                    .client(0)
+                    .table(TABLE)
+                    .create(TableOptions.within(AWAIT_TIMEOUT).withPartitions(1))))
+        .isInstanceOf(CreateTableResult.TableCreated.class);
     List<PolicyChange> keep = List.of(PolicyChange.retentionTime(Duration.ofDays(1)));
     assertThat(await(Catalog.get(cluster.system(0)).changePolicy(domain, keep, AWAIT_TIMEOUT)))
         .isEqualTo(Decision.DONE);

@@ -11,7 +11,10 @@ import dev.ringo.client.EraseResult.Erased;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.RingoClient;
+import dev.ringo.cluster.MetadataLog;
 import dev.ringo.journal.FileJournal;
+import dev.ringo.metadata.image.ChunkRecord;
+import dev.ringo.metadata.image.DomainRecord;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
 import dev.ringo.replica.PublishedReplica;
@@ -22,6 +25,7 @@ import dev.ringo.ring.NodeId;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Order;
@@ -55,12 +59,13 @@ final class UnlistedDomainsTest {
     }
   }
 
-  /** The node gets a metadata log that lacks the domain, as in a recovery. */
+  /** The node gets a metadata log that ends before the seal, as in a recovery. */
   @Test
   void aClosedChunkRevealsItsLostSuccessor(@TempDir Path root) throws Exception {
     NodeDirectory old = NodeDirectory.create(root, NodeId.random());
     NodeDirectory survivor = NodeDirectory.create(root, NodeId.random());
     ChunkId first = ChunkId.of(0, NAME);
+    PublishedReplica closed;
     try (LocalCluster cluster =
         LocalCluster.start(0, 0, Map.of("ringo.domain.chunk-size", 20_000))) {
       cluster.join(old);
@@ -73,9 +78,17 @@ final class UnlistedDomainsTest {
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
           .until(() -> local.replicaOf(first).filter(PublishedReplica::isClosed).isPresent());
+      closed = local.replicaOf(first).orElseThrow();
       await(FileJournal.clearCommitLog(cluster.system(0)));
     }
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
+      MetadataLog log = MetadataLog.get(cluster.system(0));
+      await(log.propose(new DomainRecord.CreateDomain(closed.info(), List.of()), AWAIT_TIMEOUT));
+      await(
+          log.propose(
+              new ChunkRecord.PlaceChunk(
+                  closed.info(), closed.promised(), List.of(closed.replica())),
+              AWAIT_TIMEOUT));
       cluster.crash(cluster.join(survivor));
       Files.move(
           old.path().resolve(first.directoryName()),
