@@ -188,7 +188,7 @@ final class HealthAggregator {
             .sorted(Comparator.comparing(Discrepancy::kind).thenComparing(Discrepancy::chunk))
             .limit(NodeHealth.MAX_DISCREPANCIES)
             .toList(),
-        count(Flag.CATCHING_UP),
+        count(Flag.CATCHING_UP) + unread(),
         count(Flag.LEAVING),
         misplacedOwners(),
         unsettled.values().stream().mapToLong(health -> health.progress().behind()).sum(),
@@ -199,6 +199,13 @@ final class HealthAggregator {
         index,
         rebuild.sample(refreshedNanos).with(CountProgress.sum(resizing.values().stream())),
         Optional.empty());
+  }
+
+  private int unread() {
+    return (int)
+        discrepancies.keySet().stream()
+            .filter(chunk -> !replicas.containsKey(chunk) && source.mayBeUnread(chunk))
+            .count();
   }
 
   private int misplacedOwners() {
