@@ -5,7 +5,6 @@ import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.typed.ActorSystem;
 import akka.stream.javadsl.Sink;
 import dev.ringo.client.ChunkStatus;
 import dev.ringo.client.CreateOptions;
@@ -13,11 +12,7 @@ import dev.ringo.client.PolicyResult;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.RingoClient;
-import dev.ringo.entity.GetReplicaNodes;
-import dev.ringo.entity.Owners;
-import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
-import dev.ringo.replica.PublishedReplica;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -60,13 +55,6 @@ final class SizeRetentionTest {
         && found.stream().allMatch(replica -> replica.state().list().size() == replicas);
   }
 
-  /** Without a spare node, only owners that run for another reason remove a lost replica. */
-  private static void wakeOwners(ActorSystem<?> node, DomainName domain) {
-    for (PublishedReplica replica : LocalReplicaInventory.get(node).ofDomain(domain).values()) {
-      Owners.get(node).tell(new GetReplicaNodes(0, replica.info().id(), node.ignoreRef()));
-    }
-  }
-
   private static void put(RingoClient client, DomainName domain, int key, int length)
       throws Exception {
     PutOptions options = PutOptions.within(AWAIT_TIMEOUT);
@@ -96,14 +84,11 @@ final class SizeRetentionTest {
         put(client, domain, i, VALUE_BYTES);
       }
       cluster.crash(cluster.indexOf(first.node()));
-      Awaitility.await()
-          .atMost(AWAIT_TIMEOUT)
-          .until(
-              () -> {
-                wakeOwners(cluster.system(1), domain);
-                return hasReplicas(client, domain, 2);
-              });
+      // Without a spare node, only a lower count removes the absent replicas of closed chunks.
+      await(client.setReplicaCount(domain, 2, AWAIT_TIMEOUT));
+      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> hasReplicas(client, domain, 2));
 
+      await(client.setReplicaCount(domain, 3, AWAIT_TIMEOUT));
       cluster.join(first);
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
