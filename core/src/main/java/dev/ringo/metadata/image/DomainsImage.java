@@ -54,7 +54,7 @@ public record DomainsImage(
     if (!current(chunk.domain().baseName()).equals(chunk.domain())) {
       return false;
     }
-    return chunk.isTable() && chunk.number() > 0
+    return (chunk.isTable() && chunk.number() > 0)
         ? find(chunk.domain()).isEmpty()
         : holderOf(chunk.domain())
             .filter(it -> it.first().equals(chunk.at(0)) && it.chunks() <= chunk.number())

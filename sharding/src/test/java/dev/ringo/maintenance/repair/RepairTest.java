@@ -31,7 +31,7 @@ final class RepairTest {
 
   private static final Epoch EPOCH = new Epoch(1, 1);
   private static final ReplicaId HERE = replica(1);
-  private static final ReplicaId THERE = replica(2);
+
   private static final ChunkInfo CHUNK = new ChunkInfo(DomainName.of("d"), 0, 2, false, false, 1);
   private static final byte[] BETWEEN_BATCHES = new byte[90];
 
