@@ -104,7 +104,11 @@ final class InSyncRule {
     return replica.isAvailable() && !refusesEntries(replica) && !lags.get(replica).isStalled();
   }
 
+  /**
+   * Whether it is full, and a majority has stored more. Until then, all may need their reserves.
+   */
   private boolean refusesEntries(Progress replica) {
-    return replica.capacity == Capacity.NONE && replica.match < ownership.log().last();
+    return replica.capacity == Capacity.NONE
+        && tracker.count(it -> it.match > replica.match) >= tracker.minInSync();
   }
 }

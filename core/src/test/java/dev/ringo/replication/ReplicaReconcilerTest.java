@@ -164,6 +164,16 @@ final class ReplicaReconcilerTest extends OwnershipScript implements ReplicaReco
     assertThat(new ReplicaReconciler(next, MAX_LAG, this).isOffline()).isTrue();
   }
 
+  /** Out of sync, it could not take the entry into its reserve, as the others are about to. */
+  @Test
+  void aFullReplicaStaysInSyncUntilTheOthersHaveTheEntry() {
+    append();
+    ownership.onMatched(C, 1, Capacity.NONE);
+    reconciler.advance();
+    decide();
+    assertInSync(A, B, C);
+  }
+
   @Test
   void aFullReplicaIsExcludedAtOnce() {
     match(append(), A, B);

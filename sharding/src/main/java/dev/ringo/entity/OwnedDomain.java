@@ -299,9 +299,16 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
     return erasedKeys.upTo(info, entry);
   }
 
-  /** Returns the nodes of the in-sync replicas, or a refusal while no chunk accepts puts. */
+  /**
+   * Returns the nodes of the in-sync replicas, except retired ones, or a refusal while no chunk
+   * accepts puts.
+   */
   private ReplicaNodes nodes(GetReplicaNodes ask) {
-    List<NodeId> nodes = ownership.state().inSync().stream().map(ReplicaId::node).toList();
+    List<NodeId> nodes =
+        ownership.state().inSync().stream()
+            .filter(it -> it.isIn(chunk.view().membership().stores()))
+            .map(ReplicaId::node)
+            .toList();
     return sealing.awaitsNext()
         ? new ReplicaNodes(ask.request(), Optional.of(PutStatus.UNAVAILABLE), List.of(), 0)
         : new ReplicaNodes(ask.request(), Optional.empty(), nodes, sealing.chunks());

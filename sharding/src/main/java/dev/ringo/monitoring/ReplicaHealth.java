@@ -18,8 +18,7 @@ import java.util.Set;
  * What one replica contributes to its node's health. Does not refer to the replica's log.
  *
  * @param targetReplicas the number of replicas that the chunk should have
- * @param toRebuild the number of nodes that should have a replica of the chunk and have none in
- *     sync
+ * @param toRebuild the number of nodes that should have a replica of the chunk and have none
  * @param bytes size of the replica's entries
  */
 record ReplicaHealth(
@@ -39,7 +38,7 @@ record ReplicaHealth(
     /** The represented chunk has too few reachable in-sync replicas. */
     UNDER_REPLICATED,
 
-    /** The represented chunk has a changed replica count, and a replica set of another size. */
+    /** The represented chunk has a changed replica count, and another number of replicas. */
     RESIZING,
 
     CATCHING_UP,
@@ -83,7 +82,9 @@ record ReplicaHealth(
       }
     }
     List<NodeId> withoutReplica = new ArrayList<>(placement);
-    inSync.forEach(member -> withoutReplica.remove(member.node()));
+    replicas.stream()
+        .filter(topology::reaches)
+        .forEach(member -> withoutReplica.remove(member.node()));
     return new ReplicaHealth(
         new CatchUpProgress(info, replica.log().last(), replica.lag()),
         state.inSync(),

@@ -194,6 +194,8 @@ final class NetworkPartitionIT {
         load.add(
             clients.submit(() -> putAndGet(GatewayClient.of(harness, domain, history, LIMIT))));
       }
+      // This one stays available.
+      GatewayClient.of(harness, domainOn(nodes, 3, 4, 2), history, LIMIT).create("nrepl=2");
       harness.awaitHealthy();
       Awaitility.await("load").atMost(LIMIT).until(() -> history.size() > 100);
 
