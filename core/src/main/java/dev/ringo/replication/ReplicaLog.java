@@ -135,7 +135,7 @@ public class ReplicaLog {
   }
 
   /**
-   * Whether an owner of this epoch may delete the replica, which is no longer in any replica set.
+   * Whether an owner of this epoch may delete the replica, which its chunk's state no longer lists.
    */
   public boolean mayBeDroppedBy(Epoch epoch) {
     return exists() && epoch.compareTo(promised) >= 0;

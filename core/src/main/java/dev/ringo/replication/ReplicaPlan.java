@@ -71,6 +71,11 @@ public record ReplicaPlan(
     return next().isEmpty() && current.learners().isEmpty() && current.restarting().isEmpty();
   }
 
+  /** Whether so many replicas are lost that they are replaced without waiting for their nodes. */
+  public static boolean isEndangered(long lost, int replicas) {
+    return 2 * lost >= replicas;
+  }
+
   private boolean isLost(ReplicaId replica) {
     return !replica.isIn(stores) || current.gone().contains(replica);
   }
@@ -101,7 +106,8 @@ public record ReplicaPlan(
    */
   private List<NodeId> targets() {
     boolean isEndangered =
-        2 * current.replicas().stream().filter(this::isLost).count() >= current.replicas().size();
+        isEndangered(
+            current.replicas().stream().filter(this::isLost).count(), current.replicas().size());
     long awaited =
         current.replicas().stream()
             .filter(it -> current.restarting().contains(it) && !(isEndangered && isLost(it)))

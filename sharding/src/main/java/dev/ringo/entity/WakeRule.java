@@ -125,7 +125,7 @@ record WakeRule(
             .filter(it -> settings.mayComeBack(it, membership, absence.apply(it)))
             .collect(Collectors.toSet());
     long present = replicas.size() - absent(state).count();
-    boolean isEndangered = 2 * present <= replicas.size();
+    boolean isEndangered = ReplicaPlan.isEndangered(replicas.size() - present, replicas.size());
     long awaited = isEndangered ? 0 : absent(state).filter(restarting::contains).count();
     boolean isMove = present + awaited >= count;
     boolean mayCopy = !isMove || mayRebalance || replicas.stream().anyMatch(this::isLeaving);

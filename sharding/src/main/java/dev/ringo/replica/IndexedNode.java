@@ -37,7 +37,7 @@ interface IndexedNode {
       @Override
       public Optional<PublishedReplica> replicaOf(ChunkId chunk) {
         return Optional.ofNullable(replicas.get(chunk))
-            .filter(replica -> !replica.mayHaveDiverged(catalog.states()));
+            .filter(replica -> !replica.mayHaveDiverged(chunk, catalog.states()));
       }
 
       @Override

@@ -104,7 +104,10 @@ public final class LocalReplicaInventory implements Extension, PublishedReplicas
     ChunkStates states = Catalog.get(system).states();
     OwnedReader.start(
         system,
-        readable.andThen(it -> it == null || it.mayHaveDiverged(states) ? null : it),
+        chunk ->
+            Optional.ofNullable(readable.apply(chunk))
+                .filter(it -> !it.mayHaveDiverged(chunk, states))
+                .orElse(null),
         owned,
         store.onDisk()
             ? system.dispatchers().lookup(DispatcherSelector.fromConfig("ringo.store.dispatcher"))

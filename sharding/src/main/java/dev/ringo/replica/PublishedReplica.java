@@ -7,6 +7,7 @@ import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.storage.log.LocalLog;
 import dev.ringo.storage.log.StoredLog;
 import dev.ringo.storage.log.TableLog;
@@ -98,9 +99,12 @@ public record PublishedReplica(
     return canServeIn(states.find(info.id()));
   }
 
-  /** Whether the replica is closed, but an unclean election may have replaced its log. */
-  boolean mayHaveDiverged(ChunkStates states) {
-    return isClosed && !canServeWithoutOwner(states);
+  /**
+   * Whether the replica is closed, but an unclean election may have replaced its log. Takes the id
+   * to save a hash per read.
+   */
+  boolean mayHaveDiverged(ChunkId chunk, ChunkStates states) {
+    return isClosed && !canServeIn(states.find(chunk));
   }
 
   boolean canServeIn(Optional<ChunkState> state) {
