@@ -1,6 +1,5 @@
 package dev.ringo.replication;
 
-
 /**
  * Epoch confirmation rounds for reads, one round at a time. A read waits for a round that begins
  * after its arrival, and one round serves all waiting reads.
