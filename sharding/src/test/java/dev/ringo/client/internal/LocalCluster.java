@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.Address;
 import akka.actor.BootstrapSetup;
+import akka.actor.CoordinatedShutdown;
 import akka.actor.InternalActorRef;
 import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
@@ -56,7 +57,7 @@ public final class LocalCluster implements AutoCloseable {
   /** The time that a step may take, on a machine that may be busy. */
   public static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(3);
 
-  /** The timeouts keep a busy machine from resending conditional writes or removing members. */
+  /** The timeout keeps a busy machine from resending conditional writes. */
   private static final Map<String, Object> SHARED_SETTINGS =
       Map.of(
           "ringo.domain.chunk-size",
@@ -64,9 +65,7 @@ public final class LocalCluster implements AutoCloseable {
           "ringo.table.compaction-threshold",
           "2 KiB",
           "ringo.client.attempt-timeout",
-          "5 s",
-          "akka.cluster.failure-detector.acceptable-heartbeat-pause",
-          "30 s");
+          "5 s");
 
   private static LocalCluster shared;
 
@@ -99,9 +98,7 @@ public final class LocalCluster implements AutoCloseable {
         cluster.systems.add(system(i < stores, settings));
       }
       cluster.systems.forEach(cluster::join);
-      Awaitility.await()
-          .atMost(AWAIT_TIMEOUT)
-          .until(() -> cluster.systems.stream().allMatch(cluster::seesAllUp));
+      cluster.awaitAllUp();
       cluster.systems.subList(0, stores).forEach(RingoStore::start);
       return cluster;
     } catch (RuntimeException e) {
@@ -153,9 +150,7 @@ public final class LocalCluster implements AutoCloseable {
   private int joinAndStart(ActorSystem<Void> late) {
     systems.add(late);
     join(late);
-    Awaitility.await()
-        .atMost(AWAIT_TIMEOUT)
-        .until(() -> systems.stream().allMatch(this::seesAllUp));
+    awaitAllUp();
     RingoStore.start(late);
     return systems.size() - 1;
   }
@@ -186,6 +181,27 @@ public final class LocalCluster implements AutoCloseable {
     ClusterView.get(system);
     Cluster cluster = Cluster.get(system);
     cluster.manager().tell(Join.create(Cluster.get(systems.get(0)).selfMember().address()));
+  }
+
+  private void awaitAllUp() {
+    Awaitility.await("all members to be up")
+        .atMost(AWAIT_TIMEOUT)
+        .untilAsserted(
+            () ->
+                assertThat(
+                        systems.stream().filter(it -> !seesAllUp(it)).map(LocalCluster::describe))
+                    .isEmpty());
+  }
+
+  private static String describe(ActorSystem<Void> system) {
+    Cluster cluster = Cluster.get(system);
+    return "%s, shutdown %s, sees %s, unreachable %s, log %s"
+        .formatted(
+            cluster.selfMember().status(),
+            CoordinatedShutdown.get(system).getShutdownReason(),
+            cluster.state().members(),
+            cluster.state().unreachable(),
+            MetadataLog.get(system).status());
   }
 
   private boolean seesAllUp(ActorSystem<Void> system) {

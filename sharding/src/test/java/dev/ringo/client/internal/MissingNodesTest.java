@@ -109,6 +109,7 @@ final class MissingNodesTest {
   private static void crashTogether(LocalCluster cluster, List<NodeId> nodes) throws Exception {
     for (NodeId node : nodes) {
       cluster.suspend(cluster.indexOf(node), ReplicaHost.NAME);
+      cluster.suspend(cluster.indexOf(node), ReplicaReader.NAME);
     }
     nodes.forEach(node -> cluster.crash(cluster.indexOf(node)));
   }
@@ -170,7 +171,7 @@ final class MissingNodesTest {
       GetOptions get = GetOptions.within(ONE_GET);
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
-          .until(() -> get(client, "two").toString().contains("is offline"));
+          .untilAsserted(() -> assertThat(get(client, "two")).asString().contains("is offline"));
 
       List<CompletionStage<?>> reads =
           List.of(

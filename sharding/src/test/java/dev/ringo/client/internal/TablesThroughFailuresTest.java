@@ -222,6 +222,7 @@ final class TablesThroughFailuresTest {
           cluster
               .client(4)
               .table(NAME, Codec.utf8(), Codec.utf8())
+              .withGets(GetOptions.within(AWAIT_TIMEOUT))
               .watch(TableCursor.START)
               .runForeach(cache::take, cluster.system(4));
       Random random = new Random(7);
@@ -243,7 +244,10 @@ final class TablesThroughFailuresTest {
         assertThat(value).as("k" + key).isEqualTo(expected.get("k" + key));
       }
       awaitThreeEqualReplicas(cluster);
-      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> cache.values().equals(expected));
+      Awaitility.await()
+          .atMost(AWAIT_TIMEOUT)
+          .failFast(() -> assertThat(watch.toCompletableFuture()).isNotDone())
+          .untilAsserted(() -> assertThat(cache.values()).isEqualTo(expected));
       assertThat(watch.toCompletableFuture()).isNotDone();
     }
   }
