@@ -50,7 +50,7 @@ public final class DeduplicationWindow {
 
   /**
    * By id: the content hash in the upper half, and the lower half of the index in the lower one.
-   * Far fewer than 2^32 entries are kept, so the last index determines the upper half.
+   * The kept indexes differ by less than 2^32, so the last one determines the upper half.
    */
   private final Long2LongHashMap entries = new Long2LongHashMap(NEW);
 
@@ -106,14 +106,22 @@ public final class DeduplicationWindow {
 
   /** Adds an entry. Indexes start at 1 and must increase. */
   public void add(EntryId id, int contentHash, long index) {
+    // A table skips indexes after an unclean election.
+    while (!order.isEmpty() && index - fullIndex(entries.get(order.peekLong()) & LOW) > LOW) {
+      evictOldest();
+    }
     last = index;
     entries.put(id.value(), (long) contentHash << Integer.SIZE | (index & LOW));
     order.addLong(id.value());
     if (order.size() > limits.entries()) {
-      EntryId oldest = new EntryId(order.removeLong());
-      entries.remove(oldest.value());
-      horizonSeconds = Math.max(horizonSeconds, oldest.seconds());
+      evictOldest();
     }
+  }
+
+  private void evictOldest() {
+    EntryId oldest = new EntryId(order.removeLong());
+    entries.remove(oldest.value());
+    raiseHorizon(oldest.seconds());
   }
 
   /** Raises the horizon: entries with ids up to this second may be missing here. */

@@ -45,6 +45,18 @@ final class DeduplicationWindowTest {
         .isEqualTo(DeduplicationWindow.NEW);
   }
 
+  /** Found by seed 11816 of the simulation. */
+  @Test
+  void entriesFarBeforeSkippedVersionsAreForgotten() {
+    DeduplicationWindow known =
+        new DeduplicationWindow(new DeduplicationWindow.Limits(10, 1, 1), 0);
+    known.add(id(1, 1), 7, 3);
+    known.add(id(2, 2), 7, 4);
+    known.add(id(3, 3), 7, (1L << 32) + 3);
+    assertThat(known.indexOf(id(1, 1), 7)).isEqualTo(DeduplicationWindow.FORGOTTEN);
+    assertThat(known.indexOf(id(2, 2), 7)).isEqualTo(4);
+  }
+
   @Test
   void theHorizonThatATakeoverFoundIsKept() {
     DeduplicationWindow known =
