@@ -123,6 +123,9 @@ final class SimulatedService implements Appender.Chunk {
     if (statuses.contains(PutStatus.SEALED) && ownership.isClosed()) {
       reply.accept(PutStatus.SEALED);
     }
+    if (statuses.contains(PutStatus.FORGOTTEN)) {
+      reply.accept(PutStatus.FORGOTTEN);
+    }
     if (statuses.contains(PutStatus.CONFLICT)) {
       puts.add(
           new WaitingPut(Map.of(), outcome.maxIndex(), any -> reply.accept(PutStatus.CONFLICT)));
