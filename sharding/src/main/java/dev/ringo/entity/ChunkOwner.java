@@ -125,6 +125,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
       OwnerSettings settings,
       NodeLimits limits) {
     super(context);
+    context.setLoggerName(ChunkOwner.class);
     this.timers = timers;
     this.limits = limits;
     this.settings = settings;
