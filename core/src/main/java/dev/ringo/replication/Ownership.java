@@ -121,6 +121,12 @@ public class Ownership extends OwnershipState {
 
   public void onGranted(ReplicaId replica, Granted grant) {
     Progress progress = tracker.of(replica);
+    // The node of a chunk that has never served creates a lost replica again.
+    progress.isGone |=
+        progress
+            .grant
+            .filter(last -> log().commonWith(grant.log()) < log().commonWith(last.log()))
+            .isPresent();
     progress.grant = Optional.of(grant);
     if (phase == Phase.CLAIMING) {
       // Its disk may have been mounted again.
