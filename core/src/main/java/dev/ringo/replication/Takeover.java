@@ -35,6 +35,11 @@ public final class Takeover {
   /** The number of claims in quick succession after which further ones back off. */
   private static final int CLAIMS_BEFORE_BACKOFF = 6;
 
+  /** The time for a node to create a replica, in claim backoffs. A cold JVM needs a while. */
+  private static final long CREATION_BACKOFFS = 6;
+
+  private static final int MAX_DOUBLINGS = 4;
+
   private final Effects effects;
   private final long claimBackoff;
 
@@ -47,6 +52,8 @@ public final class Takeover {
   /** The nodes that did not create their replicas of the new chunk in time. */
   private Set<NodeId> silent = Set.of();
 
+  private int passOvers;
+  private long lastPlaced;
   private long lastClaimed;
   private int quickClaims;
 
@@ -98,6 +105,7 @@ public final class Takeover {
     if (isWon) {
       quickClaims = sinceLast < 2 * claimBackoff ? quickClaims + 1 : 1;
       lastClaimed = effects.now();
+      lastPlaced = lastClaimed;
     } else if (quickClaims < CLAIMS_BEFORE_BACKOFF || sinceLast >= claimBackoff) {
       propose(state);
     }
@@ -105,17 +113,20 @@ public final class Takeover {
   }
 
   /**
-   * Places a new chunk once more, if more of its nodes are silent than can be excluded. That ends
-   * the ownership. Call it periodically.
+   * Places a new chunk again, if more of its nodes are silent than can be excluded. That ends the
+   * ownership. The wait doubles each time, because the nodes may only be slow. Call it
+   * periodically.
    */
   public void passOverSilentNodes(Ownership ownership) {
     ChunkState state = ownership.state();
     int granted = ownership.tracker.count(it -> it.grant.isPresent());
+    long waited = effects.now() - lastPlaced;
     if (state.status() == ChunkState.Status.NEW
-        && silent.isEmpty()
         && granted > 0
         && granted < ownership.tracker.minInSync()
-        && effects.now() - lastClaimed > 2 * claimBackoff) {
+        && waited > (CREATION_BACKOFFS * claimBackoff) << Math.min(passOvers, MAX_DOUBLINGS)) {
+      passOvers++;
+      lastPlaced = effects.now();
       silent =
           ownership.tracker.all().stream()
               .filter(it -> it.grant.isEmpty())

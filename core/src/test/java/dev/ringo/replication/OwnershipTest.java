@@ -62,6 +62,14 @@ final class OwnershipTest extends OwnershipScript {
   }
 
   @Test
+  void aReplicaThatGrantsAgainWithoutItsLogIsGone() {
+    ownership.onGranted(A, granted(5, log(1, 2)));
+    ownership.onGranted(B, granted(5, log()));
+    ownership.onGranted(A, granted(5, log()));
+    assertThat(ownership.tracker.of(A).isGone).isTrue();
+  }
+
+  @Test
   void aHigherEpochEndsIt() {
     serve();
     ownership.onRefused(epoch(4));

@@ -12,19 +12,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.ring.NodeId;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-final class TakeoverTest implements Takeover.Effects {
+final class TakeoverTest extends OwnershipScript implements Takeover.Effects {
   private static final long BACKOFF = 100;
 
   private final Takeover takeover = new Takeover(this, BACKOFF);
   private final Deque<Epoch> proposals = new ArrayDeque<>();
   private ChunkState recorded = state(at(1, 1), A, B, C);
   private long now;
+  private final List<Set<NodeId>> passedOver = new ArrayList<>();
 
   @Test
   void oneEpochIsProposedUntilItIsRecordedAndIsWonOnce() {
@@ -66,6 +68,23 @@ final class TakeoverTest implements Takeover.Effects {
     assertThat(takeover.claim(recorded)).isTrue();
   }
 
+  @Test
+  void aSilentReplacementIsPassedOverAfterTwiceTheTime() {
+    placeAndWait(B, 7);
+    assertThat(passedOver).containsOnly(Set.of(B.node()));
+    placeAndWait(C, 7);
+    assertThat(passedOver).containsOnly(Set.of(B.node()));
+    placeAndWait(C, 6);
+    assertThat(passedOver).last().isEqualTo(Set.of(C.node()));
+  }
+
+  private void placeAndWait(ReplicaId silent, int backoffs) {
+    ownership = owner(ChunkState.ofNew(INFO, epoch(5), List.of(A, silent)));
+    ownership.onGranted(A, Scripts.granted(5, Scripts.log()));
+    now += backoffs * BACKOFF;
+    takeover.passOverSilentNodes(ownership);
+  }
+
   @Override
   public long now() {
     return now;
@@ -83,6 +102,7 @@ final class TakeoverTest implements Takeover.Effects {
 
   @Override
   public List<NodeId> placement(ChunkInfo info, Set<NodeId> silent) {
+    passedOver.add(silent);
     return List.of(D.node());
   }
 

@@ -43,7 +43,6 @@ import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -223,15 +222,16 @@ final class CatalogTest {
   void anotherMajorityKnowsThatADomainHasContinued(@TempDir Path root) throws Exception {
     List<NodeDirectory> nodes = new ArrayList<>();
     ChunkId first = ChunkId.of(0, DOMAIN);
-    try (LocalCluster cluster = LocalCluster.start(0, 0, Map.of())) {
+    try (LocalCluster cluster =
+        LocalCluster.start(0, 0, Map.of("ringo.replication.max-replica-lag", "1 m"))) {
       for (int i = 0; i < 5; i++) {
         nodes.add(NodeDirectory.create(root, NodeId.random()));
         cluster.join(nodes.get(i));
       }
       cluster.create("events", CREATE);
       put(cluster.client(0), "old");
-      nodes.sort(
-          Comparator.comparing(node -> Files.exists(node.path().resolve(first.directoryName()))));
+      List<NodeId> holders = cluster.awaitPlaced(first);
+      nodes.sort(Comparator.comparing(node -> holders.contains(node.node())));
       nodes.subList(3, 5).forEach(node -> cluster.crash(cluster.indexOf(node.node())));
       put(cluster.client(0), "continued");
       List<NodeId> running = nodes.subList(0, 3).stream().map(NodeDirectory::node).toList();

@@ -36,6 +36,7 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
+import dev.ringo.ring.Ring;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -374,6 +375,26 @@ public final class LocalCluster implements AutoCloseable {
                     .toList()
                     .equals(List.of(holder)));
     return holder;
+  }
+
+  /**
+   * Returns the nodes that the ring assigns to a chunk, once its three replicas are in sync there.
+   */
+  List<NodeId> awaitPlaced(ChunkId chunk) {
+    Ring ring = ClusterView.get(system(0)).membership().ring();
+    Awaitility.await("the replicas to be where the ring wants them")
+        .atMost(AWAIT_TIMEOUT)
+        .until(
+            () -> states(0).find(chunk),
+            found ->
+                found
+                    .filter(
+                        it ->
+                            it.outOfSync().isEmpty()
+                                && Set.copyOf(it.nodes())
+                                    .equals(Set.copyOf(ring.placement(chunk, 3))))
+                    .isPresent());
+    return ring.placement(chunk, 3);
   }
 
   ChunkStates states(int i) {

@@ -70,7 +70,13 @@ final class MissingNodesTest {
   private static final PutOptions PUT = PutOptions.within(AWAIT_TIMEOUT);
   private static final PutOptions KEYED = PUT.withIdempotencyKey("two");
   private static final Map<String, Object> SOON =
-      Map.of("ringo.ring.rebalance-delay", "1 s", "ringo.replication.replace-after", "1 h");
+      Map.of(
+          "ringo.ring.rebalance-delay",
+          "1 s",
+          "ringo.replication.replace-after",
+          "1 h",
+          "ringo.replication.max-replica-lag",
+          "1 m");
 
   @TempDir private Path root;
 
@@ -84,7 +90,7 @@ final class MissingNodesTest {
     await(client.create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT)));
     assertThat(await(client.put(DOMAIN, bytes("all"), bytes("v"), PUT.withAck(PutOptions.Ack.ALL))))
         .isInstanceOf(Stored.class);
-    List<NodeId> holders = cluster.states(0).find(CHUNK).orElseThrow().nodes();
+    List<NodeId> holders = cluster.awaitPlaced(CHUNK);
     cluster.crash(cluster.indexOf(holders.get(0)));
     Awaitility.await("a put without the first replica")
         .atMost(AWAIT_TIMEOUT)

@@ -105,7 +105,7 @@ final class BrokenDisksIT {
   void hangingDisksAreRetiredAndReturnWithTheirReplicas() throws Exception {
     start(ProcessHarness.onLoopback(Path.of("target", "hanging-disks")).encrypted(), true);
     GatewayClient single = GatewayClient.of(cluster, "single", new DomainHistory(), LIMIT);
-    single.create("nrepl=1");
+    single.create("nrepl=0");
     assertThat(single.put("key", "only copy")).isEqualTo(Outcome.STORED);
     String replica = ChunkId.of(0, DomainName.of("single")).directoryName();
     int holder =
@@ -150,6 +150,7 @@ final class BrokenDisksIT {
                   "ringo.metadata.directory="
                       + (hasMetadataDisks ? root.resolve("metadata-" + i) : ""),
                   "ringo.http.s3.port=" + s3Ports[i],
+                  HeldReplicas.STAY_IN_SYNC,
                   "ringo.store.stall-timeout=5s",
                   "ringo.node.disk-probation=2s"));
     }

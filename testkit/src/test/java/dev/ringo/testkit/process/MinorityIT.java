@@ -99,6 +99,7 @@ final class MinorityIT {
   private NodeSpec spec(String... more) {
     Stream<String> common =
         Stream.of(
+            HeldReplicas.STAY_IN_SYNC,
             "ringo.domain.chunk-size=20000",
             "ringo.http.timeout.get=60s",
             "ringo.http.timeout.put=60s",

@@ -197,6 +197,11 @@ final class NetworkPartitionIT {
       // This one stays available.
       GatewayClient.of(harness, domainOn(nodes, 3, 4, 2), history, LIMIT).create("nrepl=2");
       harness.awaitHealthy();
+      Awaitility.await("the replicas to be in place")
+          .atMost(LIMIT)
+          .until(
+              () -> nodes.get(0).get("/mon/ring/health").toString(),
+              it -> it.contains("fully replicated"));
       Awaitility.await("load").atMost(LIMIT).until(() -> history.size() > 100);
 
       harness.partition(nodes.subList(0, 2), nodes.subList(2, 3));

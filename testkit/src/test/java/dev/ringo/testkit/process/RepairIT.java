@@ -71,6 +71,7 @@ final class RepairIT {
             .ignoreExceptionsInstanceOf(IOException.class)
             .until(() -> Files.readString(fileOf(node, "broken"), ISO_8859_1).contains("keyone"));
       }
+      cluster.awaitHealthy();
       List<NodeSpec> again = nodes.stream().map(node -> spec.withId(node.id())).toList();
       nodes.forEach(ProcessNode::kill);
       List<Path> files = nodes.stream().map(node -> fileOf(node, "archive")).toList();

@@ -84,6 +84,7 @@ final class DomainReaderIT {
           .until(
               () -> DomainReader.open(domain, written.resolve(away)).entries().count() == KEYS + 1);
     }
+    cluster.awaitHealthy();
     cluster.crash(2);
 
     URI gateway = cluster.node(0).gateway();

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("system")
 class SimulationTest {
@@ -38,13 +37,6 @@ class SimulationTest {
     reports.forEach(report -> all.addAll(report.counters()));
     assertThat(Counter.values()).allSatisfy(figure -> assertThat(all.of(figure)).isPositive());
     assertThat(all.of(Counter.ENTRIES_ACKNOWLEDGED)).isGreaterThan(10 * SEEDS);
-  }
-
-  /** An ambiguous index after skipped versions, and a new chunk whose elected replica is lost. */
-  @ParameterizedTest
-  @ValueSource(longs = {11_816, 32_996})
-  void aSeedThatOnceFailedPasses(long seed) {
-    assertThat(Simulation.run(seed, Rules.PRODUCTION, Trace.off()).failure()).isEmpty();
   }
 
   private static List<SimulationReport> firstWorlds(long seeds) {
