@@ -4,6 +4,7 @@ import static dev.ringo.format.BlobRef.BLOCK_BYTES;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.sharding.ClusterShardingHealthCheck;
@@ -91,7 +92,9 @@ public final class RingoStore {
     RootRecorder.start(system);
     UploadCleaner.start(system);
     CatalogExport.start(system);
-    PermanentActor.start(system, HealthHost.create(), HealthHost.NAME, Props.empty());
+    // It visits all replicas when a node fails, which must not delay requests.
+    PermanentActor.start(
+        system, HealthHost.create(), HealthHost.NAME, DispatcherSelector.blocking());
     HealthLog.start(system);
   }
 
