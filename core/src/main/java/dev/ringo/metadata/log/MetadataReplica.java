@@ -35,8 +35,8 @@ public final class MetadataReplica {
   private static final long RECOVERY_DELAY_MILLIS = 3 * LogSettings.SILENCE_MILLIS;
 
   /**
-   * The heartbeats without a leader after which a member that hears from at most half of the stores
-   * is in a minority.
+   * The heartbeats without a leader after which a member that hears from no majority is in a
+   * minority.
    */
   private static final int MINORITY_HEARTBEATS = 3;
 
@@ -67,6 +67,10 @@ public final class MetadataReplica {
   private final PendingRequests requests;
 
   private Optional<Leader> leader = Optional.empty();
+
+  /** The voters in the last report of a leader; none after a start. */
+  private List<VoterId> lastVoters = List.of();
+
   private long leaderHeardMillis;
   private long nextHeartbeatMillis;
   private int requestedTerm;
@@ -324,12 +328,21 @@ public final class MetadataReplica {
                     ? leadership().isPresent()
                     : now - leaderHeardMillis <= LogSettings.SILENCE_MILLIS);
     if (leader.isEmpty() && !current().incarnation().equals(Incarnation.NONE)) {
-      ClusterImage cluster = current().cluster();
-      long heard = heardStores().stream().filter(it -> cluster.find(it).isPresent()).count();
       isInMinority =
           ++heartbeatsWithoutLeader
-              >= (2 * heard > cluster.stores().size() ? ELECTION_HEARTBEATS : MINORITY_HEARTBEATS);
+              >= (hearsMajority() ? ELECTION_HEARTBEATS : MINORITY_HEARTBEATS);
     }
+  }
+
+  /** Counts the stores too, because the voters may be unknown or outdated. */
+  private boolean hearsMajority() {
+    ClusterImage cluster = current().cluster();
+    long stores = heardStores().stream().filter(it -> cluster.find(it).isPresent()).count();
+    long voters =
+        lastVoters.stream()
+            .filter(it -> peers.wasHeardWithin(it, LogSettings.SILENCE_MILLIS))
+            .count();
+    return 2 * voters > lastVoters.size() || 2 * stores > cluster.stores().size();
   }
 
   private void step(boolean isHeartbeatDue) {
@@ -489,6 +502,7 @@ public final class MetadataReplica {
     int known = status().map(it -> it.end().term()).orElse(0);
     if (status.end().term() >= Math.max(known, current().position().term())) {
       leader = Optional.of(new Leader(from.address(), status));
+      lastVoters = status.voters().voters();
       heartbeatsWithoutLeader = 0;
       isInMinority = false;
       duplicate = duplicate.filter(any -> from.address().equals(address));

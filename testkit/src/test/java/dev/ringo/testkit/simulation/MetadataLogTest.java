@@ -350,6 +350,25 @@ final class MetadataLogTest {
   }
 
   @Test
+  void aSlowElectionAmongFewOfTheStoresIsNoMinority() {
+    grow(7);
+    MetadataNode leader = world.leader();
+    List<MetadataNode> survivors = followers().subList(0, 3);
+    world.nodes.stream()
+        .filter(it -> it != leader && !survivors.contains(it))
+        .forEach(MetadataNode::crash);
+    world.runFor(10_000);
+    survivors.forEach(it -> it.setFsyncMillis(900));
+
+    leader.crash();
+
+    for (int step = 0; step < 150; step++) {
+      world.runFor(100);
+      assertThat(survivors).noneMatch(it -> it.replica().isInMinority());
+    }
+  }
+
+  @Test
   void aRecoveryNeedsEveryNodeToBeEitherForgottenOrRunning() {
     grow(5);
     MetadataReplica survivor = world.nodes.get(0).replica();
