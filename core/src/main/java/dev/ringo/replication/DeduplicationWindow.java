@@ -107,7 +107,9 @@ public final class DeduplicationWindow {
   /** Adds an entry. Indexes start at 1 and must increase. */
   public void add(EntryId id, int contentHash, long index) {
     // A table skips indexes after an unclean election.
-    while (!order.isEmpty() && index - fullIndex(entries.get(order.peekLong()) & LOW) > LOW) {
+    while (index > LOW
+        && !order.isEmpty()
+        && index - fullIndex(entries.get(order.peekLong()) & LOW) > LOW) {
       evictOldest();
     }
     last = index;

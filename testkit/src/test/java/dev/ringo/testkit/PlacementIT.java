@@ -43,10 +43,7 @@ final class PlacementIT {
 
   private static RingoCluster newCluster() {
     return RingoCluster.startOnDisk(
-        0,
-        "ringo.domain.chunk-size=4KiB",
-        "ringo.ring.rebalance-delay=1s",
-        "ringo.domain.rollover-timeout=20s");
+        0, "ringo.domain.chunk-size=4KiB", "ringo.ring.rebalance-delay=1s");
   }
 
   @Test
