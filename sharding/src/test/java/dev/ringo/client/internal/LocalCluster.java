@@ -2,6 +2,8 @@ package dev.ringo.client.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.ActorCell;
+import akka.actor.ActorRefWithCell;
 import akka.actor.Address;
 import akka.actor.BootstrapSetup;
 import akka.actor.CoordinatedShutdown;
@@ -309,8 +311,15 @@ public final class LocalCluster implements AutoCloseable {
                     .actorSelection("/system/" + name)
                     .resolveOne(AWAIT_TIMEOUT));
     actor.suspend();
-    return () -> actor.resume(null);
-  }
+Awaitility.await("the suspension of " + name).atMost(AWAIT_TIMEOUT).until(() -> isSuspended(actor));
+return () -> actor.resume(null); }
+
+/** Each actor passes a suspension on to its children asynchronously. */
+private static boolean isSuspended(akka.actor.ActorRef actor) {
+ return ((ActorRefWithCell) actor).underlying() instanceof ActorCell cell
+   && (cell.mailbox().isSuspended() || cell.isTerminated())
+   && cell.children().forall(LocalCluster::isSuspended);
+}
 
   /** Waits until a member that is leaving has terminated. */
   void awaitTermination(int i) {

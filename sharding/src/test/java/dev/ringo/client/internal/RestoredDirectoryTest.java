@@ -112,8 +112,9 @@ final class RestoredDirectoryTest {
           .isInstanceOf(Created.class);
       put("before");
       awaitReplicas(1);
-      cluster.crash(2);
       Path directory = nodes.get(2).path();
+Awaitility.await("the first checkpoint").atMost(AWAIT_TIMEOUT).until(() -> Files.exists(directory.resolve("checkpoint")));
+cluster.crash(2);
       Path old = root.resolve("old");
       copy(directory, old);
       cluster.join(nodes.get(2));
