@@ -14,11 +14,11 @@ import java.util.List;
  */
 public record Batch(Epoch epoch, long first, int count, Kind kind, byte[] bytes) {
 
-  /** The kind of the entries. Only {@link #DATA} and {@link #COMPACTED} may have more than one. */
+  /** The kind of the entries. */
   public enum Kind {
     @CodecTag(0)
     DATA,
-    /** The first entry of an ownership. */
+    /** The first entry of an ownership. In a table, it may span many indexes. */
     @CodecTag(1)
     BARRIER,
 
@@ -37,21 +37,21 @@ public record Batch(Epoch epoch, long first, int count, Kind kind, byte[] bytes)
     }
   }
 
-  static Batch barrier(LogPosition at) {
-    return controlRecord(Kind.BARRIER, Frame.BARRIER, at);
+  static Batch barrier(LogPosition at, int span) {
+    return controlRecord(Kind.BARRIER, Frame.BARRIER, at, span);
   }
 
   static Batch seal(LogPosition at) {
-    return controlRecord(Kind.SEAL, Frame.SEAL, at);
+    return controlRecord(Kind.SEAL, Frame.SEAL, at, 1);
   }
 
   static Batch next(LogPosition at) {
-    return controlRecord(Kind.NEXT, Frame.NEXT, at);
+    return controlRecord(Kind.NEXT, Frame.NEXT, at, 1);
   }
 
-  private static Batch controlRecord(Kind kind, int flag, LogPosition at) {
+  private static Batch controlRecord(Kind kind, int flag, LogPosition at, int span) {
     byte[] frame = Frame.control(flag, new byte[0]);
-    return new Batch(at.epoch(), at.index(), 1, kind, frame);
+    return new Batch(at.epoch(), at.index(), span, kind, frame);
   }
 
   /** Whether all frames match their checksums, as those of erased and compacted entries do too. */
@@ -82,6 +82,8 @@ public record Batch(Epoch epoch, long first, int count, Kind kind, byte[] bytes)
     }
     if (kind == Kind.COMPACTED) {
       return CompactedSpan.of(this).between(from, to).batch(epoch, from, to);
+    } else if (kind == Kind.BARRIER) {
+      return barrier(new LogPosition(epoch, from), (int) (to - from + 1));
     }
     int start = offsetOf(0, from - first);
     int end = offsetOf(start, to - from + 1);

@@ -106,7 +106,7 @@ public final class DeduplicationWindow {
 
   /** Adds an entry. Indexes start at 1 and must increase. */
   public void add(EntryId id, int contentHash, long index) {
-    // A table skips indexes after an unclean election.
+    // A table skips indexes at each takeover.
     while (index > LOW
         && !order.isEmpty()
         && index - fullIndex(entries.get(order.peekLong()) & LOW) > LOW) {

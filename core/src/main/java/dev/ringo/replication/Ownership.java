@@ -30,6 +30,13 @@ public class Ownership extends OwnershipState {
    */
   public static final int MIN_VERSION_GAP = 1 << 30;
 
+  /**
+   * The maximum number of a table's uncommitted entries. Each new owner skips as many indexes, so
+   * no two epochs give the same version to a write, even if an unclean election revives a discarded
+   * one.
+   */
+  public static final int MAX_UNCOMMITTED_VERSIONS = 1 << 16;
+
   public enum Phase {
     CLAIMING,
     RECOVERING,
@@ -210,10 +217,15 @@ public class Ownership extends OwnershipState {
     adoptLog(grant.log(), grant.end());
     tracker.all().stream().filter(it -> it.grant.isPresent()).forEach(this::begin);
     if (!hasNext()) {
-      offer(Batch.barrier(nextPosition()));
+      boolean hasVersions = state().info().isTable() && state().status() != ChunkState.Status.NEW;
+      offer(Batch.barrier(nextPosition(), hasVersions ? MAX_UNCOMMITTED_VERSIONS : 1));
     }
     if (state().info().isTable() && state().status() == ChunkState.Status.UNCLEAN) {
-      skipLostVersions();
+      long lostEpochs = epoch.number() - grant.log().lastPosition().epoch().number();
+      long lostBarriersEnd = log().last() + Math.max(0, lostEpochs) * MAX_UNCOMMITTED_VERSIONS;
+      while (log().last() < lostBarriersEnd + MIN_VERSION_GAP) {
+        skipLostVersions();
+      }
     }
     markBarrier();
   }

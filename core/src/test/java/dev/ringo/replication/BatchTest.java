@@ -57,6 +57,6 @@ class BatchTest {
     assertThat(batch.canJoin(data(1, 4, 1))).isFalse();
     assertThat(batch.canJoin(data(2, 3, 1))).isFalse();
     assertThat(batch.canJoin(Batch.seal(at(1, 3)))).isFalse();
-    assertThat(Batch.barrier(at(1, 1)).canJoin(data(1, 2, 1))).isFalse();
+    assertThat(Batch.barrier(at(1, 1), 1).canJoin(data(1, 2, 1))).isFalse();
   }
 }

@@ -188,7 +188,7 @@ class ReplicaLogTest {
     claimAndFill(1, 3);
     take(append(1, at(1, 3), 0, Batch.seal(at(1, 4))));
     take(claim(2));
-    take(append(2, at(1, 2), 0, Batch.barrier(at(2, 3))));
+    take(append(2, at(1, 2), 0, Batch.barrier(at(2, 3), 1)));
     ReplicaLog replayed = new ReplicaLog();
     journal.forEach(replayed::apply);
     assertThat(replayed).usingRecursiveComparison().isEqualTo(replica);

@@ -175,6 +175,7 @@ final class TableAppender {
     long reached = 0;
     boolean hasConflict = false;
     for (Item item : items) {
+      isBusy |= next - ownership.committed() > Ownership.MAX_UNCOMMITTED_VERSIONS;
       evaluate(item, admission(item, isBusy), committed);
       if (item.isNew) {
         item.index = next++;

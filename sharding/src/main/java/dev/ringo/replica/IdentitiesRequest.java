@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
  * @param replica the target replica. If empty, any closed replica on the node answers, with the
  *     entries that have an idempotency key
  * @param from the first index; 0 for the first one that matters
- * @param allFrom index before which only entries with an idempotency key are returned
+ * @param allFrom index before which only entries with an idempotency key are returned; ignored by
+ *     tables
  * @param keySeconds age in seconds after which an idempotency key expires
  * @param allowPartial whether to answer even if some of the entries are damaged
  * @param request returned with the reply
@@ -91,14 +92,15 @@ public record IdentitiesRequest(
 
   /** Returns the identities of a table's entries, and the latest timestamp of the evicted ids. */
   private static Identified identify(TableLog log, IdentitiesRequest query) {
-    long from = query.from() == 0 ? query.allFrom() : query.from();
+    // The log itself limits their number. Its indexes have gaps.
+    long from = Math.max(1, query.from());
     StoredLog.Identities identities = log.identities(from, query.upTo(), MAX_IDENTITIES);
     return new Identified(
         query.request(),
         identities.list(),
         query.from(),
         0,
-        log.newestSecondBefore(query.allFrom()),
+        log.newestSecondBefore(1),
         identities.through(),
         log.entryBytes(),
         true);

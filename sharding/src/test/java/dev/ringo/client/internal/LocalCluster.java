@@ -311,15 +311,18 @@ public final class LocalCluster implements AutoCloseable {
                     .actorSelection("/system/" + name)
                     .resolveOne(AWAIT_TIMEOUT));
     actor.suspend();
-Awaitility.await("the suspension of " + name).atMost(AWAIT_TIMEOUT).until(() -> isSuspended(actor));
-return () -> actor.resume(null); }
+    Awaitility.await("the suspension of " + name)
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> isSuspended(actor));
+    return () -> actor.resume(null);
+  }
 
-/** Each actor passes a suspension on to its children asynchronously. */
-private static boolean isSuspended(akka.actor.ActorRef actor) {
- return ((ActorRefWithCell) actor).underlying() instanceof ActorCell cell
-   && (cell.mailbox().isSuspended() || cell.isTerminated())
-   && cell.children().forall(LocalCluster::isSuspended);
-}
+  /** Each actor passes a suspension on to its children asynchronously. */
+  private static boolean isSuspended(akka.actor.ActorRef actor) {
+    return ((ActorRefWithCell) actor).underlying() instanceof ActorCell cell
+        && (cell.mailbox().isSuspended() || cell.isTerminated())
+        && cell.children().forall(LocalCluster::isSuspended);
+  }
 
   /** Waits until a member that is leaving has terminated. */
   void awaitTermination(int i) {

@@ -113,8 +113,10 @@ final class RestoredDirectoryTest {
       put("before");
       awaitReplicas(1);
       Path directory = nodes.get(2).path();
-Awaitility.await("the first checkpoint").atMost(AWAIT_TIMEOUT).until(() -> Files.exists(directory.resolve("checkpoint")));
-cluster.crash(2);
+      Awaitility.await("the first checkpoint")
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> Files.exists(directory.resolve("checkpoint")));
+      cluster.crash(2);
       Path old = root.resolve("old");
       copy(directory, old);
       cluster.join(nodes.get(2));

@@ -146,10 +146,7 @@ final class Ledger {
   private static Content content(Batch batch, EntryScan scan) {
     int hash = Arrays.hashCode(Arrays.copyOfRange(batch.bytes(), scan.start(), scan.end()));
     return new Content(
-        batch.kind(),
-        scan.frame().id(),
-        hash,
-        batch.kind() == Batch.Kind.COMPACTED ? batch.count() : 1);
+        batch.kind(), scan.frame().id(), hash, batch.kind() == Batch.Kind.DATA ? 1 : batch.count());
   }
 
   /** Checks the entries that a replica has persisted. */
@@ -168,7 +165,9 @@ final class Ledger {
             batch);
       }
       Violation.unless(
-          index == batch.last() + 1 || batch.kind() == Batch.Kind.COMPACTED,
+          index == batch.last() + 1
+              || batch.kind() == Batch.Kind.COMPACTED
+              || (isTable && batch.kind() == Batch.Kind.BARRIER),
           "a batch holds as many entries as it says");
     }
   }

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("system")
 class SimulationTest {
@@ -52,6 +53,15 @@ class SimulationTest {
     long seed = firstBroken(rules).seed();
 
     assertThat(Simulation.run(seed, Rules.PRODUCTION, Trace.off()).failure()).isEmpty();
+  }
+
+  /** In these worlds, an unclean election keeps writes that a lost epoch had replaced. */
+  @ParameterizedTest
+  @ValueSource(longs = {35721, 48965, 58499, 64659, 66444})
+  void aRevivedTableWriteHasAVersionOfItsOwn(long seed) {
+    SimulationReport report = Simulation.run(seed, Rules.PRODUCTION, Trace.off());
+    assertThat(report.failure()).isEmpty();
+    assertThat(report.counters().of(Counter.UNCLEAN_ELECTIONS)).isPositive();
   }
 
   @Test
