@@ -77,7 +77,7 @@ final class HttpConnection implements Closeable {
   }
 
   private Response send(String method, String path, String header, byte[] body) throws IOException {
-    String signature = signer.map(it -> it.headers(method, host, path, body)).orElse("");
+    String signature = signer.map(it -> it.headers(method, host, path)).orElse("");
     String head = method + " " + path + commonHeaders + signature + header + "\r\n";
     out.write(head.getBytes(StandardCharsets.ISO_8859_1));
     out.write(body);

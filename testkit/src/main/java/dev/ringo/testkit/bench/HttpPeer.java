@@ -60,7 +60,7 @@ final class HttpPeer {
     return ofObjects(List.of(url), Optional.empty(), bucket, putQuery);
   }
 
-  /** Returns a client of an S3 bucket that signs each request and its body. */
+  /** Returns a client of an S3 bucket that signs each request, without its body. */
   static Peer signed(List<URI> urls, RequestSigner signer, String bucket) {
     return ofObjects(urls, Optional.of(signer), bucket, "");
   }

@@ -118,16 +118,18 @@ final class Load {
                         .thenCompose(paused -> put(key, attempts - 1)));
   }
 
-  /** Puts a number of distinct values under new keys, however long that takes. */
-  Measurement distinctPuts(long count, int outstanding) {
-    AtomicLong remaining = new AtomicLong(count);
+  /**
+   * Puts distinct values under new keys, until a time has passed or a number of bytes is reached.
+   */
+  Measurement distinctPuts(Duration time, long maxBytes, int outstanding) {
+    AtomicLong remaining = new AtomicLong(maxBytes);
+    Measurement measurement = Measurement.untimed();
+    long end = System.nanoTime() + time.toNanos();
     return run(
-        outstanding, Measurement.untimed(), () -> remaining.getAndDecrement() <= 0, distinctPut());
-  }
-
-  Measurement distinctPuts(Duration duration, int outstanding) {
-    Measurement measurement = new Measurement(Duration.ZERO, duration);
-    return run(outstanding, measurement, measurement::isOver, distinctPut());
+        outstanding,
+        measurement,
+        () -> System.nanoTime() - end >= 0 || remaining.getAndAdd(-value.length) <= 0,
+        distinctPut());
   }
 
   /** Returns a put whose value differs from all others in each page, to defeat deduplication. */

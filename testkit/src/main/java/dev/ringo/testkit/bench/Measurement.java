@@ -28,6 +28,8 @@ final class Measurement {
   private volatile long until;
   private final double switchesBefore = contextSwitches();
   private volatile double switches;
+  private final Duration cpuBefore = serverCpuTime();
+  private volatile Duration cpu = Duration.ZERO;
 
   Measurement(Duration warmUp, Duration measured) {
     this.from = System.nanoTime() + warmUp.toNanos();
@@ -43,6 +45,21 @@ final class Measurement {
   void end() {
     until = isOver() ? until : System.nanoTime();
     switches = contextSwitches() - switchesBefore;
+    cpu = serverCpuTime().minus(cpuBefore);
+  }
+
+  /**
+   * Returns the CPU time of all child processes per request, in milliseconds. Includes the warm-up.
+   */
+  double cpuMillis() {
+    return cpu.toNanos() / 1e6 / nanos.getTotalCount();
+  }
+
+  private static Duration serverCpuTime() {
+    return ProcessHandle.current()
+        .descendants()
+        .flatMap(server -> server.info().totalCpuDuration().stream())
+        .reduce(Duration.ZERO, Duration::plus);
   }
 
   /**

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,9 +28,10 @@ import picocli.CommandLine.Spec;
 final class PeersBench implements Callable<Integer> {
 
   static final int VALUE_SIZE = 100;
-  private static final int KB = 1_000;
-  private static final int MB = 1_000_000;
-  private static final int MAX_LARGE_KEYS = 100;
+  private static final long MB = 1_000_000;
+
+  /** With the default objects, all cold runs and their preparation take about a minute. */
+  private static final int COLD_SECONDS = 3;
 
   @Option(
       names = "--systems",
@@ -73,16 +74,25 @@ final class PeersBench implements Callable<Integer> {
   @Option(
       names = "--warm-up",
       paramLabel = "S",
-      description = "Seconds of load on each store before the first run (${DEFAULT-VALUE}).")
+      description =
+          "Seconds of load before the first warm run; on disk, for each size (${DEFAULT-VALUE}).")
   private int warmUp = 30;
 
   @Option(
-      names = "--large-values",
+      names = "--objects",
+      split = ",",
+      defaultValue = "1x32,16x32,128x16,1000x8,20000x2",
+      paramLabel = "KBxN",
+      description =
+          "Object sizes in kB for the stores on disk, each with its connections (${DEFAULT-VALUE}).")
+  private List<String> objects;
+
+  @Option(
+      names = "--megabytes",
       paramLabel = "N",
       description =
-          "Megabytes in each run of large puts on disk. With three runs, each takes 27 MB"
-              + " until the last run; 0 skips large values (${DEFAULT-VALUE}).")
-  private int largeValues = 500;
+          "Ends a run of puts on disk early, so that a fast store cannot fill the disk (${DEFAULT-VALUE}).")
+  private int megabytes = 500;
 
   @Mixin private Processes processes;
 
@@ -98,15 +108,18 @@ final class PeersBench implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     boolean isValid = outstanding.stream().allMatch(n -> n >= 1 && n <= 10_000);
-    if (!isValid || keys < 1 || largeValues < 0 || runs < 1 || seconds < 1 || warmUp < 0) {
+    if (!isValid || keys < 1 || megabytes < 1 || runs < 1 || seconds < 1 || warmUp < 0) {
       throw CommandFailure.usage(
-          "--outstanding must be 1 to 10000, --warm-up and --large-values 0 or more, the other numbers 1 or"
-              + " more");
+          "--outstanding must be 1 to 10000, --warm-up 0 or more, the other numbers 1 or more");
     }
+    List<ObjectLoad.Shape> shapes = objects.stream().map(ObjectLoad.Shape::parse).toList();
     if (here != null) {
       try (Peer peer = here.start(processes)) {
         if (here.isOnDisk()) {
-          measureOnDisk(peer);
+          measureOnDisk(
+              shapes.stream()
+                  .map(shape -> new ObjectLoad(peer, shape, keys, megabytes * MB))
+                  .toList());
         } else {
           measure(peer);
         }
@@ -134,43 +147,26 @@ final class PeersBench implements Callable<Integer> {
     }
   }
 
-  private void measureOnDisk(Peer peer) {
-    Duration time = Duration.ofSeconds(seconds);
-    Duration warmUpTime = Duration.ofSeconds(warmUp);
-
-    Load small = new Load(peer, KB);
-    small.distinctPuts(warmUpTime, 32);
-    report("put 1 kB, 32", KB, () -> small.distinctPuts(time, 32));
-
-    LongSupplier smallKeys = Load.randomKeys(keys);
-    Load reads = new Load(peer.withKeyPrefix("small-"), KB);
-    reads.preload(keys, 32);
-    reads.gets(smallKeys, 32, new Measurement(Duration.ZERO, warmUpTime));
-    report(
-        "get 1 kB, 32", KB, () -> reads.gets(smallKeys, 32, new Measurement(Duration.ZERO, time)));
-    if (largeValues > 0) {
-      measureLargeValues(peer, time, warmUpTime);
+  private void measureOnDisk(List<ObjectLoad> loads) {
+    Duration cold = Duration.ofSeconds(Math.min(seconds, COLD_SECONDS));
+    for (ObjectLoad load : loads) {
+      report("cold put", load.shape(), List.of(load.puts(cold)));
+      report("cold get", load.shape(), List.of(load.gets(cold)));
+    }
+    for (ObjectLoad load : loads) {
+      report("put", load.shape(), warm(load::puts));
+      report("get", load.shape(), warm(load::gets));
     }
   }
 
-  /** Measures puts by volume instead of time, so that a fast store cannot fill the disk. */
-  private void measureLargeValues(Peer peer, Duration time, Duration warmUpTime) {
-    Load medium = new Load(peer, MB);
-    medium.distinctPuts(3L * largeValues, 8);
-    report("put 1 MB, 8", MB, () -> medium.distinctPuts(largeValues, 8));
-
-    Load large = new Load(peer, 20 * MB);
-    report("put 20 MB, 2", 20 * MB, () -> large.distinctPuts(Math.max(1, largeValues / 20), 2));
-
-    int count = Math.min(largeValues, MAX_LARGE_KEYS);
-    LongSupplier stored = Load.randomKeys(count);
-    medium.preload(count, 8);
-    medium.gets(stored, 8, new Measurement(Duration.ZERO, warmUpTime));
-    report("get 1 MB, 8", MB, () -> medium.gets(stored, 8, new Measurement(Duration.ZERO, time)));
+  private List<Measurement> warm(Function<Duration, Measurement> run) {
+    var unused = run.apply(Duration.ofSeconds(warmUp).dividedBy(2));
+    return Stream.generate(() -> run.apply(Duration.ofSeconds(seconds))).limit(runs).toList();
   }
 
-  private void report(String label, int valueSize, Supplier<Measurement> run) {
-    List<Measurement> all = Stream.generate(run).limit(runs).toList();
+  private void report(String operation, ObjectLoad.Shape shape, List<Measurement> all) {
+    String label = operation + " " + shape;
+    int valueSize = shape.bytes();
     for (Measurement measured : all) {
       if (here.program().isEmpty()) {
         check(measured, valueSize);
@@ -178,9 +174,15 @@ final class PeersBench implements Callable<Integer> {
         // The table shows another store's failures, which should not end the whole comparison.
         System.err.print(measured.report(valueSize));
       }
-      System.err.printf(Locale.ROOT, "%s: %s: %,.1f/s%n", here, label, measured.rate());
+      System.err.printf(
+          Locale.ROOT,
+          "%s: %s: %,.1f/s, %.2f ms of CPU each%n",
+          here,
+          label,
+          measured.rate(),
+          measured.cpuMillis());
     }
-    System.out.println(PeersTable.line(label, valueSize, median(all)));
+    System.out.println(PeersTable.line(label, median(all)));
   }
 
   private void measure(Peer peer) {
@@ -202,8 +204,7 @@ final class PeersBench implements Callable<Integer> {
                 });
       }
     }
-    measured.forEach(
-        (label, all) -> System.out.println(PeersTable.line(label, VALUE_SIZE, median(all))));
+    measured.forEach((label, all) -> System.out.println(PeersTable.line(label, median(all))));
   }
 
   private Map<String, Measurement> measure(Load load, int inFlight, int time) {

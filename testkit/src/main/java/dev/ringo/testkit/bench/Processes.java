@@ -2,16 +2,19 @@ package dev.ringo.testkit.bench;
 
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.server.Endpoint;
+import dev.ringo.testkit.harness.DiskFaults;
 import dev.ringo.testkit.harness.FreePorts;
 import dev.ringo.testkit.harness.NodeSpec;
 import dev.ringo.testkit.harness.ProcessHarness;
 import dev.ringo.testkit.harness.ProcessNode;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -42,6 +45,13 @@ final class Processes {
       description = "Changes a setting of Ringo's nodes. May be repeated.")
   private List<String> settings = List.of();
 
+  @Option(
+      names = "--fsync-delay",
+      paramLabel = "MS",
+      description =
+          "Milliseconds to add to each fsync of Ringo's nodes. Needs Linux and cc (${DEFAULT-VALUE}).")
+  private int fsyncDelay;
+
   @Option(names = "--logs", paramLabel = "DIR", description = "Log directory (${DEFAULT-VALUE}).")
   private Path logs = Path.of("target/bench");
 
@@ -59,9 +69,25 @@ final class Processes {
   }
 
   NodeSpec node() {
-    return NodeSpec.DEFAULT
-        .withJvmOptions(jvmOptions().toArray(String[]::new))
-        .withSettings(settings.toArray(String[]::new));
+    NodeSpec node =
+        NodeSpec.DEFAULT
+            .withJvmOptions(jvmOptions().toArray(String[]::new))
+            .withSettings(settings.toArray(String[]::new));
+    if (fsyncDelay < 0) {
+      throw CommandFailure.usage("--fsync-delay must be 0 or more");
+    }
+    return fsyncDelay == 0 ? node : slowDisk().injectInto(node);
+  }
+
+  private DiskFaults slowDisk() {
+    try {
+      Path directory = Files.createDirectories(logs).toRealPath();
+      DiskFaults faults = new DiskFaults(Files.createTempDirectory(directory, "faults"));
+      faults.delaySyncs(directory, Duration.ofMillis(fsyncDelay));
+      return faults;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   ProcessHarness startNodes(boolean isEncrypted) {

@@ -36,11 +36,20 @@ public final class RequestSigner {
     this.secret = secret;
   }
 
-  /** Returns the header lines that authenticate a request. */
+  /** Returns the header lines that authenticate a request and its body. */
   public String headers(String method, String host, String path, byte[] body) {
+    return sign(method, host, path, sha256(body));
+  }
+
+  /** Leaves the body unsigned, as a presigned URL does. */
+  String headers(String method, String host, String path) {
+    return sign(method, host, path, "UNSIGNED-PAYLOAD");
+  }
+
+  private String sign(String method, String host, String path, String bodyHash) {
     String time = TIME.format(Instant.now());
     String scope = time.substring(0, time.indexOf('T')) + "/us-east-1/s3/aws4_request";
-    String bodyHash = sha256(body);
+
     String hashHeader = "x-amz-content-sha256:" + bodyHash;
     String timeHeader = "x-amz-date:" + time;
     String canonical =

@@ -30,7 +30,7 @@ final class PeersBenchIT {
                 "--systems=" + kind,
                 "--outstanding=8",
                 "--keys=50",
-                "--large-values=2",
+                "--megabytes=2",
                 "--runs=1",
                 "--seconds=1",
                 "--warm-up=0",

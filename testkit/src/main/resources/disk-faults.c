@@ -42,7 +42,7 @@ static int inject(struct slot *slot, enum operation operation) {
 static int fails(const char *path, int fd, enum operation operation) {
   char link[32], target[PATH_MAX];
   for (int i = 0; slots && i < SLOTS && slots[i].directory[0]; i++) {
-    if (!slots[i].fault) continue;
+    if (!slots[i].fault || (slots[i].fault > 0 && operation != SYNC)) continue;
     if (!path) {
       sprintf(link, "/proc/self/fd/%d", fd);
       ssize_t length = readlink(link, target, sizeof target - 1);
