@@ -41,15 +41,18 @@ final class PlacementIT {
   private final AtomicIntegerArray acknowledged = new AtomicIntegerArray(DOMAINS);
   private volatile boolean stopped;
 
-  private static RingoCluster newCluster() {
+  private static RingoCluster newCluster(String rolloverTimeout) {
     return RingoCluster.startOnDisk(
-        0, "ringo.domain.chunk-size=4KiB", "ringo.ring.rebalance-delay=1s");
+        0,
+        "ringo.domain.chunk-size=4KiB",
+        "ringo.ring.rebalance-delay=1s",
+        "ringo.domain.rollover-timeout=" + rolloverTimeout);
   }
 
   @Test
   void sixNodesLoseOneOfThreeZonesUnderLoad() throws Exception {
     ExecutorService threads = Executors.newCachedThreadPool();
-    try (RingoCluster cluster = newCluster()) {
+    try (RingoCluster cluster = newCluster("1s")) {
       List.of("a", "a", "b").forEach(zone -> cluster.add("ringo.store.zone=" + zone));
       Awaitility.await()
           .atMost(TIMEOUT)
@@ -100,7 +103,7 @@ final class PlacementIT {
 
   @Test
   void aLargeNodeTakesItsShareAndDomainsContinueWhenItIsFull() {
-    try (RingoCluster cluster = newCluster()) {
+    try (RingoCluster cluster = newCluster("20s")) {
       IntStream.range(0, 3).forEach(i -> cluster.add("ringo.store.capacity=1MB"));
       for (int domain = 0; domain < DOMAINS; domain++) {
         client(cluster, domain).create("replicas=" + (domain + 1));
@@ -114,8 +117,10 @@ final class PlacementIT {
       awaitNoMoves(cluster);
       assertThat(chunksOn(cluster, large)).containsOnly(Set.of(0L, 1L, 2L));
 
-      cluster.crash(large);
+      // A majority without the large node would begin to replace its replicas.
+      IntStream.rangeClosed(0, large).forEach(cluster::crash);
       cluster.restart(large, capacity, "ringo.store.min-free-space=1000TB");
+      IntStream.range(0, large).forEach(i -> cluster.restart(i, "ringo.store.capacity=1MB"));
       awaitRings(cluster, ring -> ring.nodes().size() == 4 && ring.profiles().get(id).isFull());
       awaitNoMoves(cluster);
       putIntoAll(cluster, "after");

@@ -2,6 +2,7 @@ package dev.ringo.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.InternalActorRef;
 import dev.ringo.catalog.Catalog;
 import dev.ringo.client.ChunkStatus;
 import dev.ringo.client.Failure;
@@ -192,6 +193,13 @@ final class ReplicaCountIT {
 
     put("up", 0, 9);
     put("down", 0, 9);
+    // Running owners could finish the changes before the status shows them.
+    List<InternalActorRef> owners =
+        Stream.of(0, 1)
+            .map(node -> cluster.system(node).classicSystem().actorSelection("/system/sharding"))
+            .map(it -> (InternalActorRef) join(it.resolveOne(TIMEOUT)))
+            .toList();
+    owners.forEach(InternalActorRef::suspend);
     cluster.crash(2);
     assertThat(post("/mon/replicas/up?replicas=3&timeout=60000")).isEqualTo(200);
     assertThat(post("/mon/replicas/down?replicas=1&timeout=60000")).isEqualTo(200);
@@ -200,6 +208,7 @@ final class ReplicaCountIT {
             assertThat(ringo("status"))
                 .containsPattern("replica count: up to 3, \\d+ chunks? left")
                 .containsPattern("replica count: down to 1, \\d+ chunks? left"));
+    owners.forEach(it -> it.resume(null));
 
     cluster.crash(1);
     eventually(() -> assertThat(ClusterView.get(cluster.system(0)).isInMinority()).isTrue());

@@ -285,6 +285,7 @@ final class CatalogTest {
   void aDomainExistsRightAfterATakeover() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(4, 0, Map.of())) {
       Created created = (Created) await(cluster.client(0).create(DOMAIN, CREATE));
+      cluster.awaitPlaced(ChunkId.of(0, DOMAIN));
       cluster.crash(cluster.indexOf(created.owner().id()));
       for (int i = 0; i < 3; i++) {
         assertThat(await(cluster.client(i).create(DOMAIN, CREATE)))

@@ -96,6 +96,9 @@ final class ColdChunksTest {
   }
 
   private void restartsWithoutWork(NodeDirectory third) {
+    Awaitility.await("the closed replicas to be passivated")
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> closed(2).allMatch(it -> it.stored().isPassivated()));
     List<ChunkState> before = states();
     cluster.crash(2);
     Awaitility.await("an absence beyond the grace period")

@@ -317,6 +317,17 @@ public final class LocalCluster implements AutoCloseable {
     return () -> actor.resume(null);
   }
 
+  /**
+   * Suspends the actors that send a member's requests, and returns the actions that resume them.
+   */
+  List<Runnable> suspendRequests(int member) throws Exception {
+    List<Runnable> resumptions = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      resumptions.add(suspend(member, "ringo-requests-" + i));
+    }
+    return resumptions;
+  }
+
   /** Each actor passes a suspension on to its children asynchronously. */
   private static boolean isSuspended(akka.actor.ActorRef actor) {
     return ((ActorRefWithCell) actor).underlying() instanceof ActorCell cell
@@ -407,6 +418,15 @@ public final class LocalCluster implements AutoCloseable {
                                     .equals(Set.copyOf(ring.placement(chunk, 3))))
                     .isPresent());
     return ring.placement(chunk, 3);
+  }
+
+  /** Waits until a node has saved a checkpoint since the last change of the members. */
+  void awaitCheckpoint(NodeId node) {
+    ClusterView view = ClusterView.get(system(indexOf(node)));
+    Awaitility.await("a checkpoint")
+        .atMost(AWAIT_TIMEOUT)
+        .until(
+            view::image, it -> it.find(node).orElseThrow().history().checkpoint() >= it.version());
   }
 
   ChunkStates states(int i) {

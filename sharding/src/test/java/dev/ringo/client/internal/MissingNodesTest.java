@@ -5,6 +5,7 @@ import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import akka.actor.CoordinatedShutdown;
 import akka.stream.javadsl.Sink;
@@ -51,11 +52,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The loss of most or all replicas of a chunk. */
@@ -190,8 +193,7 @@ final class MissingNodesTest {
       List<CompletionStage<?>> streams =
           List.of(
               typed(client).withGets(get).entries().run(cluster.system(3)),
-              typed(client).withGets(get).keys().run(cluster.system(3)),
-              Proofs.get(cluster.system(3)).ofKey(DOMAIN, bytes("two"), ONE_GET));
+              typed(client).withGets(get).keys().run(cluster.system(3)));
       for (CompletionStage<?> read : reads) {
         Failure failure = ((FailedResult) await(read)).failure();
         assertThat(failure.reason()).isEqualTo(Reason.UNAVAILABLE);
@@ -202,6 +204,12 @@ final class MissingNodesTest {
             .hasCauseInstanceOf(ReadException.class)
             .hasMessageContaining(missing.node().toString());
       }
+
+      assertThat(
+              awaitFailure(
+                  () -> await(Proofs.get(cluster.system(3)).ofKey(DOMAIN, bytes("two"), ONE_GET)),
+                  missing.node().toString()))
+          .hasCauseInstanceOf(ReadException.class);
 
       CompletionStage<PutResult> retry = client.put(DOMAIN, bytes("two"), bytes("v"), KEYED);
       CompletionStage<PutResult> newer = typed(client).put("two", "w");
@@ -316,9 +324,18 @@ final class MissingNodesTest {
       for (Source<?, ?> stream :
           List.<Source<?, ?>>of(
               partial.values("old"), whole.values("new"), whole.keys(), whole.entries())) {
-        assertThatThrownBy(() -> all(cluster, stream)).hasMessageContaining("is offline");
+        awaitFailure(() -> all(cluster, stream), "is offline");
       }
     }
+  }
+
+  /** Every attempt must fail. On a busy machine, a short one may time out before it learns why. */
+  private static Throwable awaitFailure(Executable request, String reason) {
+    return Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(
+            () -> assertThrows(ExecutionException.class, request),
+            it -> it.getMessage().contains(reason));
   }
 
   @Test

@@ -309,6 +309,8 @@ final class MovingReplicasTest {
     Map<String, Object> settings = new HashMap<>(SOON);
     settings.put("ringo.domain.chunk-size", "16 KiB");
     settings.put("ringo.replication." + slowLimit, "1 B");
+    // The repair of an excluded replica would never end.
+    settings.put("ringo.replication.max-replica-lag", "1 m");
     LocalCluster cluster = LocalCluster.start(0, 1, settings);
     for (int i = 0; i < nodes; i++) {
       cluster.join(NodeDirectory.create(root, NodeId.random()));

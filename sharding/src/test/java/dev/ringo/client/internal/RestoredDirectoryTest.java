@@ -113,15 +113,14 @@ final class RestoredDirectoryTest {
       put("before");
       awaitReplicas(1);
       Path directory = nodes.get(2).path();
-      Awaitility.await("the first checkpoint")
-          .atMost(AWAIT_TIMEOUT)
-          .until(() -> Files.exists(directory.resolve("checkpoint")));
+      cluster.awaitCheckpoint(nodes.get(2).node());
       cluster.crash(2);
       Path old = root.resolve("old");
       copy(directory, old);
       cluster.join(nodes.get(2));
       put("after");
       awaitReplicas(2);
+      cluster.awaitCheckpoint(nodes.get(2).node());
 
       cluster.crash(2);
       if (!isDetectable) {

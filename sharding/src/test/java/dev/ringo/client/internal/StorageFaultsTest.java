@@ -19,6 +19,7 @@ import dev.ringo.client.ValuesResult;
 import dev.ringo.client.WriteResult;
 import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.LogFiles;
+import dev.ringo.format.file.Disk;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.NodeDirectory;
 import dev.ringo.replica.PublishedReplica;
@@ -137,6 +138,8 @@ final class StorageFaultsTest {
   void entriesThatAnUndetectedRollbackHasLostAreQuarantined() throws Exception {
     cluster.crash(cluster.indexOf(nodes.get(2).node()));
     put(3, 3);
+    cluster.awaitRemovals();
+    cluster.awaitCheckpoint(nodes.get(0).node());
     // The snapshot is newer than all that the metadata log knows of the node.
     Path old = snapshotOfFirstNode();
     put(4, 6);
@@ -230,7 +233,7 @@ final class StorageFaultsTest {
     Path from = nodes.get(0).path();
     Path copy = root.resolve("copy");
     try (Stream<Path> files = Files.walk(from)) {
-      for (Path file : files.toList()) {
+      for (Path file : files.filter(it -> !it.toString().endsWith(Disk.TEMP_SUFFIX)).toList()) {
         Files.copy(file, copy.resolve(from.relativize(file)));
       }
     }

@@ -26,7 +26,6 @@ import dev.ringo.client.WriteResult.Written;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -165,10 +164,7 @@ final class TableFlowsTest {
     DomainName name = texts("searched").name();
     Table<byte[], byte[]> table = cluster.table(0, name);
     await(table.fetch(new byte[1]));
-    List<Runnable> senders = new ArrayList<>();
-    for (int i = 0; i < 4; i++) {
-      senders.add(cluster.suspend(0, "ringo-requests-" + i));
-    }
+    List<Runnable> senders = cluster.suspendRequests(0);
     CompletionStage<?> search =
         table.keys(new byte[0], Optional.empty(), 10).runWith(Sink.ignore(), cluster.system(0));
     try {

@@ -53,12 +53,19 @@ final class TakeoverTest {
   private static final GetOptions GET = GetOptions.within(AWAIT_TIMEOUT);
   private static final DomainName DOMAIN = DomainName.of("events");
 
+  private static int createAndFindOwner(LocalCluster cluster) throws Exception {
+    assertThat(await(cluster.client(0).create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT))))
+        .isInstanceOf(Created.class);
+    ChunkId chunk = ChunkId.of(0, DOMAIN);
+    cluster.awaitSettledOwner(chunk, () -> cluster.client(0).get(DOMAIN, bytes("k"), GET));
+    return cluster.ownerOf(chunk);
+  }
+
   @Test
   void acknowledgedPutsSurviveAnOwnerCrash() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(3, 0, Map.of())) {
-      Created created =
-          (Created) await(cluster.client(0).create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT)));
-      RingoClient client = cluster.client((cluster.indexOf(created.owner().id()) + 1) % 3);
+      int owner = createAndFindOwner(cluster);
+      RingoClient client = cluster.client((owner + 1) % 3);
       PutOptions once = PUT.withIdempotencyKey("once");
       Stored first = (Stored) await(client.put(DOMAIN, bytes("once"), bytes("v"), once));
       List<CompletionStage<PutResult>> puts = new ArrayList<>();
@@ -66,7 +73,7 @@ final class TakeoverTest {
         puts.add(client.put(DOMAIN, bytes("k" + i), bytes("v" + i), PUT));
         if (i == 500) {
           await(puts.get(0));
-          cluster.crash(cluster.indexOf(created.owner().id()));
+          cluster.crash(owner);
         }
       }
       for (CompletionStage<PutResult> put : puts) {
@@ -89,9 +96,8 @@ final class TakeoverTest {
   @Test
   void anIdempotencyKeyCountsAfterATakeoverThoughItsWritersClockWasWrong() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(3, 0, Map.of())) {
-      Created created =
-          (Created) await(cluster.client(0).create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT)));
-      int owner = cluster.indexOf(created.owner().id());
+
+      int owner = createAndFindOwner(cluster);
       ActorSystem<Void> other = cluster.system((owner + 1) % 3);
       EntryId id = EntryId.at(Instant.now().getEpochSecond() - 3_600);
       byte[] note = IdempotencyKey.of(bytes("once")).metadataFrame();
@@ -118,8 +124,8 @@ final class TakeoverTest {
             "ringo.replication.max-replica-lag", "10 minutes");
     try (LocalCluster cluster = LocalCluster.start(3, 0, settings)) {
       RingoClient client = cluster.client(0);
-      Created created = (Created) await(client.create(DOMAIN, CreateOptions.within(AWAIT_TIMEOUT)));
-      ActorSystem<Void> owner = cluster.system(cluster.indexOf(created.owner().id()));
+
+      ActorSystem<Void> owner = cluster.system(createAndFindOwner(cluster));
       String children = "/system/sharding/domain/*/" + ChunkId.of(0, DOMAIN) + "/replica-*";
       List<CompletionStage<PutResult>> puts = new ArrayList<>();
       for (int failure = 0; failure < 3; failure++) {

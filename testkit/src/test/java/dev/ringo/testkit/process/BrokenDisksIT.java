@@ -130,6 +130,11 @@ final class BrokenDisksIT {
 
     faults.fail(data(0));
     awaitRetired(1, 1);
+    Awaitility.await("the old store to close")
+        .atMost(LIMIT)
+        .until(
+            () ->
+                nodes.get(0).log().contains("still has no working disk: its disk returns errors"));
     replaceDisk(0);
     cluster.awaitHealthy(LIMIT);
 
@@ -151,6 +156,8 @@ final class BrokenDisksIT {
                       + (hasMetadataDisks ? root.resolve("metadata-" + i) : ""),
                   "ringo.http.s3.port=" + s3Ports[i],
                   HeldReplicas.STAY_IN_SYNC,
+                  "ringo.http.timeout.put=60s",
+                  "ringo.http.timeout.create=60s",
                   "ringo.store.stall-timeout=5s",
                   "ringo.node.disk-probation=2s"));
     }

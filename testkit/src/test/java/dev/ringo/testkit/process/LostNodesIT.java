@@ -7,6 +7,7 @@ import dev.ringo.cluster.MissingNode;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.node.Main;
 import dev.ringo.node.cli.ExitCode;
+import dev.ringo.ring.NodeId;
 import dev.ringo.testkit.harness.ApplicationMember;
 import dev.ringo.testkit.harness.NodeSpec;
 import dev.ringo.testkit.harness.ProcessHarness;
@@ -137,12 +138,27 @@ final class LostNodesIT {
         awaitMissing(client, 2);
 
         // The leader has remained as the only voter.
-        nodes.get(0).stop();
-        String silent = "ringo-" + nodes.get(0).id() + "@127.0.0.1";
+        NodeId leader =
+            Awaitility.await("one voter")
+                .atMost(LIMIT)
+                .until(
+                    () ->
+                        client
+                            .health(Duration.ofSeconds(5))
+                            .toCompletableFuture()
+                            .join()
+                            .metadata(),
+                    it -> it.voters() == 1 && it.leader().isPresent())
+                .leader()
+                .orElseThrow()
+                .id();
+        int voter = nodes.get(0).id().equals(leader) ? 0 : 1;
+        nodes.get(voter).stop();
+        String silent = "ringo-" + leader + "@127.0.0.1";
         awaitMissing(client, 2, silent);
         assertThat(client.forget(List.of(silent), LIMIT).toCompletableFuture().join()).isTrue();
         awaitMissing(client, 1);
-        create(nodes.get(1), 1);
+        create(nodes.get(1 - voter), 1);
       }
     }
   }

@@ -96,10 +96,17 @@ final class PowerCutIT {
     int off = count / 2;
     specs.set(
         off,
-        specs.get(off).withSettings(HeldReplicas.STAY_IN_SYNC, "ringo.http.s3.port=" + s3Port));
+        specs
+            .get(off)
+            .withSettings(
+                HeldReplicas.STAY_IN_SYNC,
+                "ringo.http.s3.port=" + s3Port,
+                "ringo.http.timeout.put=60s",
+                "ringo.http.timeout.create=60s"));
     List<ProcessNode> nodes = cluster.start(specs);
     cluster.awaitHealthy();
     write(nodes.get(off), "before");
+    cluster.awaitHealthy();
 
     nodes.forEach(ProcessNode::stop);
     nodes.forEach(ProcessNode::kill);

@@ -45,7 +45,12 @@ final class SlowDiskIT {
       for (boolean isLeader : List.of(false, true)) {
         cluster.awaitHealthy(LIMIT);
         String leader =
-            nodes.get(0).get("/mon/ring/health").requiredAt("/metadata/leader").asText();
+            Awaitility.await("a leader")
+                .atMost(LIMIT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(
+                    () -> nodes.get(0).get("/mon/ring/health").at("/metadata/leader").asText(),
+                    it -> !it.isEmpty());
         ProcessNode slow =
             nodes.stream()
                 .filter(node -> leader.contains(node.id().toString()) == isLeader)
@@ -56,6 +61,7 @@ final class SlowDiskIT {
         disks.delaySyncs(directory, DELAY);
         Awaitility.await("puts that do not wait for the slow disk")
             .atMost(LIMIT)
+            .ignoreExceptionsInstanceOf(IOException.class)
             .untilAsserted(
                 () -> {
                   assertThat(measure(isLeader ? "slow leader" : "slow voter", client))
@@ -65,7 +71,10 @@ final class SlowDiskIT {
         assertThat(client.get("key")).isPresent();
 
         disks.heal(directory);
-        Awaitility.await("the replica to return").atMost(LIMIT).until(() -> isInSync(slow));
+        Awaitility.await("the replica to return")
+            .atMost(LIMIT)
+            .ignoreExceptionsInstanceOf(IOException.class)
+            .until(() -> isInSync(slow));
       }
       assertThat(client.get("key")).isPresent();
       assertThat(DomainChecker.check(history).violations()).isEmpty();
