@@ -54,7 +54,10 @@ public final class MetadataLog implements Extension {
           + " revocations. Repeat them, then run 'ringo confirm-recovery'";
 
   /** How long a member may rely on its image, from the start of a {@link #sync}. */
-  public static final Duration LEASE = Duration.ofMillis(400);
+  public static final Duration LEASE = Duration.ofMillis(600);
+
+  /** Each renewal takes a round trip to all voters, which is much of a small cluster's CPU time. */
+  private static final Duration RENEW_AFTER = Duration.ofMillis(450);
 
   private static final Logger LOG = LoggerFactory.getLogger(MetadataLog.class);
   private static final ExtensionId<MetadataLog> ID = new OnePerSystem<>(MetadataLog::new);
@@ -221,11 +224,11 @@ public final class MetadataLog implements Extension {
 
   /**
    * Whether the image has every change whose writer has completed {@link #awaitLeases} (Gray and
-   * Cheriton 1989). Calls renew the lease in the background, from half of its time on.
+   * Cheriton 1989). Calls renew the lease in the background, shortly before it ends.
    */
   public boolean hasLease() {
     long age = System.nanoTime() - syncedNanos.get();
-    if (age > LEASE.toNanos() / 2 && !isInMinority() && isRenewing.compareAndSet(false, true)) {
+    if (age > RENEW_AFTER.toNanos() && !isInMinority() && isRenewing.compareAndSet(false, true)) {
       sync(RENEWAL_TIMEOUT).thenRun(() -> isRenewing.set(false));
     }
     return age < LEASE.toNanos();
