@@ -1,6 +1,8 @@
 package dev.ringo.format;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -152,21 +154,19 @@ public final class EntryScan {
 
   /** Returns the frames that a reader needs. Fails if a CRC is wrong. */
   public byte[] forReader() {
-    byte[] frames = frame.toByteArray();
-    if (blobRef().isPresent()) {
-      frames = concat(blocks.toByteArray(), frames);
-    } else if (digest != null && frame.has(Frame.OMITTED)) {
-      frames = concat(digest.toByteArray(), frames);
+    List<Frame> needed = new ArrayList<>();
+    if (arrival != null) {
+      needed.add(arrival);
     }
     if (metadata != null) {
-      frames = concat(metadata.toByteArray(), frames);
+      needed.add(metadata);
     }
-    return arrival == null ? frames : concat(arrival.toByteArray(), frames);
-  }
-
-  private static byte[] concat(byte[] first, byte[] second) {
-    byte[] both = Arrays.copyOf(first, first.length + second.length);
-    System.arraycopy(second, 0, both, first.length, second.length);
-    return both;
+    if (blobRef().isPresent()) {
+      needed.add(blocks);
+    } else if (digest != null && frame.has(Frame.OMITTED)) {
+      needed.add(digest);
+    }
+    needed.add(frame);
+    return Frame.concat(needed);
   }
 }

@@ -3,7 +3,9 @@ package dev.ringo.format;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -11,9 +13,12 @@ import java.util.function.Function;
 public class FieldWriter {
 
   private static final int INITIAL_CAPACITY = 256;
+  private static final int MIN_SHARED_BYTES = 8 * 1024;
 
   private ByteBuffer buffer;
-  private boolean grows;
+
+  /** What precedes the buffer; null if everything has to fit into the buffer. */
+  private List<byte[]> parts;
 
   public FieldWriter(ByteBuffer buffer) {
     this.buffer = buffer.order(ByteOrder.LITTLE_ENDIAN);
@@ -26,23 +31,31 @@ public class FieldWriter {
   /** Returns the bytes that the encoder writes; {@code bytes} is a size hint. */
   public static <W extends FieldWriter> byte[] encode(
       Function<ByteBuffer, W> writer, Consumer<W> encoder, int bytes) {
-    return encode(writer, encoder, ByteBuffer.allocate(Math.max(INITIAL_CAPACITY, bytes)));
+    return ByteArrays.concat(
+        encodeInParts(writer, encoder, ByteBuffer.allocate(Math.max(INITIAL_CAPACITY, bytes))));
   }
 
   /**
-   * Returns a copy of the bytes that the encoder writes. Uses the scratch buffer while they fit.
+   * Returns the bytes that the encoder writes. Its large arrays become parts without being copied,
+   * so they must not change. The scratch buffer can be reused.
    */
-  public static <W extends FieldWriter> byte[] encode(
+  public static <W extends FieldWriter> List<byte[]> encodeInParts(
       Function<ByteBuffer, W> writer, Consumer<W> encoder, ByteBuffer scratch) {
     W out = writer.apply(scratch.clear());
     FieldWriter fields = out;
-    fields.grows = true;
+    fields.parts = new ArrayList<>(1);
     encoder.accept(out);
-    return Arrays.copyOf(fields.buffer.array(), fields.buffer.position());
+    fields.endPart();
+    return fields.parts;
+  }
+
+  private void endPart() {
+    parts.add(Arrays.copyOf(buffer.array(), buffer.position()));
+    buffer.clear();
   }
 
   private ByteBuffer ensureCapacity(int bytes) {
-    if (grows && buffer.remaining() < bytes) {
+    if (parts != null && buffer.remaining() < bytes) {
       // Leaves room for short fields after a long one.
       int used = buffer.position();
       buffer =
@@ -72,7 +85,12 @@ public class FieldWriter {
 
   /** Writes bytes without their length; only for the last field. */
   public final void raw(byte[] bytes) {
-    ensureCapacity(bytes.length).put(bytes);
+    if (parts != null && bytes.length >= MIN_SHARED_BYTES) {
+      endPart();
+      parts.add(bytes);
+    } else {
+      ensureCapacity(bytes.length).put(bytes);
+    }
   }
 
   public final void text(String text) {

@@ -2,8 +2,10 @@ package dev.ringo.format;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.List;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 
@@ -286,6 +288,17 @@ public final class Frame {
   /** Returns the bytes of the whole frame. Fails if the CRC of key or value is wrong. */
   public byte[] toByteArray() {
     return Arrays.copyOfRange(bytes, offset, offset + verify().length());
+  }
+
+  /** Returns the bytes of whole frames. Fails if a CRC is wrong. */
+  static byte[] concat(List<Frame> frames) {
+    int length = 0;
+    for (Frame frame : frames) {
+      length += frame.verify().length();
+    }
+    ByteBuffer all = ByteBuffer.allocate(length);
+    frames.forEach(frame -> all.put(frame.bytes, frame.offset, frame.length()));
+    return all.array();
   }
 
   /** Returns this frame. Fails if the CRC of key or value is wrong. */

@@ -2,7 +2,9 @@ package dev.ringo.lookup;
 
 import dev.ringo.ring.NodeId;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -19,8 +21,17 @@ public class ChunkAssignment {
 
   /** Assigns the live sealed chunks, given the coverage that each node named in its reply. */
   public ChunkAssignment(ChunkSet live, Map<NodeId, Coverage> replies) {
+    this(live, replies, Optional.empty());
+  }
+
+  /** Assigns to the caller's own node all chunks that it covers. */
+  ChunkAssignment(ChunkSet live, Map<NodeId, Coverage> replies, Optional<NodeId> own) {
     this.live = live;
-    this.replies = new TreeMap<>(replies);
+    this.replies =
+        new TreeMap<>(
+            Comparator.comparing((NodeId node) -> !own.equals(Optional.of(node)))
+                .thenComparing(Comparator.naturalOrder()));
+    this.replies.putAll(replies);
     BitSet missing = live.toBits();
     replies.values().forEach(coverage -> missing.andNot(coverage.chunks()));
     this.uncovered = ChunkSet.of(missing);

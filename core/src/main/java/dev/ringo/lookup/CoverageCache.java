@@ -69,7 +69,8 @@ public class CoverageCache {
     }
     Map<NodeId, Long> versions = new HashMap<>();
     replies.forEach((node, coverage) -> versions.put(node, coverage.version()));
-    return assignments.computeIfAbsent(versions, key -> new ChunkAssignment(liveChunks, replies));
+    return assignments.computeIfAbsent(
+        versions, key -> new ChunkAssignment(liveChunks, replies, candidates.local()));
   }
 
   /** Returns the nodes to ask first: all responsive ones, unless fewer are known to suffice. */

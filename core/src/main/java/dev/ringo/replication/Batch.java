@@ -1,10 +1,10 @@
 package dev.ringo.replication;
 
+import dev.ringo.format.ByteArrays;
 import dev.ringo.format.CodecTag;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
-import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.List;
 
@@ -112,11 +112,9 @@ public record Batch(Epoch epoch, long first, int count, Kind kind, byte[] bytes)
     if (parts.size() == 1) {
       return head;
     }
-    ByteArrayOutputStream joined =
-        new ByteArrayOutputStream(parts.stream().mapToInt(part -> part.bytes.length).sum());
-    parts.forEach(part -> joined.writeBytes(part.bytes));
+    byte[] joined = ByteArrays.concat(parts.stream().map(Batch::bytes).toList());
     int count = parts.stream().mapToInt(Batch::count).sum();
-    return new Batch(head.epoch, head.first, count, head.kind, joined.toByteArray());
+    return new Batch(head.epoch, head.first, count, head.kind, joined);
   }
 
   @Override

@@ -7,13 +7,13 @@ import dev.ringo.replication.PutStatus;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.NodeName;
-import dev.ringo.rpc.ControlMessage;
+import dev.ringo.rpc.DataMessage;
 import java.util.List;
 import java.util.Optional;
 
 /** A request for the nodes of the in-sync replicas. */
 public record GetReplicaNodes(long request, ChunkId chunk, ActorRef<ReplicaNodes> replyTo)
-    implements Request, ControlMessage {
+    implements Request, DataMessage {
   @Override
   public void refuse(ReadStatus reason, NodeName owner) {
     replyTo.tell(new ReplicaNodes(request, Optional.of(PutReply.refused(reason)), List.of(), 0));
@@ -28,5 +28,5 @@ public record GetReplicaNodes(long request, ChunkId chunk, ActorRef<ReplicaNodes
    */
   public record ReplicaNodes(
       long request, Optional<PutStatus> refused, List<NodeId> nodes, long chunks)
-      implements ControlMessage {}
+      implements DataMessage {}
 }

@@ -135,7 +135,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
     } else if (request instanceof GetReplicaNodes ask) {
       // It begins the put of a large value.
       beforePut();
-      ask.replyTo().tell(nodes(ask));
+      chunk.transport().tell(ask.replyTo(), nodes(ask));
     } else if (request instanceof EnforceFence fence) {
       enforce(fence);
     } else {
@@ -235,7 +235,11 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
         chunk
             .local()
             .inMemory(info.id())
-            .filter(replica -> !get.needsSortedKeys() && reachable.contains(replica.replica()));
+            .filter(
+                replica ->
+                    !get.needsSortedKeys()
+                        && reachable.contains(replica.replica())
+                        && get.replica().orElse(replica.replica()).equals(replica.replica()));
     if (local.isPresent()) {
       Read read = get.forReplica(local.get().replica(), upTo, chunks);
       chunk.transport().tell(get.replyTo(), ReplicaReader.execute(local.get(), read, erasedKeys));
@@ -248,17 +252,18 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
               .replicaOf(info.id())
               .filter(replica -> replica.entries().damageCount() == 0)
               .map(PublishedReplica::replica);
-      ReplicaId best = nearest(reachable, intactLocal);
+      // Only the replica on the owner's node sorts its keys in advance.
+      ReplicaId best = choose(reachable, get.needsSortedKeys() ? intactLocal : get.replica());
       chunk.ask(best, get.forReplica(best, upTo, chunks));
     }
   }
 
   /**
-   * Returns the replica on this node if it is intact, otherwise a random one: the requested entry
-   * may be damaged in any of them.
+   * Returns the preferred replica if it is a holder. A random one spreads the load, and lets
+   * retries avoid damage.
    */
-  static ReplicaId nearest(List<ReplicaId> holders, Optional<ReplicaId> intactLocal) {
-    return intactLocal
+  static ReplicaId choose(List<ReplicaId> holders, Optional<ReplicaId> preferred) {
+    return preferred
         .filter(holders::contains)
         .orElseGet(() -> holders.get(ThreadLocalRandom.current().nextInt(holders.size())));
   }

@@ -65,8 +65,10 @@ public record OwnerSettings(
     return replicas;
   }
 
-  /** Reads the settings from the section {@code ringo}. */
-  public static OwnerSettings from(Config ringo) {
+  /** Reads an actor system's configuration. */
+  public static OwnerSettings from(Config config) {
+    Config ringo = config.getConfig("ringo");
+    long frame = config.getBytes("akka.remote.artery.advanced.maximum-frame-size");
     ConfigSection section = new ConfigSection(ringo, "ringo");
     Config domain = ringo.getConfig("domain");
     Config replication = ringo.getConfig("replication");
@@ -85,7 +87,7 @@ public record OwnerSettings(
             domain.getDuration("idempotency-period").toSeconds()),
         section.atLeastOne("table.deduplication-window"),
         new Replicator.Limits(
-            replication.getBytes("batch-bytes").intValue(),
+            (int) Math.min(replication.getBytes("batch-bytes"), frame / 2),
             replication.getBytes("queue-bytes").intValue()),
         replication.getDuration("resend-after"),
         replication.getDuration("takeover-timeout"),

@@ -40,7 +40,7 @@ public final class Owners implements Extension {
   private Owners(ActorSystem<?> system) {
     view = ClusterView.get(system);
     Catalog.get(system);
-    OwnerSettings settings = OwnerSettings.from(system.settings().config().getConfig("ringo"));
+    OwnerSettings settings = OwnerSettings.from(system.settings().config());
     NodeLimits limits = NodeLimits.of(system, settings);
     Entity<OwnerMessage, OwnerMessage> entity =
         Entity.of(

@@ -11,10 +11,7 @@ import dev.ringo.storage.blob.BlobFiles;
 import dev.ringo.storage.blob.PartFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -85,9 +82,12 @@ final class BlobPull {
   Outcome run() {
     try {
       files.unchecked().add(pull.chunk());
-      if (!tryLinkReceived() && pull.alsoIn().stream().noneMatch(this::tryLinkFrom)) {
+      if (!files.tryReuse(pull.chunk(), value)
+          && !tryLinkReceived()
+          && pull.alsoIn().stream().noneMatch(this::tryLinkFrom)) {
         download();
       }
+
       // The chunk may have been checked just before the file appeared.
       files.unchecked().add(pull.chunk());
       return Outcome.COMPLETE;
@@ -100,16 +100,7 @@ final class BlobPull {
   /** Whether this node received the blob from a client. If so, links to that file. */
   private boolean tryLinkReceived() throws IOException {
     Path received = files.incoming(value.name());
-    try (FileChannel channel = FileChannel.open(received, StandardOpenOption.WRITE)) {
-      if (channel.size() != value.length()) {
-        return false;
-      }
-      channel.force(true);
-      PartFile.createDirectoryOf(file);
-      return files.link(file, received);
-    } catch (NoSuchFileException e) {
-      return false;
-    }
+    return received.toFile().length() == value.length() && files.link(file, received);
   }
 
   /**
@@ -117,11 +108,7 @@ final class BlobPull {
    */
   private boolean tryLinkFrom(ChunkId other) {
     try {
-      if (!files.holds(other, value) || !files.isIntact(other, value)) {
-        return false;
-      }
-      PartFile.createDirectoryOf(file);
-      return files.link(file, files.fileOf(other, value.name()));
+      return files.isIntact(other, value) && files.link(file, files.fileOf(other, value.name()));
     } catch (IOException | UncheckedIOException e) {
       LOG.debug("{} of {} is not linked: {}", value, other, e.toString());
       return false;
@@ -133,7 +120,7 @@ final class BlobPull {
       try {
         files.checkSpaceFor(use, part.missingBytes());
         write(part);
-        files.name(file, part::finish);
+        part.finish(files);
       } catch (IOException e) {
         part.drop();
         throw e;

@@ -10,6 +10,7 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** The reader that streams blobs from the nodes that have them. Thread-safe. */
 public record BlobReader(ActorSystem<?> system, BlobNodes nodes) {
@@ -26,12 +27,27 @@ public record BlobReader(ActorSystem<?> system, BlobNodes nodes) {
    */
   public Source<ByteString, NotUsed> stream(
       ChunkId chunk, BlobRef value, List<NodeId> replicas, long from, long to) {
+    return stream(chunk, value, replicas, replicas::contains, from, to);
+  }
+
+  /**
+   * Streams from nodes in a given order, and then from all others.
+   *
+   * @param hasReplica whether a node that lacks the blob has to repair it
+   */
+  public Source<ByteString, NotUsed> stream(
+      ChunkId chunk,
+      BlobRef value,
+      List<NodeId> first,
+      Predicate<NodeId> hasReplica,
+      long from,
+      long to) {
     if (from >= to) {
       return Source.empty();
     }
     return Source.lazySource(
             () -> {
-              BlobBlocks blocks = blocks(chunk, value, replicas);
+              BlobBlocks blocks = blocks(chunk, value, first, hasReplica);
               return Source.range(value.blockAt(from), value.blockAt(to - 1))
                   .mapAsync(
                       WINDOW,
@@ -49,13 +65,14 @@ public record BlobReader(ActorSystem<?> system, BlobNodes nodes) {
     return ByteString.fromArrayUnsafe(bytes, begin, end - begin);
   }
 
-  private BlobBlocks blocks(ChunkId chunk, BlobRef value, List<NodeId> replicas) {
+  private BlobBlocks blocks(
+      ChunkId chunk, BlobRef value, List<NodeId> first, Predicate<NodeId> hasReplica) {
     return new BlobBlocks(
         system,
         nodes,
         REPLY_TIMEOUT,
-        new BlobHost.Pull(chunk, List.of(), value, replicas, false, system.ignoreRef()),
-        (node, invalidReply) -> isDamaged(invalidReply, replicas.contains(node)));
+        new BlobHost.Pull(chunk, List.of(), value, first, false, system.ignoreRef()),
+        (node, invalidReply) -> isDamaged(invalidReply, hasReplica.test(node)));
   }
 
   /**

@@ -10,7 +10,9 @@ import java.util.Optional;
  * other replicas confirm the epoch: see {@link dev.ringo.replication.ConfirmedRead}.
  */
 public sealed interface OwnedReadReply extends DataMessage, Reply
-    permits OwnedReadRequest.OwnedValues, OwnedReadRequest.OwnedEntries {
+    permits OwnedReadRequest.OwnedValues,
+        OwnedReadRequest.OwnedEntries,
+        OwnedReadRequest.ReadIndex {
 
   /**
    * Returns the epoch and the replicas that have to confirm it; empty if the node has no owner of

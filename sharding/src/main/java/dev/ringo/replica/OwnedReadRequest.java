@@ -23,9 +23,11 @@ import java.util.OptionalInt;
  * A request to the node of a chunk's owner for the committed values of keys, in a table's partition
  * or in a chunk of a domain.
  *
+ * @param keys none to ask for the {@link ReadIndex} of a domain's chunk
  * @param max maximum number of values per key; empty for a table
  * @param closedBytes maximum bytes per key from a closed replica, which replies without its owner;
  *     empty if the chunk is open
+ * @param isNewest whether to return the last value of each key instead of the first ones
  */
 public record OwnedReadRequest(
     ChunkId chunk,
@@ -33,7 +35,8 @@ public record OwnedReadRequest(
     long request,
     ActorRef<OwnedReadReply> replyTo,
     OptionalInt max,
-    OptionalInt closedBytes)
+    OptionalInt closedBytes,
+    boolean isNewest)
     implements DataMessage {
 
   /**
@@ -59,7 +62,7 @@ public record OwnedReadRequest(
       long request,
       ActorRef<OwnedReadReply> replyTo,
       OptionalInt max) {
-    this(chunk, keys, request, replyTo, max, OptionalInt.empty());
+    this(chunk, keys, request, replyTo, max, OptionalInt.empty(), false);
   }
 
   /** Creates a request to a closed replica, with value and byte limits per key. */
@@ -71,7 +74,7 @@ public record OwnedReadRequest(
       long request,
       ActorRef<OwnedReadReply> replyTo) {
     return new OwnedReadRequest(
-        chunk, keys, request, replyTo, OptionalInt.of(max), OptionalInt.of(bytes));
+        chunk, keys, request, replyTo, OptionalInt.of(max), OptionalInt.of(bytes), false);
   }
 
   /**
@@ -90,6 +93,10 @@ public record OwnedReadRequest(
       values = List.copyOf(values);
     }
   }
+
+  /** The commit index of a domain's chunk, for a client that reads its own replica. */
+  public record ReadIndex(long request, Optional<ReadBasis> basis, long committed)
+      implements OwnedReadReply {}
 
   /** The first entries of each of a domain's first keys, as many as fit in a reply. */
   public record OwnedEntries(long request, Optional<ReadBasis> basis, List<ReadReply> found)
@@ -124,6 +131,9 @@ public record OwnedReadRequest(
       return new OwnedValues(request, Optional.empty(), List.of());
     }
     long committed = owned.get().committed();
+    if (keys.isEmpty() && !replica.info().isTable()) {
+      return new ReadIndex(request, basis, committed);
+    }
     return replica.info().isTable()
         ? new OwnedValues(
             request,
@@ -154,7 +164,9 @@ public record OwnedReadRequest(
           new Read(
               target,
               chunk,
-              Selection.ofKey(key, TimeSpan.ALWAYS),
+              isNewest
+                  ? Selection.newestOfKey(key, TimeSpan.ALWAYS)
+                  : Selection.ofKey(key, TimeSpan.ALWAYS),
               1,
               committed,
               maxPerKey,

@@ -48,7 +48,10 @@ public final class OwnedReader {
             (context, read) -> {
               ActorSystem<?> system = context.getSystem();
               PublishedReplica replica = published.apply(read.chunk());
-              Executor reader = replica == null || replica.info().isTable() ? Runnable::run : disk;
+              Executor reader =
+                  replica == null || replica.info().isTable() || read.keys().isEmpty()
+                      ? Runnable::run
+                      : disk;
               reader.execute(
                   () -> {
                     // The log has to be looked up first, or the replica may be missing the newest

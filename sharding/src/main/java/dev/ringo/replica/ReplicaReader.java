@@ -58,8 +58,8 @@ public final class ReplicaReader {
   /**
    * Asks for entries.
    *
-   * @param replica the target replica. Empty for the owner, or for any replica on a node: that
-   *     replica replies, up to the index that it knows to be committed, if it {@link
+   * @param replica the target replica. The owner takes it as a preference. Empty for any replica on
+   *     a node: that replica replies, up to the index that it knows to be committed, if it {@link
    *     PublishedReplica#canServeWithoutOwner}
    * @param from the first index, {@code upTo} the last; 0 for all that is acknowledged
    * @param maxEntries maximum number of entries in the reply

@@ -8,10 +8,12 @@ import akka.serialization.SerializationExtension;
 import akka.serialization.Serializer;
 import akka.serialization.SerializerWithStringManifest;
 import akka.serialization.Serializers;
+import dev.ringo.format.ByteArrays;
 import io.netty.buffer.ByteBuf;
 import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /**
  * The format of a message and its receiver on a connection:
@@ -37,17 +39,18 @@ final class Frames {
   private final SerializerWithStringManifest data;
 
   /** A message and its receiver, ready to be written. */
-  record Outgoing(char manifest, byte[] path, byte[] content) {
+  record Outgoing(char manifest, byte[] path, List<byte[]> content) {
     int size() {
-      return LENGTH_BYTES + FIXED_BYTES + path.length + content.length;
+      return LENGTH_BYTES + FIXED_BYTES + path.length + ByteArrays.length(content);
     }
 
     ByteBuf writeTo(ByteBuf out) {
-      return out.writeInt(size() - LENGTH_BYTES)
+      out.writeInt(size() - LENGTH_BYTES)
           .writeByte(manifest)
           .writeShort(path.length)
-          .writeBytes(path)
-          .writeBytes(content);
+          .writeBytes(path);
+      content.forEach(out::writeBytes);
+      return out;
     }
   }
 
@@ -68,8 +71,9 @@ final class Frames {
   Outgoing write(ActorRef<?> to, Object message) {
     byte[] path = references.pathOf(to);
     return message instanceof DataMessage
-        ? new Outgoing(data.manifest(message).charAt(0), path, data.toBinary(message))
-        : new Outgoing(OTHER, path, other(message));
+        ? new Outgoing(
+            data.manifest(message).charAt(0), path, ((GatheringSerializer) data).toParts(message))
+        : new Outgoing(OTHER, path, List.of(other(message)));
   }
 
   private byte[] other(Object message) {

@@ -23,7 +23,7 @@ final class OwnedDomainTest {
   private static Set<ReplicaId> drawn(Optional<ReplicaId> intactHere) {
     Set<ReplicaId> drawn = new HashSet<>();
     for (int i = 0; i < 1_000; i++) {
-      drawn.add(OwnedDomain.nearest(HOLDERS, intactHere));
+      drawn.add(OwnedDomain.choose(HOLDERS, intactHere));
     }
     return drawn;
   }

@@ -23,8 +23,7 @@ final class OwnerSettingsTest {
     OwnerSettings settings =
         OwnerSettings.from(
             ConfigFactory.parseString("ringo.table.deduplication-window = 123")
-                .withFallback(ConfigFactory.load())
-                .getConfig("ringo"));
+                .withFallback(ConfigFactory.load()));
     assertThat(settings.deduplicationOf(ChunkInfo.ofTable(DomainName.of("t"), 1, 2, 16)).entries())
         .isEqualTo(123);
     ChunkInfo chunk = new ChunkInfo(DomainName.of("d"), 0, 2, false, false, 1);

@@ -149,8 +149,7 @@ abstract class OwnerWithFakeReplicas {
     record(chunk);
     kit.system().systemActorOf(host(chunk), ReplicaHost.NAME, Props.empty());
     kit.system().systemActorOf(reader(), ReplicaReader.NAME, Props.empty());
-    OwnerSettings settings =
-        OwnerSettings.from(kit.system().settings().config().getConfig("ringo"));
+    OwnerSettings settings = OwnerSettings.from(kit.system().settings().config());
     shard = kit.createTestProbe();
     owner =
         kit.spawn(

@@ -18,9 +18,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Phaser;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The exchange of values between nodes. */
 @Tag("system")
@@ -165,7 +168,8 @@ final class BlobHostTest extends NodesWithBlobs {
           Files.write(file, random(BLOCK + 1));
           assertThat(files.holds(CHUNK, spooled.value())).isFalse();
           return true;
-        });
+        },
+        () -> assertThat(files.holds(CHUNK, spooled.value())).isFalse());
     assertThat(files.holds(CHUNK, spooled.value())).isTrue();
     // A value that is there stays, even if it cannot be renamed again.
     assertThatThrownBy(
@@ -174,21 +178,23 @@ final class BlobHostTest extends NodesWithBlobs {
                     file,
                     () -> {
                       throw new IOException("on purpose");
-                    }))
+                    },
+                    () -> {}))
         .isInstanceOf(IOException.class);
     assertThat(files.holds(CHUNK, spooled.value())).isTrue();
 
-    assertThat(files.name(file, () -> false)).isFalse();
+    assertThat(files.name(file, () -> false, () -> {})).isFalse();
     assertThat(files.holds(CHUNK, spooled.value())).isTrue();
 
     disk.refuseToForce(true);
-    assertThatThrownBy(() -> files.name(file, () -> true)).hasMessageContaining("Input/output");
+    assertThatThrownBy(() -> files.name(file, () -> true, () -> {}))
+        .hasMessageContaining("Input/output");
     assertThat(file).doesNotExist();
     assertThat(files.holds(CHUNK, spooled.value())).isFalse();
   }
 
   @Test
-  void aDirectoryOfAnEarlierProcessIsSyncedOnceBeforeItsBlobsCount() throws IOException {
+  void aBlobOfAnEarlierProcessIsSyncedOnceBeforeItCounts() throws IOException {
     BlobFiles earlier = new BlobFiles(root);
     earlier.clearIncoming();
     SpooledBlob spooled = receive(earlier, random(BLOCK));
@@ -200,9 +206,43 @@ final class BlobHostTest extends NodesWithBlobs {
     BlobFiles files = new BlobFiles(root, disk, 0);
     files.syncRoot();
     assertThat(disk.forced()).containsExactly(root);
+    assertThat(files.holds(CHUNK, spooled.value())).isFalse();
+    assertThat(files.tryReuse(CHUNK, spooled.value())).isTrue();
+    assertThat(disk.fileSyncs).hasValue(1);
     assertThat(files.holds(CHUNK, spooled.value())).isTrue();
     assertThat(files.holds(CHUNK, spooled.value())).isTrue();
     assertThat(disk.forced()).containsExactlyInAnyOrder(root, files.directoryOf(CHUNK));
+  }
+
+  @Test
+  void aFileWhoseContentAPowerCutHasLostIsPulledAgain() throws IOException {
+    byte[] bytes = random(2 * BLOCK);
+    BlobRef value = receive(start(1), bytes).value();
+    BlobFiles restarted = start(2);
+    Files.createDirectories(restarted.directoryOf(CHUNK));
+    Files.write(path(restarted, value), new byte[bytes.length]);
+
+    assertThat(restarted.holds(CHUNK, value)).isFalse();
+    assertThat(pull(2, value, node(1))).isEqualTo(Outcome.COMPLETE);
+    assertThat(path(restarted, value)).hasBinaryContent(bytes);
+  }
+
+  /** No sync ends before all have begun. The commit of the entry is the second round. */
+  @ParameterizedTest
+  @CsvSource({"1, 4, 2", "2, 4, 2", "1, 80, 2", "2, 80, 3"})
+  void aBlobBecomesDurableInOneRoundOfSyncs(int receiver, int blocks, int syncs)
+      throws IOException {
+    FaultyDisk disk = new FaultyDisk();
+    BlobRef value = receive(start(1, disk), random(blocks * BLOCK)).value();
+    start(2, disk);
+    Phaser round = new Phaser(syncs);
+    disk.beforeSync = round::arriveAndAwaitAdvance;
+    try {
+      assertThat(pull(receiver, value, node(1))).isEqualTo(Outcome.COMPLETE);
+      assertThat(round.getPhase()).isOne();
+    } finally {
+      round.forceTermination();
+    }
   }
 
   @Test

@@ -112,7 +112,10 @@ final class BlobPushTest extends NodesWithBlobs {
       replica.staged().write(UPLOAD, 0, Arrays.copyOf(bytes, BLOCK), Runnable::run);
     }
 
-    assertIsPulled(upload.finish().value(), bytes);
+    BlobRef value = upload.finish().value();
+    Awaitility.await().atMost(LIMIT).untilFalse(replicaDisk.failsNextFileSync);
+    assertThat(pull(2, value, node(1))).isEqualTo(Outcome.NO_SPACE);
+    assertIsPulled(value, bytes);
     assertThat(pulledBlocks()).isEqualTo(5);
   }
 

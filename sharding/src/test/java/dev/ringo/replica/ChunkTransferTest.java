@@ -209,6 +209,7 @@ final class ChunkTransferTest extends ReplicaOnDisk {
   private void complete(BlobHost.Pull pull, byte[] bytes) throws IOException {
     String name = pull.value().name();
     Files.write(files.fileOf(CHUNK.id(), name), bytes);
+    files.tryReuse(CHUNK.id(), pull.value());
     pull.replyTo().tell(new BlobHost.Pulled(NODE, CHUNK.id(), name, BlobHost.Outcome.COMPLETE));
   }
 
@@ -371,6 +372,7 @@ final class ChunkTransferTest extends ReplicaOnDisk {
     BlobRef blob = addBlob("k0", utf8("<blob>"));
     claim(REPLICA, EPOCH);
     Files.write(files.fileOf(CHUNK.id(), blob.name()), utf8("<blob>"));
+    files.tryReuse(CHUNK.id(), blob);
     beginTransfer();
 
     erase("k0");

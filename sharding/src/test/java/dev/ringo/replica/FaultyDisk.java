@@ -27,6 +27,9 @@ final class FaultyDisk extends FileAccess {
   private final AtomicLong usable = new AtomicLong(Long.MAX_VALUE);
   private volatile int writers = 1;
 
+  /** Runs at the start of each sync of a file or a directory. */
+  volatile Runnable beforeSync = () -> {};
+
   final AtomicLong opens = new AtomicLong();
   final AtomicLong closes = new AtomicLong();
   final AtomicLong reads = new AtomicLong();
@@ -81,6 +84,7 @@ final class FaultyDisk extends FileAccess {
 
   @Override
   public void forceDirectory(Path directory) throws IOException {
+    beforeSync.run();
     if (forcesNothing) {
       throw new IOException("Input/output error");
     }
@@ -137,6 +141,7 @@ final class FaultyDisk extends FileAccess {
 
     @Override
     public void force(boolean metaData) throws IOException {
+      beforeSync.run();
       if (failsNextFileSync.getAndSet(false)) {
         throw new IOException("Input/output error");
       }

@@ -69,6 +69,7 @@ final class MissingBlobsTest extends ReplicaOnDisk {
     assertThat(published.get(CHUNK.id()).log().last()).isZero();
 
     Files.write(directory.resolve("rdomain-" + CHUNK.id()).resolve(value.name()), BYTES);
+    files.tryReuse(CHUNK.id(), value);
     pull.replyTo()
         .tell(new BlobHost.Pulled(NODE, CHUNK.id(), value.name(), BlobHost.Outcome.COMPLETE));
     assertThat(replies.receiveMessage(LIMIT).reply()).isInstanceOf(Accepted.class);

@@ -6,6 +6,7 @@ import akka.actor.Address;
 import dev.ringo.rpc.Connection.Route;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class ConnectionTest {
@@ -18,8 +19,8 @@ final class ConnectionTest {
   private final EmbeddedChannel byHigh = new EmbeddedChannel();
 
   private static void assertSendsOn(Connection connection, EmbeddedChannel channel) {
-    connection.send(new Frames.Outgoing('a', new byte[1], new byte[1]));
-    connection.send(new Frames.Outgoing('b', new byte[1], new byte[1]));
+    connection.send(new Frames.Outgoing('a', new byte[1], List.of(new byte[1])));
+    connection.send(new Frames.Outgoing('b', new byte[1], List.of(new byte[1])));
     channel.runPendingTasks();
     assertThat(channel.outboundMessages()).as("one write for both frames").hasSize(1);
     channel.releaseOutbound();

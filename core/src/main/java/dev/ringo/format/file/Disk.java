@@ -19,6 +19,7 @@ public final class Disk {
   public static final String TEMP_SUFFIX = ".new";
 
   private static final int BUFFER_BYTES = 1024 * 1024;
+  private static final int SMALL_READ_BYTES = 32 * 1024;
 
   private Disk() {}
 
@@ -91,7 +92,9 @@ public final class Disk {
 
   /** Reads a range of a file; returns fewer bytes at the end of the file. */
   public static byte[] read(FileChannel channel, long offset, int length) throws IOException {
-    byte[] bytes = new byte[(int) Math.max(0, Math.min(length, channel.size() - offset))];
+    // Asking for the size is a system call, which pays only if it may save a large array.
+    long available = length <= SMALL_READ_BYTES ? length : channel.size() - offset;
+    byte[] bytes = new byte[(int) Math.max(0, Math.min(length, available))];
     ByteBuffer buffer = ByteBuffer.wrap(bytes);
     while (buffer.hasRemaining()) {
       if (channel.read(buffer, offset + buffer.position()) < 0) {

@@ -34,8 +34,6 @@ public final class BlobDownload extends GraphStage<SourceShape<ByteString>> {
   /** Four that {@link RingoClient#stream} reads ahead, one in the queue, and one being sent. */
   private static final int MAX_BLOCKS_HELD = 6;
 
-  private static final int BODY_PIECE_BYTES = 64 * 1024;
-
   private final Outlet<ByteString> out = Outlet.create("out");
   private final SourceShape<ByteString> shape = SourceShape.of(out);
   private final RingoClient client;
@@ -61,7 +59,7 @@ public final class BlobDownload extends GraphStage<SourceShape<ByteString>> {
   /** Streams a range of a value as a whole body. Fails as {@link RingoClient#stream} does. */
   public static Source<ByteString, NotUsed> of(
       GatewayContext context, Value value, ByteRange range) {
-    return new BlobDownload(context, value, range, BODY_PIECE_BYTES).source();
+    return new BlobDownload(context, value, range, StreamedReply.BODY_PIECE).source();
   }
 
   private Source<ByteString, NotUsed> source() {
@@ -139,7 +137,7 @@ public final class BlobDownload extends GraphStage<SourceShape<ByteString>> {
           Source.lazySource(() -> client.stream(value, from, end))
               .runWith(
                   Sink.<ByteString>queue().addAttributes(Attributes.inputBuffer(1, 1)),
-                  materializer());
+                  subFusingMaterializer());
       read =
           new Read(
               queue, end, charge, charge.reclaimable(() -> ifCurrent(charge, this::onReclaimed)));

@@ -28,6 +28,9 @@ public final class StreamedReply {
   /** Approximate size of a piece of a reply in bytes. */
   public static final int PIECE = 16 * 1024;
 
+  /** The size of the pieces of a body that no further stages buffer, in bytes. */
+  static final int BODY_PIECE = 64 * 1024;
+
   private final CompletableFuture<Done> ended = new CompletableFuture<>();
 
   private StreamedReply() {}
@@ -52,7 +55,7 @@ public final class StreamedReply {
       return HttpResponse.create().withEntity(HttpEntities.create(type, body.compact()));
     }
     return budget.makeRoom(held)
-        ? ofLength(type, body.size(), budget.holdDuring(pieces(body), held))
+        ? ofLength(type, body.size(), budget.holdDuring(pieces(body, BODY_PIECE), held))
         : Refusal.TOO_MANY_REPLIES.reply();
   }
 

@@ -38,8 +38,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 
 /**
- * The files of a node's large values. A file gets its final name only when it is complete, verified
- * and synced. Thread-safe.
+ * The files of a node's large values. A file gets its final name when it is complete and verified.
+ * Its name and its content are then synced at the same time, so after a crash the name proves
+ * nothing: a new entry may refer only to a file that this process has synced. Thread-safe.
  *
  * <pre>
  *   NODE/incoming/value-...                 received by this node's gateway, for replicas to pull
@@ -58,7 +59,7 @@ public final class BlobFiles {
    */
   private static final String ERASED = "erased-values";
 
-  private static final int MAX_TRACKED_DIRECTORIES = 10_000;
+  private static final int MAX_SYNCED = 16_000;
   private static final int MAX_UNCLAIMED = 1_000;
 
   /** Gives a file its final name. If this fails or returns false, the name does not exist. */
@@ -76,8 +77,8 @@ public final class BlobFiles {
   /** The spooled blobs of the puts in flight, by name. */
   private final Map<String, OpenSpool> openSpools = new ConcurrentHashMap<>();
 
-  /** Files whose directory entries may not be synced yet. */
-  private final Set<Path> unsynced = ConcurrentHashMap.newKeySet();
+  /** The files that this process has synced, least recently used first; guarded by this. */
+  private final Set<Path> synced = new LinkedHashSet<>();
 
   /** The files of recent puts that no entry has asked for, oldest first; guarded by this. */
   private final Set<Path> unclaimed = new LinkedHashSet<>();
@@ -89,9 +90,6 @@ public final class BlobFiles {
 
   /** Directories in which an entry was erased whose blob is not known. */
   private final Set<Path> toClean = ConcurrentHashMap.newKeySet();
-
-  /** Directories that this process has synced. The previous one may have left others unsynced. */
-  private final Set<Path> syncedDirectories = ConcurrentHashMap.newKeySet();
 
   public BlobFiles(Path root) {
     this(root, new FileAccess(), 0);
@@ -112,12 +110,23 @@ public final class BlobFiles {
     access.forceDirectory(root);
   }
 
-  private void sync(Path directory) throws IOException {
-    directorySyncs.sync(directory);
-    if (syncedDirectories.size() >= MAX_TRACKED_DIRECTORIES) {
-      syncedDirectories.clear();
+  private void sync(Path file, BackgroundSync.Sync content) throws IOException {
+    BackgroundSync name = BackgroundSync.start(() -> directorySyncs.sync(file.getParent()));
+    content.run();
+    name.await();
+    markSynced(file);
+  }
+
+  private synchronized void markSynced(Path file) {
+    synced.remove(file);
+    synced.add(file);
+    if (synced.size() > MAX_SYNCED) {
+      synced.remove(synced.iterator().next());
     }
-    syncedDirectories.add(directory);
+  }
+
+  private synchronized boolean forgetSynced(Path file) {
+    return synced.remove(file);
   }
 
   /** Deletes the blobs that the previous process was receiving, as their clients are gone. */
@@ -180,11 +189,13 @@ public final class BlobFiles {
     return PartFile.open(access, file, blob);
   }
 
-  /** Touches a partial file so that it is not deleted as an orphan. */
-  private synchronized void touch(Path part) throws IOException {
-    if (Files.exists(part)) {
-      Files.setLastModifiedTime(part, FileTime.from(Instant.now()));
+  /** Touches a file so that it is not deleted as an orphan. Returns whether it exists. */
+  private synchronized boolean touch(Path file) throws IOException {
+    boolean exists = Files.exists(file);
+    if (exists) {
+      Files.setLastModifiedTime(file, FileTime.from(Instant.now()));
     }
+    return exists;
   }
 
   /** Fails if this many bytes would take more of the reserve than their use may. */
@@ -215,55 +226,79 @@ public final class BlobFiles {
 
   /**
    * Gives a file its final name and returns whether that succeeded. The file counts as missing
-   * until its directory is synced.
+   * until it is synced, and is deleted if that fails.
    */
-  public boolean name(Path file, Naming naming) throws IOException {
-    boolean isNew = unsynced.add(file);
+  public boolean name(Path file, Naming naming, BackgroundSync.Sync content) throws IOException {
+    boolean wasSynced = forgetSynced(file);
     boolean isNamed = false;
     try {
       isNamed = naming.run();
     } finally {
-      if (!isNamed && isNew) {
-        unsynced.remove(file);
+      if (!isNamed && wasSynced) {
+        markSynced(file);
       }
     }
     if (!isNamed) {
       return false;
     }
     try {
-      sync(file.getParent());
+      sync(file, content);
     } catch (IOException e) {
-      // If the file cannot be deleted either, it still counts as missing.
       Files.deleteIfExists(file);
-      unsynced.remove(file);
       throw e;
     }
-    unsynced.remove(file);
     return true;
   }
 
-  /** Hard-links a synced file; returns false if that is not possible. */
-  public boolean link(Path file, Path received) throws IOException {
-    return name(file, () -> access.link(file, received));
+  /** Hard-links and syncs a verified file; returns false if links are not possible. */
+  public boolean link(Path file, Path existing) throws IOException {
+    PartFile.createDirectoryOf(file);
+    return name(file, () -> access.link(file, existing), () -> force(file));
+  }
+
+  private void force(Path file) throws IOException {
+    try (FileChannel channel = access.open(file, StandardOpenOption.WRITE)) {
+      channel.force(true);
+    }
   }
 
   /**
-   * Whether the node has the complete blob. If so, it is retained for at least another half hour.
+   * Verifies and syncs an existing file, so that the node {@link #holds} it. Returns false if it is
+   * missing, or damaged and now {@linkplain #markPartial partial}.
+   */
+  public boolean tryReuse(ChunkId chunk, BlobRef blob) throws IOException {
+    Path file = fileOf(chunk, blob.name());
+    if (!touch(file)) {
+      return false;
+    } else if (!isIntact(chunk, blob)) {
+      markPartial(chunk, blob);
+      return false;
+    }
+    try (FileChannel channel =
+        access.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      // After a failed fsync, the page cache keeps bytes that the next one would not write.
+      Disk.rewrite(channel, 0, blob.length());
+      sync(file, () -> channel.force(true));
+    }
+    return true;
+  }
+
+  /**
+   * Whether the node is known to have the complete blob on its disk. If so, it is retained for at
+   * least another half hour.
    */
   public synchronized boolean holds(ChunkId chunk, BlobRef blob) {
     Path file = fileOf(chunk, blob.name());
     unclaimed.remove(file);
-    if (unsynced.contains(file)) {
+    if (!synced.contains(file)) {
       return false;
     }
     try {
       BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
-      if (found.size() != blob.length() || unsynced.contains(file)) {
+      if (found.size() != blob.length()) {
         return false;
       }
-      if (!syncedDirectories.contains(file.getParent())) {
-        sync(file.getParent());
-      }
+      markSynced(file);
       if (found
           .lastModifiedTime()
           .toInstant()
@@ -280,7 +315,10 @@ public final class BlobFiles {
 
   /** Records that a missing blob is about to be pulled ahead of its entry. */
   public synchronized void markUnclaimed(ChunkId chunk, String name) {
-    unclaimed.add(fileOf(chunk, name));
+    // An existing file may have an entry, even if the node does not know that it is synced.
+    if (Files.notExists(fileOf(chunk, name))) {
+      unclaimed.add(fileOf(chunk, name));
+    }
     if (unclaimed.size() > MAX_UNCLAIMED) {
       unclaimed.remove(unclaimed.iterator().next());
     }

@@ -12,6 +12,7 @@ final class BlockWriter {
 
   private final FileChannel channel;
   private long unsyncedBytes;
+  private BackgroundSync writeback = BackgroundSync.NONE;
 
   BlockWriter(FileChannel channel) {
     this.channel = channel;
@@ -24,9 +25,17 @@ final class BlockWriter {
   void write(long offset, byte[] bytes) throws IOException {
     Disk.writeAll(channel, offset, ByteBuffer.wrap(bytes));
     unsyncedBytes += bytes.length;
-    if (unsyncedBytes >= SYNC_INTERVAL_BYTES) {
-      channel.force(false);
+    if (unsyncedBytes >= SYNC_INTERVAL_BYTES && writeback.hasSucceeded()) {
+      writeback = BackgroundSync.start(() -> channel.force(false));
       unsyncedBytes = 0;
     }
+  }
+
+  /**
+   * Syncs all blocks. Fails if any earlier sync did, because the kernel reports an error only once.
+   */
+  void sync() throws IOException {
+    channel.force(true);
+    writeback.await();
   }
 }

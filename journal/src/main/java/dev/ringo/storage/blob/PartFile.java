@@ -100,13 +100,21 @@ public final class PartFile implements AutoCloseable {
     missing.clear(block);
   }
 
-  /** Renames the complete file to its final name. To be called by {@link BlobFiles#name}. */
-  public boolean finish() throws IOException {
+  /** Gives the complete file its final name, and syncs it. */
+  public void finish(BlobFiles files) throws IOException {
     channel.truncate(blob.length());
-    channel.force(true);
-    channel.close();
-    Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    return true;
+    if (!isNew) {
+      // A failure after the rename deletes the file, whose old blocks may exist on no other node.
+      writer.sync();
+    }
+    files.name(
+        file,
+        () -> {
+          Files.move(
+              part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+          return true;
+        },
+        isNew ? writer::sync : () -> {});
   }
 
   /** Creates the directory of a replica that has no events yet, and syncs its parent. */

@@ -35,8 +35,9 @@ public final class UncheckedBlobs {
   }
 
   private void sync() throws IOException {
-    Disk.forceDirectory(markers);
+    BackgroundSync own = BackgroundSync.start(() -> Disk.forceDirectory(markers));
     Disk.forceDirectory(markers.toAbsolutePath().getParent());
+    own.await();
   }
 
   /** Removes a replica's chunk unless its directory now has a blob that is not needed. */

@@ -1,6 +1,7 @@
 package dev.ringo.storage.log;
 
 import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.EntryHead;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
 import dev.ringo.format.TimeSpan;
@@ -82,7 +83,10 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
 
   /** Returns the entry found under a key hash, or the placeholder of an erased entry. */
   private EntryScan entryOf(int slot, int hash) {
-    EntryScan entry = entryAt(slot);
+    return checkHash(entryAt(slot), slot, hash);
+  }
+
+  private EntryScan checkHash(EntryScan entry, int slot, int hash) {
     if (entry.frame().keyCrc() != hash && !entry.frame().has(Frame.ERASED)) {
       index.check();
       throw new DamagedEntryException(0, "entry " + (slot + 1) + " is indexed under the wrong key");
@@ -181,13 +185,20 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
       if (frames.size() == maxEntries) {
         return new Found(frames, slot + 1L);
       }
-      EntryScan scan = entryOf(slot, hash);
-      Frame frame = scan.frame();
+      EntryScan head = checkHash(headAt(slot), slot, hash);
+      Frame frame = head.frame();
       if (!frame.hasKey(selection.key())) {
         // Either another key has the same hash, or this key is damaged, and the next line fails.
         readChecked(slot, frame::key);
         continue;
       } else if (!selection.times().contains(frame.id())) {
+        continue;
+      }
+      if (bytes + EntryHead.omittedBytes(head) > maxBytes) {
+        return new Found(frames, slot + 1L);
+      }
+      EntryScan scan = frame.has(Frame.OMITTED) ? entryAt(slot) : head;
+      if (scan.frame().has(Frame.ERASED)) {
         continue;
       }
       byte[] found = readChecked(slot, scan::forReader);

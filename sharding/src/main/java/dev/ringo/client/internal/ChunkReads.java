@@ -16,6 +16,9 @@ import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.ReplicaReader;
 import dev.ringo.replica.ReplicaReader.ReadReply;
 import dev.ringo.replica.ReplicaReader.ReadStatus;
+import dev.ringo.replication.ConfirmedRead;
+import dev.ringo.replication.OwnedLog;
+import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +29,7 @@ import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Reads individual chunks. A sealed chunk is read from a closed replica, preferably the local one,
- * which needs no message; the newest chunk is read through its owner.
+ * which needs no message; the newest chunk needs its owner's commit index.
  */
 final class ChunkReads {
 
@@ -35,6 +38,7 @@ final class ChunkReads {
   private final RequestSender requests;
   private final ErasedKeys erased;
   private final Executor readers;
+  private final LocalReads ownReads;
   private final KnownChunks chunks;
   private final ChunkStates states;
   private final MinorityReads minority;
@@ -54,6 +58,7 @@ final class ChunkReads {
         local.areInMemory()
             ? Runnable::run
             : system.dispatchers().lookup(DispatcherSelector.fromConfig("ringo.store.dispatcher"));
+    this.ownReads = new LocalReads(system, readers);
   }
 
   /** Returns the number of reads so far. */
@@ -151,7 +156,7 @@ final class ChunkReads {
 
   private CompletionStage<ChunkRead> ask(
       ReadRequest request, boolean isSealed, boolean fromAnyReplica, ReplyBudget budget) {
-    if (isSealed && request.isInitialGet() && !request.allowsOversized()) {
+    if (isSealed && request.isInitialGet() && !request.isNewest() && !request.allowsOversized()) {
       return readFirstSealed(request, budget);
     } else if (isSealed || fromAnyReplica) {
       return ask(PendingChunkRead.ofReplicas(view.membership(), request, isSealed, chunks, budget));
@@ -161,25 +166,98 @@ final class ChunkReads {
 
   /** Reads the first values in a batch with other gets, and further ones from the owner. */
   private CompletionStage<ChunkRead> readFirst(ReadRequest request, ReplyBudget budget) {
+    ChunkId chunk = request.chunk();
+    CompletionStage<Optional<ChunkRead>> first =
+        ownReplica(chunk).isPresent()
+            ? readOwn(request, chunk, budget)
+            : readAtOwnersNode(request, budget);
+    return first.thenCompose(
+        answer -> {
+          if (answer.isEmpty()) {
+            return askOwner(request, budget);
+          }
+          return answer.get() instanceof ChunkRead.Values found
+                  && found.next() > 0
+                  && found.values().size() < request.maxEntries()
+                  && !request.isNewest()
+              ? askOwner(request.from(found.next(), found.upTo()), budget).thenApply(found::with)
+              : CompletableFuture.completedFuture(answer.get());
+        });
+  }
+
+  /** Returns this node's replica of a domain's chunk, if it is in sync, responsive and intact. */
+  private Optional<ReplicaId> ownReplica(ChunkId chunk) {
+    return local
+        .replicaOf(chunk)
+        .filter(
+            it -> !ownReads.isStalled() && !it.info().isTable() && it.entries().damageCount() == 0)
+        .map(PublishedReplica::replica)
+        .filter(own -> states.find(chunk).filter(it -> it.inSync().contains(own)).isPresent());
+  }
+
+  private CompletionStage<Optional<ChunkRead>> readAtOwnersNode(
+      ReadRequest request, ReplyBudget budget) {
     GetBatcher.Key batcher =
-        new GetBatcher.Key(request.domain(), request.number(), request.maxEntries());
+        new GetBatcher.Key(
+            request.domain(), request.number(), request.maxEntries(), request.isNewest());
     return requests
         .add(
             batcher,
             messenger -> new GetBatcher(batcher, messenger),
             new KeyRead<ReadReply>(request.selection().key(), budget.deadlineNanos()))
+        .thenApply(reply -> decode(request, reply));
+  }
+
+  private CompletionStage<Optional<ChunkRead>> readOwn(
+      ReadRequest request, ChunkId chunk, ReplyBudget budget) {
+    ReadIndexBatcher.Key batcher = new ReadIndexBatcher.Key(chunk);
+    return requests
+        .add(
+            batcher,
+            messenger -> new ReadIndexBatcher(batcher, messenger),
+            new KeyRead<Optional<OwnedLog>>(request.selection().key(), budget.deadlineNanos()))
         .thenCompose(
-            reply -> {
-              Optional<ChunkRead> answer = decode(request, reply);
-              if (answer.isEmpty()) {
-                return askOwner(request, budget);
-              }
-              ChunkRead.Values found = (ChunkRead.Values) answer.get();
-              return found.next() == 0 || found.values().size() >= request.maxEntries()
-                  ? CompletableFuture.completedFuture(found)
-                  : askOwner(request.from(found.next(), found.upTo()), budget)
-                      .thenApply(found::with);
-            });
+            confirmed ->
+                confirmed.isEmpty()
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : ownReads
+                        .run(
+                            () ->
+                                local
+                                    .replicaOf(chunk)
+                                    .flatMap(
+                                        own -> readUpTo(confirmed.get(), own, request, budget)))
+                        .thenApply(
+                            found -> found.flatMap(reply -> charge(request, reply, budget))));
+  }
+
+  private Optional<ReadReply> readUpTo(
+      OwnedLog log, PublishedReplica own, ReadRequest request, ReplyBudget budget) {
+    if (ConfirmedRead.ReadBasis.of(log, own.replica(), own.promised(), own.log()).isEmpty()) {
+      return Optional.empty();
+    }
+    // No message limits the size, so a single value is charged once it is found.
+    ReadRequest whole =
+        request.isNewest() || request.maxEntries() == 1
+            ? request.withMaxBytes(budget.max())
+            : request;
+    return Optional.of(
+        ReplicaReader.execute(
+            own,
+            whole
+                .toMessage(0, null)
+                .forReplica(own.replica(), log.committed(), request.number() + 1),
+            erased));
+  }
+
+  private Optional<ChunkRead> charge(ReadRequest request, ReadReply reply, ReplyBudget budget) {
+    int bytes = 0;
+    for (byte[] entry : reply.frames()) {
+      bytes += entry.length;
+    }
+    return bytes <= request.maxBytes() || budget.growTo(bytes)
+        ? decode(request, reply)
+        : Optional.of(new ChunkRead.Failed(ReplyBudget.EXHAUSTED));
   }
 
   /**
@@ -233,7 +311,8 @@ final class ChunkReads {
   }
 
   private CompletionStage<ChunkRead> askOwner(ReadRequest request, ReplyBudget budget) {
-    return ask(PendingChunkRead.ofOwner(request, chunks, budget));
+    return ask(
+        PendingChunkRead.ofOwner(request, chunks, budget).preferring(ownReplica(request.chunk())));
   }
 
   private CompletionStage<ChunkRead> ask(PendingChunkRead read) {

@@ -56,6 +56,7 @@ import dev.ringo.replica.BlobNodes;
 import dev.ringo.replica.BlobReader;
 import dev.ringo.replica.ErasedKeys;
 import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
@@ -68,6 +69,8 @@ import dev.ringo.storage.log.Selection;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -321,19 +324,39 @@ final class ClusterClient extends StatusClient implements Extension {
         .map(
             location ->
                 valueReader.stream(
-                    location.chunk(), location.value(), localHolder(location.chunk()), from, to))
+                    location.chunk(),
+                    location.value(),
+                    holders(location.chunk()),
+                    node ->
+                        local
+                            .replicaOf(location.chunk())
+                            .filter(own -> own.replica().node().equals(node))
+                            .isPresent(),
+                    from,
+                    to))
         .orElseGet(
             () ->
                 Source.single(
                     ByteString.fromArrayUnsafe(value.bytes(), (int) from, (int) (to - from))));
   }
 
-  /** Returns this node if it has a replica. */
-  private List<NodeId> localHolder(ChunkId chunk) {
-    return local
-        .replicaOf(chunk)
-        .map(replica -> List.of(replica.replica().node()))
-        .orElse(List.of());
+  /**
+   * Returns this node if it has a replica, and otherwise the reachable in-sync ones in random
+   * order.
+   */
+  private List<NodeId> holders(ChunkId chunk) {
+    Optional<PublishedReplica> own = local.replicaOf(chunk);
+    if (own.isPresent()) {
+      return List.of(own.get().replica().node());
+    }
+    List<NodeId> nodes = new ArrayList<>();
+    catalog
+        .states()
+        .find(chunk)
+        .ifPresent(state -> state.inSync().forEach(it -> nodes.add(it.node())));
+    nodes.retainAll(view.membership().reachable());
+    Collections.shuffle(nodes, ThreadLocalRandom.current());
+    return nodes;
   }
 
   @Override

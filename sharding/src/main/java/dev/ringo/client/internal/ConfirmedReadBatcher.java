@@ -63,9 +63,10 @@ abstract class ConfirmedReadBatcher<T> extends Batcher<T, KeyRead<T>> {
     return chunk;
   }
 
-  /** Returns the maximum number of values per key; empty for a table, where a key has only one. */
-  protected OptionalInt maxValues() {
-    return OptionalInt.empty();
+  /** Returns the request to the owner's node. */
+  protected OwnedReadRequest requestFor(long requestId, List<byte[]> requestedKeys) {
+    return new OwnedReadRequest(
+        chunk, requestedKeys, requestId, messenger().replyTo(), OptionalInt.empty());
   }
 
   /** Completes the reads with a confirmed reply. */
@@ -102,9 +103,7 @@ abstract class ConfirmedReadBatcher<T> extends Batcher<T, KeyRead<T>> {
       read = new ConfirmedRead();
       keys = requestedKeys;
 
-      messenger()
-          .toOwnersNode(
-              new OwnedReadRequest(chunk, keys, request, messenger().replyTo(), maxValues()));
+      messenger().toOwnersNode(requestFor(request, keys));
       requestConfirmation(others);
     }
   }

@@ -2,6 +2,7 @@ package dev.ringo.client.internal;
 
 import dev.ringo.client.Failure;
 import dev.ringo.replica.OwnedReadReply;
+import dev.ringo.replica.OwnedReadRequest;
 import dev.ringo.replica.OwnedReadRequest.OwnedEntries;
 import dev.ringo.replica.ReplicaReader.ReadReply;
 import dev.ringo.replica.ReplicaReader.ReadStatus;
@@ -17,20 +18,27 @@ import java.util.OptionalInt;
 final class GetBatcher extends ConfirmedReadBatcher<ReadReply> {
 
   /** Identifies a batcher, whose gets all have the same value limit. */
-  record Key(DomainName domain, long number, int max) {}
+  record Key(DomainName domain, long number, int max, boolean isNewest) {}
 
   private static final ReadReply NOT_CONFIRMED = ReadReply.failed(0, ReadStatus.UNAVAILABLE);
 
-  private final int max;
+  private final Key key;
 
   GetBatcher(Key key, Messenger messenger) {
     super(ChunkId.of(key.number(), key.domain()), false, messenger);
-    this.max = key.max();
+    this.key = key;
   }
 
   @Override
-  protected OptionalInt maxValues() {
-    return OptionalInt.of(max);
+  protected OwnedReadRequest requestFor(long requestId, List<byte[]> keys) {
+    return new OwnedReadRequest(
+        chunk(),
+        keys,
+        requestId,
+        messenger().replyTo(),
+        OptionalInt.of(key.max()),
+        OptionalInt.empty(),
+        key.isNewest());
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.ringo.client.ScanCursor;
 import dev.ringo.cluster.Membership;
 import dev.ringo.replica.ReplicaReader;
 import dev.ringo.replica.ReplicaReader.ReadReply;
+import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.Reply;
 import dev.ringo.storage.log.Selection;
@@ -38,6 +39,9 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
    * Whether only a closed replica may answer, because others may be missing acknowledged entries.
    */
   private final boolean requiresClosed;
+
+  /** The replica that the owner should choose, unless an attempt has failed. */
+  private Optional<ReplicaId> preferred = Optional.empty();
 
   private ReadRequest read;
   private boolean isResentImmediately;
@@ -114,6 +118,11 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
         .toList();
   }
 
+  PendingChunkRead preferring(Optional<ReplicaId> replica) {
+    preferred = replica;
+    return this;
+  }
+
   ReadRequest request() {
     return read;
   }
@@ -134,7 +143,10 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
     ReplicaReader.Read message = read.toMessage(requestId, messenger.replyTo());
     wasSentToOwner = shouldAskOwner || withoutReplica >= nodes.size();
     if (wasSentToOwner) {
-      messenger.toOwner(message);
+      preferred = preferred.filter(any -> sent == 1 || isResentImmediately);
+      isResentImmediately = false;
+      messenger.toOwner(
+          preferred.map(own -> message.forReplica(own, message.upTo(), 0)).orElse(message));
     } else {
       messenger.toReplicas(nodes.get(next++ % nodes.size()), message);
     }

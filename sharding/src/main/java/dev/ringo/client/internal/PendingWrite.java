@@ -2,16 +2,23 @@ package dev.ringo.client.internal;
 
 import dev.ringo.entity.TableWrite;
 import dev.ringo.format.Arrival;
+import dev.ringo.format.ByteArrays;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.replication.PutCondition;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
 /** An entry that a client writes, and whether a chunk may have stored it already. */
 final class PendingWrite<T> extends PendingRequest<T> {
+
+  /**
+   * A blob counts this much less than its size in a batch, so that large puts share commits, but do
+   * not overfill a chunk by much.
+   */
+  private static final int BLOB_DISCOUNT = 320;
 
   private final Function<String, T> unknown;
   private final int flags;
@@ -50,7 +57,9 @@ final class PendingWrite<T> extends PendingRequest<T> {
       long blobBytes,
       long condition,
       long deadlineNanos) {
-    super(deadlineNanos, metadata.length + Frame.OVERHEAD + key.length + value.length + blobBytes);
+    super(
+        deadlineNanos,
+        metadata.length + Frame.OVERHEAD + key.length + value.length + blobBytes / BLOB_DISCOUNT);
     this.unknown = unknown;
     this.flags = flags;
     this.metadata = metadata;
@@ -59,12 +68,9 @@ final class PendingWrite<T> extends PendingRequest<T> {
   }
 
   private void encode(EntryId id, byte[] key, byte[] value) {
-    byte[] frame = Frame.encode(id, flags, key, value);
+    byte[] header = Frame.beforeValue(id, flags, key, value.length, Frame.crcOf(value));
     second = id.seconds();
-    entry = metadata.length == 0 ? frame : Arrays.copyOf(metadata, metadata.length + frame.length);
-    if (metadata.length > 0) {
-      System.arraycopy(frame, 0, entry, metadata.length, frame.length);
-    }
+    entry = ByteArrays.concat(List.of(metadata, header, value, Frame.afterValue()));
   }
 
   /** Returns an unsent copy of a put to a domain, with a condition. */
@@ -78,7 +84,7 @@ final class PendingWrite<T> extends PendingRequest<T> {
             metadata,
             frame.key(),
             frame.value(),
-            Math.max(0, bytes() - entry.length),
+            Math.max(0, bytes() - entry.length) * BLOB_DISCOUNT,
             condition,
             deadlineNanos());
     copy.putCondition = Optional.of(read);

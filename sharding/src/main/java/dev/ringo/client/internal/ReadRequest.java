@@ -94,9 +94,13 @@ record ReadRequest(
         domain, number, selection, from, upTo, maxEntries, newMaxBytes, allowsOversized, options);
   }
 
-  /** Whether this requests the first values of a key, without a time filter. */
+  boolean isNewest() {
+    return selection.kind() == Selection.Kind.NEWEST;
+  }
+
+  /** Whether this requests the first values of a key, or its newest, without a time filter. */
   boolean isInitialGet() {
-    return selection.kind() == Selection.Kind.KEY
+    return (selection.kind() == Selection.Kind.KEY || isNewest())
         && selection.times().equals(TimeSpan.ALWAYS)
         && from <= 1
         && upTo == 0;

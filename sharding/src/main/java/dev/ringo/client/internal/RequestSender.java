@@ -111,6 +111,11 @@ public final class RequestSender implements Extension {
     return request.result();
   }
 
+  /** Returns the number of writes that wait for their batch or for its reply. */
+  long unansweredWrites() {
+    return unfinished.stream().filter(PendingWrite.class::isInstance).count();
+  }
+
   private void abort(PendingRequest<?> request) {
     unfinished.remove(request);
     request.abort(TERMINATED);

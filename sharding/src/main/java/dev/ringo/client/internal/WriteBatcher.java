@@ -2,9 +2,9 @@ package dev.ringo.client.internal;
 
 import dev.ringo.client.Failure;
 import dev.ringo.client.Failure.Reason;
+import dev.ringo.format.ByteArrays;
 import dev.ringo.format.EntryId;
 import dev.ringo.ring.DomainName;
-import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -40,14 +40,14 @@ abstract class WriteBatcher<T> extends Batcher<T, PendingWrite<T>> {
 
   @Override
   protected final void send(long requestId, List<PendingWrite<T>> writes) {
-    ByteArrayOutputStream entries = new ByteArrayOutputStream(1024);
+    List<byte[]> entries = new ArrayList<>(writes.size());
     for (PendingWrite<T> write : writes) {
       if (write.second() <= horizonSeconds && !write.isUncertain() && !write.isDone()) {
         postdate(write, horizonSeconds + 1);
       }
-      entries.writeBytes(write.entry());
+      entries.add(write.entry());
     }
-    send(requestId, writes, entries.toByteArray());
+    send(requestId, writes, ByteArrays.concat(entries));
   }
 
   /** Gives a write that is certainly not stored a new id with a later epoch second. */

@@ -6,10 +6,12 @@ import akka.actor.ExtendedActorSystem;
 import akka.serialization.ByteBufferSerializer;
 import akka.serialization.SerializerWithStringManifest;
 import dev.ringo.entity.ConditionalPutBatch;
+import dev.ringo.entity.GetReplicaNodes;
 import dev.ringo.entity.PutBatch;
 import dev.ringo.entity.PutReply;
 import dev.ringo.entity.TableWrite;
 import dev.ringo.entity.TableWritten;
+import dev.ringo.format.ByteArrays;
 import dev.ringo.format.codec.BinaryCodec;
 import dev.ringo.format.codec.References;
 import dev.ringo.format.codec.WireReader;
@@ -29,7 +31,9 @@ import dev.ringo.replica.TableWatchReply;
 import dev.ringo.replica.TableWatchRequest;
 import dev.ringo.rpc.ActorReferences;
 import dev.ringo.rpc.DataMessage;
+import dev.ringo.rpc.GatheringSerializer;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -37,7 +41,7 @@ import java.util.Map;
  * unchanged. {@link BinaryCodec} derives the format of a message from its record.
  */
 public final class DataSerializer extends SerializerWithStringManifest
-    implements ByteBufferSerializer {
+    implements ByteBufferSerializer, GatheringSerializer {
 
   /** The types of messages by their names on the wire, which are single ASCII letters. */
   static final Map<String, Class<? extends DataMessage>> TYPES =
@@ -71,6 +75,9 @@ public final class DataSerializer extends SerializerWithStringManifest
           Map.entry("o", OwnedReadRequest.class),
           Map.entry("O", OwnedReadRequest.OwnedValues.class),
           Map.entry("e", OwnedReadRequest.OwnedEntries.class),
+          Map.entry("E", OwnedReadRequest.ReadIndex.class),
+          Map.entry("g", GetReplicaNodes.class),
+          Map.entry("G", GetReplicaNodes.ReplicaNodes.class),
           Map.entry("b", BlobHost.ReadBlock.class),
           Map.entry("B", BlobHost.BlockRead.class),
           Map.entry("u", BlobHost.PushBlock.class),
@@ -114,7 +121,12 @@ public final class DataSerializer extends SerializerWithStringManifest
 
   @Override
   public byte[] toBinary(Object message) {
-    return WireWriter.encode(
+    return ByteArrays.concat(toParts(message));
+  }
+
+  @Override
+  public List<byte[]> toParts(Object message) {
+    return WireWriter.encodeInParts(
         buffer -> new WireWriter(buffer, references), out -> write(message, out), BUFFER.get());
   }
 

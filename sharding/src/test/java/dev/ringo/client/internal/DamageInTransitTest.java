@@ -19,6 +19,7 @@ import dev.ringo.format.Metadata;
 import dev.ringo.replica.NodeDirectory;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
+import dev.ringo.rpc.GatheringSerializer;
 import dev.ringo.rpc.serialization.DataSerializer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -62,7 +63,7 @@ final class DamageInTransitTest {
 
   /** Carries out the pending flip. Created by Akka. */
   public static final class FlippingSerializer extends SerializerWithStringManifest
-      implements ByteBufferSerializer {
+      implements ByteBufferSerializer, GatheringSerializer {
     private final DataSerializer real;
 
     public FlippingSerializer(ExtendedActorSystem system) {
@@ -77,6 +78,11 @@ final class DamageInTransitTest {
     @Override
     public void toBinary(Object message, ByteBuffer buffer) {
       buffer.put(toBinary(message));
+    }
+
+    @Override
+    public List<byte[]> toParts(Object message) {
+      return List.of(toBinary(message));
     }
 
     @Override

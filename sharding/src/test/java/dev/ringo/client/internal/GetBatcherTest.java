@@ -27,7 +27,7 @@ final class GetBatcherTest {
 
   private final RecordingMessenger messenger = new RecordingMessenger(Duration.ZERO);
   private final GetBatcher batcher =
-      new GetBatcher(new GetBatcher.Key(DomainName.of("d"), 0, 1), messenger);
+      new GetBatcher(new GetBatcher.Key(DomainName.of("d"), 0, 1, false), messenger);
   private final long now = System.nanoTime();
 
   private static ReplicaId replica() {

@@ -1,5 +1,6 @@
 package dev.ringo.rpc.serialization;
 
+import dev.ringo.entity.GetReplicaNodes;
 import dev.ringo.entity.PutReply;
 import dev.ringo.entity.TableWritten;
 import dev.ringo.format.IdempotencyKey;
@@ -144,7 +145,19 @@ final class ComponentOrder {
         OwnedReadRequest::request,
         OwnedReadRequest::replyTo,
         OwnedReadRequest::max,
-        OwnedReadRequest::closedBytes);
+        OwnedReadRequest::closedBytes,
+        OwnedReadRequest::isNewest);
+    pin(
+        OwnedReadRequest.ReadIndex.class,
+        OwnedReadRequest.ReadIndex::request,
+        OwnedReadRequest.ReadIndex::basis,
+        OwnedReadRequest.ReadIndex::committed);
+    pin(
+        GetReplicaNodes.ReplicaNodes.class,
+        GetReplicaNodes.ReplicaNodes::request,
+        GetReplicaNodes.ReplicaNodes::refused,
+        GetReplicaNodes.ReplicaNodes::nodes,
+        GetReplicaNodes.ReplicaNodes::chunks);
     pin(
         Protocol.Accepted.class,
         Protocol.Accepted::epoch,

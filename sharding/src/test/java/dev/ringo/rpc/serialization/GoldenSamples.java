@@ -2,6 +2,7 @@ package dev.ringo.rpc.serialization;
 
 import akka.actor.typed.ActorRef;
 import dev.ringo.entity.ConditionalPutBatch;
+import dev.ringo.entity.GetReplicaNodes;
 import dev.ringo.entity.PutBatch;
 import dev.ringo.entity.PutReply;
 import dev.ringo.entity.TableStatus;
@@ -280,7 +281,12 @@ final class GoldenSamples {
     samples.put(
         "owner-read",
         new OwnedReadRequest(
-            CHUNK, List.of(KEY), 2, ref.narrow(), OptionalInt.of(3), OptionalInt.empty()));
+            CHUNK, List.of(KEY), 2, ref.narrow(), OptionalInt.of(3), OptionalInt.empty(), true));
+    samples.put("read-index", new OwnedReadRequest.ReadIndex(2, Optional.empty(), 3));
+    samples.put("get-replica-nodes", new GetReplicaNodes(2, CHUNK, ref.narrow()));
+    samples.put(
+        "replica-nodes",
+        new GetReplicaNodes.ReplicaNodes(2, Optional.empty(), List.of(REPLICA.node()), 3));
     samples.put(
         "owner-read-reply",
         new OwnedReadRequest.OwnedEntries(

@@ -1,0 +1,45 @@
+package dev.ringo.client.internal;
+
+import dev.ringo.client.Failure;
+import dev.ringo.replica.OwnedReadReply;
+import dev.ringo.replica.OwnedReadRequest;
+import dev.ringo.replication.OwnedLog;
+import dev.ringo.ring.ChunkId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Confirms the commit index of a domain's newest chunk for all waiting gets, which then read this
+ * node's replica. Without a confirmation, the result is empty.
+ */
+final class ReadIndexBatcher extends ConfirmedReadBatcher<Optional<OwnedLog>> {
+
+  record Key(ChunkId chunk) {}
+
+  ReadIndexBatcher(Key key, Messenger messenger) {
+    super(key.chunk(), false, messenger);
+  }
+
+  @Override
+  protected OwnedReadRequest requestFor(long requestId, List<byte[]> keys) {
+    return super.requestFor(requestId, List.of());
+  }
+
+  @Override
+  protected void onConfirmed(OwnedReadReply reply) {
+    long committed = ((OwnedReadRequest.ReadIndex) reply).committed();
+    Optional<OwnedLog> log =
+        reply.basis().map(basis -> new OwnedLog(basis.epoch(), committed, basis.replicas()));
+    takeBatch().forEach(read -> complete(read, log));
+  }
+
+  @Override
+  protected void askOwner(long request, List<byte[]> keys) {
+    takeBatch().forEach(read -> complete(read, Optional.empty()));
+  }
+
+  @Override
+  protected Optional<OwnedLog> failed(KeyRead<Optional<OwnedLog>> read, Failure failure) {
+    return Optional.empty();
+  }
+}
