@@ -34,7 +34,7 @@ import java.util.function.Consumer;
  * value.
  *
  * <pre>
- *   ask the owner for the nodes ──> let each pull the value ──majority has it──> wait 1 s ──> end
+ *   ask the owner for the nodes ──> let each pull the value ──majority has it──> grace ──> end
  * </pre>
  */
 public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
@@ -61,8 +61,8 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
 
   private static final Duration TICK = Duration.ofMillis(100);
 
-  /** The wait for the remaining replicas once a majority has the value. */
-  private static final Duration GRACE = Duration.ofSeconds(1);
+  private static final Duration MAX_GRACE = Duration.ofSeconds(1);
+  private static final int GRACE_FACTOR = 3;
 
   /** Retry interval for an unresponsive owner. */
   private static final Duration OWNER_RETRY_INTERVAL = Duration.ofSeconds(1);
@@ -89,6 +89,7 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
 
   private final Set<NodeId> completeNodes = new HashSet<>();
   private final Set<NodeId> failedNodes = new HashSet<>();
+  private final long startNanos = System.nanoTime();
   private Duration backoff = TICK.dividedBy(8);
   private long retryAtNanos = System.nanoTime();
 
@@ -252,13 +253,22 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
     long failed = members.stream().filter(failedNodes::contains).count();
     if (complete > members.size() / 2) {
       boolean isDone =
-          complete + failed >= members.size() || now - noMajorityNanos > GRACE.toNanos();
+          complete + failed >= members.size()
+              || now - noMajorityNanos > graceNanos(noMajorityNanos - startNanos);
       return isDone ? finish(PutStatus.STORED) : this;
     }
     noMajorityNanos = now;
     return failed > 0 && members.size() - failed <= members.size() / 2
         ? finish(PutStatus.FULL)
         : this;
+  }
+
+  /**
+   * Returns the wait for the remaining replicas, given the time that a majority took. A slower one
+   * then delays the entry, where its owner can see that and exclude it.
+   */
+  static long graceNanos(long majorityNanos) {
+    return Math.min(MAX_GRACE.toNanos(), Math.max(TICK.toNanos(), GRACE_FACTOR * majorityNanos));
   }
 
   private Behavior<Command> finish(PutStatus status) {

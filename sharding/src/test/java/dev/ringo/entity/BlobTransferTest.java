@@ -30,6 +30,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The transfer of a value to its replicas. Probes play the owners and the replicas' nodes. */
 final class BlobTransferTest {
@@ -123,6 +125,13 @@ final class BlobTransferTest {
     answer(2, Outcome.COMPLETE);
     answer(3, Outcome.COMPLETE);
     assertThat(end.receiveMessage(LIMIT)).contains(PutStatus.STORED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, 100", "200, 600", "5000, 1000"})
+  void theWaitForASlowReplicaDependsOnTheOthers(long majorityMillis, long graceMillis) {
+    assertThat(BlobTransfer.graceNanos(majorityMillis * 1_000_000))
+        .isEqualTo(graceMillis * 1_000_000);
   }
 
   @Test

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 
 /**
  * Reads individual chunks. A sealed chunk is read from a closed replica, preferably the local one,
@@ -69,17 +70,20 @@ final class ChunkReads {
   /** Reads this node's replica, if it is closed. */
   private CompletionStage<Optional<ChunkRead>> readClosed(ReadRequest request, ReplyBudget budget) {
     ChunkId chunk = request.chunk();
-    if (local.replicaOf(chunk).isEmpty()) {
+    if (local.replicaOf(chunk).isEmpty() || ownReads.isStalled()) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    return CompletableFuture.supplyAsync(
+    Supplier<Optional<ChunkRead>> read =
         () ->
             local
                 .replicaOf(chunk)
                 .filter(
                     replica -> replica.isClosed() && System.nanoTime() - budget.deadlineNanos() < 0)
-                .flatMap(replica -> answer(replica, request)),
-        readers);
+                .flatMap(replica -> answer(replica, request));
+    // Scans and listings may take long on any disk.
+    return request.isInitialGet()
+        ? ownReads.run(read)
+        : CompletableFuture.supplyAsync(read, readers);
   }
 
   /**

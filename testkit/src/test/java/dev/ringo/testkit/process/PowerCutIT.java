@@ -106,7 +106,10 @@ final class PowerCutIT {
     List<ProcessNode> nodes = cluster.start(specs);
     cluster.awaitHealthy();
     write(nodes.get(off), "before");
-    cluster.awaitHealthy();
+    if (off > 0) {
+      // The nodes that return must be in sync.
+      cluster.awaitHealthy();
+    }
 
     nodes.forEach(ProcessNode::stop);
     nodes.forEach(ProcessNode::kill);
