@@ -108,7 +108,9 @@ final class BlobPull {
    */
   private boolean tryLinkFrom(ChunkId other) {
     try {
-      return files.isIntact(other, value) && files.link(file, files.fileOf(other, value.name()));
+      return files.isIntact(other, value)
+          && (files.holds(other, value) || files.tryReuse(other, value))
+          && files.link(file, files.fileOf(other, value.name()));
     } catch (IOException | UncheckedIOException e) {
       LOG.debug("{} of {} is not linked: {}", value, other, e.toString());
       return false;

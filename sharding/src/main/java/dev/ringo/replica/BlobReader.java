@@ -23,16 +23,7 @@ public record BlobReader(ActorSystem<?> system, BlobNodes nodes) {
   /**
    * Streams the bytes of a blob between two offsets, block by block. Fails if no node has a block.
    *
-   * @param replicas nodes with replicas of the chunk, which are asked first
-   */
-  public Source<ByteString, NotUsed> stream(
-      ChunkId chunk, BlobRef value, List<NodeId> replicas, long from, long to) {
-    return stream(chunk, value, replicas, replicas::contains, from, to);
-  }
-
-  /**
-   * Streams from nodes in a given order, and then from all others.
-   *
+   * @param first nodes that are asked before all others
    * @param hasReplica whether a node that lacks the blob has to repair it
    */
   public Source<ByteString, NotUsed> stream(

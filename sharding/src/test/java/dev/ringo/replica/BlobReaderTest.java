@@ -85,7 +85,13 @@ final class BlobReaderTest extends NodesWithBlobs {
         };
     ByteString read =
         new BlobReader(testKit.system(), nodes)
-            .stream(ChunkId.of(0, DomainName.of("d")), value, List.of(), 0, value.length())
+            .stream(
+                    ChunkId.of(0, DomainName.of("d")),
+                    value,
+                    List.of(),
+                    any -> false,
+                    0,
+                    value.length())
                 .runWith(
                     Sink.fold(ByteString.emptyByteString(), ByteString::concat), testKit.system())
                 .toCompletableFuture()

@@ -33,7 +33,7 @@ final class BlobRepairTest extends NodesWithBlobs {
   private CompletionStage<ByteString> stream(
       BlobRef value, long from, long to, NodeId... replicas) {
     return new BlobReader(testKit.system(), nodes)
-        .stream(CHUNK, value, List.of(replicas), from, to)
+        .stream(CHUNK, value, List.of(replicas), List.of(replicas)::contains, from, to)
             .runWith(Sink.fold(ByteString.emptyByteString(), ByteString::concat), testKit.system());
   }
 

@@ -7,6 +7,7 @@ import dev.ringo.catalog.ChunkStates;
 import dev.ringo.client.GetOptions;
 import dev.ringo.client.Value;
 import dev.ringo.cluster.ClusterView;
+import dev.ringo.format.ByteArrays;
 import dev.ringo.objects.search.Matches;
 import dev.ringo.replica.ErasedKeys;
 import dev.ringo.replica.KeyPage;
@@ -255,10 +256,7 @@ final class ChunkReads {
   }
 
   private Optional<ChunkRead> charge(ReadRequest request, ReadReply reply, ReplyBudget budget) {
-    int bytes = 0;
-    for (byte[] entry : reply.frames()) {
-      bytes += entry.length;
-    }
+    int bytes = ByteArrays.length(reply.frames());
     return bytes <= request.maxBytes() || budget.growTo(bytes)
         ? decode(request, reply)
         : Optional.of(new ChunkRead.Failed(ReplyBudget.EXHAUSTED));

@@ -36,7 +36,14 @@ final class LocalReads {
   /** Returns the result of a read, or empty if it fails or times out. */
   <T> CompletionStage<Optional<T>> run(Supplier<Optional<T>> read) {
     CompletableFuture<Optional<T>> running =
-        CompletableFuture.supplyAsync(read, disk).exceptionally(failure -> Optional.empty());
+        CompletableFuture.supplyAsync(read, disk)
+            .exceptionally(
+                failure -> {
+                  system
+                      .log()
+                      .warn("A read of this node's replica failed, so another is tried", failure);
+                  return Optional.empty();
+                });
     if (running.isDone()) {
       return running;
     }
