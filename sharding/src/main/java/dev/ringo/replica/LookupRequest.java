@@ -41,6 +41,11 @@ public record LookupRequest(
       return maxBytes();
     }
 
+    /** Returns the query for the caller's own node, where no message limits the result. */
+    default Query local() {
+      return this;
+    }
+
     /** Runs the search, which may block. */
     LookupReply.Result execute(IndexedDomain domain);
   }
@@ -51,6 +56,15 @@ public record LookupRequest(
     @Override
     public int maxBytes() {
       return search.maxBytes();
+    }
+
+    /** A single value is returned whatever its size, which saves a second lookup. */
+    @Override
+    public Query local() {
+      return search.mode() == ValueSearch.Mode.ALL
+          ? this
+          : new Values(
+              key, times, new ValueSearch(search.mode(), search.range(), Integer.MAX_VALUE));
     }
 
     @Override

@@ -370,7 +370,7 @@ public final class ReplicaReader {
           max,
           bytes);
     }
-    boolean keepPositions = selection.kind() == Selection.Kind.ALL;
+    boolean keepPositions = selection.isScan();
     long from = read.from();
     StoredLog.Found found;
     List<byte[]> visible;

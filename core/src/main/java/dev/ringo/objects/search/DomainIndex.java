@@ -34,7 +34,7 @@ public record DomainIndex(Transport transport) {
   public static final class EntryGoneException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    EntryGoneException() {
+    public EntryGoneException() {
       super("an entry of the key was removed while it was read: try again");
     }
   }

@@ -20,6 +20,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 import java.util.function.UnaryOperator;
 
 /**
@@ -35,6 +36,9 @@ public final class Uploads {
 
   /** A part that waits for the disk also stands for one that backs up in its connection. */
   private static final long QUEUED_COPIES = 2;
+
+  /** Hashing a larger body takes long enough to delay the other connections of its thread. */
+  private static final int MAX_BYTES_ON_EVENT_LOOP = 32 * 1024;
 
   /** A complete body, in memory or in a file. */
   public record Upload(byte[] bytes, Optional<SpooledBlob> file) {}
@@ -146,6 +150,7 @@ public final class Uploads {
       StreamedBody parts, Coding coding, ValueLimits limits, IncomingBody body, Store store) {
     long max = coding.length().orElse(limits.max());
     boolean mayBeBlob = max > limits.inline();
+    Executor hashing = max > MAX_BYTES_ON_EVENT_LOOP ? ForkJoinPool.commonPool() : Runnable::run;
     Flow<ByteString, ByteString, NotUsed> consume =
         Flow.<ByteString>create().takeWhile(part -> body.add(coding.decoder().apply(part)));
     return parts
@@ -156,7 +161,7 @@ public final class Uploads {
             (done, failure) ->
                 body.finish(
                     failure == null ? parts.readError() : Optional.of(parts.failure()), store),
-            mayBeBlob ? disk : Runnable::run)
+            mayBeBlob ? disk : hashing)
         .thenCompose(answer -> answer);
   }
 

@@ -4,7 +4,6 @@ import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryHead;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
-import dev.ringo.format.TimeSpan;
 import dev.ringo.objects.search.EntrySummary;
 import dev.ringo.objects.search.IndexedEntry;
 import dev.ringo.objects.search.Positions;
@@ -31,6 +30,9 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
 
   /** Bytes to read ahead for a single entry, or for a key: most entries are small. */
   static final int ONE_ENTRY = 4096;
+
+  /** Bytes to read ahead for heads, between which there may be large values. */
+  static final int SOME_HEADS = 4 * ONE_ENTRY;
 
   /** The offset of an entry that is too damaged to locate. */
   static final long LOST = -1;
@@ -138,7 +140,10 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
   IntStream indexesOf(byte[] key, int entries) {
     int hash = Frame.crcOf(key);
     return slotsOf(hash, entries - 1)
-        .filter(slot -> Arrays.equals(key, readChecked(slot, entryOf(slot, hash).frame()::key)))
+        .filter(
+            slot ->
+                Arrays.equals(
+                    key, readChecked(slot, checkHash(headAt(slot), slot, hash).frame()::key)))
         .map(slot -> slot + 1);
   }
 
@@ -215,7 +220,7 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
    * Returns an item for each index from {@code from} on, see {@link Selection.Kind#ALL}: as many as
    * fit, maybe none. Ends before a damaged entry, and fails if the first one is damaged.
    */
-  Found all(TimeSpan times, long from, long upTo, int maxEntries, int maxBytes) {
+  Found all(Selection selection, long from, long upTo, int maxEntries, int maxBytes) {
     List<byte[]> items = new ArrayList<>();
     long bytes = 0;
     long skippedBytes = 0;
@@ -228,8 +233,9 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
       }
       try {
         int slot = (int) next - 1;
-        EntryScan entry = entryAt(slot);
-        boolean isSelected = !entry.frame().has(Frame.SKIP) && times.contains(entry.frame().id());
+        EntryScan entry = selection.kind() == Selection.Kind.HEADS ? headAt(slot) : entryAt(slot);
+        boolean isSelected =
+            !entry.frame().has(Frame.SKIP) && selection.times().contains(entry.frame().id());
         byte[] item = isSelected ? readChecked(slot, entry::forReader) : NOTHING;
         bytes += item.length;
         if (bytes > maxBytes) {

@@ -53,7 +53,11 @@ public record Selection(
 
     /** One frame with the {@link Matches} of the first searches. */
     @CodecTag(4)
-    SEARCHES
+    SEARCHES,
+
+    /** Like {@link #ALL}, but only the {@link dev.ringo.format.EntryHead} of each entry. */
+    @CodecTag(5)
+    HEADS
   }
 
   private static final byte[] NOTHING = {};
@@ -71,6 +75,15 @@ public record Selection(
 
   public static Selection all(TimeSpan times) {
     return new Selection(Kind.ALL, NOTHING, NOTHING, times);
+  }
+
+  public static Selection heads(TimeSpan times) {
+    return new Selection(Kind.HEADS, NOTHING, NOTHING, times);
+  }
+
+  /** Whether the reply has an item for each index. */
+  public boolean isScan() {
+    return kind == Kind.ALL || kind == Kind.HEADS;
   }
 
   public static Selection ofKey(byte[] key, TimeSpan times) {

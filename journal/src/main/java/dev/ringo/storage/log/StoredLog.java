@@ -369,13 +369,14 @@ public final class StoredLog implements LocalLog {
     boolean isLimited = !times.equals(TimeSpan.ALWAYS) && !damage.hasGapIn(from, upTo);
     long first = isLimited ? Math.max(from, firstSince(times.since())) : from;
     long last = isLimited ? Math.min(upTo, index.endBefore(times.until())) : upTo;
-    if (selection.kind() != Selection.Kind.ALL) {
+    if (!selection.isScan()) {
       checkKeysAreKnown();
       return scan(LogScan.ONE_ENTRY).ofKey(selection, first, last, maxEntries, maxBytes);
     }
     return from < first && first <= last
         ? new Found(List.of(), first)
-        : scan(MAX_READ_BYTES).all(times, first, last, maxEntries, maxBytes);
+        : scan(selection.kind() == Selection.Kind.HEADS ? LogScan.SOME_HEADS : MAX_READ_BYTES)
+            .all(selection, first, last, maxEntries, maxBytes);
   }
 
   /**

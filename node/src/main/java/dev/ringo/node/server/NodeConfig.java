@@ -30,7 +30,12 @@ public final class NodeConfig {
 
   /** System properties that look like settings but are none. */
   private static final List<String> IGNORED_PROPERTIES =
-      List.of("ringo.node.archive", "ringo.node.jvm", "ringo.log.tag", "ringo.test");
+      List.of(
+          "ringo.node.archive",
+          "ringo.node.directives",
+          "ringo.node.jvm",
+          "ringo.log.tag",
+          "ringo.test");
 
   private static final String ROLES = "akka.cluster.roles";
   private static final String BIND = "akka.remote.artery.bind.";

@@ -130,7 +130,7 @@ sealed interface ChunkRead {
     long upTo = read.from() - 1;
     return switch (read.selection().kind()) {
       case KEY, NEWEST -> new Values(List.of(), 0, upTo, chunks, false);
-      case ALL -> new Expired();
+      case ALL, HEADS -> new Expired();
       case SEARCHES -> Searched.nothing(read.selection().searches(), chunks, false);
       case KEYS -> new Keys(new KeyPage(List.of(), false), chunks, false);
     };
@@ -140,7 +140,7 @@ sealed interface ChunkRead {
   static ChunkRead unknown(ReadRequest read, long chunks) {
     return switch (read.selection().kind()) {
       case KEY, NEWEST -> new Values(List.of(), 0, 0, chunks, true);
-      case ALL -> new Scanned(List.of(), 0, 0, chunks, true);
+      case ALL, HEADS -> new Scanned(List.of(), 0, 0, chunks, true);
       case SEARCHES -> Searched.nothing(read.selection().searches(), chunks, true);
       case KEYS -> new Keys(new KeyPage(List.of(), false), chunks, true);
     };
@@ -160,7 +160,7 @@ sealed interface ChunkRead {
       return Optional.of(
           switch (read.selection().kind()) {
             case KEY, NEWEST -> decodeValues(read, reply, mayBeIncomplete, isErased);
-            case ALL -> decodeEntries(read, reply, mayBeIncomplete, isErased);
+            case ALL, HEADS -> decodeEntries(read, reply, mayBeIncomplete, isErased);
             case SEARCHES ->
                 new Searched(
                     matchesOf(read, reply.frames(), isErased), reply.chunks(), mayBeIncomplete);

@@ -652,7 +652,7 @@ final class ClusterClient extends StatusClient implements Extension {
                     internalName,
                     options,
                     ScanFailed::new,
-                    () -> page(internalName, scan, max, options, true))
+                    () -> page(internalName, scan, max, options, false))
                 .thenCompose(
                     raw ->
                         options.isRaw()
@@ -669,7 +669,9 @@ final class ClusterClient extends StatusClient implements Extension {
   }
 
   CompletionStage<ScanResult> page(
-      DomainName domain, Scan scan, int max, GetOptions options, boolean isRecorded) {
+      DomainName domain, Scan scan, int max, GetOptions options, boolean isForCompaction) {
+    Selection selection =
+        isForCompaction ? Selection.heads(options.times()) : Selection.all(options.times());
     return read(
         requests
             .checkRead()
@@ -680,10 +682,10 @@ final class ClusterClient extends StatusClient implements Extension {
         ScanFailed::new,
         budget ->
             scans
-                .page(domain, scan, max, options, budget)
+                .page(domain, scan, selection, max, options, budget)
                 .whenComplete(
                     (page, failure) -> {
-                      if (isRecorded && catalog.policy(domain).marksBucket()) {
+                      if (!isForCompaction && catalog.policy(domain).marksBucket()) {
                         RecentScans.get(system).onPage(domain, scan, page);
                       }
                     }),

@@ -159,7 +159,7 @@ final class NodeLookups {
     if (self.filter(node::equals).isPresent()) {
       CompletableFuture<Answer> answer =
           LookupServer.get(system)
-              .execute(domain, List.of(query))
+              .execute(domain, List.of(query.local()))
               .thenApply(answers -> new Answer(answers.coverage(), answers.results().get(0)))
               .toCompletableFuture();
       unlessDone(

@@ -17,9 +17,12 @@ import dev.ringo.client.Value;
 import dev.ringo.client.ValueResult;
 import dev.ringo.client.ValuesResult;
 import dev.ringo.format.Digests;
+import dev.ringo.format.EntryHead;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
+import dev.ringo.format.TimeSpan;
 import dev.ringo.format.file.MetadataCodec;
+import dev.ringo.lookup.ChunkRange;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.EntryKind;
@@ -41,6 +44,7 @@ import dev.ringo.replica.KeyPage;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.DomainName;
+import dev.ringo.storage.log.Selection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -368,6 +372,31 @@ public final class ObjectLog {
 
   /** Reads the values of a key's versions; see {@link DomainIndex#withValues}. */
   CompletionStage<List<Value>> values(
+      DomainName domain, byte[] key, List<DomainIndex.Described> versions) {
+    return versions.size() == 1 && EntryHead.omittedBytes(versions.get(0).head().scan()) > 0
+        ? valueAt(domain, key, versions.get(0).head())
+        : searchValues(domain, key, versions);
+  }
+
+  /** Reads by position, which any replica can do. Only one searches an open chunk. */
+  private CompletionStage<List<Value>> valueAt(DomainName domain, byte[] key, Match head) {
+    long index = Positions.indexOf(head.position());
+    ChunkRange entry = new ChunkRange(head.chunk(), head.chunk(), index, index, 0);
+    ReadRequest template =
+        new ReadRequest(
+            domain, 0, Selection.ofKey(key, TimeSpan.ALWAYS), 1, 0, 1, 0, true, options);
+    return page(() -> client.next(template, List.of(entry), Optional.empty()))
+        .thenApply(
+            found -> {
+              if (found.values().stream()
+                  .noneMatch(it -> it.entry().value() == head.summary().id())) {
+                throw new DomainIndex.EntryGoneException();
+              }
+              return found.values();
+            });
+  }
+
+  private CompletionStage<List<Value>> searchValues(
       DomainName domain, byte[] key, List<DomainIndex.Described> versions) {
     return index(domain)
         .withValues(key, versions.stream().map(DomainIndex.Described::head).toList())

@@ -9,7 +9,6 @@ import dev.ringo.replica.ReplicaReader.ReadReply;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.Reply;
-import dev.ringo.storage.log.Selection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +32,7 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
   private final ReplyBudget budget;
 
   /** The nodes whose replicas may answer; none if only the owner may. */
-  private final List<NodeId> nodes;
+  private List<NodeId> nodes;
 
   /**
    * Whether only a closed replica may answer, because others may be missing acknowledged entries.
@@ -136,6 +135,8 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
     messenger = sender;
     if (!isAnswered) {
       withoutReplica = 0;
+      // A node that was removed meanwhile would keep every round from ending.
+      nodes = nodes.stream().filter(sender.membership().ring().nodes()::contains).toList();
     }
     isAnswered = false;
     sent++;
@@ -239,7 +240,7 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
     if (isUnsorted) {
       return new ChunkRead.Failed(UNSORTED);
     }
-    if (isDamaged && read.selection().kind() == Selection.Kind.ALL) {
+    if (isDamaged && read.selection().isScan()) {
       ScanCursor position = new ScanCursor(read.number(), read.from());
       ScanCursor resumeAt = new ScanCursor(read.number(), read.from() + 1);
       return new ChunkRead.Failed(

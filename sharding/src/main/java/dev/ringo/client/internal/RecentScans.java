@@ -56,10 +56,13 @@ public final class RecentScans implements Extension {
     return lease;
   }
 
-  /** Reads a page of raw entries for compaction itself, which must not wait for its own scans. */
-  public CompletionStage<ScanResult> unrecordedPage(
+  /**
+   * Reads a page of raw entries for compaction itself, which must not wait for its own scans.
+   * Inline values above 4 KiB have only their metadata: their bytes and lengths are meaningless.
+   */
+  public CompletionStage<ScanResult> unrecordedHeads(
       DomainName bucket, Scan scan, int max, GetOptions options) {
-    return ClusterClient.get(system).page(bucket, scan, max, options, false);
+    return ClusterClient.get(system).page(bucket, scan, max, options, true);
   }
 
   void onPage(DomainName bucket, Scan scan, ScanResult result) {

@@ -38,16 +38,21 @@ import java.util.function.Supplier;
 record Scans(KnownChunks chunks, ChunkReads reads, ClusterView view, ChunkStates states) {
 
   private record ScanContext(
-      DomainName domain, Scan scan, int max, GetOptions options, ReplyBudget budget) {
+      DomainName domain,
+      Scan scan,
+      Selection selection,
+      int max,
+      GetOptions options,
+      ReplyBudget budget) {
 
     ReadRequest of(long chunk, long from, long upTo) {
-      Selection selection = Selection.all(options.times());
+
       return new ReadRequest(
           domain, chunk, selection, from, upTo, max, LocalLog.MAX_READ_BYTES, true, options);
     }
 
     ScanContext with(Scan other) {
-      return new ScanContext(domain, other, max, options, budget);
+      return new ScanContext(domain, other, selection, max, options, budget);
     }
 
     Page page(List<ScanResult.Entry> entries, ScanCursor next, Optional<ScanCursor> scanEnd) {
@@ -61,8 +66,13 @@ record Scans(KnownChunks chunks, ChunkReads reads, ClusterView view, ChunkStates
 
   /** Returns the next page, with at most {@code max} entries. */
   CompletionStage<ScanResult> page(
-      DomainName domain, Scan scan, int max, GetOptions options, ReplyBudget budget) {
-    ScanContext context = new ScanContext(domain, scan, max, options, budget);
+      DomainName domain,
+      Scan scan,
+      Selection selection,
+      int max,
+      GetOptions options,
+      ReplyBudget budget) {
+    ScanContext context = new ScanContext(domain, scan, selection, max, options, budget);
     return scan.end()
         .map(end -> seekAndRead(context, end))
         .orElseGet(() -> readToEndOf(context, chunks.of(domain) - 1));

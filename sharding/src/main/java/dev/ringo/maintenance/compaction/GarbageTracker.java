@@ -88,7 +88,7 @@ record GarbageTracker(
     return (ScanResult.Page)
         FailedResult.orThrow(
             ReplicaActors.await(
-                scans.unrecordedPage(histories.bucket(), scan, max, KeyHistories.OPTIONS)));
+                scans.unrecordedHeads(histories.bucket(), scan, max, KeyHistories.OPTIONS)));
   }
 
   private boolean isLocal(long chunk) {

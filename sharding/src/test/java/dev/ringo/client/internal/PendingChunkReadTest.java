@@ -79,6 +79,33 @@ final class PendingChunkReadTest {
   }
 
   @Test
+  void aPartialReadStopsWaitingForANodeThatIsRemovedMeanwhile() {
+    GetOptions options = GetOptions.within(Duration.ofSeconds(1)).allowingPartial();
+    ReadRequest read =
+        new ReadRequest(DomainName.of("D"), 0, Selection.ALL, 1, 9, 10, 1_000, false, options);
+    KnownChunks chunks =
+        new KnownChunks(
+            domain -> Optional.empty(), domain -> RetentionPolicy.NONE, (chunk, entry) -> false);
+    ReplyBudget budget = new ReplyBudget(new AtomicLong(), 0, 0, Duration.ZERO);
+    NodeId running = NodeId.random();
+    NodeId removed = NodeId.random();
+    Membership before = new RecordingMessenger(Duration.ZERO, running, removed).membership();
+    PendingChunkRead pending = PendingChunkRead.ofReplicas(before, read, true, chunks, budget);
+    RecordingMessenger messenger = new RecordingMessenger(Duration.ZERO, running);
+    messenger.isOffline = true;
+
+    Optional<ChunkRead> outcome = Optional.empty();
+    for (int request = 1; request < 50 && outcome.isEmpty(); request++) {
+      pending.send(request, messenger);
+      if (!messenger.nodes.remove(removed)) {
+        outcome = pending.outcomeOf(ReadReply.failed(request, ReadStatus.NO_REPLICA));
+      }
+    }
+
+    assertThat(outcome).contains(ChunkRead.unknown(read, 1));
+  }
+
+  @Test
   void aChunkWithoutReplicasMayBeDeletedOrExpired() {
     GetOptions options = GetOptions.within(Duration.ofSeconds(1));
     DomainName name = DomainName.of("D");

@@ -248,7 +248,8 @@ final class GoldenSamples {
             Selection.Kind.ALL,
             Selection.Kind.KEYS,
             Selection.Kind.NEWEST,
-            Selection.Kind.SEARCHES),
+            Selection.Kind.SEARCHES,
+            Selection.Kind.HEADS),
         kind ->
             new ReplicaReader.Read(
                 Optional.of(REPLICA),

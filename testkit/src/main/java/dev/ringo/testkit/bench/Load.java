@@ -18,11 +18,12 @@ import java.util.concurrent.Phaser;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** A closed-loop load generator: keeps a constant number of puts or gets in flight. */
+/** A load generator that keeps a constant number of puts or gets in flight, or a constant rate. */
 final class Load {
 
   private static final long SEED = 42;
@@ -37,13 +38,39 @@ final class Load {
   /** The threads that send requests. Clients that do not block share two of them. */
   private final Executor executor;
 
+  /** Waits until the next request is due, and returns that time in nanoseconds. */
+  private final LongSupplier schedule;
+
   Load(Peer peer, int valueSize) {
+    this(peer, valueSize, System::nanoTime);
+  }
+
+  private Load(Peer peer, int valueSize, LongSupplier schedule) {
+    this.schedule = schedule;
     this.peer = peer;
     this.value = valueOf(valueSize);
     this.executor =
         peer.isBlocking()
             ? Executors.newCachedThreadPool()
             : new ForkJoinPool(2, ForkJoinPool.defaultForkJoinWorkerThreadFactory, null, true);
+  }
+
+  /**
+   * Returns a load of a number of requests per second, from now on. A latency includes the time for
+   * which its request was overdue, so a stall cannot hide the requests that it delays.
+   */
+  Load atRate(double perSecond) {
+    AtomicLong next = new AtomicLong(System.nanoTime());
+    return new Load(
+        peer,
+        value.length,
+        () -> {
+          long due = next.getAndAdd((long) (1e9 / perSecond));
+          while (due - System.nanoTime() > 0) {
+            LockSupport.parkNanos(due - System.nanoTime());
+          }
+          return due;
+        });
   }
 
   static byte[] valueOf(int size) {
@@ -158,7 +185,7 @@ final class Load {
           @Override
           public void run() {
             while (!isOver.getAsBoolean()) {
-              long startNanos = System.nanoTime();
+              long startNanos = schedule.getAsLong();
               CompletionStage<?> measured =
                   request.get().handle((done, error) -> measurement.add(startNanos, error));
               if (!measured.toCompletableFuture().isDone()) {

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -22,7 +23,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "rebalance",
     description =
-        "Starts three nodes on disk, adds one, and compares latency before, during and after the moves.")
+        "Starts three nodes on disk, adds one, and compares latency before, during and after the moves, at half of the peak load.")
 final class RebalanceBench implements Runnable {
 
   private static final int VALUE_BYTES = 1_000;
@@ -44,7 +45,7 @@ final class RebalanceBench implements Runnable {
       names = "--connections",
       paramLabel = "N",
       description = "Concurrent puts, and as many gets (${DEFAULT-VALUE}).")
-  private int connections = 2;
+  private int connections = 16;
 
   @Option(
       names = "--seconds",
@@ -83,7 +84,16 @@ final class RebalanceBench implements Runnable {
 
   private void compare(ProcessHarness cluster, NodeSpec spec, Load load) {
     load.preload(KEYS, connections);
-    Phase before = steady(load, Duration.ofSeconds(seconds));
+    Phase peak = steady(Duration.ofSeconds(seconds), phase -> start(load, load, phase));
+    System.out.printf(
+        Locale.ROOT,
+        "peak: %,.0f puts/s and %,.0f gets/s%n",
+        peak.puts().rate(),
+        peak.gets().rate());
+    Function<Phase, CompletableFuture<Void>> halfLoad =
+        phase ->
+            start(load.atRate(peak.puts().rate() / 2), load.atRate(peak.gets().rate() / 2), phase);
+    Phase before = steady(Duration.ZERO, halfLoad);
     ProcessNode first = cluster.nodes().get(0);
     cluster.start(spec);
     JsonNode planned = awaitPlan(first);
@@ -97,7 +107,7 @@ final class RebalanceBench implements Runnable {
                     .anyMatch(count -> health.path(count).asLong() < planned.path(count).asLong()));
     long startNanos = System.nanoTime();
     Phase during = new Phase(Measurement.untimed(), Measurement.untimed());
-    CompletableFuture<Void> running = start(load, during);
+    CompletableFuture<Void> running = halfLoad.apply(during);
     try {
       awaitHealth(
           first,
@@ -114,22 +124,22 @@ final class RebalanceBench implements Runnable {
         "at least %d replicas moved in %.0f s%n",
         replicas,
         (System.nanoTime() - startNanos) / 1e9);
-    Phase after = steady(load, Duration.ZERO);
+    Phase after = steady(Duration.ZERO, halfLoad);
     report("put", before.puts(), during.puts(), after.puts());
     report("get", before.gets(), during.gets(), after.gets());
   }
 
-  private Phase steady(Load load, Duration warmUp) {
+  private Phase steady(Duration warmUp, Function<Phase, CompletableFuture<Void>> load) {
     Duration length = Duration.ofSeconds(seconds);
     Phase phase = new Phase(new Measurement(warmUp, length), new Measurement(warmUp, length));
-    start(load, phase).join();
+    load.apply(phase).join();
     return phase;
   }
 
-  private CompletableFuture<Void> start(Load load, Phase phase) {
+  private CompletableFuture<Void> start(Load writers, Load readers, Phase phase) {
     return CompletableFuture.allOf(
-        inThread(() -> load.puts(Load.newKeys(), connections, phase.puts())),
-        inThread(() -> load.gets(Load.randomKeys(KEYS), connections, phase.gets())));
+        inThread(() -> writers.puts(Load.newKeys(), connections, phase.puts())),
+        inThread(() -> readers.gets(Load.randomKeys(KEYS), connections, phase.gets())));
   }
 
   private static CompletableFuture<Void> inThread(Runnable task) {

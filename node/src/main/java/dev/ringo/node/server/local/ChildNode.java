@@ -36,6 +36,8 @@ public record ChildNode(String address, Process process) {
         .flatMap(given -> Stream.of(Objects.toString(given, "").split("\\s+")))
         .filter(word -> !word.isEmpty())
         .forEach(args::add);
+    Stream.ofNullable(System.getProperty("ringo.node.directives"))
+        .forEach(file -> args.add("-XX:CompilerDirectivesFile=" + file));
     args.addAll(List.of(options));
     args.addAll(List.of("-cp", System.getProperty("java.class.path"), PROGRAM));
     args.addAll(arguments);
