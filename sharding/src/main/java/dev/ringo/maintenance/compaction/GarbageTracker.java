@@ -11,6 +11,8 @@ import dev.ringo.maintenance.erasure.ReplicaActors;
 import dev.ringo.objects.CompactionRule;
 import dev.ringo.objects.DeadEntries;
 import dev.ringo.objects.ObjectEntry;
+import dev.ringo.objects.search.AscendingKeys;
+import dev.ringo.objects.search.IndexSearch;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.PublishedReplica;
 import dev.ringo.replica.SealedKeyIndex;
@@ -19,7 +21,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,7 +49,7 @@ record GarbageTracker(
 
   /** Accounts for a bounded part of the log, and returns whether more follows. */
   boolean advance() {
-    Map<byte[], FirstChange> changes = new TreeMap<>(Arrays::compare);
+    Map<byte[], FirstChange> changes = new TreeMap<>(Arrays::compareUnsigned);
     Map<Long, Long> garbage = new HashMap<>();
     ScanCursor next = ledger.cursor();
     Optional<Scan> scan = Optional.of(Scan.of(next));
@@ -106,11 +107,13 @@ record GarbageTracker(
               .filter(replica -> !view.chunks().get(Math.toIntExact(replica.info().number())))
               .limit(MAX_UNINDEXED)
               .toList();
+      IndexSearch.Index index = view.search(chunk -> true, (chunk, entry) -> false);
+      AscendingKeys indexed = new AscendingKeys(key -> index.from(key, 0));
       return changes.keySet().stream()
           .filter(
               key ->
                   unindexed.size() == MAX_UNINDEXED
-                      || countUpToTwo(key, view, unindexed)
+                      || indexed.count(key, 2) + countUpToTwo(key, unindexed)
                           > (isLocal(changes.get(key).chunk()) ? 1 : 0))
           .toList();
     } catch (DamagedEntryException e) {
@@ -118,17 +121,11 @@ record GarbageTracker(
     }
   }
 
-  private static long countUpToTwo(
-      byte[] key, SealedKeyIndex.View view, List<PublishedReplica> unindexed) {
-    long count =
-        unindexed.stream()
-            .flatMapToInt(it -> it.stored().indexesOf(key, it.log().last()))
-            .limit(2)
-            .count();
-    for (Iterator<?> hits = view.find(key, 0, 1); count < 2 && hits.hasNext(); hits.next()) {
-      count++;
-    }
-    return count;
+  private static long countUpToTwo(byte[] key, List<PublishedReplica> unindexed) {
+    return unindexed.stream()
+        .flatMapToInt(it -> it.stored().indexesOf(key, it.log().last()))
+        .limit(2)
+        .count();
   }
 
   /** Adds the garbage of a key, by chunk, that was not dead before one of its entries. */

@@ -6,11 +6,16 @@ import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.CreateOptions;
+import dev.ringo.client.GetOptions;
 import dev.ringo.client.PutOptions;
 import dev.ringo.client.PutResult;
+import dev.ringo.client.Scan;
+import dev.ringo.client.ScanCursor;
+import dev.ringo.client.ScanResult;
 import dev.ringo.client.ValueResult;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.EventReader;
+import dev.ringo.objects.VersionId;
 import dev.ringo.replica.NodeDirectory;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -22,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
@@ -30,6 +36,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -104,6 +111,45 @@ final class DiskWorkTest {
     }
   }
 
+  @Test
+  void aNodeReadsAVersionFromItsOwnReplica() throws Exception {
+    int size = 200_000;
+    DomainName domain = withValue("version", size);
+    VersionId id = new VersionId(((PutResult.Stored) await(put(domain, size))).entry());
+    for (int node = 0; node < NODES.size(); node++) {
+      ObjectLog log = ObjectLog.of(cluster.system(node + 1), AWAIT_TIMEOUT);
+      assertThat(
+              bytesReadByNode(
+                      domain,
+                      () ->
+                          log.version(domain, KEY, id)
+                              .thenAccept(
+                                  found ->
+                                      assertThat(found.orElseThrow().value().bytes())
+                                          .hasSize(size)))
+                  .get(node))
+          .isGreaterThan(GETS * (long) size * 2 / 3);
+    }
+  }
+
+  @Test
+  void followingALogForGarbageSkipsItsValues() throws Exception {
+    int size = 200_000;
+    DomainName domain = withValue("garbage", size);
+    RecentScans scans = RecentScans.get(cluster.system(1));
+    GetOptions options = GetOptions.within(AWAIT_TIMEOUT).raw();
+
+    assertThat(
+            bytesReadByNode(
+                domain,
+                () ->
+                    scans
+                        .unrecordedHeads(domain, Scan.of(ScanCursor.START), 10, options)
+                        .thenAccept(
+                            page -> assertThat(((ScanResult.Page) page).entries()).hasSize(1))))
+        .allMatch(bytes -> bytes < GETS * (long) size / 2);
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {200_000, 600_000})
   void aMemberWithoutAReplicaReadsFromAll(int size) throws Exception {
@@ -142,14 +188,26 @@ final class DiskWorkTest {
 
   private static List<Long> bytesReadByNode(int member, DomainName domain, int size)
       throws Exception {
+    return bytesReadByNode(
+        domain,
+        () ->
+            cluster
+                .client(member)
+                .domain(domain)
+                .getLatest(KEY)
+                .thenAccept(
+                    found ->
+                        assertThat(((ValueResult.Found<byte[]>) found).value()).hasSize(size)));
+  }
+
+  private static List<Long> bytesReadByNode(DomainName domain, Supplier<CompletionStage<?>> read)
+      throws Exception {
     Path dump = root.resolve("reads.jfr");
     try (Recording recording = new Recording()) {
       recording.enable("jdk.FileRead").withoutThreshold().withoutStackTrace();
       recording.start();
       for (int i = 0; i < GETS; i++) {
-        var found =
-            (ValueResult.Found<byte[]>) await(cluster.client(member).domain(domain).getLatest(KEY));
-        assertThat(found.value()).hasSize(size);
+        await(read.get());
       }
       recording.dump(dump);
     }

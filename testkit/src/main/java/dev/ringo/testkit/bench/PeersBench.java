@@ -153,14 +153,18 @@ final class PeersBench implements Callable<Integer> {
       report("cold put", load.shape(), List.of(load.puts(cold)));
       report("cold get", load.shape(), List.of(load.gets(cold)));
     }
+    Duration half = Duration.ofSeconds(warmUp).dividedBy(2);
     for (ObjectLoad load : loads) {
-      report("put", load.shape(), warm(load::puts));
-      report("get", load.shape(), warm(load::gets));
+      var unused = List.of(load.puts(half), load.gets(half));
+    }
+    for (ObjectLoad load : loads) {
+      report("put", load.shape(), repeat(load::puts));
+      report("get", load.shape(), repeat(load::gets));
     }
   }
 
-  private List<Measurement> warm(Function<Duration, Measurement> run) {
-    var unused = run.apply(Duration.ofSeconds(warmUp).dividedBy(2));
+  private List<Measurement> repeat(Function<Duration, Measurement> run) {
+
     return Stream.generate(() -> run.apply(Duration.ofSeconds(seconds))).limit(runs).toList();
   }
 

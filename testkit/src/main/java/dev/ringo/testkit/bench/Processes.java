@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The options and the child processes of a benchmark. */
@@ -68,10 +69,16 @@ final class Processes {
     return logs;
   }
 
+  /**
+   * Returns a node with the compiler options of {@code ringo start}, which the launcher provides.
+   */
   NodeSpec node() {
+    Stream<String> compiler =
+        Stream.ofNullable(System.getProperty("ringo.node.jvm"))
+            .flatMap(options -> Stream.of(options.split(" ")));
     NodeSpec node =
         NodeSpec.DEFAULT
-            .withJvmOptions(jvmOptions().toArray(String[]::new))
+            .withJvmOptions(Stream.concat(compiler, jvmOptions().stream()).toArray(String[]::new))
             .withSettings(settings.toArray(String[]::new));
     if (fsyncDelay < 0) {
       throw CommandFailure.usage("--fsync-delay must be 0 or more");
