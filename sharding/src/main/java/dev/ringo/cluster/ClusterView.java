@@ -87,6 +87,12 @@ public final class ClusterView implements Extension {
   /** The time when a new node was last seen. */
   private volatile long joinedNanos = System.nanoTime();
 
+  /**
+   * For each unanswered request to another node: a signal that ends it, and the UID of that
+   * process.
+   */
+  private final Map<CompletableFuture<?>, Long> pendingAsks = new ConcurrentHashMap<>();
+
   private final Duration rebalanceDelay;
   private final ActorRef<Object> listener;
 
@@ -183,6 +189,13 @@ public final class ClusterView implements Extension {
     if (!cluster.isTerminated()) {
       missing.update(now, gateways.keySet(), metadata);
     }
+    Set<Long> members = memberUids();
+    pendingAsks.forEach(
+        (removed, uid) -> {
+          if (!members.contains(uid)) {
+            removed.complete(null);
+          }
+        });
     repeatAnnouncement();
   }
 
@@ -373,10 +386,24 @@ public final class ClusterView implements Extension {
     return actor.isPresent();
   }
 
-  /** Asks a well-known actor on a node; empty if it is not there or does not respond in time. */
+  /**
+   * Asks a well-known actor on a node; empty if it is not there, is removed meanwhile, or does not
+   * respond in time.
+   */
   public <Q, A> CompletionStage<Optional<A>> ask(
       NodeId node, String name, Function<ActorRef<A>, Q> request, Duration timeout) {
-    return ask(this.<Q>actorOn(node, name), request, timeout);
+    UniqueAddress member = membership.addresses().get(node);
+    CompletableFuture<Optional<A>> reply =
+        ask(this.<Q>actorOn(node, name), request, timeout).toCompletableFuture();
+    if (member == null || member.equals(cluster.selfMember().uniqueAddress())) {
+      return reply;
+    }
+    CompletableFuture<Void> removed = new CompletableFuture<>();
+    removed
+        .minimalCompletionStage()
+        .thenRunAsync(() -> reply.complete(Optional.empty()), system.executionContext());
+    pendingAsks.put(removed, member.longUid());
+    return reply.whenComplete((answer, failure) -> pendingAsks.remove(removed));
   }
 
   /** Like {@link #ask}, for an actor of this process, which need not be a member. */

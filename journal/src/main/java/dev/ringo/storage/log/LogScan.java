@@ -40,7 +40,7 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
   /** Maximum number of indexes in one reply. */
   static final int MAX_INDEXES = 10_000;
 
-  /** Maximum bytes of entries that are read for one reply but filtered out. */
+  /** Maximum bytes of entries that one reply passes without returning them. */
   private static final long MAX_SKIPPED_BYTES = 8L * 1024 * 1024;
 
   private static final int MAX_DAMAGED_RECORDS = 64;
@@ -243,7 +243,7 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
         }
         items.add(item);
         entries += isSelected ? 1 : 0;
-        skippedBytes += isSelected ? 0 : entry.frame().length();
+        skippedBytes += EntryHead.omittedBytes(entry) + (isSelected ? 0L : entry.frame().length());
       } catch (DamagedEntryException e) {
         if (items.isEmpty()) {
           throw e;

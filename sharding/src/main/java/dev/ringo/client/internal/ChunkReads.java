@@ -82,7 +82,7 @@ final class ChunkReads {
                     replica -> replica.isClosed() && System.nanoTime() - budget.deadlineNanos() < 0)
                 .flatMap(replica -> answer(replica, request));
     // Scans and listings may take long on any disk.
-    return request.isInitialGet()
+    return request.isInitialGet() || request.isForOneEntry()
         ? ownReads.run(read)
         : CompletableFuture.supplyAsync(read, readers);
   }

@@ -381,7 +381,8 @@ public final class ObjectLog {
   /** Reads by position, which any replica can do. Only one searches an open chunk. */
   private CompletionStage<List<Value>> valueAt(DomainName domain, byte[] key, Match head) {
     long index = Positions.indexOf(head.position());
-    ChunkRange entry = new ChunkRange(head.chunk(), head.chunk(), index, index, 0);
+    int bytes = head.frames().length + EntryHead.omittedBytes(head.scan());
+    ChunkRange entry = new ChunkRange(head.chunk(), head.chunk(), index, index, bytes);
     ReadRequest template =
         new ReadRequest(
             domain, 0, Selection.ofKey(key, TimeSpan.ALWAYS), 1, 0, 1, 0, true, options);

@@ -187,7 +187,8 @@ final class PendingChunkRead extends SingleRequest<ChunkRead> {
   }
 
   private Optional<ChunkRead> found(ReadReply reply) {
-    if (requiresClosed && reply.chunks() <= read.number() + 1) {
+    boolean hasItsEntry = read.isForOneEntry() && !reply.frames().isEmpty();
+    if (requiresClosed && !hasItsEntry && reply.chunks() <= read.number() + 1) {
       return Optional.empty();
     }
     boolean isTooLarge = reply.frames().isEmpty() && reply.next() > 0;

@@ -94,6 +94,11 @@ record ReadRequest(
         domain, number, selection, from, upTo, maxEntries, newMaxBytes, allowsOversized, options);
   }
 
+  /** Whether this requests a key's entry at a known index. */
+  boolean isForOneEntry() {
+    return selection.kind() == Selection.Kind.KEY && from == upTo;
+  }
+
   boolean isNewest() {
     return selection.kind() == Selection.Kind.NEWEST;
   }

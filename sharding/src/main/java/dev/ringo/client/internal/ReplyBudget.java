@@ -29,6 +29,7 @@ final class ReplyBudget {
   private final int max;
   private final long deadlineNanos;
   private long bytes;
+  private boolean isReleased;
 
   /**
    * Creates an empty share.
@@ -54,9 +55,12 @@ final class ReplyBudget {
 
   /**
    * Grows the share to the given size. Returns false and changes nothing if that would exceed the
-   * budget. Always succeeds for the only get in flight.
+   * budget, or after its release. Always succeeds for the only get in flight.
    */
   synchronized boolean growTo(int newBytes) {
+    if (isReleased) {
+      return false;
+    }
     long more = Math.max(0, newBytes - bytes);
     long taken = total.addAndGet(more);
     if (taken > limit && taken > bytes + more) {
@@ -70,5 +74,6 @@ final class ReplyBudget {
   synchronized void release() {
     total.addAndGet(-bytes);
     bytes = 0;
+    isReleased = true;
   }
 }

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.ringo.client.Failure;
 import dev.ringo.client.ReadException;
 import dev.ringo.client.Value;
+import dev.ringo.format.ByteArrays;
 import dev.ringo.format.Frame;
 import dev.ringo.lookup.ChunkAssignment;
 import dev.ringo.lookup.ChunkHits;
@@ -58,9 +59,7 @@ record SealedReads(NodeLookups nodes, ChunkReads reads, Executor executor) {
             template.domain(),
             range,
             live -> new LookupRequest.Values(selection.key(), selection.times(), search),
-            result ->
-                ((LookupReply.Hits) result)
-                    .decode(part -> reads.valuesOf(template.ofChunk(part.chunk()), part.entries())),
+            result -> ((LookupReply.Hits) result).decode(part -> decode(template, part, budget)),
             budget.deadlineNanos())
         .thenCompose(
             replies ->
@@ -69,6 +68,15 @@ record SealedReads(NodeLookups nodes, ChunkReads reads, Executor executor) {
                     template,
                     search,
                     budget));
+  }
+
+  /** Charges an oversized value from this node at once, because the other nodes may be slow. */
+  private List<Value> decode(ReadRequest template, LookupReply.Part part, ReplyBudget budget) {
+    int bytes = ByteArrays.length(part.entries());
+    if (bytes > template.maxBytes() && !budget.growTo(bytes)) {
+      throw new ReadException(ReplyBudget.EXHAUSTED);
+    }
+    return reads.valuesOf(template.ofChunk(part.chunk()), part.entries());
   }
 
   private static long sizeOf(Value value) {

@@ -297,6 +297,20 @@ final class CatalogTest {
   }
 
   @Test
+  void aRequestEndsWhenItsNodeIsRemoved() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(3, 0, Map.of())) {
+      NodeId node = ClusterView.get(cluster.system(2)).ownNode().orElseThrow();
+      var reply =
+          ClusterView.get(cluster.system(0))
+              .ask(node, "silent", replyTo -> "request", Duration.ofHours(1));
+
+      cluster.crash(2);
+
+      assertThat(await(reply)).isEmpty();
+    }
+  }
+
+  @Test
   void aNodeStillAnswersAfterMessagesThatItCouldNotHandle() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 1, Map.of())) {
       cluster.create("events", CREATE);

@@ -1,5 +1,6 @@
 package dev.ringo.testkit.shell;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
@@ -82,6 +84,34 @@ final class StartNodesIT {
       signal("INT", fleet.pid());
       assertThat(fleet.awaitExit()).isZero();
       assertThat(nodes).noneMatch(ProcessHandle::isAlive);
+    }
+  }
+
+  @Test
+  void byDefaultOnlyDigestsAndCiphersAreCompiledByC2() throws Exception {
+    try (Launcher fleet =
+        Launcher.start(
+            Map.of("RINGO_JAVA_OPTS", "-Xmx128m"),
+            directory,
+            "start-nodes",
+            "--in-memory",
+            "1",
+            "--port",
+            firstOfFreePorts(),
+            "--http-port",
+            firstOfFreePorts())) {
+      fleet.awaitOut("pid");
+      Process jcmd =
+          new ProcessBuilder(
+                  Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                  Long.toString(nodesIn(fleet.out()).get(0).pid()),
+                  "Compiler.codelist")
+              .start();
+
+      // The second column is the tier.
+      assertThat(jcmd.inputReader(UTF_8).lines().filter(line -> line.matches("\\d+ 4 .*")))
+          .isNotEmpty()
+          .allMatch(line -> line.contains(".provider."));
     }
   }
 
