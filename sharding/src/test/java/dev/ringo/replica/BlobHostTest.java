@@ -215,6 +215,16 @@ final class BlobHostTest extends NodesWithBlobs {
   }
 
   @Test
+  void theMarkersOfAnEarlierProcessAreSyncedAtTheStart() throws IOException {
+    new BlobFiles(root).unchecked().add(CHUNK);
+    FaultyDisk disk = new FaultyDisk();
+
+    new BlobFiles(root, disk, 0).syncRoot();
+
+    assertThat(disk.forced()).contains(root.resolve("unchecked-blobs"));
+  }
+
+  @Test
   void aFileWhoseContentAPowerCutHasLostIsPulledAgain() throws IOException {
     byte[] bytes = random(2 * BLOCK);
     BlobRef value = receive(start(1), bytes).value();

@@ -100,7 +100,7 @@ public final class BlobFiles {
     this.root = root;
     this.access = access;
     this.reservedBytes = reservedBytes;
-    this.unchecked = new UncheckedBlobs(root);
+    this.unchecked = new UncheckedBlobs(root, access);
     this.staged = new StagedBlobs(() -> new StagedBlob(this, access));
     this.directorySyncs = new DirectorySyncs(access);
   }
@@ -108,6 +108,7 @@ public final class BlobFiles {
   /** Syncs the node's directory, which the previous process may have left unsynced. */
   public void syncRoot() throws IOException {
     access.forceDirectory(root);
+    unchecked.recover();
   }
 
   private void sync(Path file, BackgroundSync.Sync content) throws IOException {

@@ -1,6 +1,7 @@
 package dev.ringo.storage.blob;
 
 import dev.ringo.format.file.Disk;
+import dev.ringo.format.file.FileAccess;
 import dev.ringo.ring.ChunkId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,8 +20,10 @@ import java.util.stream.Stream;
 public final class UncheckedBlobs {
 
   private final Path markers;
+  private final FileAccess access;
 
-  UncheckedBlobs(Path nodeDirectory) {
+  UncheckedBlobs(Path nodeDirectory, FileAccess access) {
+    this.access = access;
     markers = nodeDirectory.resolve("unchecked-blobs");
   }
 
@@ -30,7 +33,20 @@ public final class UncheckedBlobs {
     if (!Files.exists(marker)) {
       Files.createDirectories(markers);
       Files.write(marker, new byte[0]);
-      sync();
+      try {
+        sync();
+      } catch (IOException e) {
+        // The next call would take it for durable.
+        Files.deleteIfExists(marker);
+        throw e;
+      }
+    }
+  }
+
+  /** Syncs the markers that the previous process may have left unsynced. */
+  void recover() throws IOException {
+    if (Files.isDirectory(markers)) {
+      access.forceDirectory(markers);
     }
   }
 
