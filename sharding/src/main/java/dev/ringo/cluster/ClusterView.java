@@ -87,11 +87,10 @@ public final class ClusterView implements Extension {
   /** The time when a new node was last seen. */
   private volatile long joinedNanos = System.nanoTime();
 
-  /**
-   * For each unanswered request to another node: a signal that ends it, and the UID of that
-   * process.
-   */
-  private final Map<CompletableFuture<?>, Long> pendingAsks = new ConcurrentHashMap<>();
+  /** An unanswered request to the process with a UID. */
+  private record PendingAsk(long uid, Runnable abort) {}
+
+  private final Set<PendingAsk> pendingAsks = ConcurrentHashMap.newKeySet();
 
   private final Duration rebalanceDelay;
   private final ActorRef<Object> listener;
@@ -190,12 +189,9 @@ public final class ClusterView implements Extension {
       missing.update(now, gateways.keySet(), metadata);
     }
     Set<Long> members = memberUids();
-    pendingAsks.forEach(
-        (removed, uid) -> {
-          if (!members.contains(uid)) {
-            removed.complete(null);
-          }
-        });
+    pendingAsks.stream()
+        .filter(it -> !members.contains(it.uid()))
+        .forEach(it -> system.executionContext().execute(it.abort()));
     repeatAnnouncement();
   }
 
@@ -398,12 +394,9 @@ public final class ClusterView implements Extension {
     if (member == null || member.equals(cluster.selfMember().uniqueAddress())) {
       return reply;
     }
-    CompletableFuture<Void> removed = new CompletableFuture<>();
-    removed
-        .minimalCompletionStage()
-        .thenRunAsync(() -> reply.complete(Optional.empty()), system.executionContext());
-    pendingAsks.put(removed, member.longUid());
-    return reply.whenComplete((answer, failure) -> pendingAsks.remove(removed));
+    PendingAsk pending = new PendingAsk(member.longUid(), () -> reply.complete(Optional.empty()));
+    pendingAsks.add(pending);
+    return reply.whenComplete((answer, failure) -> pendingAsks.remove(pending));
   }
 
   /** Like {@link #ask}, for an actor of this process, which need not be a member. */
