@@ -8,6 +8,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.cluster.Cluster;
 import akka.cluster.Member;
+import akka.cluster.MemberStatus;
 import com.typesafe.config.Config;
 import dev.ringo.metadata.image.DiskFailure;
 import dev.ringo.metadata.image.DiskState;
@@ -137,6 +138,17 @@ final class ClusterLogHost implements LogHost {
     return Stream.concat(
             configuredSeeds.stream(), Members.of(cluster).map(it -> Members.hostPort(it.address())))
         .toList();
+  }
+
+  @Override
+  public boolean isReachable(long uid) {
+    return Members.of(cluster)
+        .anyMatch(
+            it ->
+                Members.uidOf(it) == uid
+                    && !it.status().equals(MemberStatus.down())
+                    && !cluster.state().getUnreachable().contains(it)
+                    && cluster.failureDetector().isAvailable(it.address()));
   }
 
   /** Never from a client member, which may have outlived all stores in memory. */

@@ -21,6 +21,12 @@ public interface LogHost {
    */
   Collection<String> seeds();
 
+  /**
+   * Whether a failure detector that does not depend on the log considers the process with an Akka
+   * uid alive.
+   */
+  boolean isReachable(long uid);
+
   /** Whether a member without a log may take the one of the member at an address. */
   boolean mayAdopt(String address, Incarnation incarnation);
 

@@ -334,10 +334,17 @@ public final class MetadataReplica {
     }
   }
 
-  /** Counts the stores too, because the voters may be unknown or outdated. */
+  /**
+   * Counts the stores too, because the voters may be unknown or outdated. A reachable store that is
+   * silent may only be waiting for its disk or the CPU.
+   */
   private boolean hearsMajority() {
     ClusterImage cluster = current().cluster();
-    long stores = heardStores().stream().filter(it -> cluster.find(it).isPresent()).count();
+    List<StoreId> heard = heardStores();
+    long stores =
+        cluster.stores().stream()
+            .filter(it -> heard.contains(it.store()) || host.isReachable(it.location().uid()))
+            .count();
     long voters =
         lastVoters.stream()
             .filter(it -> peers.wasHeardWithin(it, LogSettings.SILENCE_MILLIS))

@@ -206,6 +206,11 @@ final class MetadataNode implements LogHost {
   }
 
   @Override
+  public boolean isReachable(long uid) {
+    return world.areAllReachable;
+  }
+
+  @Override
   public Collection<String> seeds() {
     return world.seeds();
   }

@@ -24,6 +24,9 @@ import java.util.stream.Collectors;
  */
 final class MetadataWorld {
 
+  /** What {@link MetadataNode#isReachable} answers. */
+  boolean areAllReachable;
+
   static final int MAX_NODES = 8;
 
   private static final Duration SETTLING = Duration.ofMinutes(3);

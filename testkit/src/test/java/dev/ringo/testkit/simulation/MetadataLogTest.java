@@ -350,6 +350,19 @@ final class MetadataLogTest {
   }
 
   @Test
+  void aStallOfReachableVotersIsNoMinorityUntilItLasts() {
+    grow(3);
+    world.areAllReachable = true;
+    MetadataNode waiting = followers().get(0);
+    world.nodes.stream().filter(it -> it != waiting).forEach(it -> it.pause(60_000));
+
+    world.runFor(12_000);
+    assertThat(waiting.replica().isInMinority()).isFalse();
+    world.runFor(12_000);
+    assertThat(waiting.replica().isInMinority()).isTrue();
+  }
+
+  @Test
   void aSlowElectionAmongFewOfTheStoresIsNoMinority() {
     grow(7);
     MetadataNode leader = world.leader();
