@@ -73,8 +73,8 @@ record IndexView(IndexCoverage.Snapshot coverage, Optional<IndexReader> reader)
       }
 
       @Override
-      public Optional<byte[]> read(IndexedEntry entry, boolean onlyHead) {
-        return coverage.replica(Positions.chunkOf(entry.position())).read(entry, onlyHead);
+      public Optional<byte[]> readHead(IndexedEntry entry) {
+        return coverage.replica(Positions.chunkOf(entry.position())).readHead(entry);
       }
     };
   }

@@ -55,20 +55,17 @@ final class IndexedReplica implements AutoCloseable {
         key, index, offset, () -> file.isPresent() ? readFile(offset, length) : readMemory(index));
   }
 
-  /** See {@link dev.ringo.objects.search.IndexSearch.Index#read}. */
-  Optional<byte[]> read(IndexedEntry indexed, boolean onlyHead) {
+  /** See {@link dev.ringo.objects.search.IndexSearch.Index#readHead}. */
+  Optional<byte[]> readHead(IndexedEntry indexed) {
     long index = Positions.indexOf(indexed.position());
     return read(
         indexed.key(),
         index,
         indexed.offset(),
         () -> {
-          EntryScan entry =
-              file.isPresent() ? readFile(indexed.offset(), onlyHead) : readMemory(index);
-          if (onlyHead) {
-            entry = entry.head();
-            entry.next();
-          }
+          EntryScan entry = file.isPresent() ? readFile(indexed.offset(), true) : readMemory(index);
+          entry = entry.head();
+          entry.next();
           if (!entry.frame().has(Frame.ERASED)
               && entry.frame().id().value() != indexed.summary().id()) {
             throw new DamagedEntryException(indexed.offset(), "entry " + index + " has another id");

@@ -28,6 +28,8 @@ import java.util.OptionalInt;
  * @param closedBytes maximum bytes per key from a closed replica, which replies without its owner;
  *     empty if the chunk is open
  * @param isNewest whether to return the last value of each key instead of the first ones
+ * @param delegated the read index of the owner's node, if that passes the request on to another
+ *     replica
  */
 public record OwnedReadRequest(
     ChunkId chunk,
@@ -36,7 +38,8 @@ public record OwnedReadRequest(
     ActorRef<OwnedReadReply> replyTo,
     OptionalInt max,
     OptionalInt closedBytes,
-    boolean isNewest)
+    boolean isNewest,
+    Optional<ReadIndex> delegated)
     implements DataMessage {
 
   /**
@@ -62,7 +65,7 @@ public record OwnedReadRequest(
       long request,
       ActorRef<OwnedReadReply> replyTo,
       OptionalInt max) {
-    this(chunk, keys, request, replyTo, max, OptionalInt.empty(), false);
+    this(chunk, keys, request, replyTo, max, OptionalInt.empty(), false, Optional.empty());
   }
 
   /** Creates a request to a closed replica, with value and byte limits per key. */
@@ -74,7 +77,14 @@ public record OwnedReadRequest(
       long request,
       ActorRef<OwnedReadReply> replyTo) {
     return new OwnedReadRequest(
-        chunk, keys, request, replyTo, OptionalInt.of(max), OptionalInt.of(bytes), false);
+        chunk,
+        keys,
+        request,
+        replyTo,
+        OptionalInt.of(max),
+        OptionalInt.of(bytes),
+        false,
+        Optional.empty());
   }
 
   /**
@@ -96,7 +106,12 @@ public record OwnedReadRequest(
 
   /** The commit index of a domain's chunk, for a client that reads its own replica. */
   public record ReadIndex(long request, Optional<ReadBasis> basis, long committed)
-      implements OwnedReadReply {}
+      implements OwnedReadReply {
+
+    public Optional<OwnedLog> log() {
+      return basis.map(it -> new OwnedLog(it.epoch(), committed, it.replicas()));
+    }
+  }
 
   /** The first entries of each of a domain's first keys, as many as fit in a reply. */
   public record OwnedEntries(long request, Optional<ReadBasis> basis, List<ReadReply> found)
@@ -105,6 +120,26 @@ public record OwnedReadRequest(
     public OwnedEntries {
       found = List.copyOf(found);
     }
+  }
+
+  /**
+   * Returns the request that any in-sync replica can answer, if this one is for values in a
+   * domain's open chunk, and the replica on the owner's node could answer it.
+   */
+  Optional<OwnedReadRequest> delegate(OwnedLog owned, PublishedReplica replica) {
+    if (replica == null
+        || replica.info().isTable()
+        || keys.isEmpty()
+        || delegated.isPresent()
+        || !canServe(replica, owned)) {
+      return Optional.empty();
+    }
+    return ReadBasis.of(owned, replica.replica(), replica.promised(), replica.log())
+        .map(basis -> new ReadIndex(request, Optional.of(basis), owned.committed()))
+        .map(
+            index ->
+                new OwnedReadRequest(
+                    chunk, keys, request, replyTo, max, closedBytes, isNewest, Optional.of(index)));
   }
 
   /**
@@ -140,7 +175,9 @@ public record OwnedReadRequest(
             basis,
             TableValue.of(replica.table(), keys, committed, LocalLog.MAX_READ_BYTES))
         : new OwnedEntries(
-            request, basis, entries(replica, Optional.of(replica.replica()), committed, erased));
+            request,
+            delegated.map(ReadIndex::basis).orElse(basis),
+            entries(replica, Optional.of(replica.replica()), committed, erased));
   }
 
   /**

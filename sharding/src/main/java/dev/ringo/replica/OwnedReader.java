@@ -1,15 +1,18 @@
 package dev.ringo.replica;
 
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.Behaviors;
+import dev.ringo.cluster.ClusterView;
 import dev.ringo.replication.OwnedLog;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.rpc.DataTransport;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
 /** The actors that answer reads for a node's owners, if the client confirms the epoch itself. */
@@ -47,25 +50,50 @@ public final class OwnedReader {
         Behaviors.receive(
             (context, read) -> {
               ActorSystem<?> system = context.getSystem();
+              // The log has to be looked up first, or the replica may be missing the newest
+              // entries.
+              Optional<OwnedLog> log = logFor(read, owned);
               PublishedReplica replica = published.apply(read.chunk());
-              Executor reader =
-                  replica == null || replica.info().isTable() || read.keys().isEmpty()
-                      ? Runnable::run
-                      : disk;
-              reader.execute(
-                  () -> {
-                    // The log has to be looked up first, or the replica may be missing the newest
-                    // entries. Reads of a closed replica must not keep the chunk's owner alive.
-                    Optional<OwnedLog> log =
-                        read.closedBytes().isPresent()
-                            ? Optional.empty()
-                            : owned.read(read.chunk());
-                    PublishedReplica newest = published.apply(read.chunk());
-                    OwnedReadReply reply = read.execute(log, newest, ErasedKeys.get(system));
-                    DataTransport.get(system).tell(read.replyTo(), reply);
-                  });
+              if (log.isEmpty() || !tryDelegate(system, read, log.get(), replica)) {
+                Executor reader =
+                    replica == null || replica.info().isTable() || read.keys().isEmpty()
+                        ? Runnable::run
+                        : disk;
+                reader.execute(
+                    () ->
+                        DataTransport.get(system)
+                            .tell(
+                                read.replyTo(),
+                                read.execute(
+                                    log, published.apply(read.chunk()), ErasedKeys.get(system))));
+              }
               return Behaviors.same();
             });
     return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume());
+  }
+
+  private static Optional<OwnedLog> logFor(OwnedReadRequest read, OwnedLogs owned) {
+    // Reads of a closed replica must not keep the chunk's owner alive.
+    return read.closedBytes().isPresent()
+        ? Optional.empty()
+        : read.delegated()
+            .map(OwnedReadRequest.ReadIndex::log)
+            .orElseGet(() -> owned.read(read.chunk()));
+  }
+
+  /** Passes a read on to a random in-sync replica, unless that is this node's. */
+  private static boolean tryDelegate(
+      ActorSystem<?> system, OwnedReadRequest read, OwnedLog log, PublishedReplica own) {
+    Optional<OwnedReadRequest> delegated = read.delegate(log, own);
+    Optional<ActorRef<OwnedReadRequest>> reader =
+        delegated
+            .map(
+                any ->
+                    log.replicas().get(ThreadLocalRandom.current().nextInt(log.replicas().size())))
+            .filter(chosen -> !chosen.equals(own.replica()))
+            .flatMap(
+                chosen -> ClusterView.get(system).actorOn(chosen.node(), nameFor(read.chunk())));
+    reader.ifPresent(it -> DataTransport.get(system).tell(it, delegated.orElseThrow()));
+    return reader.isPresent();
   }
 }

@@ -187,6 +187,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
 
   private final EntryStore entries;
   private final MissingBlobs missingBlobs;
+  private boolean isOpen;
   private final ChunkReceiver receiver;
 
   /** Maintains the sealed chunk's index file; empty for an in-memory store. */
@@ -489,6 +490,19 @@ public final class Replica extends ReplicaActor<ReplicaState> {
       onDisk.file().pin(dataFileId());
     }
     super.publish(state);
+    boolean isNowOpen = state.log().exists() && !state.log().isClosed();
+    if (isNowOpen != isOpen) {
+      isOpen = isNowOpen;
+      node.blobs()
+          .ifPresent(
+              it ->
+                  it.files()
+                      .unchecked()
+                      .setOpen(
+                          chunk,
+                          isNowOpen,
+                          context.getSystem().dispatchers().lookup(BlobHost.DISK)));
+    }
   }
 
   private long dataFileId() {

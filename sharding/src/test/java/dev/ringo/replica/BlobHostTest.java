@@ -243,8 +243,9 @@ final class BlobHostTest extends NodesWithBlobs {
   void aBlobBecomesDurableInOneRoundOfSyncs(int receiver, int blocks, int syncs)
       throws IOException {
     FaultyDisk disk = new FaultyDisk();
-    BlobRef value = receive(start(1, disk), random(blocks * BLOCK)).value();
-    start(2, disk);
+    List<BlobFiles> nodes = List.of(start(1, disk), start(2, disk));
+    nodes.forEach(it -> it.unchecked().setOpen(CHUNK, true, Runnable::run));
+    BlobRef value = receive(nodes.get(0), random(blocks * BLOCK)).value();
     Phaser round = new Phaser(syncs);
     disk.beforeSync = round::arriveAndAwaitAdvance;
     try {

@@ -23,6 +23,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The cleaner deletes orphaned blobs, and no others. */
 @Tag("system")
@@ -207,5 +208,16 @@ final class OrphanBlobCleanerTest extends NodesWithBlobs {
       assertThat(read).hasSize(i * OrphanBlobCleaner.MAX_REPLICAS_PER_RUN);
     }
     assertThat(left).allMatch(Files::exists);
+  }
+
+  @Test
+  void aChunkWithoutBlobsIsUncheckedOnlyWhileItIsOpen(@TempDir Path node) throws IOException {
+    BlobFiles blobs = new BlobFiles(node);
+    blobs.unchecked().setOpen(CHUNK, true, Runnable::run);
+    blobs.deleteUnreferenced(CHUNK, any -> Set.of());
+    assertThat(blobs.unchecked().chunks()).containsExactly(CHUNK);
+
+    blobs.unchecked().setOpen(CHUNK, false, Runnable::run);
+    assertThat(blobs.unchecked().chunks()).isEmpty();
   }
 }

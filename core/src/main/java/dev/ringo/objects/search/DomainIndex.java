@@ -2,12 +2,10 @@ package dev.ringo.objects.search;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.ringo.format.EntryHead;
 import dev.ringo.objects.ObjectHistory;
 import dev.ringo.objects.ObjectVersion;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
@@ -152,7 +150,7 @@ public record DomainIndex(Transport transport) {
     for (Map.Entry<byte[], List<Match>> ofKey : wanted.entrySet()) {
       List<Match> some = ofKey.getValue().subList(0, Math.min(room, ofKey.getValue().size()));
       if (!some.isEmpty()) {
-        searches.add(searchFor(ofKey.getKey(), some, KeySearch.Detail.HEAD));
+        searches.add(searchFor(ofKey.getKey(), some));
         room -= some.size();
         some.clear();
       }
@@ -186,34 +184,7 @@ public record DomainIndex(Transport transport) {
     return history.versions().stream().findAny().map(version -> new Described(version, head));
   }
 
-  /**
-   * Returns the whole entries for heads of one key. Their omitted values must fit into a message.
-   */
-  public CompletionStage<List<Match>> withValues(byte[] key, List<Match> heads) {
-    List<Match> partial =
-        heads.stream().filter(head -> EntryHead.omittedBytes(head.scan()) > 0).toList();
-    if (partial.isEmpty()) {
-      return completedFuture(heads);
-    }
-    int bytes =
-        partial.stream()
-            .mapToInt(
-                head -> Match.OVERHEAD + head.frames().length + EntryHead.omittedBytes(head.scan()))
-            .sum();
-    Map<Long, Match> whole = new HashMap<>();
-    DomainIndex sized = new DomainIndex((searches, any) -> transport.search(searches, bytes));
-    return sized
-        .forEach(
-            searchFor(key, partial, KeySearch.Detail.ENTRY),
-            entry -> whole.put(entry.position(), entry))
-        .thenApply(
-            done ->
-                heads.stream()
-                    .map(head -> partial.contains(head) ? require(whole, head.position()) : head)
-                    .toList());
-  }
-
-  private static KeySearch searchFor(byte[] key, List<Match> entries, KeySearch.Detail detail) {
+  private static KeySearch searchFor(byte[] key, List<Match> entries) {
     LongSummaryStatistics positions =
         entries.stream().mapToLong(Match::position).summaryStatistics();
     long[] ids = entries.stream().mapToLong(it -> it.summary().id()).sorted().toArray();
@@ -223,7 +194,7 @@ public record DomainIndex(Transport transport) {
         new Positions(positions.getMin(), positions.getMax()),
         KeySearch.Order.OLDEST_FIRST,
         ids.length,
-        detail);
+        KeySearch.Detail.HEAD);
   }
 
   private static Match require(Map<Long, Match> found, long position) {

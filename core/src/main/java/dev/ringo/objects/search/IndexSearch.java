@@ -27,8 +27,8 @@ public final class IndexSearch {
     /** Whether an entry is erased, even if it is still stored. Does no I/O. */
     boolean isErased(IndexedEntry entry);
 
-    /** Returns the verified frames of an entry or of its head; empty if a placeholder is there. */
-    Optional<byte[]> read(IndexedEntry entry, boolean onlyHead);
+    /** Returns the verified frames of an entry's head; empty if a placeholder is there. */
+    Optional<byte[]> readHead(IndexedEntry entry);
   }
 
   /**
@@ -168,7 +168,7 @@ public final class IndexSearch {
         Optional<byte[]> frames =
             search.detail() == KeySearch.Detail.SUMMARY
                 ? Optional.of(NOTHING)
-                : index.read(record, search.detail() == KeySearch.Detail.HEAD);
+                : index.readHead(record);
         if (frames.isPresent()) {
           found.add(new Match(record.position(), summary, frames.get()));
           bytesLeft -= Match.OVERHEAD + frames.get().length;
@@ -185,7 +185,7 @@ public final class IndexSearch {
       return summary;
     }
     return index
-        .read(record, true)
+        .readHead(record)
         .map(head -> EntrySummary.of(new Match(record.position(), summary, head).scan()))
         .orElse(summary);
   }

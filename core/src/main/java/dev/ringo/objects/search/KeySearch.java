@@ -30,10 +30,7 @@ public record KeySearch(
     SUMMARY,
     /** The summary and the {@link dev.ringo.format.EntryHead}. */
     @CodecTag(1)
-    HEAD,
-    /** The summary and the whole entry. */
-    @CodecTag(2)
-    ENTRY
+    HEAD
   }
 
   /** Returns a search for all matches, oldest first. */

@@ -70,7 +70,7 @@ final class KeyHistoryTest {
     }
 
     @Override
-    public Optional<byte[]> read(IndexedEntry entry, boolean onlyHead) {
+    public Optional<byte[]> readHead(IndexedEntry entry) {
       entriesRead++;
       return Optional.of(records.get(entry));
     }

@@ -517,6 +517,7 @@ public final class BlobFiles {
    * quarantined.
    */
   public void erase(ChunkId chunk) {
+    unchecked.setOpen(chunk, false, Runnable::run);
     try {
       if (hasQuarantinedReplica(directoryOf(chunk))) {
         return;

@@ -1,6 +1,5 @@
 package dev.ringo.storage.blob;
 
-import dev.ringo.format.file.Disk;
 import dev.ringo.format.file.FileAccess;
 import dev.ringo.ring.ChunkId;
 import java.io.IOException;
@@ -9,7 +8,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The chunks that have received a blob since their blobs were last compared with their entries. A
@@ -19,11 +22,18 @@ import java.util.stream.Stream;
  */
 public final class UncheckedBlobs {
 
+  private static final Logger LOG = LoggerFactory.getLogger(UncheckedBlobs.class);
+
   private final Path markers;
   private final FileAccess access;
+  private final Path nodeDirectory;
+
+  /** The directory names of the open replicas. */
+  private final Set<String> open = ConcurrentHashMap.newKeySet();
 
   UncheckedBlobs(Path nodeDirectory, FileAccess access) {
     this.access = access;
+    this.nodeDirectory = nodeDirectory;
     markers = nodeDirectory.resolve("unchecked-blobs");
   }
 
@@ -43,6 +53,26 @@ public final class UncheckedBlobs {
     }
   }
 
+  /** Marks a chunk in the background while its replica is open, so that no put waits for that. */
+  public void setOpen(ChunkId chunk, boolean isOpen, Executor disk) {
+    if (isOpen ? open.add(chunk.directoryName()) : open.remove(chunk.directoryName())) {
+      disk.execute(() -> update(chunk));
+    }
+  }
+
+  private synchronized void update(ChunkId chunk) {
+    try {
+      if (open.contains(chunk.directoryName())) {
+        add(chunk);
+      } else {
+        removeIfNoOrphans(nodeDirectory.resolve(chunk.directoryName()), Set.of());
+      }
+    } catch (IOException e) {
+      // The next blob adds a missing marker, and the next erasure removes an obsolete one.
+      LOG.debug("The marker of {} was not updated: {}", chunk, e.toString());
+    }
+  }
+
   /** Syncs the markers that the previous process may have left unsynced. */
   void recover() throws IOException {
     if (Files.isDirectory(markers)) {
@@ -51,15 +81,19 @@ public final class UncheckedBlobs {
   }
 
   private void sync() throws IOException {
-    BackgroundSync own = BackgroundSync.start(() -> Disk.forceDirectory(markers));
-    Disk.forceDirectory(markers.toAbsolutePath().getParent());
+    BackgroundSync own = BackgroundSync.start(() -> access.forceDirectory(markers));
+    access.forceDirectory(nodeDirectory);
     own.await();
   }
 
-  /** Removes a replica's chunk unless its directory now has a blob that is not needed. */
+  /**
+   * Removes a replica's chunk unless it is open, or its directory now has a blob that is not
+   * needed.
+   */
   synchronized void removeIfNoOrphans(Path directory, Set<String> needed) throws IOException {
     List<Path> blobs = BlobFiles.blobsIn(directory);
-    if (blobs.stream().map(OrphanBlobCleaner::nameIn).allMatch(needed::contains)) {
+    if (!open.contains(directory.getFileName().toString())
+        && blobs.stream().map(OrphanBlobCleaner::nameIn).allMatch(needed::contains)) {
       Files.deleteIfExists(markers.resolve(directory.getFileName()));
     }
   }

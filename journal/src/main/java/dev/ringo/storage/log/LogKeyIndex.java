@@ -79,7 +79,7 @@ record LogKeyIndex(
   }
 
   @Override
-  public Optional<byte[]> read(IndexedEntry entry, boolean onlyHead) {
-    return scan.read(entry, onlyHead);
+  public Optional<byte[]> readHead(IndexedEntry entry) {
+    return scan.readHead(entry);
   }
 }

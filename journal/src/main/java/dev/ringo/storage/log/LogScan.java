@@ -60,10 +60,10 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
     return readChecked(slot, () -> locate(slot, true));
   }
 
-  /** See {@link dev.ringo.objects.search.IndexSearch.Index#read}. */
-  Optional<byte[]> read(IndexedEntry indexed, boolean onlyHead) {
+  /** See {@link dev.ringo.objects.search.IndexSearch.Index#readHead}. */
+  Optional<byte[]> readHead(IndexedEntry indexed) {
     int slot = (int) Positions.indexOf(indexed.position()) - 1;
-    EntryScan entry = onlyHead ? headAt(slot) : entryAt(slot);
+    EntryScan entry = headAt(slot);
     if (entry.frame().has(Frame.ERASED)) {
       return Optional.empty();
     } else if (entry.frame().id().value() != indexed.summary().id()) {

@@ -9,6 +9,7 @@ import dev.ringo.replica.ReplicaReader.ReadStatus;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
@@ -38,7 +39,8 @@ final class GetBatcher extends ConfirmedReadBatcher<ReadReply> {
         messenger().replyTo(),
         OptionalInt.of(key.max()),
         OptionalInt.empty(),
-        key.isNewest());
+        key.isNewest(),
+        Optional.empty());
   }
 
   @Override

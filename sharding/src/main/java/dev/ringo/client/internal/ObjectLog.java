@@ -370,16 +370,17 @@ public final class ObjectLog {
                                         it -> new StoredObject(it.version(), values.get(0))))));
   }
 
-  /** Reads the values of a key's versions; see {@link DomainIndex#withValues}. */
+  /** Reads the values of a key's versions. Small ones have come with their heads. */
   CompletionStage<List<Value>> values(
       DomainName domain, byte[] key, List<DomainIndex.Described> versions) {
-    return versions.size() == 1 && EntryHead.omittedBytes(versions.get(0).head().scan()) > 0
-        ? valueAt(domain, key, versions.get(0).head())
-        : searchValues(domain, key, versions);
+    return RequestSender.all(versions.stream().map(it -> valueAt(domain, key, it.head())).toList());
   }
 
   /** Reads by position, which any replica can do. Only one searches an open chunk. */
-  private CompletionStage<List<Value>> valueAt(DomainName domain, byte[] key, Match head) {
+  private CompletionStage<Value> valueAt(DomainName domain, byte[] key, Match head) {
+    if (EntryHead.omittedBytes(head.scan()) == 0) {
+      return completedFuture(Value.of(head.scan(), domain, head.chunk()));
+    }
     long index = Positions.indexOf(head.position());
     int bytes = head.frames().length + EntryHead.omittedBytes(head.scan());
     ChunkRange entry = new ChunkRange(head.chunk(), head.chunk(), index, index, bytes);
@@ -388,22 +389,11 @@ public final class ObjectLog {
             domain, 0, Selection.ofKey(key, TimeSpan.ALWAYS), 1, 0, 1, 0, true, options);
     return page(() -> client.next(template, List.of(entry), Optional.empty()))
         .thenApply(
-            found -> {
-              if (found.values().stream()
-                  .noneMatch(it -> it.entry().value() == head.summary().id())) {
-                throw new DomainIndex.EntryGoneException();
-              }
-              return found.values();
-            });
-  }
-
-  private CompletionStage<List<Value>> searchValues(
-      DomainName domain, byte[] key, List<DomainIndex.Described> versions) {
-    return index(domain)
-        .withValues(key, versions.stream().map(DomainIndex.Described::head).toList())
-        .thenApply(
-            entries ->
-                entries.stream().map(it -> Value.of(it.scan(), domain, it.chunk())).toList());
+            found ->
+                found.values().stream()
+                    .filter(it -> it.entry().value() == head.summary().id())
+                    .findAny()
+                    .orElseThrow(DomainIndex.EntryGoneException::new));
   }
 
   /** Appends an entry, and deletes the content's file. The domain must be marked as a bucket. */

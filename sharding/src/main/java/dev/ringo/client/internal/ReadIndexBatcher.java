@@ -27,9 +27,7 @@ final class ReadIndexBatcher extends ConfirmedReadBatcher<Optional<OwnedLog>> {
 
   @Override
   protected void onConfirmed(OwnedReadReply reply) {
-    long committed = ((OwnedReadRequest.ReadIndex) reply).committed();
-    Optional<OwnedLog> log =
-        reply.basis().map(basis -> new OwnedLog(basis.epoch(), committed, basis.replicas()));
+    Optional<OwnedLog> log = ((OwnedReadRequest.ReadIndex) reply).log();
     takeBatch().forEach(read -> complete(read, log));
   }
 

@@ -20,6 +20,7 @@ import dev.ringo.replica.NodeDirectory;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
+import dev.ringo.storage.blob.BlobFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -133,6 +134,17 @@ final class DiskWorkTest {
   }
 
   @Test
+  void aChunkIsMarkedBeforeItsFirstBlob() throws Exception {
+    ChunkId chunk = ChunkId.of(0, withValue("marked", 1));
+
+    for (NodeDirectory node : NODES) {
+      Awaitility.await()
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> new BlobFiles(node.path()).unchecked().chunks().contains(chunk));
+    }
+  }
+
+  @Test
   void followingALogForGarbageSkipsItsValues() throws Exception {
     int size = 200_000;
     DomainName domain = withValue("garbage", size);
@@ -151,7 +163,7 @@ final class DiskWorkTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {200_000, 600_000})
+  @ValueSource(ints = {1_000, 200_000, 600_000})
   void aMemberWithoutAReplicaReadsFromAll(int size) throws Exception {
     assertThat(bytesReadByNode(0, withValue("all-" + size, size), size))
         .allMatch(bytes -> bytes >= 2L * size);

@@ -146,7 +146,8 @@ final class ComponentOrder {
         OwnedReadRequest::replyTo,
         OwnedReadRequest::max,
         OwnedReadRequest::closedBytes,
-        OwnedReadRequest::isNewest);
+        OwnedReadRequest::isNewest,
+        OwnedReadRequest::delegated);
     pin(
         OwnedReadRequest.ReadIndex.class,
         OwnedReadRequest.ReadIndex::request,

@@ -282,7 +282,14 @@ final class GoldenSamples {
     samples.put(
         "owner-read",
         new OwnedReadRequest(
-            CHUNK, List.of(KEY), 2, ref.narrow(), OptionalInt.of(3), OptionalInt.empty(), true));
+            CHUNK,
+            List.of(KEY),
+            2,
+            ref.narrow(),
+            OptionalInt.of(3),
+            OptionalInt.empty(),
+            true,
+            Optional.empty()));
     samples.put("read-index", new OwnedReadRequest.ReadIndex(2, Optional.empty(), 3));
     samples.put("get-replica-nodes", new GetReplicaNodes(2, CHUNK, ref.narrow()));
     samples.put(
@@ -303,7 +310,7 @@ final class GoldenSamples {
             KEY, EntryFilter.ANY, range, KeySearch.Order.NEWEST_FIRST, 5, KeySearch.Detail.SUMMARY),
         KeySearch.all(
             KEY, new EntryFilter.Versions(new TimeSpan(7, 8), 9), range, KeySearch.Detail.HEAD),
-        KeySearch.all(KEY, new EntryFilter.CreatedBy(6), range, KeySearch.Detail.ENTRY),
+        KeySearch.all(KEY, new EntryFilter.CreatedBy(6), range, KeySearch.Detail.HEAD),
         KeySearch.all(KEY, new EntryFilter.Roles(6), range, KeySearch.Detail.HEAD),
         KeySearch.all(KEY, new EntryFilter.Ids(ids), range, KeySearch.Detail.HEAD),
         KeySearch.all(KEY, new EntryFilter.OfUploads(ids, true), range, KeySearch.Detail.HEAD),
