@@ -436,6 +436,7 @@
                   <PATH>/usr/bin:/opt/java/bin</PATH>
                 </environment>
                 <ports>
+                  <port>9000</port>
                   <port>15000</port>
                   <port>25520-25521</port>
                 </ports>

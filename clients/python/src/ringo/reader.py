@@ -25,7 +25,7 @@ _CONTINUED, _METADATA = 16, 131072
 _BLOB_FILE = re.compile(rb"value-[0-9A-F]{1,16}-([0-9A-F]{1,8})")
 _POSITION = b"ringo-position"
 _MAX_CHUNKS = 100_000
-_DIRECTORY_FORMAT = 5
+_DIRECTORY_FORMAT = 6
 
 
 class _Header(NamedTuple):

@@ -48,6 +48,10 @@ paths:
         - $ref: '#/components/parameters/expires'
         - $ref: '#/components/parameters/requests'
         - $ref: '#/components/parameters/bytes'
+        - name: Ringo-Secret-Key
+          in: header
+          description: An existing S3 secret access key to keep
+          schema: {type: string}
         - name: s3
           in: query
           description: Fails unless the node can derive an S3 access key
@@ -191,6 +195,43 @@ paths:
             application/json: {}
         default:
           $ref: '#/components/responses/Error'
+  /mon/s3/{domain}/{key}:
+    get:
+      summary: Serves the S3 operation with this method, target and query
+      parameters:
+        - $ref: '#/components/parameters/domain'
+        - $ref: '#/components/parameters/key'
+        - {in: header, name: Ringo-Command, required: true, schema: {type: string, enum: [s3]}}
+      responses:
+        default:
+          description: As in the S3 API
+    put:
+      summary: Serves the S3 operation with this method, target and query
+      parameters:
+        - $ref: '#/components/parameters/domain'
+        - $ref: '#/components/parameters/key'
+        - {in: header, name: Ringo-Command, required: true, schema: {type: string, enum: [s3]}}
+      responses:
+        default:
+          description: As in the S3 API
+    post:
+      summary: Serves the S3 operation with this method, target and query
+      parameters:
+        - $ref: '#/components/parameters/domain'
+        - $ref: '#/components/parameters/key'
+        - {in: header, name: Ringo-Command, required: true, schema: {type: string, enum: [s3]}}
+      responses:
+        default:
+          description: As in the S3 API
+    delete:
+      summary: Serves the S3 operation with this method, target and query
+      parameters:
+        - $ref: '#/components/parameters/domain'
+        - $ref: '#/components/parameters/key'
+        - {in: header, name: Ringo-Command, required: true, schema: {type: string, enum: [s3]}}
+      responses:
+        default:
+          description: As in the S3 API
   /mon/replicas/{domain}:
     get:
       summary: Returns the replica count of a domain or table
@@ -247,6 +288,10 @@ paths:
         - $ref: '#/components/parameters/release'
         - $ref: '#/components/parameters/bucket'
         - $ref: '#/components/parameters/objectLock'
+        - in: query
+          name: bucket-rules
+          description: For a restore, one of the comma-separated words in the field `bucket-rules`
+          schema: {type: string}
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
@@ -1199,7 +1244,7 @@ components:
     token:
       in: path
       name: name
-      description: 'The name of a token: 1 to 64 letters, digits, hyphens and underscores'
+      description: 'The name of a token: 1 to 64 letters, digits, hyphens and underscores; after the first also . @ +'
       required: true
       schema:
         type: string

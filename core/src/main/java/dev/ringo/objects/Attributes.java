@@ -2,6 +2,7 @@ package dev.ringo.objects;
 
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
@@ -23,6 +24,7 @@ public record Attributes(Map<String, String> values) {
   private static final String ORIGIN = "origin";
   private static final String ETAG = "etag";
   private static final String SIZE = "size";
+  private static final String MODIFIED = "modified";
   private static final String TAG = "tag:";
   private static final String REPLACES_TAGS = "tags";
 
@@ -153,6 +155,15 @@ public record Attributes(Map<String, String> values) {
 
   public Attributes withSize(long bytes) {
     return with(SIZE, Long.toString(bytes));
+  }
+
+  /** Returns when an imported version was put into its source. */
+  public Optional<Instant> modified() {
+    return get(MODIFIED).map(Long::valueOf).map(Instant::ofEpochSecond);
+  }
+
+  public Attributes withModified(Instant time) {
+    return with(MODIFIED, Long.toString(time.getEpochSecond()));
   }
 
   public SortedMap<String, String> tags() {

@@ -2,6 +2,7 @@ package dev.ringo.objects;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.ringo.retention.BucketRules;
 import dev.ringo.retention.BucketSettings;
 import dev.ringo.retention.BucketSettings.Flag;
 import dev.ringo.retention.BucketSettings.VersioningStatus;
@@ -59,6 +60,15 @@ public record Bucket(DomainName name, RetentionPolicy policy) {
   /** Every node keeps the tags of all buckets in memory. */
   private static final int MAX_TAG_BYTES = 4096;
 
+  private static final Pattern NAME =
+      Pattern.compile(
+          "(?!.*(\\.\\.|\\.-|-\\.))(?!(\\d+\\.){3}\\d+$)[a-z0-9][-a-z0-9.]{1,61}[a-z0-9]");
+
+  /** Whether S3 allows a name for a new bucket: a lower-case DNS name of 3 to 63 characters. */
+  public static boolean isName(String name) {
+    return NAME.matcher(name).matches();
+  }
+
   /** Returns the rules of a new bucket. They must never be applied to an existing domain. */
   public static List<PolicyChange> creation(Instant now) {
     return List.of(
@@ -101,6 +111,10 @@ public record Bucket(DomainName name, RetentionPolicy policy) {
   public static PolicyChange versioningChange(boolean isEnabled) {
     return new PolicyChange.SetVersioning(
         isEnabled ? VersioningStatus.ENABLED : VersioningStatus.SUSPENDED);
+  }
+
+  public BucketRules rules() {
+    return policy.bucket().rules();
   }
 
   public SortedMap<String, String> tags() {

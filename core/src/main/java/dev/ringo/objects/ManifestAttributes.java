@@ -22,8 +22,8 @@ public record ManifestAttributes(Attributes attributes) {
   /** Adds what follows from the parts to an object's attributes. An ETag that it has is kept. */
   static Attributes of(Attributes object, List<UploadedPart> parts, Stream<EntryId> unused) {
     long crc = 0;
-    for (UploadedPart part : parts) {
-      crc = CRC_32.combine(crc, part.crc(), part.size());
+    for (UploadedPart part : parts.stream().flatMap(UploadedPart::entries).toList()) {
+      crc = CRC_32.combine(crc, part.crc(), part.entry().length());
     }
     return object
         .withSize(parts.stream().mapToLong(UploadedPart::size).sum())

@@ -26,7 +26,7 @@ public record ObjectLock(
         ? lock
         : new ObjectLock(
             DefaultRetention.of(version.attributes())
-                .map(rule -> rule.startingAt(version.lastModified())),
+                .map(rule -> rule.startingAt(version.stored())),
             lock.legalHold,
             0);
   }

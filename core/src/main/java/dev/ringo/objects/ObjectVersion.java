@@ -65,8 +65,13 @@ public record ObjectVersion(ObjectEntry entry, Attributes attributes) {
   }
 
   /** Returns the time of the put, in whole seconds. */
-  public Instant lastModified() {
+  public Instant stored() {
     return Instant.ofEpochSecond(entry.origin().seconds());
+  }
+
+  /** Like {@link #stored}, but an imported version has the time from its source. */
+  public Instant lastModified() {
+    return attributes.modified().orElseGet(this::stored);
   }
 
   /** Returns the content headers and the user metadata, without attributes. */

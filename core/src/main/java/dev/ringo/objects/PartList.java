@@ -10,7 +10,9 @@ import java.nio.ByteOrder;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The value of a manifest: the parts of an object, in order. {@code docs/disk-format.md} has the
@@ -21,7 +23,7 @@ import java.util.List;
 public record PartList(String digest, List<Item> items) {
 
   /**
-   * A reference to a part.
+   * A reference to an entry of a part. A part with segments has several.
    *
    * @param origin see {@link ObjectEntry#origin}
    * @param offset of its first byte in the object
@@ -42,6 +44,17 @@ public record PartList(String digest, List<Item> items) {
     }
   }
 
+  /** A part as its client uploaded it. The last item has its attributes. */
+  public record Part(long offset, Item last) {
+    public int number() {
+      return last.number();
+    }
+
+    public long size() {
+      return last.end() - offset;
+    }
+  }
+
   private static final int DIGEST_BYTES = 32;
   private static final int ITEM_BYTES = Short.BYTES + Long.BYTES + Integer.BYTES;
 
@@ -53,11 +66,15 @@ public record PartList(String digest, List<Item> items) {
     MessageDigest digest = Digests.sha256();
     List<Item> items = new ArrayList<>();
     long offset = 0;
-    for (UploadedPart part : parts) {
+    for (UploadedPart part : parts.stream().flatMap(UploadedPart::entries).toList()) {
       digest.update(part.sha256());
       items.add(
-          new Item(part.number(), part.entry().origin(), offset, Math.toIntExact(part.size())));
-      offset += part.size();
+          new Item(
+              part.number(),
+              part.entry().origin(),
+              offset,
+              Math.toIntExact(part.entry().length())));
+      offset += part.entry().length();
     }
     return new PartList(HexFormat.of().formatHex(digest.digest()), items);
   }
@@ -96,6 +113,17 @@ public record PartList(String digest, List<Item> items) {
         item ->
             out.putShort((short) item.number()).putLong(item.origin().value()).putInt(item.size()));
     return out.array();
+  }
+
+  public List<Part> parts() {
+    Map<Integer, Part> parts = new LinkedHashMap<>();
+    items.forEach(
+        item ->
+            parts.merge(
+                item.number(),
+                new Part(item.offset(), item),
+                (first, next) -> new Part(first.offset(), item)));
+    return List.copyOf(parts.values());
   }
 
   /** Returns the size of the object in bytes. */

@@ -2,7 +2,11 @@ package dev.ringo.objects;
 
 import dev.ringo.format.EntryId;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
@@ -23,6 +27,9 @@ public final class UploadState {
   private Optional<ObjectEntry> manifest = Optional.empty();
   private boolean isAborted;
 
+  /** The segments by attempt and origin, in log order. */
+  private final Map<String, Map<EntryId, UploadedPart>> segments = new HashMap<>();
+
   public UploadState(EntryId id) {
     this.id = id;
   }
@@ -39,7 +46,17 @@ public final class UploadState {
     }
   }
 
-  private void addPart(UploadedPart part) {
+  private void addPart(UploadedPart stored) {
+    if (stored.attemptOfSegment().isPresent()) {
+      segments
+          .computeIfAbsent(stored.attemptOfSegment().get(), any -> new LinkedHashMap<>())
+          .putIfAbsent(stored.entry().origin(), stored);
+      return;
+    }
+    UploadedPart part =
+        new UploadedPart(
+            stored.entry(),
+            List.copyOf(stored.committedAttempt().map(segments::get).orElse(Map.of()).values()));
     UploadedPart earlier = parts.put(part.number(), part);
     if (earlier != null && replaced.size() < ManifestAttributes.MAX_UNUSED) {
       replaced.add(earlier);
@@ -89,7 +106,7 @@ public final class UploadState {
 
   private UploadedPart require(int number, String etag) {
     UploadedPart part = parts.get(number);
-    if (part == null || !part.etag().equals(etag)) {
+    if (part == null || !part.hasAllSegments() || !part.etag().equals(etag)) {
       throw new ObjectException(
           ObjectException.Reason.INVALID_PART,
           "part " + number + " was not uploaded, or has another ETag");
@@ -100,9 +117,14 @@ public final class UploadState {
   /** Returns the attributes of the manifest for a result of {@link #select}. */
   public Attributes manifestOf(Upload upload, List<UploadedPart> selected, Attributes object) {
     Set<EntryId> used =
-        selected.stream().map(part -> part.entry().origin()).collect(Collectors.toSet());
+        selected.stream()
+            .flatMap(UploadedPart::entries)
+            .map(part -> part.entry().origin())
+            .collect(Collectors.toSet());
     Stream<EntryId> unused =
-        Stream.concat(replaced.stream(), parts.values().stream())
+        Stream.concat(
+                Stream.of(replaced, parts.values()), segments.values().stream().map(Map::values))
+            .flatMap(Collection::stream)
             .map(part -> part.entry().origin())
             .filter(origin -> !used.contains(origin));
     return ManifestAttributes.of(upload.mark(EntryKind.MANIFEST, object), selected, unused);

@@ -4,9 +4,15 @@ import dev.ringo.format.BlobRef;
 import dev.ringo.format.Metadata;
 import java.time.Instant;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
-/** A part of a multipart upload, without its bytes. */
-public record UploadedPart(ObjectEntry entry) {
+/**
+ * A part of a multipart upload, without its bytes. One that exceeds the limit of a value is stored
+ * as segments, followed by an empty entry that commits them.
+ */
+public record UploadedPart(ObjectEntry entry, List<UploadedPart> segments) {
 
   /** Parts are numbered from 1 to this limit, with gaps allowed. */
   public static final int MAX_NUMBER = 10_000;
@@ -17,6 +23,40 @@ public record UploadedPart(ObjectEntry entry) {
   private static final String NUMBER = "part";
   private static final String CRC = "crc32";
   private static final String SHA_256 = "sha256";
+  private static final String SEGMENT_OF = "segment-of";
+  private static final String COMMITS = "commits";
+  private static final String SIZE = "part-size";
+
+  public UploadedPart(ObjectEntry entry) {
+    this(entry, List.of());
+  }
+
+  /** Returns the attributes of a segment. Each attempt to upload a part has an id of its own. */
+  public static Attributes segmentOf(String attempt) {
+    return Attributes.NONE.with(SEGMENT_OF, attempt);
+  }
+
+  /** Returns the attributes of the entry that commits an attempt, given its size in bytes. */
+  public static Attributes commitOf(String attempt, long size) {
+    return Attributes.NONE.with(COMMITS, attempt).with(SIZE, Long.toString(size));
+  }
+
+  Optional<String> attemptOfSegment() {
+    return attributes().get(SEGMENT_OF);
+  }
+
+  Optional<String> committedAttempt() {
+    return attributes().get(COMMITS);
+  }
+
+  /** Returns the segments, if any, and then this part's own entry. */
+  Stream<UploadedPart> entries() {
+    return Stream.concat(segments.stream(), Stream.of(this));
+  }
+
+  boolean hasAllSegments() {
+    return entries().mapToLong(it -> it.entry.length()).sum() == size();
+  }
 
   /** Returns the metadata of a new part, given the digests of its bytes and further attributes. */
   public static Metadata describe(
@@ -30,7 +70,7 @@ public record UploadedPart(ObjectEntry entry) {
         .with(NUMBER, Integer.toString(number))
         .with(CRC, hex.toHexDigits(digests.crc()))
         .with(SHA_256, hex.formatHex(digests.sha256()))
-        .withEtag(hex.formatHex(digests.md5()))
+        .withEtag(attributes.etag().orElse(hex.formatHex(digests.md5())))
         .applyTo(Metadata.NONE);
   }
 
@@ -40,7 +80,7 @@ public record UploadedPart(ObjectEntry entry) {
 
   /** Returns the size in bytes. */
   public long size() {
-    return entry.length();
+    return attributes().get(SIZE).map(Long::valueOf).orElse(entry.length());
   }
 
   /** Returns the MD5 in lower-case hex. */

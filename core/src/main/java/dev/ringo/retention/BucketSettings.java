@@ -20,7 +20,8 @@ public record BucketSettings(
     Optional<String> region,
     VersioningStatus versioning,
     PSortedMap<String, String> tags,
-    long defaultRetention) {
+    long defaultRetention,
+    BucketRules rules) {
 
   /**
    * A property that is never unset. It is announced once the leases from before it have expired.
@@ -55,7 +56,8 @@ public record BucketSettings(
           Optional.empty(),
           VersioningStatus.UNSET,
           TreePMap.empty(),
-          0);
+          0,
+          BucketRules.NONE);
 
   public boolean has(Flag flag) {
     return flags.contains(flag);
@@ -63,27 +65,31 @@ public record BucketSettings(
 
   BucketSettings withFlag(Flag value) {
     return new BucketSettings(
-        flags.plus(value), created, region, versioning, tags, defaultRetention);
+        flags.plus(value), created, region, versioning, tags, defaultRetention, rules);
   }
 
   BucketSettings withCreated(Instant value) {
-    return new BucketSettings(flags, value, region, versioning, tags, defaultRetention);
+    return new BucketSettings(flags, value, region, versioning, tags, defaultRetention, rules);
   }
 
   BucketSettings withRegion(String value) {
     return new BucketSettings(
-        flags, created, Optional.of(value), versioning, tags, defaultRetention);
+        flags, created, Optional.of(value), versioning, tags, defaultRetention, rules);
   }
 
   BucketSettings withVersioning(VersioningStatus value) {
-    return new BucketSettings(flags, created, region, value, tags, defaultRetention);
+    return new BucketSettings(flags, created, region, value, tags, defaultRetention, rules);
   }
 
   BucketSettings withTags(PSortedMap<String, String> value) {
-    return new BucketSettings(flags, created, region, versioning, value, defaultRetention);
+    return new BucketSettings(flags, created, region, versioning, value, defaultRetention, rules);
   }
 
   BucketSettings withDefaultRetention(long encoded) {
-    return new BucketSettings(flags, created, region, versioning, tags, encoded);
+    return new BucketSettings(flags, created, region, versioning, tags, encoded, rules);
+  }
+
+  BucketSettings withRules(BucketRules value) {
+    return new BucketSettings(flags, created, region, versioning, tags, defaultRetention, value);
   }
 }

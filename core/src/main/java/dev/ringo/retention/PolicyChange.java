@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Optional;
 import org.pcollections.PSortedMap;
 import org.pcollections.PSortedSet;
@@ -195,6 +196,39 @@ public sealed interface PolicyChange {
     @Override
     public RetentionPolicy applyTo(RetentionPolicy policy) {
       return policy.withBucket(policy.bucket().withDefaultRetention(encoded));
+    }
+  }
+
+  /** Replaces a bucket's CORS rules. */
+  @CodecTag(13)
+  record SetCors(List<CorsRule> rules) implements PolicyChange {
+    @Override
+    public RetentionPolicy applyTo(RetentionPolicy policy) {
+      BucketRules old = policy.bucket().rules();
+      return policy.withBucket(
+          policy.bucket().withRules(new BucketRules(rules, old.lifecycle(), old.grants())));
+    }
+  }
+
+  /** Replaces a bucket's lifecycle rules. */
+  @CodecTag(14)
+  record SetLifecycle(List<LifecycleRule> rules) implements PolicyChange {
+    @Override
+    public RetentionPolicy applyTo(RetentionPolicy policy) {
+      BucketRules old = policy.bucket().rules();
+      return policy.withBucket(
+          policy.bucket().withRules(new BucketRules(old.cors(), rules, old.grants())));
+    }
+  }
+
+  /** Replaces a bucket's public access. */
+  @CodecTag(15)
+  record SetGrants(List<PublicGrant> rules) implements PolicyChange {
+    @Override
+    public RetentionPolicy applyTo(RetentionPolicy policy) {
+      BucketRules old = policy.bucket().rules();
+      return policy.withBucket(
+          policy.bucket().withRules(new BucketRules(old.cors(), old.lifecycle(), rules)));
     }
   }
 }

@@ -33,7 +33,9 @@ import dev.ringo.node.server.local.StartNodesCommand;
 import dev.ringo.ring.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -72,12 +74,28 @@ public final class Main {
   private static final String COMPLETION = "completion";
   private static final String VERSION = "--version";
 
-  private static final List<String> NAMES =
+  private record Group(String heading, List<String> commands) {
+    Group(String heading, String commands) {
+      this(heading, List.of(commands.split(" ", -1)));
+    }
+  }
+
+  private static final List<Group> GROUPS =
       List.of(
-          ("start start-nodes create-node invite config create replicas retention delete put get head versions ls keys status"
-                  + " erase erasures prove check-proof ring leave forget accept-loss confirm-recovery scrub clock domains table token cat tail import export"
-                  + " backup backups verify-backup restore salvage verify info completion")
-              .split(" ", -1));
+          new Group("Run nodes", "start start-nodes create-node invite config"),
+          new Group("Read and write", "put get head versions ls keys table"),
+          new Group(
+              "Manage domains and access",
+              "create domains replicas retention delete erase erasures token"),
+          new Group("Move data", "import export cat tail"),
+          new Group("Back up", "backup backups verify-backup restore"),
+          new Group("Watch and change the cluster", "status ring scrub clock leave"),
+          new Group("Recover from a loss", "forget accept-loss confirm-recovery salvage"),
+          new Group("Verify", "prove check-proof verify info"),
+          new Group("Set up a shell", COMPLETION));
+
+  private static final List<String> NAMES =
+      GROUPS.stream().flatMap(group -> group.commands().stream()).toList();
 
   public static void main(String[] args) {
     try {
@@ -105,7 +123,21 @@ public final class Main {
                 .description("Prints the versions of Ringo and of Java.")
                 .build());
     neededFor(arguments).forEach(name -> line.addSubcommand(name, command(name)));
+    line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
+    line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, Main::groupedCommands);
     return configured(line);
+  }
+
+  private static String groupedCommands(CommandLine.Help help) {
+    StringBuilder text = new StringBuilder();
+    for (Group group : GROUPS) {
+      Map<String, CommandLine.Help> commands = new LinkedHashMap<>(help.subcommands());
+      commands.keySet().retainAll(group.commands());
+      if (!commands.isEmpty()) {
+        text.append("%n%s:%n".formatted(group.heading())).append(help.commandList(commands));
+      }
+    }
+    return text.toString();
   }
 
   private static List<String> neededFor(String... arguments) {

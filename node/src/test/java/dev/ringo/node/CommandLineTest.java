@@ -41,7 +41,7 @@ final class CommandLineTest {
         "start --join here ; 'here' is not an address: expected HOST:PORT",
         "start --join a:1,b:70000 ; 'b:70000' is not an address",
         "start --host 0.0.0.0 ; must be an address at which other nodes reach this one",
-        "start --data d ; d is not a node directory",
+        "start --data 4ad594cc5efbab13f5ff471b5d16b9c6 ; is not a node directory",
         "start --data d --id 00000000000000000000000000000001 ; mutually exclusive",
         "start --set ringo.value.maxx=1 ; did you mean ringo.value.max?",
         "start --set ringo.log.level=LOUD ; must be TRACE, DEBUG, INFO, WARN, ERROR or OFF",

@@ -174,14 +174,21 @@ public final class ObjectStore {
                     .deleteUnversioned()
                     .thenApply(any -> new Deleted(Optional.empty(), false));
               }
-              return writer
-                  .addVersion(
-                      Content.EMPTY,
-                      Metadata.NONE,
-                      Attributes.of(EntryKind.MARKER),
-                      Optional.empty())
-                  .thenApply(marker -> new Deleted(Optional.of(marker), true));
+              return addMarker(writer, Attributes.NONE);
             });
+  }
+
+  /** Adds a delete marker with further attributes to a bucket that has versioning. */
+  public CompletionStage<Deleted> addMarker(
+      Bucket bucket, String key, Attributes attributes, WriteOptions options) {
+    return writer(bucket, key, options).thenCompose(writer -> addMarker(writer, attributes));
+  }
+
+  private static CompletionStage<Deleted> addMarker(ObjectWriter writer, Attributes attributes) {
+    return writer
+        .addVersion(
+            Content.EMPTY, Metadata.NONE, attributes.withKind(EntryKind.MARKER), Optional.empty())
+        .thenApply(marker -> new Deleted(Optional.of(marker), true));
   }
 
   /**

@@ -6,7 +6,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import dev.ringo.catalog.Catalog;
-import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.client.internal.ObjectLog;
 import dev.ringo.cluster.ClusterClock;
 import dev.ringo.cluster.ClusterView;
@@ -21,7 +20,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
@@ -42,7 +40,6 @@ public final class UploadCleaner {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration BUCKET_TIMEOUT = Duration.ofHours(1);
   private static final int PASSES_PER_AGE = 10;
-  private static final int PAGE_SIZE = 500;
 
   private final ActorSystem<?> system;
   private final Duration maxAge;
@@ -74,20 +71,9 @@ public final class UploadCleaner {
 
   /** Cleans this node's buckets once. Blocks. */
   public void clean(TrustedTime now) {
-    Catalog catalog = Catalog.get(system);
-    List<CatalogEntry> page = catalog.page(Optional.empty(), PAGE_SIZE);
-    while (!page.isEmpty()) {
-      for (CatalogEntry entry : page) {
-        Bucket bucket = new Bucket(entry.domain(), catalog.policy(entry.domain()));
-        if (bucket.policy().marksBucket() && isPlacedHere(entry)) {
-          clean(bucket, now);
-        }
-      }
-      page =
-          page.size() < PAGE_SIZE
-              ? List.of()
-              : catalog.page(Optional.of(page.get(PAGE_SIZE - 1).domain()), PAGE_SIZE);
-    }
+    new LocalBuckets(Catalog.get(system), ClusterView.get(system))
+        .list()
+        .forEach(bucket -> clean(bucket, now));
   }
 
   private void clean(Bucket bucket, TrustedTime now) {
@@ -121,15 +107,6 @@ public final class UploadCleaner {
           bucket.name(),
           e.getMessage());
     }
-  }
-
-  private boolean isPlacedHere(CatalogEntry entry) {
-    ClusterView view = ClusterView.get(system);
-    return view.self()
-        .filter(
-            self ->
-                view.membership().ring().placement(entry.firstChunk().id(), 1).contains(self.id()))
-        .isPresent();
   }
 
   private boolean isOld(Instant time, TrustedTime now) {

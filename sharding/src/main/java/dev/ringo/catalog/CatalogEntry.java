@@ -13,6 +13,7 @@ import java.util.stream.LongStream;
  * @param nrepl the stored encoding of the {@link #replicationFactor()}
  * @param creation the creation id, see {@link ChunkInfo}
  * @param chunks number of its chunks or partitions, which only grows
+ * @param bucket whether the S3 API has created or changed it
  */
 public record CatalogEntry(
     DomainName domain,
@@ -21,11 +22,12 @@ public record CatalogEntry(
     boolean noindex,
     long creation,
     long chunks,
-    boolean table) {
+    boolean table,
+    boolean bucket) {
 
   CatalogEntry withReplicas(int count) {
     return new CatalogEntry(
-        domain, ChunkInfo.nreplOf(count), keycache, noindex, creation, chunks, table);
+        domain, ChunkInfo.nreplOf(count), keycache, noindex, creation, chunks, table, bucket);
   }
 
   /** Returns the name to use in requests. */
@@ -42,7 +44,8 @@ public record CatalogEntry(
         info.noindex(),
         info.creation(),
         domain.chunks(),
-        info.isTable());
+        info.isTable(),
+        domain.policy().marksBucket());
   }
 
   /**

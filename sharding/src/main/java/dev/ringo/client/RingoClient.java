@@ -359,4 +359,11 @@ public interface RingoClient {
 
   /** Returns the cluster's health, based on the reports of the nodes that respond in time. */
   CompletionStage<ClusterHealth> health(Duration timeout);
+
+  /**
+   * Returns the buckets in which anybody may read something over S3, as far as this member knows.
+   */
+  default List<DomainName> publicBuckets() {
+    return List.of();
+  }
 }

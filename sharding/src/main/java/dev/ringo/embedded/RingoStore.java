@@ -10,6 +10,7 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.sharding.ClusterShardingHealthCheck;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import dev.ringo.bucket.LifecycleService;
 import dev.ringo.bucket.PartExpiry;
 import dev.ringo.bucket.UploadCleaner;
 import dev.ringo.client.ValueLimits;
@@ -91,6 +92,7 @@ public final class RingoStore {
     Compactor.start(system, host);
     RootRecorder.start(system);
     UploadCleaner.start(system);
+    LifecycleService.start(system);
     CatalogExport.start(system);
     // It visits all replicas when a node fails, which must not delay requests.
     PermanentActor.start(

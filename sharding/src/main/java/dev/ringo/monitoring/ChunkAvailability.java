@@ -25,9 +25,15 @@ import java.util.stream.Stream;
  *
  * @param stores the reachable stores, each with its discrepancies
  * @param nodes the number of nodes on the ring
+ * @param isSingleNode whether the cluster has one node, and has lost none. One replica is then
+ *     enough
  */
 public record ChunkAvailability(
-    DomainsImage domains, ChunksImage states, Map<StoreId, Map<ChunkId, Kind>> stores, int nodes) {
+    DomainsImage domains,
+    ChunksImage states,
+    Map<StoreId, Map<ChunkId, Kind>> stores,
+    int nodes,
+    boolean isSingleNode) {
 
   /**
    * The totals over the chunks of all domains and tables. See {@link ClusterHealth} for the counts.
@@ -96,7 +102,8 @@ public record ChunkAvailability(
         image.domains(),
         image.chunks(),
         reachable,
-        (int) members.stream().filter(ClusterHealth.MemberReport::onRing).count());
+        (int) members.stream().filter(ClusterHealth.MemberReport::onRing).count(),
+        image.cluster().stores().size() == 1 && image.cluster().forgottenStores().isEmpty());
   }
 
   /** Visits every chunk. */
@@ -190,6 +197,6 @@ public record ChunkAvailability(
         complete,
         verified,
         awaited,
-        replicaCount == ChunkInfo.ALL ? nodes : replicaCount);
+        replicaCount == ChunkInfo.ALL || isSingleNode ? nodes : replicaCount);
   }
 }

@@ -189,8 +189,10 @@ record Verdict(State state, Optional<Advice> advice, String summary) {
           + " and "
           + count(health.leavingNodes(), "leaves.", "leave.");
     }
-    String up =
-        health.nodes() == 1 ? "The only node is up" : "All " + health.nodes() + " nodes are up";
+    if (health.nodes() == 1) {
+      return "The only node is up. It keeps a single copy of all data, which is replicated when other nodes join.";
+    }
+    String up = "All " + health.nodes() + " nodes are up";
     return health.chunks() == 0
         ? up + "; there are no domains yet."
         : up + ", and " + count(health.chunks(), "chunk is", "chunks are") + " fully replicated.";

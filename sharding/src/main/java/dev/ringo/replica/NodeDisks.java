@@ -89,9 +89,12 @@ public final class NodeDisks {
     return log.isPresent() && JournalLock.isHeld(log.get());
   }
 
-  /** Whether no node has used the directories. */
-  public boolean isNew() throws IOException {
-    return last.isEmpty() && NodeDirectory.find(data).map(NodeDirectory::isNew).orElse(true);
+  /**
+   * Whether the directory is empty but named by a node, which therefore belongs to some cluster
+   * already.
+   */
+  public boolean isUnusedReplacement() throws IOException {
+    return last.isEmpty() && NodeDirectory.find(data).filter(NodeDirectory::isNew).isPresent();
   }
 
   /**
@@ -104,6 +107,9 @@ public final class NodeDisks {
     if (fault.isPresent()) {
       LOG.error("This node cannot use {}: {}", data, fault.get());
       return retired(fault.get().kind());
+    }
+    if (last.isEmpty() && Files.notExists(data) && !NodeDirectory.isNamedByNode(data)) {
+      Files.createDirectories(data);
     }
     Optional<Path> found = NodeDirectory.find(data);
     NodeDirectory opened =

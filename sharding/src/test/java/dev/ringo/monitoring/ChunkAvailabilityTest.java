@@ -72,7 +72,8 @@ final class ChunkAvailabilityTest {
             .collect(
                 Collectors.toMap(
                     ReplicaId::storeId, it -> discrepancies.getOrDefault(it, Map.of()))),
-        3);
+        3,
+        false);
   }
 
   @Test

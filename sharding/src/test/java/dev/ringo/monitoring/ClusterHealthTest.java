@@ -108,7 +108,7 @@ final class ClusterHealthTest {
     says(
         health(chunks(0, 0, 0, 0), IDLE),
         State.OK,
-        "The only node is up; there are no domains yet.");
+        "The only node is up. It keeps a single copy of all data, which is replicated when other nodes join.");
   }
 
   @Test
@@ -342,6 +342,6 @@ final class ClusterHealthTest {
     says(
         health(on(new StoreHealth.Report(Optional.empty(), 1, 2, 4, 0, 0, 0))),
         State.OK,
-        "The only node is up, and 1 chunk is fully replicated.");
+        "The only node is up. It keeps a single copy of all data, which is replicated when other nodes join.");
   }
 }

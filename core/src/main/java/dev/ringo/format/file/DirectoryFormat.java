@@ -14,7 +14,7 @@ public final class DirectoryFormat {
   public static final String FILE = "node";
 
   /** The only version that is read and written. */
-  public static final int VERSION = 5;
+  public static final int VERSION = 6;
 
   /** Nothing else can be assumed about a file of another format, not even its checksum. */
   private static final Pattern FIELD = Pattern.compile("\"format\"\\s*:\\s*(\\d+)");

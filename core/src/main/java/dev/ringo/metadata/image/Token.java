@@ -11,9 +11,22 @@ import java.util.List;
  * @param expires 0 for never
  * @param requests maximum requests per second on each node, 0 for no limit
  * @param bytes maximum bytes per second on each node, 0 for no limit
+ * @param sealedKey a secret access key that the user chose, encrypted with the master key; an empty
+ *     string if it is derived
  */
 public record Token(
-    String hash, Rights rights, long created, long expires, long requests, long bytes) {
+    String hash,
+    Rights rights,
+    long created,
+    long expires,
+    long requests,
+    long bytes,
+    String sealedKey) {
+
+  /** Creates a token whose secret access key is derived. */
+  public Token(String hash, Rights rights, long created, long expires, long requests, long bytes) {
+    this(hash, rights, created, expires, requests, bytes, "");
+  }
 
   /** The percent-encoded names that each permission applies to. A prefix ends with {@code *}. */
   public record Rights(

@@ -5,6 +5,8 @@ import akka.http.javadsl.model.HttpResponse;
 import dev.ringo.http.exchange.Caller;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.s3.exchange.S3Error;
+import dev.ringo.http.s3.exchange.S3Operation;
+import dev.ringo.http.s3.exchange.S3Request;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -34,15 +36,9 @@ public record AccessKeys(Access access) {
       LongConsumer bodyMeter,
       UnaryOperator<HttpResponse> replyMeter) {
 
-    /** Writes a line of the audit log. It has no key, which would outlive an erasure. */
-    public void audit(String operation, String bucket, HttpResponse reply) {
-      Access.AUDIT.info(
-          "{} {} /{}: {}",
-          name,
-          operation,
-          PercentEncoding.encode(bucket),
-          reply.status().intValue());
-    }
+    /** The grant of a request without a signature. */
+    public static final Grant ANONYMOUS =
+        new Grant("-", (permission, name) -> false, Optional.empty(), size -> {}, reply -> reply);
 
     @Override
     public String toString() {
@@ -67,6 +63,33 @@ public record AccessKeys(Access access) {
                     ? authenticate(request, keyId, isSignedWith)
                     : CompletableFuture.failedFuture(
                         S3Error.SERVICE_UNAVAILABLE.exception(Tokens.UNCONFIRMED)));
+  }
+
+  /** Whether requests are known to need a secret. */
+  public boolean areRequired() {
+    return access.tokens().areEnabled();
+  }
+
+  /** Returns the secret access key of an admitted caller, if it has one. */
+  public Optional<String> secretOf(Caller caller) {
+    return caller instanceof TokenHolder holder
+        ? access.tokens().secretAccessKey(holder.token())
+        : Optional.empty();
+  }
+
+  /**
+   * Writes a line of the audit log, if a request needs one. It has no key, which would outlive an
+   * erasure.
+   */
+  public void audit(S3Request request, S3Operation operation, HttpResponse reply) {
+    if (request.caller() instanceof TokenHolder holder && operation.isAudited(request)) {
+      Access.AUDIT.info(
+          "{} s3:{} /{}: {}",
+          holder.name(),
+          operation.name(),
+          PercentEncoding.encode(request.bucket()),
+          reply.status().intValue());
+    }
   }
 
   private CompletionStage<Grant> authenticate(

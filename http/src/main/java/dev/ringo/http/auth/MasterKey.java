@@ -9,8 +9,14 @@ import dev.ringo.rpc.tls.CertificateAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Optional;
+import javax.crypto.Cipher;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
+import javax.crypto.spec.SecretKeySpec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,8 +66,32 @@ final class MasterKey {
     return tokens
         .masterKey()
         .or(() -> authorityKey(config))
-        .or(tokens::adminSecret)
+        .or(() -> tokens.adminSecret().map(MasterKey::stretched))
         .map(MasterKey::new);
+  }
+
+  /**
+   * Slows down the guessing of a short password by the holder of a derived key. The count is
+   * OWASP's for PBKDF2.
+   */
+  private static String stretched(String secret) {
+    if (secret.length() >= MIN_CHARACTERS) {
+      return secret;
+    }
+    LOG.warn(
+        "All S3 access keys depend on RINGO_SECRET_KEY, which is short. In production, set {}",
+        FILE);
+    try {
+      PBEKeySpec password =
+          new PBEKeySpec(secret.toCharArray(), FILE.getBytes(UTF_8), 600_000, 256);
+      return HexFormat.of()
+          .formatHex(
+              SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
+                  .generateSecret(password)
+                  .getEncoded());
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("the JDK lacks PBKDF2", e);
+    }
   }
 
   private static Optional<String> authorityKey(Config config) {
@@ -78,7 +108,37 @@ final class MasterKey {
     }
   }
 
-  String secretAccessKey(Token token) {
-    return HexFormat.of().formatHex(Digests.hmacSha256(key, token.hash()), 0, SECRET_BYTES);
+  /** Returns nothing for a secret that was sealed with another master key. */
+  Optional<String> secretAccessKey(Token token) {
+    if (token.sealedKey().isEmpty()) {
+      return Optional.of(
+          HexFormat.of().formatHex(Digests.hmacSha256(key, token.hash()), 0, SECRET_BYTES));
+    }
+    try {
+      return Optional.of(
+          new String(
+              cipher(Cipher.DECRYPT_MODE, token.hash())
+                  .doFinal(Base64.getDecoder().decode(token.sealedKey())),
+              UTF_8));
+    } catch (GeneralSecurityException | IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Encrypts the secret access key of a new token. */
+  String seal(String tokenHash, String secret) {
+    try {
+      return Base64.getEncoder()
+          .encodeToString(cipher(Cipher.ENCRYPT_MODE, tokenHash).doFinal(secret.getBytes(UTF_8)));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("the JDK lacks AES key wrapping", e);
+    }
+  }
+
+  /** AES key wrap with padding (RFC 5649), with a key for each token. */
+  private Cipher cipher(int mode, String tokenHash) throws GeneralSecurityException {
+    Cipher cipher = Cipher.getInstance("AES/KWP/NoPadding");
+    cipher.init(mode, new SecretKeySpec(Digests.hmacSha256(key, "seal " + tokenHash), "AES"));
+    return cipher;
   }
 }

@@ -13,6 +13,7 @@ import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.Operation;
 import dev.ringo.http.exchange.Parameters;
+import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.exchange.Permission;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.Route;
@@ -60,11 +61,12 @@ public record TokenRequests(Tokens tokens, Uploads uploads) {
   }
 
   private Operation named(Call call, Duration timeout) {
-    String name = call.path().substring(Call.TOKENS.length() + 1);
+    String name =
+        PercentEncoding.decodeLatin1(call.path().substring(Call.TOKENS.length() + 1)).orElse("");
     if (!Tokens.isName(name)) {
       return Operation.reply(
           ErrorCode.BAD_PARAMETER.reply(
-              "A token name must be 1 to 64 letters, digits, hyphens or underscores."));
+              "A token name must be 1 to 64 letters, digits, hyphens or underscores. After the first, . @ and + are allowed too."));
     } else if (call.is(HttpMethods.PUT)) {
       return (Operation.OnBody)
           () ->
@@ -72,7 +74,7 @@ public record TokenRequests(Tokens tokens, Uploads uploads) {
                   call.request(), MAX_BYTES, body -> restore(name, body.bytes(), timeout));
     }
     return call.is(HttpMethods.POST)
-        ? create(name, call.parameters(), timeout)
+        ? create(name, call.parameters(), call.header("Ringo-Secret-Key"), timeout)
         : () -> tokens.revoke(name, timeout).thenApply(result -> revoked(name, result));
   }
 
@@ -134,7 +136,8 @@ public record TokenRequests(Tokens tokens, Uploads uploads) {
     return fields;
   }
 
-  private Operation create(String name, Parameters parameters, Duration timeout) {
+  private Operation create(
+      String name, Parameters parameters, Optional<String> chosenKey, Duration timeout) {
     Token.Rights rights =
         new Token.Rights(
             granted(parameters, Permission.READ),
@@ -146,12 +149,23 @@ public record TokenRequests(Tokens tokens, Uploads uploads) {
         parameters.read("expires", Age::parse, Age.FORMAT).map(Duration::toSeconds).orElse(0L);
     long requests = number(parameters, "requests");
     long bytes = number(parameters, "bytes");
-    if (parameters.flag("s3") && !tokens.hasMasterKey()) {
+    if (chosenKey.isPresent() && !TokenSettings.SECRET_KEY.matcher(chosenKey.get()).matches()) {
+      return Operation.reply(
+          ErrorCode.BAD_PARAMETER.reply(
+              "A secret access key " + TokenSettings.SECRET_KEY_FORMAT + "."));
+    } else if ((parameters.flag("s3") || chosenKey.isPresent()) && !tokens.hasMasterKey()) {
       return Operation.reply(ErrorCode.INVALID.reply(MasterKey.MISSING));
     }
     String secret = Secret.of(name);
     Token token =
-        new Token(Tokens.hash(secret), rights, now, age == 0 ? 0 : now + age, requests, bytes);
+        new Token(
+            Tokens.hash(secret),
+            rights,
+            now,
+            age == 0 ? 0 : now + age,
+            requests,
+            bytes,
+            chosenKey.map(key -> tokens.seal(Tokens.hash(secret), key)).orElse(""));
     if (Replies.jsonOf(token).size() > MAX_BYTES) {
       return Operation.reply(
           ErrorCode.BAD_PARAMETER.reply("The token has too many names: use prefixes."));

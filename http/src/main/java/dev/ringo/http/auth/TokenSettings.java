@@ -5,6 +5,7 @@ import dev.ringo.cluster.MetadataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -12,12 +13,14 @@ import java.util.regex.Pattern;
  * The settings of tokens.
  *
  * @param isOn whether this node turns tokens on for its cluster
- * @param adminSecret the secret in {@code ringo.http.admin-token-file}
+ * @param adminName the access key id of the administrator who is configured on the node
+ * @param adminSecret the secret in {@code ringo.http.admin-token-file} or {@code RINGO_SECRET_KEY}
  * @param masterKey the text in {@code ringo.http.s3.master-key-file}
  * @param directory the node's directory, for the first token of a new cluster
  */
 public record TokenSettings(
     boolean isOn,
+    String adminName,
     Optional<String> adminSecret,
     Optional<String> masterKey,
     Optional<Path> directory) {
@@ -29,8 +32,18 @@ public record TokenSettings(
   /** Printable ASCII without spaces, which a header can carry. */
   private static final Pattern SECRET = Pattern.compile("[!-~]{32,}");
 
+  /** As short as MinIO allows, so that its users can keep theirs. */
+  static final Pattern SECRET_KEY = Pattern.compile("[!-~]{8,128}");
+
+  static final String SECRET_KEY_FORMAT =
+      "must be 8 to 128 printable ASCII characters without spaces";
+
   /** Reads the settings. Fails with the key of an invalid one. */
   public static TokenSettings of(Config config) {
+    return of(config, System.getenv());
+  }
+
+  static TokenSettings of(Config config, Map<String, String> environment) {
     String mode = config.getString(ON);
     boolean isOn =
         switch (mode) {
@@ -43,8 +56,25 @@ public record TokenSettings(
     String file = config.getString(ADMIN);
     Optional<String> secret = file.isEmpty() ? Optional.empty() : Optional.of(read(file));
 
+    String name = environment.getOrDefault("RINGO_ACCESS_KEY", "");
+    String key = environment.getOrDefault("RINGO_SECRET_KEY", "");
+    if (name.isEmpty() && key.isEmpty()) {
+      return new TokenSettings(
+          isOn,
+          "admin-token-file",
+          secret,
+          MasterKey.configured(config),
+          MetadataDirectory.of(config));
+    } else if (!Tokens.isName(name) || !SECRET_KEY.matcher(key).matches()) {
+      throw new IllegalArgumentException(
+          "RINGO_ACCESS_KEY must be 1 to 64 letters, digits, or _ - . @ +, and RINGO_SECRET_KEY "
+              + SECRET_KEY_FORMAT);
+    } else if (secret.isPresent() || !(isOn || mode.equals("auto"))) {
+      throw new IllegalArgumentException(
+          "RINGO_SECRET_KEY cannot be combined with " + ADMIN + " or " + ON + " = off");
+    }
     return new TokenSettings(
-        isOn, secret, MasterKey.configured(config), MetadataDirectory.of(config));
+        true, name, Optional.of(key), MasterKey.configured(config), MetadataDirectory.of(config));
   }
 
   private static String read(String file) {

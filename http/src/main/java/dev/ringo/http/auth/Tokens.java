@@ -39,7 +39,7 @@ public final class Tokens implements Extension {
   private static final ExtensionId<Tokens> ID = new OnePerSystem<>(Tokens::new);
 
   private static final Logger LOG = LoggerFactory.getLogger(Tokens.class);
-  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
+  private static final Pattern NAME = Pattern.compile("[\\w-][\\w.@+-]{0,63}");
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
@@ -67,7 +67,7 @@ public final class Tokens implements Extension {
     administrator =
         settings
             .adminSecret()
-            .map(secret -> TokenHolder.of("admin-token-file", adminToken(secret)));
+            .map(secret -> TokenHolder.of(settings.adminName(), adminToken(secret)));
     masterKey = MasterKey.of(system.settings().config(), settings);
     first = new FirstToken(settings.directory());
     log.subscribe(
@@ -178,7 +178,7 @@ public final class Tokens implements Extension {
         administrator
             .filter(admin -> admin.matches(hash))
             .map(TokenHolder::name)
-            .orElse(secret.substring(0, Math.max(0, secret.indexOf('.'))));
+            .orElse(secret.substring(0, Math.max(0, secret.lastIndexOf('.'))));
     return find(name, holder -> holder.matches(hash));
   }
 
@@ -219,7 +219,12 @@ public final class Tokens implements Extension {
   Optional<String> secretAccessKey(Token token) {
     return administrator.filter(admin -> admin.token().equals(token)).isPresent()
         ? settings.adminSecret()
-        : masterKey.map(key -> key.secretAccessKey(token));
+        : masterKey.flatMap(key -> key.secretAccessKey(token));
+  }
+
+  /** See {@link Token#sealedKey}. Requires a master key. */
+  String seal(String tokenHash, String secretAccessKey) {
+    return masterKey.orElseThrow().seal(tokenHash, secretAccessKey);
   }
 
   boolean hasMasterKey() {

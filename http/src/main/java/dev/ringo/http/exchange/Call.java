@@ -35,6 +35,7 @@ public record Call(
   public static final String DOMAINS = "/mon/data";
   public static final String VERSIONS = "/mon/versions";
   public static final String TABLES = "/mon/table";
+  public static final String S3 = "/mon/s3";
   public static final String TOKENS = "/mon/tokens";
   public static final String RETENTION = "/mon/retention";
   public static final String REPLICA_COUNT = "/mon/replicas";

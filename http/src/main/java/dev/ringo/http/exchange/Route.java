@@ -34,6 +34,8 @@ public enum Route {
   REPLICA_COUNT("/mon/replicas/<domain>", GET, HEAD, POST),
   STATE("/mon/proofs/<domain>", GET, HEAD),
   PROOF("/mon/proofs/<domain>/<key>", GET, HEAD),
+  /** The S3 operations, each of which checks its own permission. */
+  S3("/mon/s3/<domain>/<key>", GET, HEAD, POST, PUT, DELETE),
   TABLE("/mon/table/<table>", GET, HEAD, POST, DELETE),
   ENTRY("/mon/table/<table>/<key>", GET, HEAD, PUT, DELETE),
   NODES("/mon/ring/nodes", GET, HEAD, POST),
@@ -107,6 +109,8 @@ public enum Route {
       return hasMore(path, Call.PROOFS) ? PROOF : STATE;
     } else if (isNamed(path, Call.TABLES)) {
       return hasMore(path, Call.TABLES) ? ENTRY : TABLE;
+    } else if (path.startsWith(Call.S3 + "/")) {
+      return S3;
     } else if (isNamed(path, Call.TOKENS)) {
       return TOKEN;
     } else if (path.equals(MEMBERS.path + "/")) {
@@ -190,7 +194,7 @@ public enum Route {
       case STATE, PROOF -> ofName(call, Call.PROOFS, ADMIN);
       case TABLE -> ofName(call, Call.TABLES, ADMIN);
       case ENTRY -> ofName(call, Call.TABLES, WRITE);
-      case MEMBERS, SHARDS, CLUSTER_EVENTS -> RequiredPermission.TOKEN;
+      case MEMBERS, SHARDS, CLUSTER_EVENTS, S3 -> RequiredPermission.TOKEN;
       case LEAVE, FORGET, ACCEPT_LOSS, RECOVERY, SCRUB, CLOCK, MEMBER ->
           call.isGet() ? RequiredPermission.TOKEN : RequiredPermission.forAll(ADMIN);
       case REPLICAS -> replicas(call);

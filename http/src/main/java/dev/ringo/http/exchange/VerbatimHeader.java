@@ -14,7 +14,9 @@ public final class VerbatimHeader extends ModeledCustomHeader {
   /** Adds Content-Length to the reply to a HEAD. */
   public static HttpResponse withLength(HttpResponse reply) {
     OptionalLong length = reply.entity().getContentLengthOption();
-    return length.isPresent() && reply.status().allowsEntity()
+    return length.isPresent()
+            && reply.getHeader("Content-Length").isEmpty()
+            && reply.status().allowsEntity()
         ? reply.addHeader(new VerbatimHeader("Content-Length", Long.toString(length.getAsLong())))
         : reply;
   }

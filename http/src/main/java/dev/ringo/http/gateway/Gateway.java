@@ -124,7 +124,7 @@ public final class Gateway {
     if (port.isEmpty()) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    S3RequestHandler handler = shared.forS3(settings.s3());
+    S3RequestHandler handler = shared.forS3();
     ConnectionStage stage =
         new ConnectionStage(settings.maxConnections(), connections, handler::handle);
     return HttpPort.bindWithRawHeads(system, settings, port.get(), tls, Flow.fromGraph(stage))
@@ -150,7 +150,8 @@ public final class Gateway {
             SystemMaterializer.get(system).materializer(),
             stopping),
         new Metrics(client, settings.budgets(), LoadMeter.get(system).totals(), connections),
-        tokens);
+        tokens,
+        settings.s3());
   }
 
   /**

@@ -33,6 +33,8 @@ import dev.ringo.http.management.ClusterManagement;
 import dev.ringo.http.management.Metrics;
 import dev.ringo.http.management.Monitoring;
 import dev.ringo.http.s3.api.MinorityGate;
+import dev.ringo.http.s3.exchange.S3Handler;
+import dev.ringo.rpc.tls.Certificates;
 import io.opentelemetry.api.trace.Span;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -67,8 +69,10 @@ final class RequestHandler {
   private final Metrics metrics;
   private final Monitoring monitoring;
   private final ClusterManagement management;
+  private final S3Bridge bridge;
+  private final S3RequestHandler s3;
 
-  RequestHandler(GatewayContext context, Metrics metrics, Tokens known) {
+  RequestHandler(GatewayContext context, Metrics metrics, Tokens known, S3Settings settings) {
     this.context = context;
     this.system = Adapter.toTyped(context.materializer().system());
     this.uploads = new Uploads(context);
@@ -85,16 +89,17 @@ final class RequestHandler {
     this.metrics = metrics;
     this.monitoring =
         new Monitoring(context.client(), metrics, known.areEnabled(), system.settings().config());
+
+    S3Handler api = new MinorityGate(context, settings.allowsStaleReads());
+    AccessKeys keys = new AccessKeys(access);
+    boolean isTls = Certificates.of(system.settings().config()).isPresent();
+    this.bridge = new S3Bridge(uploads, api, keys, settings.port(), isTls);
+    this.s3 = new S3RequestHandler(context, settings, isTls, keys, metrics, api);
   }
 
   /** Returns the handler for the S3 port of the same gateway. */
-  S3RequestHandler forS3(S3Settings settings) {
-    return new S3RequestHandler(
-        context,
-        settings,
-        new AccessKeys(access),
-        metrics,
-        new MinorityGate(context, settings.allowsStaleReads()));
+  S3RequestHandler forS3() {
+    return s3;
   }
 
   /** Handles a request. Never throws, and the returned stage never fails. */
@@ -188,6 +193,7 @@ final class RequestHandler {
     return switch (call.route()) {
       case DOMAINS, DOMAIN, VALUES, VERSIONS -> domains.of(call);
       case TABLE, ENTRY -> tables.of(call);
+      case S3 -> bridge.of(call);
       case RETENTION -> retention.of(call);
       case REPLICA_COUNT -> replicaCounts.of(call);
       case STATE, PROOF -> proofs.of(call);

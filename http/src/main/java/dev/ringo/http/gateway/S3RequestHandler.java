@@ -1,27 +1,35 @@
 package dev.ringo.http.gateway;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.StatusCodes;
 import akka.http.javadsl.model.headers.RawHeader;
 import dev.ringo.http.auth.AccessKeys;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.Permission;
-import dev.ringo.http.exchange.Refusal;
 import dev.ringo.http.exchange.RequestId;
 import dev.ringo.http.exchange.StreamedBody;
 import dev.ringo.http.exchange.Uploads;
 import dev.ringo.http.exchange.VerbatimHeader;
 import dev.ringo.http.management.Metrics;
+import dev.ringo.http.s3.api.PublicReads;
 import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Exception;
 import dev.ringo.http.s3.exchange.S3Handler;
 import dev.ringo.http.s3.exchange.S3Operation;
 import dev.ringo.http.s3.exchange.S3Request;
+import dev.ringo.http.s3.signing.FormUpload;
 import dev.ringo.http.s3.signing.RequestHead;
-import dev.ringo.http.s3.signing.SignatureV4;
+import dev.ringo.http.s3.signing.Signature;
+import dev.ringo.http.s3.signing.SignatureChain;
 import dev.ringo.http.s3.signing.VerifiedBody;
+import dev.ringo.retention.BucketRules;
+import dev.ringo.ring.DomainName;
 import io.opentelemetry.api.trace.Span;
 import java.time.Instant;
 import java.util.List;
@@ -29,20 +37,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The handler of the S3 port. Authenticates and authorizes each request before its body is read.
  */
 final class S3RequestHandler {
 
-  private static final Logger LOG = LoggerFactory.getLogger(S3RequestHandler.class);
   private static final Pattern IP_ADDRESS = Pattern.compile("[\\d.]+|\\[.*]");
+
+  private static final Pattern HEALTH =
+      Pattern.compile("/minio/health/(live|ready|cluster|cluster/read)");
+  private static final HttpHeader VARY = RawHeader.create("Vary", "Origin");
 
   private final GatewayContext context;
   private final List<String> hosts;
+  private final boolean allowsSignatureV2;
+  private final boolean isTls;
   private final AccessKeys keys;
   private final Metrics metrics;
   private final S3Handler api;
@@ -51,11 +63,14 @@ final class S3RequestHandler {
   S3RequestHandler(
       GatewayContext context,
       S3Settings settings,
+      boolean isTls,
       AccessKeys keys,
       Metrics metrics,
       S3Handler api) {
     this.context = context;
     this.hosts = settings.hosts();
+    this.allowsSignatureV2 = settings.allowsSignatureV2();
+    this.isTls = isTls;
     this.keys = keys;
     this.metrics = metrics;
     this.api = api;
@@ -66,23 +81,69 @@ final class S3RequestHandler {
   CompletionStage<HttpResponse> handle(HttpRequest request) {
     Exchange exchange = new Exchange(request);
     return CompletableFuture.completedFuture(request.getAttribute(RawHeads.ATTRIBUTE))
-        .thenCompose(head -> exchange.authenticate(RequestHead.parse(head.orElseThrow())))
+        .thenCompose(head -> exchange.begin(RequestHead.parse(head.orElseThrow())))
         .exceptionally(exchange::error)
         .thenCompose(exchange::finish);
   }
 
   /** Without tokens, a web page of another site could make up a presigned URL. */
-  private void refuseOtherSites(RequestHead head) {
+  private void refuseOtherSites(RequestHead head, boolean isOriginAllowed) {
     String host = head.hostName();
     if (!context.names().isKnown(host)
         && !IP_ADDRESS.matcher(host).matches()
         && head.endpoint(hosts).isEmpty()) {
       throw S3Error.ACCESS_DENIED.exception(
           "This node is not known as " + host + ". Add the name to ringo.http.s3.hosts.");
-    } else if (!head.isRead() && Call.isCrossSite(head::header)) {
+    } else if (!head.isRead() && !isOriginAllowed && Call.isCrossSite(head::header)) {
       throw S3Error.ACCESS_DENIED.exception(
-          "Cross-site writes are not allowed while tokens are off.");
+          "While tokens are off, a cross-site write needs a CORS rule.");
     }
+  }
+
+  /** Answers the probes of deployments that were made for MinIO. */
+  private CompletionStage<HttpResponse> health(String path) {
+    CompletionStage<Boolean> isHealthy =
+        path.endsWith("/live")
+            ? completedFuture(true)
+            : context
+                .client()
+                .isReady(context.timeouts().monitoring())
+                .thenApply(isReady -> isReady && !context.client().isInMinority());
+    return isHealthy.thenApply(
+        yes ->
+            HttpResponse.create()
+                .withStatus(yes ? StatusCodes.OK : StatusCodes.SERVICE_UNAVAILABLE));
+  }
+
+  private CompletionStage<BucketRules> rulesOf(String bucket) {
+    return bucket.isEmpty()
+        ? completedFuture(BucketRules.NONE)
+        : api.rulesOf(S3Request.domainOf(bucket));
+  }
+
+  /**
+   * Returns the request if its caller has the permission, or as a reader's if the bucket's policy
+   * allows it.
+   */
+  private CompletionStage<S3Request> authorize(
+      S3Request request, S3Operation operation, boolean isSigned) {
+    if (isSigned && operation.permission().map(request::may).orElse(true)) {
+      return completedFuture(request);
+    }
+    return (request.isRead() ? rulesOf(request.bucket()) : completedFuture(BucketRules.NONE))
+        .thenApply(
+            rules -> {
+              if (PublicReads.allows(rules, request)) {
+                return request.withCaller(
+                    (permission, name) ->
+                        permission == Permission.READ
+                            && name.equals(Optional.of(request.domain())));
+              } else if (isSigned) {
+                request.require(operation.permission().orElseThrow(), request.domain());
+              }
+              throw S3Error.ACCESS_DENIED.exception(
+                  "This request must be signed with an access key.");
+            });
   }
 
   /** One request, and what is known about it so far. Its steps run one after the other. */
@@ -95,34 +156,111 @@ final class S3RequestHandler {
     private String route = "s3";
     private Span span = Span.getInvalid();
     private Optional<VerifiedBody> body = Optional.empty();
+    private Optional<FormUpload> form = Optional.empty();
+    private Optional<CrossOrigin> crossOrigin = Optional.empty();
 
     Exchange(HttpRequest http) {
       this.http = http;
     }
 
-    CompletionStage<HttpResponse> authenticate(RequestHead head) {
+    CompletionStage<HttpResponse> begin(RequestHead head) {
       id = RequestId.of(head::header);
       method = head.method();
-
-      SignatureV4 signature = SignatureV4.of(head);
-      signature.checkTime(Instant.now());
-      return keys.admit(http, signature.keyId(), signature::isMadeWith, context.timeouts().put())
-          .thenCompose(grant -> execute(request(head, signature, grant), grant));
+      if (head.header("origin").isEmpty()) {
+        return dispatch(head);
+      }
+      return rulesOf(head.bucket(hosts))
+          .thenCompose(
+              rules -> {
+                crossOrigin = CrossOrigin.match(head, rules.cors(), keys.areRequired());
+                return dispatch(head);
+              });
     }
 
-    private S3Request request(RequestHead head, SignatureV4 signature, AccessKeys.Grant grant) {
-      Map<String, String> headers = head.effectiveHeaders();
-      if (grant.secret().isEmpty()) {
-        refuseOtherSites(head);
-      } else if (!headers.getOrDefault("x-amz-security-token", "").isEmpty()) {
+    private CompletionStage<HttpResponse> dispatch(RequestHead head) {
+      if (method.equals("OPTIONS")) {
+        return completedFuture(preflight(head));
+      }
+      Optional<Signature> signature = Signature.in(head, hosts);
+      if (signature.isPresent()) {
+        return authenticate(head, signature.get())
+            .thenCompose(
+                grant ->
+                    execute(
+                        request(head, grant, () -> grant.secret().map(signature.get()::chain)),
+                        grant));
+      } else if (FormUpload.matches(head, hosts)) {
+        return upload(head);
+      } else if (head.isRead()
+          && HEALTH.matcher("/" + head.bucket(hosts) + "/" + head.key(hosts)).matches()) {
+        return health(head.path());
+      }
+      return execute(
+          request(head, AccessKeys.Grant.ANONYMOUS, Optional::empty), AccessKeys.Grant.ANONYMOUS);
+    }
+
+    private HttpResponse preflight(RequestHead head) {
+      if (head.header("origin").isEmpty()
+          || head.header("access-control-request-method").isEmpty()) {
+        throw S3Error.INVALID_REQUEST.exception(
+            "OPTIONS needs the headers Origin and Access-Control-Request-Method.");
+      } else if (crossOrigin.isEmpty()) {
+        throw S3Error.ACCESS_FORBIDDEN.exception(
+            "No CORS rule of the bucket allows this origin, method and headers.");
+      }
+      return HttpResponse.create();
+    }
+
+    private CompletionStage<HttpResponse> upload(RequestHead head) {
+      FormUpload upload = new FormUpload(context, http, head, head.bucket(hosts));
+      form = Optional.of(upload);
+      return upload
+          .signature()
+          .thenCompose(signature -> authenticate(head, signature))
+          .thenCompose(grant -> execute(upload.toPut(grant.caller(), grant.bodyMeter()), grant))
+          .thenApply(reply -> upload.replyFor(reply, isTls));
+    }
+
+    private CompletionStage<AccessKeys.Grant> authenticate(RequestHead head, Signature signature) {
+      if (signature.isVersion2() && !allowsSignatureV2) {
+        throw S3Error.INVALID_REQUEST.exception(
+            "Signature V2 is turned off: use AWS4-HMAC-SHA256. In boto3, set signature_version to s3v4.");
+      }
+      signature.checkTime(Instant.now());
+      return keys.admit(http, signature.keyId(), signature::isMadeWith, context.timeouts().put())
+          .thenApply(grant -> grant.secret().isPresent() ? grant : withoutSecret(head, grant));
+    }
+
+    /** A CORS rule opens only the objects of its own bucket to another site. */
+    private AccessKeys.Grant withoutSecret(RequestHead head, AccessKeys.Grant grant) {
+      refuseOtherSites(head, crossOrigin.isPresent());
+      if (crossOrigin.map(CrossOrigin::isFromLoopback).orElse(true)) {
+        return grant;
+      }
+      Optional<DomainName> bucket = Optional.of(S3Request.domainOf(head.bucket(hosts)));
+      return new AccessKeys.Grant(
+          grant.name(),
+          (permission, name) -> permission != Permission.ADMIN && name.equals(bucket),
+          grant.secret(),
+          grant.bodyMeter(),
+          grant.replyMeter());
+    }
+
+    private S3Request request(
+        RequestHead head, AccessKeys.Grant grant, Supplier<Optional<SignatureChain>> chain) {
+      Map<String, String> headers = head.bodyHeaders();
+      if (grant.secret().isPresent()
+          && !headers.getOrDefault("x-amz-security-token", "").isEmpty()) {
         throw S3Error.INVALID_TOKEN.exception(
             "Session tokens are not supported: unset AWS_SESSION_TOKEN.");
       }
-      HttpRequest metered = http.addAttribute(StreamedBody.METER, grant.bodyMeter());
       body =
           Optional.of(
               new VerifiedBody(
-                  uploads, metered, headers, () -> grant.secret().map(signature::chain)));
+                  uploads,
+                  http.addAttribute(StreamedBody.METER, grant.bodyMeter()),
+                  headers,
+                  chain));
       return head.toRequest(hosts, grant.caller(), body.get());
     }
 
@@ -130,32 +268,13 @@ final class S3RequestHandler {
       S3Operation operation = api.route(request);
       route = "s3:" + operation.name();
       span = Tracing.begin(request, route);
-      operation.permission().ifPresent(permission -> request.require(permission, request.domain()));
-      return CompletableFuture.completedFuture(request)
-          .thenCompose(operation.action())
-          .exceptionally(this::error)
+      return authorize(request, operation, !grant.equals(AccessKeys.Grant.ANONYMOUS))
+          .thenCompose(allowed -> operation.run(allowed, id.text()))
           .thenApply(
-              answer -> {
-                HttpResponse reply =
-                    answer
-                        .getAttribute(Refusal.ATTRIBUTE)
-                        .map(S3Exception::of)
-                        .map(this::error)
-                        .orElse(answer);
-                if (grant.secret().isPresent() && isAudited(request, operation)) {
-                  grant.audit(route, request.bucket(), reply);
-                }
+              reply -> {
+                keys.audit(request, operation, reply);
                 return isHead() ? reply : grant.replyMeter().apply(reply);
               });
-    }
-
-    private boolean isAudited(S3Request request, S3Operation operation) {
-      return !isHead()
-          && !method.equals("GET")
-          && (operation.permission().equals(Optional.of(Permission.ADMIN))
-              || request.parameter("legal-hold").isPresent()
-              || (request.header("x-amz-bypass-governance-retention").isPresent()
-                  && request.may(Permission.ADMIN)));
     }
 
     private boolean isHead() {
@@ -163,24 +282,19 @@ final class S3RequestHandler {
     }
 
     HttpResponse error(Throwable failure) {
-      return S3Exception.causing(failure)
-          .orElseGet(
-              () -> {
-                LOG.error("Request {} failed unexpectedly", id.text(), failure);
-                return S3Error.INTERNAL_ERROR.exception(
-                    "Internal error; see the node's log. If this was a write, its outcome is unknown.");
-              })
-          .reply(id.text());
+      return S3Exception.replyFor(failure, id.text());
     }
 
     CompletionStage<HttpResponse> finish(HttpResponse reply) {
       metrics.count(method, route, reply, System.nanoTime() - begin);
       Tracing.end(span, reply);
-      HttpResponse named = reply.addHeader(RawHeader.create("x-amz-request-id", id.text()));
-      HttpResponse complete =
-          isHead() && named.getHeader("Content-Length").isEmpty()
-              ? VerbatimHeader.withLength(named)
-              : named;
+      HttpResponse plain =
+          reply.addHeaders(List.of(RawHeader.create("x-amz-request-id", id.text()), VARY));
+      HttpResponse named = crossOrigin.map(it -> it.addTo(plain)).orElse(plain);
+      HttpResponse complete = isHead() ? VerbatimHeader.withLength(named) : named;
+      if (form.isPresent()) {
+        return form.get().close().thenApply(closed -> complete);
+      }
       return body.filter(VerifiedBody::isRead).isPresent()
           ? CompletableFuture.completedFuture(complete)
           : uploads.drain(http).thenApply(drained -> complete);

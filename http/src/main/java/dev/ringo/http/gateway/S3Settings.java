@@ -13,7 +13,11 @@ import java.util.Optional;
  * @param hosts the lower-case names whose subdomains are buckets
  * @param allowsStaleReads whether a node in a minority serves current versions and listings
  */
-public record S3Settings(Optional<Integer> port, List<String> hosts, boolean allowsStaleReads) {
+public record S3Settings(
+    Optional<Integer> port,
+    List<String> hosts,
+    boolean allowsStaleReads,
+    boolean allowsSignatureV2) {
 
   static S3Settings of(Config config) {
     Config s3 = config.getConfig("ringo.http.s3");
@@ -29,6 +33,7 @@ public record S3Settings(Optional<Integer> port, List<String> hosts, boolean all
     return new S3Settings(
         port,
         s3.getStringList("hosts").stream().map(name -> name.toLowerCase(Locale.ROOT)).toList(),
-        s3.getBoolean("stale-reads"));
+        s3.getBoolean("stale-reads"),
+        s3.getBoolean("signature-v2"));
   }
 }

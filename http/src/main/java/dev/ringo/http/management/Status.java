@@ -221,6 +221,11 @@ public record Status(RingoClient client, boolean isInsecure) {
       reply.put("insecure", true);
     }
     reply.putAll(outage(health, caller));
+    List<String> open =
+        client.publicBuckets().stream().filter(caller::mayRead).map(DomainName::toString).toList();
+    if (!open.isEmpty()) {
+      reply.put("public_buckets", open);
+    }
     health.since().ifPresent(since -> reply.put("since", seconds(since)));
     health.advice().ifPresent(advice -> reply.put("advice", advice));
     return reply;

@@ -25,7 +25,8 @@ final class MasterKeyTest {
   private static Optional<String> secretWith(String setting, Object path) {
     Config config =
         ConfigFactory.parseMap(Map.of(setting, path.toString())).withFallback(ConfigFactory.load());
-    return MasterKey.of(config, TokenSettings.of(config)).map(key -> key.secretAccessKey(TOKEN));
+    return MasterKey.of(config, TokenSettings.of(config))
+        .flatMap(key -> key.secretAccessKey(TOKEN));
   }
 
   @Test
@@ -46,5 +47,21 @@ final class MasterKeyTest {
     assertThat(secretWith(FILE, "")).isEmpty();
     Path weak = Files.writeString(directory.resolve("weak"), "short");
     assertThatThrownBy(() -> secretWith(FILE, weak)).hasMessageContaining("at least 32");
+  }
+
+  @Test
+  void credentialsFromTheEnvironmentTurnTokensOnOrAreRefused() {
+    Config config = ConfigFactory.load();
+    Map<String, String> both = Map.of("RINGO_ACCESS_KEY", "root", "RINGO_SECRET_KEY", "12345678");
+
+    assertThat(TokenSettings.of(config, both).isOn()).isTrue();
+    assertThatThrownBy(() -> TokenSettings.of(config, Map.of("RINGO_ACCESS_KEY", "root")))
+        .hasMessageContaining("RINGO_SECRET_KEY must");
+    assertThatThrownBy(
+            () ->
+                TokenSettings.of(
+                    ConfigFactory.parseString("ringo.http.tokens = off").withFallback(config),
+                    both))
+        .hasMessageContaining("cannot be combined");
   }
 }

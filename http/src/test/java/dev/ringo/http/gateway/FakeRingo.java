@@ -340,7 +340,7 @@ final class FakeRingo extends FakeStatus {
                             name.latin1().compareTo(after.map(DomainName::latin1).orElse("")) > 0)
                     .sorted(Comparator.comparing(DomainName::latin1))
                     .limit(max)
-                    .map(name -> new CatalogEntry(name, 2, false, true, 0, 1, false))
+                    .map(name -> new CatalogEntry(name, 2, false, true, 0, 1, false, false))
                     .toList()));
   }
 

@@ -59,7 +59,7 @@ final class MetricsTest {
                 .contains("ringo_replicas 1.0\n")
                 .contains("ringo_replicas_active 1.0\n", "ringo_replicas_passivated 0.0\n")
                 .contains("ringo_owned_chunks 1.0\n")
-                .contains("ringo_cluster_state{ringo_cluster_state=\"under-replicated\"} 1\n")
+                .contains("ringo_cluster_state{ringo_cluster_state=\"ok\"} 1\n")
                 .contains("jvm_memory_used_bytes"));
   }
 

@@ -159,9 +159,9 @@ final class S3OperationsTest {
     }
     for (String target :
         List.of(
-            "?policy",
-            "?lifecycle",
-            "?cors",
+            "?encryption",
+            "?replication",
+            "?ofTheFuture",
             "?website",
             "/kept?acl",
             "/kept?renameObject",
@@ -561,5 +561,63 @@ final class S3OperationsTest {
               "<Delete><Object><Key>" + text + "</Key></Object></Delete>"));
       assertThat(replies).as(text).allMatch(reply -> reply.status() < 500);
     }
+  }
+
+  @Test
+  void optionsThatPromiseNothingAreIgnored() {
+    put(
+        "/plain/lenient?trace=1",
+        "v",
+        "x-amz-acl: bucket-owner-full-control",
+        "x-amz-storage-class: REDUCED_REDUNDANCY",
+        "x-amz-request-payer: requester");
+    assertThat(get("/plain/lenient?1767225600").text()).isEqualTo("v");
+    assertThat(texts("Key", get("/plain?list-type=2&metadata=true&prefix=lenient")))
+        .containsExactly("lenient");
+    assertError("NotImplemented", send(ADMIN, "PUT", "/plain/lenient?partNumber=1", "part"));
+  }
+
+  @Test
+  void aPartAboveTheValueLimitIsOnePartAndCountsOnlyOnceVerified() {
+    String large = "0123456789".repeat(1_100_000) + "!";
+    put("/plain/segment-source", large);
+    String upload =
+        "/plain/segmented?uploadId="
+            + texts("UploadId", ok(send(ADMIN, "POST", "/plain/segmented?uploads", ""))).get(0);
+    assertThat(put(upload + "&partNumber=1", large).header("etag")).contains(etagOf(large));
+    Signed again = ADMIN.sign(Mode.HASHED, "PUT", upload + "&partNumber=1", large);
+    assertError(
+        "XAmzContentSHA256Mismatch",
+        send(new Signed(again.head(), again.body().replace('0', '?'))));
+    put(
+        upload + "&partNumber=2",
+        "",
+        SOURCE + "plain/segment-source",
+        "x-amz-copy-source-range: bytes=1-10485760");
+    String copied = large.substring(1, 10_485_761);
+    assertThat(texts("Size", get(upload))).containsExactly("11000001", "10485760");
+
+    String part = "<Part><PartNumber>%s</PartNumber><ETag>%s</ETag></Part>";
+    ok(
+        send(
+            ADMIN,
+            "POST",
+            upload,
+            "<CompleteMultipartUpload>"
+                + part.formatted(1, etagOf(large))
+                + part.formatted(2, etagOf(copied))
+                + "</CompleteMultipartUpload>"));
+
+    assertThat(etagOf(get("/plain/segmented").text())).isEqualTo(etagOf(large + copied));
+    Reply second = get("/plain/segmented?partNumber=2");
+    assertThat(etagOf(second.text())).isEqualTo(etagOf(copied));
+    assertThat(second.header("x-amz-mp-parts-count")).contains("2");
+  }
+
+  @Test
+  void aPlusSignInTheSourceOfACopyIsASpace() {
+    put("/plain/1%202%2B3", "v");
+    put("/plain/sum", "", SOURCE + "plain/1+2%2B3");
+    assertThat(get("/plain/sum").text()).isEqualTo("v");
   }
 }

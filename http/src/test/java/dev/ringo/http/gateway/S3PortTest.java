@@ -225,7 +225,7 @@ final class S3PortTest {
   @Test
   void withoutTokensAnyCredentialsWorkButNotForOtherSites() {
     SdkSigner any = new SdkSigner("a/b", "c");
-    try (RealNode open = RealNode.with("ringo.http.s3.port = 0")) {
+    try (RealNode open = RealNode.with("ringo.http.s3 { port = 0, signature-v2 = off }")) {
       open.eventually(
           () ->
               assertThat(send(open, any.sign(Mode.HASHED, "PUT", "/open", "")).status())
@@ -241,6 +241,32 @@ final class S3PortTest {
               any.sign(Mode.PRESIGNED, "DELETE", "/open/k", "", "Origin: https://example.com")));
       assertThat(send(open, any.sign(Mode.PRESIGNED, "GET", "127.0.0.1/open/k", "")).text())
           .isEqualTo("v");
+
+      String site = "Origin: https://example.com";
+      send(
+          open,
+          any.sign(
+              Mode.HASHED,
+              "PUT",
+              "/open?cors",
+              "<CORSConfiguration><CORSRule><AllowedOrigin>*</AllowedOrigin><AllowedMethod>PUT</AllowedMethod></CORSRule></CORSConfiguration>"));
+      assertThat(send(open, any.sign(Mode.PRESIGNED, "PUT", "/open/k", "w", site)).status())
+          .isEqualTo(200);
+      assertError(
+          "AccessDenied",
+          send(
+              open,
+              any.sign(Mode.HASHED, "PUT", "/open/k", "", site, "x-amz-copy-source: other/k")));
+      assertError(
+          "AccessDenied", send(open, any.sign(Mode.PRESIGNED, "PUT", "/open?policy", "", site)));
+      assertThat(
+              send(
+                      open,
+                      new Signed(
+                          "GET /open/k?AWSAccessKeyId=a&Signature=b&Expires=9999999999 HTTP/1.1\r\nHost: localhost\r\n\r\n",
+                          ""))
+                  .text())
+          .contains("V2 is turned off");
     }
   }
 }

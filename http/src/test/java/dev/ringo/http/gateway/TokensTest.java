@@ -152,7 +152,7 @@ final class TokensTest {
           "x?read=a**",
           "x?read=a&expires=1",
           "x?read=a&bytes=0",
-          "x.y?read=a",
+          "x,y?read=a",
           "x%20y?read=a"
         }) {
       Reply reply = asAdmin("POST", "/mon/tokens/" + wrong);

@@ -58,7 +58,7 @@ record Backup(
 
   /** Fields of a domain's line that are not options of its creation. */
   private static final Set<String> DESCRIPTION =
-      Set.of("domain", "path", "id", "creation", "chunks", "table", RETENTION_FIELD);
+      Set.of("domain", "path", "id", "creation", "chunks", "table", "bucket", RETENTION_FIELD);
 
   /**
    * Some entries of a domain or table, stored as one object.
@@ -198,6 +198,14 @@ record Backup(
             });
       }
       return queries;
+    }
+
+    /** Returns a bucket's encoded CORS rules, lifecycle rules and public access. */
+    Optional<String> bucketRules() {
+      return options.get(RETENTION_FIELD) instanceof Map<?, ?> policy
+              && policy.get("bucket-rules") instanceof String words
+          ? Optional.of(words)
+          : Optional.empty();
     }
 
     boolean hasObjectLock() {

@@ -2,6 +2,7 @@ package dev.ringo.node.backup;
 
 import dev.ringo.format.Digests;
 import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.s3.S3Clients;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;

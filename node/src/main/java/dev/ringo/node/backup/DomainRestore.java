@@ -82,6 +82,7 @@ final class DomainRestore {
         retries.retry(() -> gateway.post(Paths.RETENTION + part.path() + query).text());
       }
     }
+
     done = begin;
     counted = begin;
     progress.begin(begin, part.entries());
@@ -89,6 +90,7 @@ final class DomainRestore {
       while (true) {
         try {
           send();
+          restoreBucketRules(isNew || restored > 0);
           // Last, because a bucket with object lock accepts no restored entries.
           if (part.hasObjectLock() && name.equals(part.path())) {
             gateway.post(Paths.RETENTION + name + "?object-lock=true").text();
@@ -220,6 +222,22 @@ final class DomainRestore {
           ("%d entries are missing before its last one, as after a restore from a damaged"
                   + " backup; use --as to restore everything under another name")
               .formatted(missing));
+    }
+  }
+
+  /** Follows the entries, or a lifecycle rule would act on a part of a key's history. */
+  private void restoreBucketRules(boolean hasRestored) {
+    Optional<String> saved = part.bucketRules().filter(any -> name.equals(part.path()));
+    Object existing = saved.map(any -> retentionPolicy().get("bucket-rules")).orElse(null);
+    if (saved.isPresent() && existing == null && hasRestored) {
+      for (String word : saved.get().split(",", -1)) {
+        retries.retry(() -> gateway.post(Paths.RETENTION + name + "?bucket-rules=" + word).text());
+      }
+    } else if (saved.isPresent() && !saved.get().equals(existing)) {
+      System.err.println(
+          "ringo restore: "
+              + name
+              + " keeps its CORS rules, lifecycle rules and policy, which differ from the backup's");
     }
   }
 

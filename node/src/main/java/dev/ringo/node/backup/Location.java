@@ -1,5 +1,6 @@
 package dev.ringo.node.backup;
 
+import dev.ringo.node.s3.S3Clients;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -6,7 +6,9 @@ import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.JsonOption;
 import dev.ringo.node.cli.remote.DomainCommands;
 import dev.ringo.node.cli.remote.GatewayClient;
+import dev.ringo.node.s3.BucketImport;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,6 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -29,9 +32,11 @@ import picocli.CommandLine.Spec;
           + " {\"key\":\"bash\",\"text\":\"hello\"}. A CSV file begins with the names of its columns.",
       "Run the same command again to store the new and changed files of a directory, or to"
           + " resume the import of a file, whose progress is saved in"
-          + " SOURCE.ringo-import."
+          + " SOURCE.ringo-import.",
+      "s3://BUCKET copies a bucket of another store with its versions, metadata, tags, locks and settings. It takes that store's credentials from the AWS variables or profile, and can run again to copy what is new."
     },
     footer = {
+      "  ringo import s3://photos --endpoint http://minio:9000",
       "  ringo import archive photos/",
       "  ringo import archive packages.jsonl",
       "  ringo import people people.csv --key-column email --value-column name",
@@ -43,13 +48,16 @@ public final class ImportCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "NAME",
-      description = "An existing domain or table. In a table, the last value of a key wins.")
+      description =
+          "An existing domain or table. In a table, the last value of a key wins. For a bucket, NAME is optional.")
   private String domain;
 
   @Parameters(
       index = "1",
+      arity = "0..1",
       paramLabel = "SOURCE",
-      description = "A directory or a file; - is JSON lines, or CSV, from standard input.")
+      description =
+          "A directory, a file or s3://BUCKET; - is JSON lines, or CSV, from standard input.")
   private String source;
 
   @Option(
@@ -67,6 +75,17 @@ public final class ImportCommand implements Callable<Integer> {
               + " the progress file; by default fail.")
   private DuplicateCheck.Policy onDuplicate = DuplicateCheck.Policy.FAIL;
 
+  @Option(
+      names = "--endpoint",
+      paramLabel = "URL",
+      description = "The server of s3://BUCKET; by default AWS_ENDPOINT_URL, or else Amazon S3.")
+  private Optional<URI> endpoint = Optional.empty();
+
+  @Option(
+      names = "--delete",
+      description = "Permanently removes the objects and versions that s3://BUCKET does not have.")
+  private boolean removesExtra;
+
   @Mixin private SourceOptions options;
   @Mixin private DirectoryOptions directoryOptions;
   @Mixin private GatewayClient gateway;
@@ -76,6 +95,15 @@ public final class ImportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    String last = source == null ? domain : source;
+    if (last.startsWith("s3://")) {
+      importBucket(last.substring("s3://".length()).replaceFirst("/$", ""));
+      return ExitCode.OK;
+    } else if (source == null) {
+      throw new ParameterException(spec.commandLine(), "Missing required parameter: 'SOURCE'");
+    } else if (endpoint.isPresent() || removesExtra) {
+      throw CommandFailure.usage("--endpoint and --delete need the source s3://BUCKET");
+    }
     Optional<Path> path = path();
     if (path.filter(Files::isDirectory).isPresent()) {
       importDirectory(path.get());
@@ -93,6 +121,34 @@ public final class ImportCommand implements Callable<Integer> {
       run(path, new StateFile(state));
     }
     return ExitCode.OK;
+  }
+
+  private void importBucket(String bucket) throws IOException {
+    if (bucket.isEmpty() || bucket.contains("/")) {
+      throw CommandFailure.usage("s3://" + bucket + ": name a whole bucket, without a prefix");
+    }
+    BucketImport.Result result =
+        BucketImport.run(endpoint, bucket, gateway, source == null ? bucket : domain, removesExtra);
+    json.report(
+        "imported: %d versions, %d in total"
+                .formatted(result.copied(), result.copied() + result.unchanged())
+            + (result.removed() > 0 ? "; removed " + result.removed() : "")
+            + (result.extra() > 0
+                ? "; " + result.extra() + " are only in Ringo, and --delete removes them"
+                : ""),
+        Json.object(
+            "imported",
+            result.copied(),
+            "in_all",
+            result.copied() + result.unchanged(),
+            "removed",
+            result.removed(),
+            "extra",
+            result.extra()));
+    if (result.failed() > 0) {
+      throw CommandFailure.failed(
+          result.failed() + " items failed; correct the errors above and run the command again");
+    }
   }
 
   private void importDirectory(Path directory) throws IOException {

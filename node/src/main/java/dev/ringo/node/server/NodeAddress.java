@@ -10,6 +10,9 @@ import java.util.Optional;
 /** The host and the ports on which a node listens. */
 public record NodeAddress(String host, int port, int httpPort, Optional<Integer> s3Port) {
 
+  /** The beginning of the line with which a start names its S3 endpoint. */
+  public static final String S3_LINE = "S3 endpoint: ";
+
   static final NodeAddress DEFAULT = new NodeAddress("127.0.0.1", 25520, 15000);
 
   /** Creates an address without the S3 API. */

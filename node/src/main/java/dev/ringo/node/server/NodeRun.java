@@ -77,6 +77,7 @@ final class NodeRun {
 
     final NodeMemory replicas = new NodeMemory();
     final LogMemory log = new LogMemory();
+    final FirstBuckets buckets = FirstBuckets.fromEnvironment();
     Set<String> roles;
     Optional<DiskRecovery> disks = Optional.empty();
     Optional<TlsBootstrap> encryption = Optional.empty();
@@ -262,6 +263,7 @@ final class NodeRun {
 
     Endpoint address = SeedNodes.endpointOf(cluster.selfMember().address());
     if (!processState.isReady) {
+      waiting.await("creating buckets", processState.buckets.create(system));
       printReady(out, address, gateway);
     } else {
       LOG.info("Rejoined the cluster as {}", address);
@@ -271,13 +273,25 @@ final class NodeRun {
 
   private void printReady(PrintStream out, Endpoint address, InetSocketAddress gateway) {
     processState.isReady = true;
+    String scheme = processState.encryption.isEmpty() ? "http" : "https";
     out.println(
         "ready node=%s cluster=%s http=%s://%s"
             .formatted(
                 options.id(),
                 address,
-                processState.encryption.isPresent() ? "https" : "http",
+                scheme,
                 new Endpoint(options.address().host(), gateway.getPort())));
+    options
+        .address()
+        .s3Port()
+        .filter(port -> port > 0)
+        .ifPresent(
+            port ->
+                out.println(
+                    NodeAddress.S3_LINE
+                        + scheme
+                        + "://"
+                        + new Endpoint(options.address().host(), port)));
     out.flush();
     reportToSystemd();
     processState.encryption.ifPresent(

@@ -26,12 +26,14 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
     name = "start",
     description = {
-      "Starts a node and runs until it is stopped. When it is ready, it prints one" + " line:",
+      "Starts a node and runs until it is stopped. When it is ready, it prints this line, and its S3 endpoint:",
       "  ready node=<HEX32> cluster=<host:port> http=<url>",
+      "RINGO_ACCESS_KEY and RINGO_SECRET_KEY name an administrator, and RINGO_BUCKETS lists buckets to create.",
       "RINGO_JAVA_OPTS holds options for its JVM, such as -Xmx2g."
     },
     footer = {
       "  ringo start",
+      "  ringo start --data data --s3-port 9000",
       "  ringo start --data data/4ad594cc5efbab13f5ff471b5d16b9c6 --host 10.0.0.2 --join"
           + " 10.0.0.1:25520",
       "  RINGO_JAVA_OPTS=-Xmx2g ringo start --set ringo.log.level=DEBUG"
@@ -54,7 +56,7 @@ public final class StartCommand implements Callable<Integer> {
         names = "--data",
         paramLabel = "NODE_DIR",
         description =
-            "The node's directory, or one in which the node finds or creates its directory."
+            "The node's directory, or one, even a missing one, in which the node finds or creates its directory."
                 + " Without it the node keeps its data in memory. A node that lost its disk comes"
                 + " back with an empty directory that is named by its id.")
     private Optional<Path> data = Optional.empty();
@@ -204,11 +206,10 @@ public final class StartCommand implements Callable<Integer> {
   private NodeDisks disks(Path path) {
     try {
       NodeDisks disks = new NodeDisks(path, metadata);
-      if (join.isEmpty() && invitation.isEmpty() && disks.isNew()) {
+      if (join.isEmpty() && invitation.isEmpty() && disks.isUnusedReplacement()) {
         throw CommandFailure.usage(
             ("--data: %s is empty, and does not say which cluster the node belongs to. Add"
-                    + " --join HOST:PORT of a running node. For the first node of a new cluster, 'ringo"
-                    + " create-node' creates a directory")
+                    + " --join HOST:PORT of a running node. For a new cluster, use a directory that is not named by a node")
                 .formatted(path));
       }
       return disks;
@@ -221,7 +222,7 @@ public final class StartCommand implements Callable<Integer> {
     try {
       return disks.open();
     } catch (IOException e) {
-      throw CommandFailure.usage("--data: " + e.getMessage());
+      throw CommandFailure.usage("--data: " + CommandFailure.reason(e));
     }
   }
 }

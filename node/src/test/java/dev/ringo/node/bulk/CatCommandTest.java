@@ -188,6 +188,7 @@ final class CatCommandTest {
 
   @Test
   void anIncompleteGetPrintsItsValuesAndFails() {
+    gateway.on("GET /mon/data?name=d", 200, "{\"end\":true,\"domains\":0}\n");
     gateway.on(
         "GET /mon/data/d/k",
         exchange -> {

@@ -511,4 +511,9 @@ abstract class StatusClient extends AbstractRingoClient {
             registered, nodes.stream().flatMap(node -> health.outage().storesOf(node).stream()))
         .toList();
   }
+
+  @Override
+  public List<DomainName> publicBuckets() {
+    return Catalog.get(system).publicBuckets();
+  }
 }

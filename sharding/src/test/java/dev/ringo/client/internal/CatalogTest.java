@@ -88,7 +88,8 @@ final class CatalogTest {
           await(cluster.client(late).domains(Optional.empty(), 1, AWAIT_TIMEOUT)).get(0);
       assertThat(first)
           .isEqualTo(
-              new CatalogEntry(DomainName.of("a"), 0, false, false, first.creation(), 1, false));
+              new CatalogEntry(
+                  DomainName.of("a"), 0, false, false, first.creation(), 1, false, false));
       await(cluster.client(late).create(DomainName.of("c"), CREATE));
       awaitList(cluster.client(0), "a", "b", "c");
       Optional<DomainName> after = Optional.of(DomainName.of("b"));

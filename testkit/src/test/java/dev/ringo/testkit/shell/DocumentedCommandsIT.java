@@ -114,7 +114,7 @@ final class DocumentedCommandsIT {
   @BeforeEach
   void links() throws IOException {
     directory = Files.createTempDirectory(root, "page");
-    for (int documented : List.of(25520, 15000)) {
+    for (int documented : List.of(25520, 15000, 9000)) {
       firstPorts.put(documented, PortRange.firstOf(NODES));
     }
     Files.createSymbolicLink(directory.resolve("ringo"), Launcher.SCRIPT);

@@ -156,6 +156,8 @@ record DomainList(
     line.put("chunks", domain.chunks());
     if (domain.table()) {
       line.put("table", true);
+    } else if (domain.bucket()) {
+      line.put("bucket", true);
     }
     return line;
   }

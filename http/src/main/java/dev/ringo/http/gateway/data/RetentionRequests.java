@@ -16,6 +16,7 @@ import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.Timeouts;
 import dev.ringo.objects.Bucket;
+import dev.ringo.retention.BucketRules;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
@@ -48,7 +49,9 @@ public record RetentionRequests(RingoClient client) {
       return Operation.reply(Replies.INVALID_REQUEST);
     }
     List<PolicyChange> changes =
-        call.isGet() ? List.of() : changes(call.parameters(), "release", "bucket", "object-lock");
+        call.isGet()
+            ? List.of()
+            : changes(call.parameters(), "release", "bucket", "bucket-rules", "object-lock");
     Duration timeout = call.timeout(Timeouts::create);
     return () ->
         client.changePolicy(domain.get(), changes, timeout).thenApply(RetentionRequests::reply);
@@ -84,6 +87,13 @@ public record RetentionRequests(RingoClient client) {
             Bucket::parseSettings,
             "the field 'bucket' of a retention policy")
         .ifPresent(changes::addAll);
+    parameters
+        .read(
+            "bucket-rules",
+            parameters.latin1("bucket-rules"),
+            BucketRules::parse,
+            "a word in the field 'bucket-rules' of a retention policy")
+        .ifPresent(changes::add);
     parameters
         .read(
             "object-lock",
@@ -166,6 +176,9 @@ public record RetentionRequests(RingoClient client) {
     fields.put("holds", policy.holds().stream().map(PercentEncoding::encode).toList());
     if (policy.marksBucket()) {
       fields.put("bucket", Bucket.formatSettings(policy));
+    }
+    if (!policy.bucket().rules().equals(BucketRules.NONE)) {
+      fields.put("bucket-rules", policy.bucket().rules().format());
     }
     if (policy.hasObjectLock()) {
       fields.put("object-lock", true);

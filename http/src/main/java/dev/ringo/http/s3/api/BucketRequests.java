@@ -19,6 +19,7 @@ import dev.ringo.http.s3.xml.XmlElement;
 import dev.ringo.http.s3.xml.XmlWriter;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.Versioning;
+import dev.ringo.retention.BucketRules;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.DomainName;
 import java.util.ArrayList;
@@ -36,9 +37,6 @@ record BucketRequests(GatewayContext context, ObjectStore store) {
   private static final int MAX_BUCKETS = 10_000;
   private static final String DEFAULT_REGION = "us-east-1";
   private static final Pattern REGION = Pattern.compile("[-\\w.]{1,64}");
-  private static final Pattern NAME =
-      Pattern.compile(
-          "(?!.*(\\.\\.|\\.-|-\\.))(?!(\\d+\\.){3}\\d+$)[a-z0-9][-a-z0-9.]{1,61}[a-z0-9]");
 
   CompletionStage<HttpResponse> list(S3Request request) {
     int max = Arguments.pageSize(request, "max-buckets", MAX_BUCKETS);
@@ -82,6 +80,7 @@ record BucketRequests(GatewayContext context, ObjectStore store) {
   }
 
   CompletionStage<HttpResponse> create(S3Request request) {
+    AclRequests.check(request, BucketRules.NONE);
     return request
         .body()
         .document(
@@ -104,7 +103,7 @@ record BucketRequests(GatewayContext context, ObjectStore store) {
 
   /** Succeeds for an existing bucket that has the rules, as clients create before they write. */
   private CompletionStage<Void> createIfAbsent(S3Request request, List<PolicyChange> rules) {
-    if (NAME.matcher(request.bucket()).matches()) {
+    if (Bucket.isName(request.bucket())) {
       return store
           .buckets()
           .create(request.domain(), rules)

@@ -30,6 +30,7 @@ import dev.ringo.ring.DomainName;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -50,7 +51,8 @@ record CopySource(Bucket bucket, String key, boolean isCurrent, StoredObject obj
   /** Finds a request's source, if the caller may read it and it meets the conditions. */
   static CompletionStage<CopySource> find(ObjectStore store, S3Request request) {
     String[] fields = request.header(HEADER).orElseThrow().split("\\?versionId=", 2);
-    Matcher path = PATH.matcher(Arguments.decode(HEADER, fields[0]));
+    // Unlike in a path, a plus sign is a space, which s5cmd relies on.
+    Matcher path = PATH.matcher(Arguments.decode(HEADER, fields[0].replace('+', ' ')));
     if (!path.matches()) {
       throw Arguments.invalid(HEADER + " must have the form BUCKET/KEY.");
     }
@@ -112,12 +114,12 @@ record CopySource(Bucket bucket, String key, boolean isCurrent, StoredObject obj
     return SpooledContent.receive(
         new Uploads(context),
         content.bytes(),
-        content.length(),
+        OptionalLong.of(range.length()),
         target,
         upload -> {
           ContentStream.Verified digests = content.verify().get();
           return consumer.apply(
-              new S3Body.Payload(upload, content.length(), digests.md5(), digests.checksum()));
+              new S3Body.Payload(upload, range.length(), digests.md5(), digests.checksum()));
         });
   }
 
@@ -136,7 +138,6 @@ record CopySource(Bucket bucket, String key, boolean isCurrent, StoredObject obj
                   return data;
                 });
     return new ContentStream(
-        range.length(),
         bytes,
         () ->
             new ContentStream.Verified(

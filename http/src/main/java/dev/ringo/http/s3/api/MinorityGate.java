@@ -13,7 +13,11 @@ import dev.ringo.http.s3.exchange.S3Exception;
 import dev.ringo.http.s3.exchange.S3Handler;
 import dev.ringo.http.s3.exchange.S3Operation;
 import dev.ringo.http.s3.exchange.S3Request;
+import dev.ringo.retention.BucketRules;
+import dev.ringo.ring.DomainName;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Passes requests to the {@link S3Api}. While this node is in a minority, it passes only reads,
@@ -23,21 +27,43 @@ public final class MinorityGate implements S3Handler {
 
   private final RingoClient client;
   private final boolean allowsStaleReads;
-  private final S3Api confirmed;
-  private final S3Api local;
+  private final GatewayContext context;
+
+  /**
+   * By whether they read only local replicas. Created on first use, as many gateways never serve
+   * S3.
+   */
+  private final Map<Boolean, S3Api> apis = new ConcurrentHashMap<>();
 
   public MinorityGate(GatewayContext context, boolean allowsStaleReads) {
     this.client = context.client();
     this.allowsStaleReads = allowsStaleReads;
-    this.confirmed = new S3Api(context, GetOptions::within);
-    this.local = new S3Api(context, timeout -> GetOptions.within(timeout).allowingPartial());
+    this.context = context;
+  }
+
+  private S3Api api(boolean isLocal) {
+    return apis.computeIfAbsent(
+        isLocal,
+        any ->
+            new S3Api(
+                context,
+                timeout ->
+                    isLocal
+                        ? GetOptions.within(timeout).allowingPartial()
+                        : GetOptions.within(timeout)));
   }
 
   @Override
   public S3Operation route(S3Request request) {
-    S3Operation operation = confirmed.route(request);
+    S3Operation operation = api(false).route(request);
     return new S3Operation(
         operation.name(), operation.permission(), authorized -> serve(operation, authorized));
+  }
+
+  /** A minority has only its last image, as for tokens. */
+  @Override
+  public CompletionStage<BucketRules> rulesOf(DomainName bucket) {
+    return api(client.isInMinority()).rulesOf(bucket);
   }
 
   private CompletionStage<HttpResponse> serve(S3Operation operation, S3Request request) {
@@ -49,7 +75,7 @@ public final class MinorityGate implements S3Handler {
         .apply(request)
         .exceptionallyCompose(
             failure ->
-                isRead(request) && client.isInMinority()
+                request.isRead() && client.isInMinority()
                     ? serveLocally(request)
                     : failedFuture(failure));
   }
@@ -57,10 +83,10 @@ public final class MinorityGate implements S3Handler {
   private CompletionStage<HttpResponse> serveLocally(S3Request request) {
     boolean mayBeStale =
         allowsStaleReads || request.header("ringo-read").filter("any"::equals).isPresent();
-    if (!isRead(request) || !(mayBeStale || readsImmutableData(request))) {
+    if (!request.isRead() || !(mayBeStale || readsImmutableData(request))) {
       return failedFuture(S3Exception.of(Failure.NO_MAJORITY));
     }
-    return local
+    return api(true)
         .route(request)
         .action()
         .apply(request)
@@ -69,10 +95,6 @@ public final class MinorityGate implements S3Handler {
             failure ->
                 failedFuture(
                     needsMajority(failure) ? S3Exception.of(Failure.NO_MAJORITY) : failure));
-  }
-
-  private static boolean isRead(S3Request request) {
-    return request.method().equals("GET") || request.method().equals("HEAD");
   }
 
   /** Each put without versioning replaces the version "null". */

@@ -11,6 +11,7 @@ import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.Permission;
 import dev.ringo.http.s3.exchange.Checksum;
 import dev.ringo.http.s3.exchange.ChecksumAlgorithm;
+import dev.ringo.http.s3.exchange.ContentStream;
 import dev.ringo.http.s3.exchange.S3Body;
 import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Request;
@@ -23,6 +24,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -71,20 +73,28 @@ record MultipartRequests(GatewayContext context, ObjectStore store) {
     return find(store.uploads(bucket), request, Permission.WRITE)
         .thenCompose(
             upload ->
-                request
-                    .body()
-                    .object(
-                        bucket.name(),
-                        algorithmOf(upload),
-                        payload ->
-                            write(bucket, upload, number, payload)
-                                .thenApply(etag -> stored(etag, payload))));
+                Segments.areNeeded(context, request.body().maxLength())
+                    ? SplitWrite.ofPart(
+                            context,
+                            store.uploads(bucket),
+                            upload,
+                            number,
+                            request.body().stream(algorithmOf(upload)))
+                        .thenApply(MultipartRequests::stored)
+                    : request
+                        .body()
+                        .object(
+                            bucket.name(),
+                            algorithmOf(upload),
+                            payload ->
+                                write(bucket, upload, number, payload)
+                                    .thenApply(MultipartRequests::stored)));
   }
 
-  private static HttpResponse stored(String etag, S3Body.Payload payload) {
+  private static HttpResponse stored(ContentStream.Verified part) {
     return S3Replies.OK
-        .addHeader(S3Replies.etag(etag))
-        .addHeaders(payload.checksum().map(Checksum::header).stream().toList());
+        .addHeader(S3Replies.etag(part.etag()))
+        .addHeaders(part.checksum().map(Checksum::header).stream().toList());
   }
 
   CompletionStage<HttpResponse> copyPart(S3Request request, Bucket bucket) {
@@ -96,16 +106,25 @@ record MultipartRequests(GatewayContext context, ObjectStore store) {
     int number = Arguments.partNumber(request.parameter("partNumber").orElse(""));
     return CopySource.find(store, request)
         .thenCompose(
-            source ->
-                source.receive(
-                    context,
-                    rangeOf(request, source.version().size()),
-                    bucket.name(),
-                    algorithmOf(upload),
-                    payload ->
-                        write(bucket, upload, number, payload)
-                            .thenApply(
-                                etag -> copied(etag, payload).addHeaders(source.headers()))));
+            source -> {
+              ByteRange range = rangeOf(request, source.version().size());
+              Function<ContentStream.Verified, HttpResponse> reply =
+                  part -> copied(part).addHeaders(source.headers());
+              if (Segments.areNeeded(context, range.length())) {
+                ContentStream content = source.stream(context, range, algorithmOf(upload));
+                return SlowReply.keepAlive(
+                    SplitWrite.ofPart(context, store.uploads(bucket), upload, number, content)
+                        .thenApply(reply),
+                    SlowReply.MAX_SILENCE,
+                    context.materializer());
+              }
+              return source.receive(
+                  context,
+                  range,
+                  bucket.name(),
+                  algorithmOf(upload),
+                  payload -> write(bucket, upload, number, payload).thenApply(reply));
+            });
   }
 
   private static ByteRange rangeOf(S3Request request, long size) {
@@ -125,25 +144,25 @@ record MultipartRequests(GatewayContext context, ObjectStore store) {
     return new ByteRange(first, last + 1);
   }
 
-  private static HttpResponse copied(String etag, S3Body.Payload payload) {
+  private static HttpResponse copied(ContentStream.Verified part) {
     XmlWriter xml =
         XmlWriter.document("CopyPartResult")
-            .add("ETag", S3Replies.quoted(etag))
+            .add("ETag", S3Replies.quoted(part.etag()))
             .add("LastModified", Instant.now());
-    return S3Replies.xml(ObjectChecksum.writeOfPart(xml, payload.checksum()));
+    return S3Replies.xml(ObjectChecksum.writeOfPart(xml, part.checksum()));
   }
 
   private static Optional<ChecksumAlgorithm> algorithmOf(Upload upload) {
     return UploadChecksum.of(upload).map(UploadChecksum::algorithm);
   }
 
-  /** Stores a part, and returns its ETag. */
-  CompletionStage<String> write(Bucket bucket, Upload upload, int number, S3Body.Payload payload) {
+  private CompletionStage<ContentStream.Verified> write(
+      Bucket bucket, Upload upload, int number, S3Body.Payload payload) {
     Content content = new Content(payload.upload().bytes(), payload.upload().file());
     return store
         .uploads(bucket)
-        .putPart(
-            upload, number, content, ObjectChecksum.addTo(Attributes.NONE, payload.checksum()));
+        .putPart(upload, number, content, ObjectChecksum.addTo(Attributes.NONE, payload.checksum()))
+        .thenApply(etag -> new ContentStream.Verified(payload.md5(), payload.checksum()));
   }
 
   CompletionStage<HttpResponse> complete(S3Request request, Bucket bucket) {

@@ -5,7 +5,6 @@ import dev.ringo.http.s3.exchange.ContentStream;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.WriteOptions;
-import java.util.HexFormat;
 
 /** What a put or a copy is to store, apart from the content. */
 record NewObject(Bucket bucket, String key, Metadata metadata, WriteOptions options) {
@@ -13,6 +12,6 @@ record NewObject(Bucket bucket, String key, Metadata metadata, WriteOptions opti
   /** Adds the ETag and the checksum of the content. */
   static Attributes withDigests(Attributes attributes, ContentStream.Verified digests) {
     return ObjectChecksum.addTo(
-        attributes.withEtag(HexFormat.of().formatHex(digests.md5())), digests.checksum());
+        attributes.withEtag(attributes.etag().orElse(digests.etag())), digests.checksum());
   }
 }

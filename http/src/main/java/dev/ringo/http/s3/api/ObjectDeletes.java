@@ -15,7 +15,9 @@ import dev.ringo.http.s3.exchange.S3Request;
 import dev.ringo.http.s3.xml.MalformedXmlException;
 import dev.ringo.http.s3.xml.XmlElement;
 import dev.ringo.http.s3.xml.XmlWriter;
+import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
+import dev.ringo.objects.Versioning;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -82,6 +84,15 @@ record ObjectDeletes(ObjectStore store, Materializer materializer) {
   private CompletionStage<ObjectStore.Deleted> delete(
       S3Request request, Bucket bucket, Target target) {
     Arguments.checkKey(target.key());
+    if (request.header(ImportHeaders.MODIFIED).isPresent()
+        && target.version().isEmpty()
+        && bucket.versioning() != Versioning.OFF) {
+      return store.addMarker(
+          bucket,
+          target.key(),
+          ImportHeaders.addTo(Attributes.NONE, request),
+          Conditions.ofWrite(request, bucket, target.etag()));
+    }
     return store.delete(
         bucket,
         target.key(),

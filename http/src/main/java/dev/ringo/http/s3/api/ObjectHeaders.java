@@ -9,10 +9,16 @@ import akka.http.javadsl.model.headers.LastModified;
 import akka.http.javadsl.model.headers.RawHeader;
 import dev.ringo.format.Metadata;
 import dev.ringo.http.exchange.VerbatimHeader;
+import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Request;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
+import dev.ringo.objects.Lifecycle;
 import dev.ringo.objects.ObjectVersion;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -20,6 +26,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
@@ -33,14 +40,59 @@ final class ObjectHeaders {
   private static final List<String> IN_ATTRIBUTES =
       List.of("cache-control", "content-language", "expires");
 
+  /** Native metadata has it only in ASCII. Any other value is an attribute too. */
+  private static final String DISPOSITION = "content-disposition";
+
+  /** The classes that promise no more than the standard one, which stands for them. */
+  private static final Set<String> STORAGE_CLASSES =
+      Set.of(
+          "",
+          STORAGE_CLASS,
+          "REDUCED_REDUNDANCY",
+          "STANDARD_IA",
+          "ONEZONE_IA",
+          "INTELLIGENT_TIERING");
+
   private static final Pattern PRINTABLE_ASCII = Pattern.compile("[ -~]*");
+
+  private static final DateTimeFormatter HTTP_DATE =
+      DateTimeFormatter.ofPattern("EEE, dd MMM uuuu HH:mm:ss 'GMT'", Locale.US)
+          .withZone(ZoneOffset.UTC);
 
   private ObjectHeaders() {}
 
   /** Returns the metadata of a new object, including its tags and its lock. */
   static Metadata ofNewObject(S3Request request, Bucket bucket) {
+    return withOptions(withTags(metadataIn(request), Tags.inHeader(request)), request, bucket);
+  }
+
+  /** Checks and adds what a copy does not inherit. */
+  static Metadata withOptions(Metadata metadata, S3Request request, Bucket bucket) {
+    AclRequests.check(request, bucket.rules());
+    if (!STORAGE_CLASSES.contains(request.header("x-amz-storage-class").orElse(""))) {
+      throw S3Error.NOT_IMPLEMENTED.exception(
+          "This storage class is not supported. Use " + STORAGE_CLASS + ".");
+    }
     return LockHeaders.addTo(
-        withTags(metadataIn(request), Tags.inHeader(request)), request, bucket);
+        ImportHeaders.addTo(Attributes.of(metadata), request).applyTo(metadata), request, bucket);
+  }
+
+  /** Returns the header that tells when a lifecycle rule deletes an object, if one does. */
+  static List<HttpHeader> expiration(
+      Bucket bucket, String key, Attributes attributes, long size, Instant put) {
+    if (bucket.rules().lifecycle().isEmpty()) {
+      return List.of();
+    }
+    return new Lifecycle(bucket.rules().lifecycle(), Duration.ofDays(1))
+        .ofObject(key, attributes.tags(), size, put).stream()
+            .<HttpHeader>map(
+                it ->
+                    RawHeader.create(
+                        "x-amz-expiration",
+                        "expiry-date=\"%s\", rule-id=\"%s\""
+                            .formatted(
+                                HTTP_DATE.format(it.time()), KeyEncoding.URL.encode(it.rule()))))
+            .toList();
   }
 
   static Metadata withTags(Metadata metadata, Map<String, String> tags) {
@@ -68,7 +120,7 @@ final class ObjectHeaders {
       return new Metadata(
           header.apply("content-type"),
           header.apply("content-encoding"),
-          header.apply("content-disposition"),
+          header.apply(DISPOSITION).filter(PRINTABLE_ASCII.asMatchPredicate()),
           user,
           attributesFrom(header));
     } catch (IllegalArgumentException e) {
@@ -85,6 +137,10 @@ final class ObjectHeaders {
     Map<String, String> attributes = new HashMap<>();
     IN_ATTRIBUTES.forEach(
         name -> source.apply(name).ifPresent(value -> attributes.put(name, value)));
+    source
+        .apply(DISPOSITION)
+        .filter(PRINTABLE_ASCII.asMatchPredicate().negate())
+        .ifPresent(value -> attributes.put(DISPOSITION, value));
     return attributes;
   }
 
@@ -95,6 +151,13 @@ final class ObjectHeaders {
     header(request, "Cache-Control", version.attributes().get("cache-control"))
         .ifPresent(headers::add);
     header(request, "Expires", version.attributes().get("expires")).ifPresent(headers::add);
+    // A cache replaces its stored policy with that of a 304.
+    headers.addAll(
+        ObjectSandbox.headersFor(
+            request
+                .parameter("response-content-type")
+                .or(version.entry().metadata()::type)
+                .orElse("")));
     return headers;
   }
 
@@ -107,9 +170,14 @@ final class ObjectHeaders {
     Metadata metadata = version.entry().metadata();
     List<HttpHeader> headers = new ArrayList<>();
     header(request, "Content-Type", Optional.of(metadata.type().orElse("binary/octet-stream")))
+        .map(ObjectSandbox::safeType)
         .ifPresent(headers::add);
     header(request, "Content-Encoding", metadata.encoding()).ifPresent(headers::add);
-    header(request, "Content-Disposition", metadata.disposition()).ifPresent(headers::add);
+    header(
+            request,
+            "Content-Disposition",
+            metadata.disposition().or(() -> version.attributes().get(DISPOSITION)))
+        .ifPresent(headers::add);
     header(request, "Content-Language", version.attributes().get("content-language"))
         .ifPresent(headers::add);
     metadata

@@ -52,10 +52,10 @@ record ObjectParts(GatewayContext context, StoredObject object) {
         .list()
         .thenCompose(
             parts -> {
-              int count = parts.items().size();
+              int count = parts.parts().size();
               checkExists(number.get(), count);
-              PartList.Item item = parts.items().get(number.get() - 1);
-              ByteRange range = new ByteRange(item.offset(), item.end());
+              PartList.Part item = parts.parts().get(number.get() - 1);
+              ByteRange range = new ByteRange(item.offset(), item.last().end());
               return checksumOf(reader.get(), item)
                   .thenApply(
                       sum ->
@@ -87,8 +87,8 @@ record ObjectParts(GatewayContext context, StoredObject object) {
 
   private CompletionStage<XmlWriter> write(
       PartReader reader, PartList parts, PartPage page, XmlWriter xml) {
-    xml.start("ObjectParts").add("PartsCount", parts.items().size());
-    return Source.from(page.select(parts.items(), PartList.Item::number, xml))
+    xml.start("ObjectParts").add("PartsCount", parts.parts().size());
+    return Source.from(page.select(parts.parts(), PartList.Part::number, xml))
         .mapAsync(
             PARALLELISM, item -> checksumOf(reader, item).thenApply(sum -> Pair.create(item, sum)))
         .runForeach(
@@ -102,10 +102,10 @@ record ObjectParts(GatewayContext context, StoredObject object) {
         .thenApply(done -> xml.end());
   }
 
-  private CompletionStage<Optional<Checksum>> checksumOf(PartReader reader, PartList.Item item) {
+  private CompletionStage<Optional<Checksum>> checksumOf(PartReader reader, PartList.Part part) {
     return checksum().isEmpty()
         ? completedFuture(Optional.empty())
-        : reader.describe(item).thenApply(part -> ObjectChecksum.of(part.attributes()));
+        : reader.describe(part.last()).thenApply(it -> ObjectChecksum.of(it.attributes()));
   }
 
   private Optional<Checksum> checksum() {

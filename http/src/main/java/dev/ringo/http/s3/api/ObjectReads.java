@@ -79,7 +79,16 @@ record ObjectReads(GatewayContext context, ObjectStore store) {
                     .thenApply(
                         part ->
                             reply(request, object, part)
+                                .addHeaders(expiration(request, bucket, object.version()))
                                 .addHeaders(S3Replies.version(bucket, object.version().id()))));
+  }
+
+  private static List<HttpHeader> expiration(
+      S3Request request, Bucket bucket, ObjectVersion version) {
+    return request.parameter("versionId").isPresent()
+        ? List.of()
+        : ObjectHeaders.expiration(
+            bucket, request.key(), version.attributes(), version.size(), version.lastModified());
   }
 
   private HttpResponse reply(

@@ -19,7 +19,6 @@ import dev.ringo.objects.Bucket;
 import dev.ringo.objects.ObjectVersion;
 import dev.ringo.objects.VersionId;
 import dev.ringo.objects.WriteOptions;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -28,22 +27,29 @@ import java.util.function.Function;
 /** Serves PutObject and CopyObject. */
 record ObjectWrites(GatewayContext context, ObjectStore store) {
 
-  /** Below the shortest default read timeout of the AWS SDKs, 30 seconds. */
-  private static final Duration MAX_SILENCE = Duration.ofSeconds(20);
-
   CompletionStage<HttpResponse> put(S3Request request, Bucket bucket) {
     Metadata metadata = ObjectHeaders.ofNewObject(request, bucket);
     WriteOptions options = Conditions.ofWrite(request, bucket);
     NewObject object = new NewObject(bucket, request.key(), metadata, options);
     S3Body body = request.body();
-    return SplitWrite.isNeeded(context, body.declaredLength())
-        ? SplitWrite.run(context, store, object, body.stream()).thenApply(ObjectWrites::stored)
+    return Segments.areNeeded(context, body.maxLength())
+        ? SplitWrite.ofObject(context, store, object, body.stream(Optional.empty()))
+            .thenApply(put -> stored(object, put, put.attributes().size().orElseThrow()))
         : body.object(
-            bucket.name(), payload -> write(object, payload).thenApply(ObjectWrites::stored));
+            bucket.name(),
+            payload ->
+                write(object, payload).thenApply(put -> stored(object, put, payload.length())));
   }
 
-  private static HttpResponse stored(Completed put) {
+  private static HttpResponse stored(NewObject object, Completed put, long size) {
     return S3Replies.OK
+        .addHeaders(
+            ObjectHeaders.expiration(
+                object.bucket(),
+                object.key(),
+                put.attributes(),
+                size,
+                put.attributes().modified().orElseGet(Instant::now)))
         .addHeader(S3Replies.etag(put.attributes().etag().orElseThrow()))
         .addHeaders(S3Replies.newVersion(put.version()))
         .addHeaders(ObjectChecksum.headers(ObjectChecksum.of(put.attributes())));
@@ -74,17 +80,18 @@ record ObjectWrites(GatewayContext context, ObjectStore store) {
             replaces(request, "x-amz-tagging-directive")
                 ? Tags.inHeader(request)
                 : original.attributes().tags());
-    Metadata metadata = LockHeaders.addTo(tagged, request, bucket);
+    Metadata metadata = ObjectHeaders.withOptions(tagged, request, bucket);
     WriteOptions options = Conditions.ofWrite(request, bucket);
     Optional<ChecksumAlgorithm> algorithm =
         requested.or(() -> ObjectChecksum.of(original.attributes()).map(Checksum::algorithm));
     NewObject object = new NewObject(bucket, request.key(), metadata, options);
     ByteRange all = new ByteRange(0, original.size());
     Function<Completed, HttpResponse> reply = copy -> copied(copy).addHeaders(source.headers());
-    if (SplitWrite.isNeeded(context, all.length())) {
+    if (Segments.areNeeded(context, all.length())) {
       CompletionStage<Completed> copy =
-          SplitWrite.run(context, store, object, source.stream(context, all, algorithm));
-      return SlowReply.keepAlive(copy.thenApply(reply), MAX_SILENCE, context.materializer());
+          SplitWrite.ofObject(context, store, object, source.stream(context, all, algorithm));
+      return SlowReply.keepAlive(
+          copy.thenApply(reply), SlowReply.MAX_SILENCE, context.materializer());
     }
     return source.receive(
         context, all, bucket.name(), algorithm, payload -> write(object, payload).thenApply(reply));

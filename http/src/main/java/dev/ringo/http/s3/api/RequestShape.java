@@ -1,10 +1,9 @@
 package dev.ringo.http.s3.api;
 
-import dev.ringo.http.s3.exchange.ChecksumAlgorithm;
 import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Exception;
 import dev.ringo.http.s3.exchange.S3Request;
-import java.util.Map;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -13,22 +12,68 @@ import java.util.stream.Stream;
  * What identifies the requests of an operation, and which options they may have.
  *
  * @param subresources the query parameters that select the operation, such as {@code tagging}
- * @param allowedHeaders in lower case; {@link ObjectHeaders#USER_PREFIX} stands for user metadata
+ * @param options the {@link #SELECTORS} and {@link #GUARDED} headers that the operation understands
  */
-record RequestShape(
-    String method,
-    Target target,
-    Set<String> subresources,
-    Set<String> allowedParameters,
-    Set<String> allowedHeaders) {
+record RequestShape(String method, Target target, Set<String> subresources, Set<String> options) {
 
-  /** Headers that only describe the client and its abilities. */
-  private static final Set<String> INFORMATIONAL =
-      Set.of("x-amz-user-agent", "x-amz-api-version", "x-amz-te");
+  /** The parameters by which S3 selects another operation or another version. */
+  private static final Set<String> SELECTORS =
+      Set.of(
+          "abac",
+          "accelerate",
+          "acl",
+          "analytics",
+          "attributes",
+          "cors",
+          "delete",
+          "encryption",
+          "events",
+          "intelligent-tiering",
+          "inventory",
+          "legal-hold",
+          "lifecycle",
+          "list-type",
+          "location",
+          "logging",
+          "metadataConfiguration",
+          "metadataTable",
+          "metrics",
+          "notification",
+          "object-lock",
+          "ownershipControls",
+          "partNumber",
+          "policy",
+          "policyStatus",
+          "publicAccessBlock",
+          "renameObject",
+          "replication",
+          "requestPayment",
+          "restore",
+          "retention",
+          "select",
+          "session",
+          "tagging",
+          "torrent",
+          "uploadId",
+          "uploads",
+          "versionId",
+          "versioning",
+          "versions",
+          "website");
 
-  /** Headers of which only the default value is supported. */
-  private static final Map<String, String> FIXED =
-      Map.of("x-amz-acl", "private", "x-amz-storage-class", ObjectHeaders.STORAGE_CLASS);
+  /** The beginnings of the headers that a write cannot ignore without breaking a promise. */
+  private static final List<String> GUARDED =
+      List.of(
+          "content-range",
+          "if-match",
+          "if-none-match",
+          "if-unmodified-since",
+          CopySource.HEADER,
+          "x-amz-grant-",
+          "x-amz-if-",
+          "x-amz-rename-",
+          "x-amz-server-side-encryption",
+          "x-amz-write-offset-bytes");
 
   enum Target {
     SERVICE,
@@ -56,39 +101,19 @@ record RequestShape(
   }
 
   private static RequestShape of(String method, Target target, Set<String> subresources) {
-    return new RequestShape(method, target, subresources, subresources, INFORMATIONAL);
+    return new RequestShape(method, target, subresources, subresources);
   }
 
-  RequestShape parameters(String... names) {
+  RequestShape with(String... more) {
     return new RequestShape(
-        method, target, subresources, union(allowedParameters, names), allowedHeaders);
-  }
-
-  RequestShape headers(String... names) {
-    return new RequestShape(
-        method, target, subresources, allowedParameters, union(allowedHeaders, names));
-  }
-
-  /** Allows the checksums of a body. */
-  RequestShape withBody() {
-    return headers(
-            Stream.of(ChecksumAlgorithm.values())
-                .map(ChecksumAlgorithm::header)
-                .toArray(String[]::new))
-        .headers("x-amz-sdk-checksum-algorithm");
-  }
-
-  /** Matches only requests that have a copy source. */
-  RequestShape withCopySource() {
-    return headers(CopySource.HEADER);
-  }
-
-  private static Set<String> union(Set<String> some, String[] more) {
-    return Stream.concat(some.stream(), Stream.of(more)).collect(Collectors.toUnmodifiableSet());
+        method,
+        target,
+        subresources,
+        Stream.concat(options.stream(), Stream.of(more)).collect(Collectors.toUnmodifiableSet()));
   }
 
   private boolean isCopy() {
-    return allowedHeaders.contains(CopySource.HEADER);
+    return options.contains(CopySource.HEADER);
   }
 
   /** Of several shapes that match, the one with the highest specificity applies. */
@@ -103,28 +128,31 @@ record RequestShape(
         && (!isCopy() || request.headers().containsKey(CopySource.HEADER));
   }
 
-  /** Throws NotImplemented for an option that the operation would ignore. */
+  /** Throws NotImplemented for an option that must not be ignored. All others are, as in S3. */
   void checkOptions(S3Request request) {
-    for (String name : request.parameters().keySet()) {
-      // S3 leaves names with "x-" to clients, for their logs. SDKs send x-id.
-      if (!allowedParameters.contains(name) && !name.startsWith("x-")) {
-        throw unsupported("The parameter '" + name + "'");
-      }
-    }
-    request.headers().forEach(this::checkHeader);
-  }
-
-  private void checkHeader(String name, String value) {
-    boolean isOption =
-        name.startsWith("x-amz-")
-            || name.startsWith("if-")
-            || name.equals("range")
-            || name.equals("content-range");
-    String listed = name.startsWith(ObjectHeaders.USER_PREFIX) ? ObjectHeaders.USER_PREFIX : name;
-    if (isOption && !allowedHeaders.contains(listed)) {
-      throw unsupported("The header " + name);
-    } else if (!value.isEmpty() && !FIXED.getOrDefault(name, value).equals(value)) {
-      throw unsupported("An " + name + " other than " + FIXED.get(name));
+    request
+        .parameters()
+        .forEach(
+            (name, value) -> {
+              // An unknown subresource must not turn a request into the deletion of the bucket or
+              // the object.
+              boolean isSelector =
+                  SELECTORS.contains(name) || (!request.isRead() && value.isEmpty());
+              if (isSelector && !options.contains(name)) {
+                throw unsupported("The parameter '" + name + "'");
+              }
+            });
+    if (!request.isRead()) {
+      request
+          .headers()
+          .forEach(
+              (name, value) -> {
+                if (!value.isEmpty()
+                    && !options.contains(name)
+                    && GUARDED.stream().anyMatch(name::startsWith)) {
+                  throw unsupported("The header " + name);
+                }
+              });
     }
   }
 

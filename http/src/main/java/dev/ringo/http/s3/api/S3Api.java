@@ -8,11 +8,16 @@ import akka.http.javadsl.model.HttpResponse;
 import dev.ringo.bucket.ObjectStore;
 import dev.ringo.client.GetOptions;
 import dev.ringo.http.exchange.GatewayContext;
+import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Handler;
 import dev.ringo.http.s3.exchange.S3Operation;
 import dev.ringo.http.s3.exchange.S3Request;
 import dev.ringo.objects.Bucket;
+import dev.ringo.retention.BucketRules;
+import dev.ringo.retention.PolicyChange;
+import dev.ringo.ring.DomainName;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -31,6 +36,7 @@ public final class S3Api implements S3Handler {
   private final TagRequests tags;
   private final LockRequests locks;
   private final AclRequests acls;
+  private final RuleRequests rules;
 
   /** Creates the API with the options of its reads, given their timeout. */
   S3Api(GatewayContext context, Function<Duration, GetOptions> options) {
@@ -49,6 +55,7 @@ public final class S3Api implements S3Handler {
     this.locks = new LockRequests(writer);
     this.tags = new TagRequests(writer);
     this.acls = new AclRequests(store);
+    this.rules = new RuleRequests(writer.buckets());
   }
 
   @Override
@@ -62,6 +69,24 @@ public final class S3Api implements S3Handler {
             completedFuture(authorized)
                 .thenCompose(handlerOf(route))
                 .exceptionallyCompose(S3Failures::rethrow));
+  }
+
+  @Override
+  public CompletionStage<BucketRules> rulesOf(DomainName bucket) {
+    return store
+        .buckets()
+        .find(bucket)
+        .thenApply(Bucket::rules)
+        .exceptionallyCompose(
+            failure ->
+                S3Failures.translate(failure)
+                        .filter(
+                            it ->
+                                it.error() == S3Error.NO_SUCH_BUCKET
+                                    || it.error() == S3Error.INVALID_BUCKET_STATE)
+                        .isPresent()
+                    ? completedFuture(BucketRules.NONE)
+                    : S3Failures.rethrow(failure));
   }
 
   private Function<S3Request, CompletionStage<HttpResponse>> handlerOf(S3Route route) {
@@ -78,6 +103,16 @@ public final class S3Api implements S3Handler {
       case DELETE_BUCKET_TAGGING -> inBucket(tags::deleteOfBucket);
       case GET_BUCKET_ACL, GET_OBJECT_ACL -> inBucket(acls::get);
       case PUT_BUCKET_ACL, PUT_OBJECT_ACL -> inBucket(acls::put);
+      case GET_BUCKET_CORS -> inBucket(rules::getCors);
+      case PUT_BUCKET_CORS -> inBucket(rules::putCors);
+      case DELETE_BUCKET_CORS -> inBucket(rules.applying(new PolicyChange.SetCors(List.of())));
+      case GET_BUCKET_LIFECYCLE -> inBucket(rules::getLifecycle);
+      case PUT_BUCKET_LIFECYCLE -> inBucket(rules::putLifecycle);
+      case DELETE_BUCKET_LIFECYCLE ->
+          inBucket(rules.applying(new PolicyChange.SetLifecycle(List.of())));
+      case GET_BUCKET_POLICY -> inBucket(rules::getPolicy);
+      case PUT_BUCKET_POLICY -> inBucket(rules::putPolicy);
+      case DELETE_BUCKET_POLICY -> inBucket(rules.applying(new PolicyChange.SetGrants(List.of())));
       case LIST_OBJECTS -> inBucket(listings::objects);
       case LIST_OBJECTS_V2 -> inBucket(listings::objectsV2);
       case LIST_OBJECT_VERSIONS -> inBucket(listings::versions);

@@ -20,79 +20,59 @@ import java.util.stream.Stream;
 
 /** The supported operations, each with the permission that it needs and the options that it has. */
 enum S3Route {
-  LIST_BUCKETS(service("GET").parameters("prefix", "max-buckets", "continuation-token")),
-  CREATE_BUCKET(ADMIN, bucket("PUT").withBody().headers("x-amz-acl", LockHeaders.BUCKET_ENABLED)),
+  LIST_BUCKETS(service("GET")),
+  CREATE_BUCKET(ADMIN, bucket("PUT")),
   HEAD_BUCKET(bucket("HEAD")),
   DELETE_BUCKET(ADMIN, bucket("DELETE")),
   GET_BUCKET_LOCATION(bucket("GET", "location")),
   GET_BUCKET_VERSIONING(READ, bucket("GET", "versioning")),
-  PUT_BUCKET_VERSIONING(ADMIN, bucket("PUT", "versioning").withBody()),
+  PUT_BUCKET_VERSIONING(ADMIN, bucket("PUT", "versioning")),
   GET_BUCKET_TAGGING(READ, bucket("GET", "tagging")),
-  PUT_BUCKET_TAGGING(ADMIN, bucket("PUT", "tagging").withBody()),
+  PUT_BUCKET_TAGGING(ADMIN, bucket("PUT", "tagging")),
   DELETE_BUCKET_TAGGING(ADMIN, bucket("DELETE", "tagging")),
   GET_BUCKET_ACL(READ, bucket("GET", "acl")),
-  PUT_BUCKET_ACL(ADMIN, bucket("PUT", "acl").withBody().headers("x-amz-acl")),
+  PUT_BUCKET_ACL(ADMIN, bucket("PUT", "acl")),
+  GET_BUCKET_CORS(READ, bucket("GET", "cors")),
+  PUT_BUCKET_CORS(ADMIN, bucket("PUT", "cors")),
+  DELETE_BUCKET_CORS(ADMIN, bucket("DELETE", "cors")),
+  GET_BUCKET_LIFECYCLE(READ, bucket("GET", "lifecycle")),
+  PUT_BUCKET_LIFECYCLE(ADMIN, bucket("PUT", "lifecycle")),
+  DELETE_BUCKET_LIFECYCLE(ADMIN, bucket("DELETE", "lifecycle")),
+  GET_BUCKET_POLICY(READ, bucket("GET", "policy")),
+  PUT_BUCKET_POLICY(ADMIN, bucket("PUT", "policy")),
+  DELETE_BUCKET_POLICY(ADMIN, bucket("DELETE", "policy")),
 
-  LIST_OBJECTS(READ, listing(bucket("GET")).parameters("marker")),
-  LIST_OBJECTS_V2(
-      READ,
-      listing(bucket("GET", "list-type"))
-          .parameters("continuation-token", "start-after", "fetch-owner")),
-  LIST_OBJECT_VERSIONS(
-      READ, listing(bucket("GET", "versions")).parameters("key-marker", "version-id-marker")),
+  LIST_OBJECTS(READ, bucket("GET")),
+  LIST_OBJECTS_V2(READ, bucket("GET", "list-type")),
+  LIST_OBJECT_VERSIONS(READ, bucket("GET", "versions")),
 
-  PUT_OBJECT(APPEND, newObject(object("PUT")).withBody().headers("if-match", "if-none-match")),
-  COPY_OBJECT(
-      APPEND,
-      copy(newObject(object("PUT")))
-          .headers(
-              "if-match",
-              "if-none-match",
-              "x-amz-metadata-directive",
-              "x-amz-tagging-directive",
-              "x-amz-checksum-algorithm")),
-  CREATE_MULTIPART_UPLOAD(
-      APPEND,
-      newObject(object("POST", "uploads")).headers(UploadChecksum.ALGORITHM, UploadChecksum.TYPE)),
-  UPLOAD_PART(APPEND, object("PUT", "uploadId").parameters("partNumber").withBody()),
+  PUT_OBJECT(APPEND, conditional(object("PUT"))),
+  COPY_OBJECT(APPEND, conditional(copy(object("PUT")))),
+  CREATE_MULTIPART_UPLOAD(APPEND, object("POST", "uploads")),
+  UPLOAD_PART(APPEND, object("PUT", "uploadId").with("partNumber")),
   UPLOAD_PART_COPY(
-      APPEND,
-      copy(object("PUT", "uploadId"))
-          .parameters("partNumber")
-          .headers(MultipartRequests.COPY_RANGE)),
-  COMPLETE_MULTIPART_UPLOAD(
-      APPEND,
-      object("POST", "uploadId")
-          .withBody()
-          .headers("if-match", "if-none-match", UploadChecksum.TYPE, Completion.SIZE)),
+      APPEND, copy(object("PUT", "uploadId")).with("partNumber", MultipartRequests.COPY_RANGE)),
+  COMPLETE_MULTIPART_UPLOAD(APPEND, conditional(object("POST", "uploadId"))),
   ABORT_MULTIPART_UPLOAD(APPEND, object("DELETE", "uploadId")),
-  LIST_PARTS(READ, object("GET", "uploadId").parameters("max-parts", "part-number-marker")),
-  LIST_MULTIPART_UPLOADS(
-      READ,
-      bucket("GET", "uploads")
-          .parameters("prefix", "delimiter", "max-uploads", "encoding-type")
-          .parameters("key-marker", "upload-id-marker")),
-  GET_OBJECT(READ, read(object("GET"))),
-  HEAD_OBJECT(READ, read(object("HEAD"))),
-  GET_OBJECT_ATTRIBUTES(
-      READ,
-      version("GET", "attributes")
-          .headers("x-amz-object-attributes", "x-amz-max-parts", "x-amz-part-number-marker")),
-  DELETE_OBJECT(WRITE, version("DELETE").headers("if-match", "x-amz-bypass-governance-retention")),
-  DELETE_OBJECTS(
-      WRITE, bucket("POST", "delete").withBody().headers("x-amz-bypass-governance-retention")),
+  LIST_PARTS(READ, object("GET", "uploadId")),
+  LIST_MULTIPART_UPLOADS(READ, bucket("GET", "uploads")),
+  GET_OBJECT(READ, version("GET").with("partNumber")),
+  HEAD_OBJECT(READ, version("HEAD").with("partNumber")),
+  GET_OBJECT_ATTRIBUTES(READ, version("GET", "attributes")),
+  DELETE_OBJECT(WRITE, version("DELETE").with("if-match")),
+  DELETE_OBJECTS(WRITE, bucket("POST", "delete")),
 
   GET_OBJECT_LOCK_CONFIGURATION(READ, bucket("GET", "object-lock")),
-  PUT_OBJECT_LOCK_CONFIGURATION(ADMIN, bucket("PUT", "object-lock").withBody()),
+  PUT_OBJECT_LOCK_CONFIGURATION(ADMIN, bucket("PUT", "object-lock")),
   GET_OBJECT_RETENTION(READ, version("GET", "retention")),
-  PUT_OBJECT_RETENTION(WRITE, version("PUT", "retention").withBody().headers(LockHeaders.BYPASS)),
+  PUT_OBJECT_RETENTION(WRITE, version("PUT", "retention")),
   GET_OBJECT_LEGAL_HOLD(READ, version("GET", "legal-hold")),
-  PUT_OBJECT_LEGAL_HOLD(WRITE, version("PUT", "legal-hold").withBody()),
+  PUT_OBJECT_LEGAL_HOLD(WRITE, version("PUT", "legal-hold")),
   GET_OBJECT_TAGGING(READ, version("GET", "tagging")),
-  PUT_OBJECT_TAGGING(WRITE, version("PUT", "tagging").withBody()),
+  PUT_OBJECT_TAGGING(WRITE, version("PUT", "tagging")),
   DELETE_OBJECT_TAGGING(WRITE, version("DELETE", "tagging")),
   GET_OBJECT_ACL(READ, version("GET", "acl")),
-  PUT_OBJECT_ACL(WRITE, version("PUT", "acl").withBody().headers("x-amz-acl"));
+  PUT_OBJECT_ACL(WRITE, version("PUT", "acl"));
 
   private static final List<S3Route> MOST_SPECIFIC_FIRST =
       Stream.of(values())
@@ -121,39 +101,23 @@ enum S3Route {
   }
 
   private static RequestShape version(String method, String... subresources) {
-    return object(method, subresources).parameters("versionId");
+    return object(method, subresources).with("versionId");
   }
 
-  private static RequestShape listing(RequestShape shape) {
-    return shape.parameters("prefix", "delimiter", "max-keys", "encoding-type");
-  }
-
-  private static RequestShape newObject(RequestShape shape) {
-    return shape
-        .headers(ObjectHeaders.USER_PREFIX, "x-amz-tagging", "x-amz-acl", "x-amz-storage-class")
-        .headers(LockHeaders.MODE, LockHeaders.UNTIL, LockHeaders.HOLD);
+  private static RequestShape conditional(RequestShape shape) {
+    return shape.with("if-match", "if-none-match");
   }
 
   private static RequestShape copy(RequestShape shape) {
-    return shape
-        .withCopySource()
-        .headers(
-            "x-amz-copy-source-if-match",
-            "x-amz-copy-source-if-none-match",
-            "x-amz-copy-source-if-modified-since",
-            "x-amz-copy-source-if-unmodified-since");
+    return shape.with(
+        CopySource.HEADER,
+        "x-amz-copy-source-if-match",
+        "x-amz-copy-source-if-none-match",
+        "x-amz-copy-source-if-modified-since",
+        "x-amz-copy-source-if-unmodified-since");
   }
 
-  private static RequestShape read(RequestShape shape) {
-    return shape
-        .parameters("versionId", "partNumber", "response-cache-control", "response-expires")
-        .parameters("response-content-type", "response-content-language")
-        .parameters("response-content-disposition", "response-content-encoding")
-        .headers("if-match", "if-none-match", "if-modified-since", "if-unmodified-since")
-        .headers("range", "if-range", "x-amz-checksum-mode");
-  }
-
-  /** Returns a request's route. Throws NotImplemented if any part of it would be ignored. */
+  /** Returns a request's route. Throws NotImplemented; see {@link RequestShape#checkOptions}. */
   static S3Route of(S3Request request) {
     for (S3Route route : MOST_SPECIFIC_FIRST) {
       if (route.shape.matches(request)) {

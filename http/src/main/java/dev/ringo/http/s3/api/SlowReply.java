@@ -24,6 +24,9 @@ final class SlowReply {
   private static final Logger LOG = LoggerFactory.getLogger(SlowReply.class);
   private static final ByteString SPACE = ByteString.fromString(" ");
 
+  /** Below the shortest default read timeout of the AWS SDKs, 30 seconds. */
+  static final Duration MAX_SILENCE = Duration.ofSeconds(20);
+
   private SlowReply() {}
 
   /** Returns a reply with a strict XML entity unchanged if it is ready within the interval. */

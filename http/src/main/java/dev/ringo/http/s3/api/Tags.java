@@ -6,6 +6,7 @@ import dev.ringo.http.s3.exchange.S3Request;
 import dev.ringo.http.s3.xml.XmlElement;
 import dev.ringo.http.s3.xml.XmlWriter;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -38,9 +39,13 @@ final class Tags {
   }
 
   static Map<String, String> inDocument(byte[] body, int max) {
-    Map<String, String> tags = new HashMap<>();
     XmlElement set = XmlElement.parse(body, "Tagging").allow("TagSet").requiredChild("TagSet");
-    for (XmlElement tag : set.allow("Tag").children("Tag")) {
+    return inElements(set.allow("Tag").children("Tag"), max);
+  }
+
+  static Map<String, String> inElements(List<XmlElement> elements, int max) {
+    Map<String, String> tags = new HashMap<>();
+    for (XmlElement tag : elements) {
       tag.allow("Key", "Value");
       add(tags, tag.requiredText("Key"), tag.requiredText("Value"), max);
     }

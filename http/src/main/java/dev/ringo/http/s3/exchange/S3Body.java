@@ -39,11 +39,11 @@ public interface S3Body {
       Optional<ChecksumAlgorithm> algorithm,
       Function<Payload, CompletionStage<HttpResponse>> consumer);
 
-  /** Returns the declared length of the content in bytes, or 0 if there is no valid one. */
-  long declaredLength();
+  /** Returns the declared limit on the length of the content in bytes, or 0 if there is none. */
+  long maxLength();
 
-  /** Returns content with a declared length as a stream, which the caller must verify. */
-  ContentStream stream();
+  /** Returns content with a {@link #maxLength} as a stream, which the caller must verify. */
+  ContentStream stream(Optional<ChecksumAlgorithm> algorithm);
 
   /** Receives a document, which may be empty, into memory. */
   CompletionStage<HttpResponse> document(

@@ -14,11 +14,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Ends a request with an S3 error, whether it is thrown or fails a stage. Has no stack trace. */
 public final class S3Exception extends RuntimeException {
 
   private static final long serialVersionUID = 1;
+  private static final Logger LOG = LoggerFactory.getLogger(S3Exception.class);
   private static final ContentType XML = ContentTypes.parse("application/xml");
   private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cs}\\x{FFFE}\\x{FFFF}]");
 
@@ -61,6 +64,18 @@ public final class S3Exception extends RuntimeException {
   public static Optional<S3Exception> causing(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     return cause instanceof S3Exception known ? Optional.of(known) : Optional.empty();
+  }
+
+  /** Returns the reply for any failure, and logs an unexpected one. */
+  public static HttpResponse replyFor(Throwable failure, String requestId) {
+    return causing(failure)
+        .orElseGet(
+            () -> {
+              LOG.error("Request {} failed unexpectedly", requestId, failure);
+              return S3Error.INTERNAL_ERROR.exception(
+                  "Internal error; see the node's log. If this was a write, its outcome is unknown.");
+            })
+        .reply(requestId);
   }
 
   public S3Error error() {

@@ -1,5 +1,7 @@
 package dev.ringo.http.s3.exchange;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import akka.http.javadsl.model.HttpResponse;
 import dev.ringo.http.exchange.Permission;
 import java.util.Optional;
@@ -17,4 +19,24 @@ import java.util.function.Function;
 public record S3Operation(
     String name,
     Optional<Permission> permission,
-    Function<S3Request, CompletionStage<HttpResponse>> action) {}
+    Function<S3Request, CompletionStage<HttpResponse>> action) {
+
+  /**
+   * Whether a request needs an administrator to change something, so that the audit log records it.
+   */
+  public boolean isAudited(S3Request request) {
+    return !request.isRead()
+        && (permission.equals(Optional.of(Permission.ADMIN))
+            || request.parameter("legal-hold").isPresent()
+            || (request.header("x-amz-bypass-governance-retention").isPresent()
+                && request.may(Permission.ADMIN)));
+  }
+
+  /** Runs the action for an authorized request. Never fails: an error becomes its reply. */
+  public CompletionStage<HttpResponse> run(S3Request request, String requestId) {
+    return completedFuture(request)
+        .thenCompose(action)
+        .thenApply(SpooledContent::unlessRefused)
+        .exceptionally(failure -> S3Exception.replyFor(failure, requestId));
+  }
+}

@@ -37,6 +37,14 @@ public record S3Request(
     return Optional.ofNullable(parameters.get(name));
   }
 
+  public boolean isRead() {
+    return method.equals("GET") || method.equals("HEAD");
+  }
+
+  public S3Request withCaller(Caller other) {
+    return new S3Request(method, bucket, key, parameters, headers, other, body);
+  }
+
   /** Returns the domain of the request's bucket. */
   public DomainName domain() {
     return domainOf(bucket);

@@ -2,17 +2,24 @@ package dev.ringo.http.s3.exchange;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import akka.NotUsed;
 import akka.http.javadsl.model.ContentTypes;
-import akka.http.javadsl.model.HttpEntities;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.RequestEntity;
+import akka.http.scaladsl.model.ContentType;
+import akka.http.scaladsl.model.HttpEntity.Chunk;
+import akka.http.scaladsl.model.HttpEntity.ChunkStreamPart;
+import akka.http.scaladsl.model.HttpEntity.Chunked;
+import akka.http.scaladsl.model.HttpEntity.LastChunk;
+import akka.http.scaladsl.model.HttpHeader;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import dev.ringo.http.exchange.Refusal;
 import dev.ringo.http.exchange.Uploads;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.blob.SpooledBlob;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -20,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
+import scala.jdk.javaapi.CollectionConverters;
 
 /** Receives content into memory or a file, and releases the file if storing it fails. */
 public final class SpooledContent {
@@ -50,11 +58,11 @@ public final class SpooledContent {
         .thenApply(SpooledContent::unlessRefused);
   }
 
-  /** Receives a stream of a known length like a request's body. Fails as the stream does. */
+  /** Receives a stream like a request's body. Fails as the stream does. */
   public static CompletionStage<HttpResponse> receive(
       Uploads uploads,
       Source<ByteString, ?> bytes,
-      long length,
+      OptionalLong length,
       DomainName domain,
       Uploads.Store store) {
     AtomicReference<Throwable> cause = new AtomicReference<>();
@@ -65,15 +73,26 @@ public final class SpooledContent {
               cause.set(failure);
               return failure;
             });
-    RequestEntity entity =
-        length == 0
-            ? HttpEntities.EMPTY
-            : HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, length, observed);
-    Uploads.Coding identity = new Uploads.Coding(OptionalLong.of(length), UnaryOperator.identity());
+    RequestEntity entity = entityOf(observed);
+    Uploads.Coding identity = new Uploads.Coding(length, UnaryOperator.identity());
     return receive(uploads, HttpRequest.PUT("/").withEntity(entity), identity, domain, store)
         .exceptionallyCompose(
             failure ->
                 CompletableFuture.failedFuture(Objects.requireNonNullElse(cause.get(), failure)));
+  }
+
+  /** Returns a body that counts as complete if the stream ends without a failure. */
+  public static RequestEntity entityOf(Source<ByteString, ?> bytes) {
+    Source<ChunkStreamPart, Object> chunks =
+        bytes
+            .filter(part -> !part.isEmpty())
+            .<ChunkStreamPart>map(part -> new Chunk(part, ""))
+            .concat(
+                Source.single(
+                    new LastChunk(
+                        "", CollectionConverters.asScala(List.<HttpHeader>of()).toList())))
+            .mapMaterializedValue(any -> NotUsed.getInstance());
+    return new Chunked((ContentType) ContentTypes.APPLICATION_OCTET_STREAM, chunks.asScala());
   }
 
   private static void release(Uploads uploads, SpooledBlob file, Throwable failure) {

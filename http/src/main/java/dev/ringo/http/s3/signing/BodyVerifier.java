@@ -116,7 +116,7 @@ final class BodyVerifier {
     return Optional.ofNullable(value);
   }
 
-  /** See {@link S3Body#declaredLength}. */
+  /** See {@link S3Body#maxLength}. */
   static long declaredLength(Map<String, String> headers) {
     String text = headers.getOrDefault(DECODED_LENGTH, headers.getOrDefault("content-length", ""));
     return LENGTH.matcher(text).matches() ? Long.parseLong(text) : 0;

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.ringo.http.exchange.Caller;
 import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.http.s3.exchange.ChecksumAlgorithm;
 import dev.ringo.http.s3.exchange.S3Body;
 import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Exception;
@@ -63,10 +64,9 @@ public record RequestHead(
    */
   public static RequestHead parse(String latin1) {
     Iterator<String> lines =
-        utf8(latin1.getBytes(ISO_8859_1))
-            .orElseThrow(() -> S3Error.INVALID_ARGUMENT.exception("Headers must be valid UTF-8."))
-            .lines()
-            .iterator();
+
+        // Browsers and Node.js send headers in Latin-1.
+        utf8(latin1.getBytes(ISO_8859_1)).orElse(latin1).lines().iterator();
     String[] words = lines.next().split(" ", -1);
     Map<String, String> headers = new LinkedHashMap<>();
     int count = 0;
@@ -174,6 +174,39 @@ public record RequestHead(
     return all;
   }
 
+  /**
+   * Returns the {@link #effectiveHeaders} by which the body is verified. The AWS SDK for JavaScript
+   * presigns URLs with the checksum of an empty body, which is dropped.
+   */
+  public Map<String, String> bodyHeaders() {
+    Map<String, String> all = effectiveHeaders();
+    String crc32 = ChecksumAlgorithm.CRC32.header();
+    if (!headers.containsKey(crc32) && all.remove(crc32, "AAAAAA==")) {
+      all.remove("x-amz-sdk-checksum-algorithm");
+    }
+    return all;
+  }
+
+  /** Returns the bucket that the host names, as a subdomain of an endpoint. */
+  Optional<String> bucketInHost(List<String> endpoints) {
+    String host = hostName();
+    return endpoint(endpoints)
+        .map(name -> host.length() - name.length() - 1)
+        .filter(end -> end > 0)
+        .map(end -> host.substring(0, end));
+  }
+
+  /** Returns the bucket in either addressing style; an empty string for the service. */
+  public String bucket(List<String> endpoints) {
+    return bucketInHost(endpoints).orElseGet(() -> path.substring(1).split("/", 2)[0]);
+  }
+
+  /** Returns the key; an empty string for a bucket or the service. */
+  public String key(List<String> endpoints) {
+    int slash = bucketInHost(endpoints).isPresent() ? 0 : path.indexOf('/', 1);
+    return slash < 0 ? "" : path.substring(slash + 1);
+  }
+
   private static boolean standsForHeader(String parameter) {
     return parameter.regionMatches(true, 0, AMZ, 0, AMZ.length());
   }
@@ -184,14 +217,9 @@ public record RequestHead(
    * @param endpoints the host names whose subdomains are buckets
    */
   public S3Request toRequest(List<String> endpoints, Caller caller, S3Body body) {
-    String host = hostName();
-    int bucketEnd = endpoint(endpoints).map(name -> host.length() - name.length() - 1).orElse(0);
-    String[] names =
-        bucketEnd > 0
-            ? new String[] {host.substring(0, bucketEnd), path.substring(1)}
-            : path.substring(1).split("/", 2);
-    String key = names.length == 1 ? "" : names[1];
-    if (names[0].isEmpty() && !key.isEmpty()) {
+    String bucket = bucket(endpoints);
+    String key = key(endpoints);
+    if (bucket.isEmpty() && !key.isEmpty()) {
       throw S3Error.INVALID_BUCKET_NAME.exception("The path must begin with the name of a bucket.");
     }
     Map<String, String> query = new LinkedHashMap<>(parameters);
@@ -200,7 +228,7 @@ public record RequestHead(
     TRANSPORT.forEach(fields::remove);
     fields.computeIfPresent("content-encoding", (name, codings) -> withoutAwsChunked(codings));
     fields.remove("content-encoding", "");
-    return new S3Request(method, names[0], key, query, fields, caller, body);
+    return new S3Request(method, bucket, key, query, fields, caller, body);
   }
 
   private static String withoutAwsChunked(String codings) {

@@ -3,6 +3,7 @@ package dev.ringo.http.s3.signing;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Exception;
+import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -26,15 +27,15 @@ import java.util.regex.Pattern;
  * "Authenticating Requests (AWS Signature Version 4)" of the S3 API reference. Any region is
  * accepted.
  */
-public final class SignatureV4 {
+public final class SignatureV4 implements Signature {
 
   static final String ALGORITHM = "AWS4-HMAC-SHA256";
   static final String PAYLOAD_HASH = "x-amz-content-sha256";
   static final String UNSIGNED_PAYLOAD = "UNSIGNED-PAYLOAD";
 
   private static final String SIGNATURE = "X-Amz-Signature";
-  private static final Duration MAX_SKEW = Duration.ofMinutes(15);
-  private static final Duration MAX_VALIDITY = Duration.ofDays(7);
+  static final Duration MAX_SKEW = Duration.ofMinutes(15);
+  public static final Duration MAX_VALIDITY = Duration.ofDays(7);
   private static final Pattern BLANKS = Pattern.compile("[ \t]+");
   private static final String SCOPE_END = "/s3/aws4_request";
   private static final DateTimeFormatter TIMESTAMP =
@@ -104,13 +105,46 @@ public final class SignatureV4 {
         fields.put("X-Amz-" + parts[0], parts.length == 1 ? "" : parts[1]);
       }
       return new SignatureV4(head, false, fields);
-    } else if (header.isEmpty()
-        && algorithm.isEmpty()
-        && !head.parameters().containsKey("AWSAccessKeyId")) {
-      throw S3Error.ACCESS_DENIED.exception("Requests must be signed with an access key.");
     }
-    throw S3Error.INVALID_REQUEST.exception(
-        "Only " + ALGORITHM + " is supported. In boto3, set signature_version to s3v4.");
+    throw S3Error.INVALID_REQUEST.exception("The signature's algorithm must be " + ALGORITHM + ".");
+  }
+
+  /**
+   * Returns a presigned URL for a get. The endpoint has a scheme and an authority, and the path is
+   * not encoded.
+   */
+  public static String presign(
+      URI endpoint,
+      String path,
+      Map<String, String> parameters,
+      String keyId,
+      String secret,
+      Duration validity) {
+    String timestamp = TIMESTAMP.format(Instant.now());
+    String scope = timestamp.substring(0, timestamp.indexOf('T')) + "/us-east-1" + SCOPE_END;
+    Map<String, String> query = new TreeMap<>(parameters);
+    query.putAll(
+        Map.of(
+            "X-Amz-Algorithm",
+            ALGORITHM,
+            "X-Amz-Credential",
+            keyId + "/" + scope,
+            "X-Amz-Date",
+            timestamp,
+            "X-Amz-Expires",
+            Long.toString(validity.toSeconds()),
+            "X-Amz-SignedHeaders",
+            "host",
+            SIGNATURE,
+            "pending"));
+    String rawPath = encode(path).replace("%2F", "/");
+    String hash =
+        of(new RequestHead("GET", rawPath, path, query, Map.of("host", endpoint.getRawAuthority())))
+            .canonicalHash(rawPath);
+    query.put(SIGNATURE, new SigningKey(secret, timestamp, scope).sign(ALGORITHM, hash));
+    StringJoiner url = new StringJoiner("&", endpoint + rawPath + "?", "");
+    query.forEach((name, value) -> url.add(encode(name) + "=" + encode(value)));
+    return url.toString();
   }
 
   private String required(Map<String, String> fields, String name) {
@@ -158,11 +192,17 @@ public final class SignatureV4 {
     }
   }
 
+  @Override
+  public boolean isVersion2() {
+    return false;
+  }
+
+  @Override
   public String keyId() {
     return keyId;
   }
 
-  /** Throws an S3 error unless the signature is valid at a time. */
+  @Override
   public void checkTime(Instant now) {
     Duration age = Duration.ofSeconds(now.getEpochSecond() - time.getEpochSecond());
     if (!isPresigned && age.abs().compareTo(MAX_SKEW) > 0) {
@@ -186,7 +226,7 @@ public final class SignatureV4 {
     }
   }
 
-  /** Whether the request was signed with a secret access key. */
+  @Override
   public boolean isMadeWith(String secret) {
     SigningKey key = new SigningKey(secret, timestamp, scope);
     if (key.verifies(signature, ALGORITHM, canonicalHash(head.rawPath()))) {
@@ -197,7 +237,7 @@ public final class SignatureV4 {
     return !path.equals(head.rawPath()) && key.verifies(signature, ALGORITHM, canonicalHash(path));
   }
 
-  /** Returns the verifier for the chunks of the request's body. */
+  @Override
   public SignatureChain chain(String secret) {
     return new SignatureChain(new SigningKey(secret, timestamp, scope), signature);
   }
@@ -223,7 +263,7 @@ public final class SignatureV4 {
             "\n", head.method(), path, query.toString(), headers, signedHeaders, payloadHash));
   }
 
-  private static String encode(String text) {
+  static String encode(String text) {
     return PercentEncoding.encode(text).replace("%2E", ".");
   }
 }

@@ -31,7 +31,7 @@ final class SigningKey {
     this.context = "\n" + timestamp + "\n" + scope + "\n";
   }
 
-  private static byte[] derive(String secret, String scope) {
+  static byte[] derive(String secret, String scope) {
     byte[] derived = ("AWS4" + secret).getBytes(UTF_8);
     for (String part : scope.split("/", -1)) {
       derived = Digests.hmacSha256(derived, part);
@@ -44,10 +44,13 @@ final class SigningKey {
     return HexFormat.of().formatHex(Digests.sha256().digest(text.getBytes(UTF_8)));
   }
 
+  String sign(String algorithm, String hashes) {
+    return HexFormat.of().formatHex(Digests.hmacSha256(key, algorithm + context + hashes));
+  }
+
   /** Checks a signature in constant time. */
   boolean verifies(String signature, String algorithm, String hashes) {
-    String expected =
-        HexFormat.of().formatHex(Digests.hmacSha256(key, algorithm + context + hashes));
+    String expected = sign(algorithm, hashes);
     boolean isValid = MessageDigest.isEqual(expected.getBytes(UTF_8), signature.getBytes(UTF_8));
     if (isValid && !wasCached) {
       // Only now, so that a sender without the secret cannot fill the cache.

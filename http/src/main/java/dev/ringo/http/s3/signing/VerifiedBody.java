@@ -32,6 +32,7 @@ public final class VerifiedBody implements S3Body {
   private final HttpRequest request;
   private final Map<String, String> headers;
   private final Supplier<Optional<SignatureChain>> chain;
+  private final long maxLength;
   private volatile boolean isRead;
 
   /** Creates the body of a request. There is no chain while tokens are off. */
@@ -40,6 +41,16 @@ public final class VerifiedBody implements S3Body {
       HttpRequest request,
       Map<String, String> headers,
       Supplier<Optional<SignatureChain>> chain) {
+    this(uploads, request, headers, chain, BodyVerifier.declaredLength(headers));
+  }
+
+  VerifiedBody(
+      Uploads uploads,
+      HttpRequest request,
+      Map<String, String> headers,
+      Supplier<Optional<SignatureChain>> chain,
+      long maxLength) {
+    this.maxLength = maxLength;
     this.uploads = uploads;
     this.request = request;
     this.headers = headers;
@@ -69,20 +80,13 @@ public final class VerifiedBody implements S3Body {
   }
 
   @Override
-  public long declaredLength() {
-    return BodyVerifier.declaredLength(headers);
+  public long maxLength() {
+    return maxLength;
   }
 
   @Override
-  public ContentStream stream() {
-    BodyVerifier verifier = new BodyVerifier(headers, Optional.empty(), chain);
-    long length =
-        verifier
-            .length()
-            .orElseThrow(
-                () ->
-                    S3Error.MISSING_CONTENT_LENGTH.exception(
-                        "A large upload needs an x-amz-decoded-content-length."));
+  public ContentStream stream(Optional<ChecksumAlgorithm> algorithm) {
+    BodyVerifier verifier = new BodyVerifier(headers, algorithm, chain);
     StreamedBody body = uploads.stream(request);
     MessageDigest md5 = Digests.md5();
     MessageDigest sha256 = Digests.sha256();
@@ -102,7 +106,6 @@ public final class VerifiedBody implements S3Body {
                   return data;
                 });
     return new ContentStream(
-        length,
         bytes,
         () -> {
           if (body.readError().isPresent()) {

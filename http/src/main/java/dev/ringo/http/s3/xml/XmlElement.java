@@ -122,6 +122,15 @@ public final class XmlElement {
     return requiredChild(childName).text();
   }
 
+  /** Returns the non-negative integer in a child that may occur at most once. */
+  public Optional<Long> number(String childName) {
+    Optional<String> digits = text(childName).map(String::strip);
+    if (!digits.orElse("0").matches("[0-9]{1,18}")) {
+      throw new MalformedXmlException(childName + " must be a non-negative integer.");
+    }
+    return digits.map(Long::valueOf);
+  }
+
   private static final class TreeBuilder extends DefaultHandler {
 
     private final XmlElement document = new XmlElement("The body");

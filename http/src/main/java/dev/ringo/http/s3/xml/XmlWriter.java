@@ -34,7 +34,11 @@ public final class XmlWriter {
 
   /** Starts an error document, which has no namespace. */
   public static XmlWriter error() {
-    return new XmlWriter().start("Error");
+    return withoutNamespace("Error");
+  }
+
+  public static XmlWriter withoutNamespace(String root) {
+    return new XmlWriter().start(root);
   }
 
   /** Opens an element. */

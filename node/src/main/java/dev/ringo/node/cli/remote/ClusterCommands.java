@@ -50,6 +50,7 @@ public final class ClusterCommands {
       printNames("unavailable tables", health.get("unavailable_tables"));
       printNames("bring back", health.get("awaited_nodes"));
       printAdvice(health);
+      printNames("public buckets", health.get("public_buckets"));
       printRemoval(health);
       printNodes(gateway.get(Paths.NODES).rows(), missing(health));
       if (health.get("metadata") instanceof Map<?, ?> log) {
@@ -140,7 +141,7 @@ public final class ClusterCommands {
   private static void printStats(Map<?, ?> health) {
     health.forEach(
         (name, value) -> {
-          if (value instanceof Number number) {
+          if (value instanceof Number number && number.longValue() != 0 && !name.equals("nodes")) {
             System.out.println(String.valueOf(name).replace('_', ' ') + ": " + number);
           }
         });

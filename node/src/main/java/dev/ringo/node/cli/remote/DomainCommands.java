@@ -237,7 +237,7 @@ public final class DomainCommands {
   @Command(
       name = "get",
       description =
-          "Prints the values of a key in the order of their puts, a line each. --json adds the id"
+          "Prints the values of a key in the order of their puts, a line each. In a bucket, prints the current object. --json adds the id"
               + " and time of each entry.",
       footer = {
         "  ringo get archive greeting",
@@ -254,12 +254,17 @@ public final class DomainCommands {
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json)
       throws IOException {
-    String selection = format == null ? "" : format.selection();
-    boolean single = !selection.isEmpty();
     boolean raw = format != null && format.raw;
     if (json.isEnabled() && raw) {
       throw CommandFailure.usage("--json and --raw cannot be combined");
     }
+    boolean namesVersion = format != null && (format.latest || format.version != null);
+    String selection =
+        !namesVersion && times.query().isEmpty() && isBucket(domain, gateway)
+            ? "&latest"
+            : format == null ? "" : format.selection();
+    boolean single = !selection.isEmpty();
+
     String query = selection + times.query() + partial.query();
     Request request = gateway.get(Paths.item(domain, key) + query.replaceFirst("&", "?"));
     if (json.isEnabled()) {
@@ -292,7 +297,8 @@ public final class DomainCommands {
         throw Reply.failure("incomplete", incomplete, false);
       }
     } catch (CommandFailure e) {
-      boolean isUnknownVersion = single && format.version != null && e.code().equals("no-such-key");
+      boolean isUnknownVersion =
+          format != null && format.version != null && e.code().equals("no-such-key");
       throw isUnknownVersion ? CommandFailure.notFound("the key has no such version") : e;
     } finally {
       progress.clear();
@@ -395,5 +401,13 @@ public final class DomainCommands {
     try (OutputStream out = StandardOutput.open()) {
       request.list("keys", key -> out.write(StandardOutput.line(display(key, "key", json))));
     }
+  }
+
+  private static boolean isBucket(String domain, GatewayClient gateway) {
+    return gateway
+        .get(Paths.DOMAINS + "?name=" + Paths.encode("domain", domain))
+        .list("domains")
+        .stream()
+        .anyMatch(it -> Reply.is(it, "bucket"));
   }
 }

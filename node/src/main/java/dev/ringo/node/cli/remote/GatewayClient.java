@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 import picocli.CommandLine.Option;
 
 /** The gateway that a command uses. If the options name several, uses one until it fails. */
@@ -77,6 +78,22 @@ public final class GatewayClient {
     return request.onConnectionFailure(() -> gateways.reportFailure(base));
   }
 
+  /** Returns a gateway that answers, for a command with its own HTTP client. */
+  public URI reachable() {
+    return selector().reachable(PROBE_TIMEOUT);
+  }
+
+  /** Returns the context that trusts {@code --ca}, or else the JDK's authorities. */
+  public SSLContext trust() throws IOException {
+    try {
+      return caFile.isEmpty()
+          ? SSLContext.getDefault()
+          : Trust.in(Pem.certificates(textOf(caFile.get())));
+    } catch (GeneralSecurityException e) {
+      throw CommandFailure.usage("--ca: " + e.getMessage());
+    }
+  }
+
   private synchronized GatewaySelector selector() {
     if (selector == null) {
       selector = new GatewaySelector(Stream.of(url.split(",", -1)).map(this::gateway).toList());
@@ -126,9 +143,12 @@ public final class GatewayClient {
     }
   }
 
-  private Optional<String> token() {
+  public Optional<String> token() {
     if (tokenFile == null) {
-      return Optional.ofNullable(System.getenv("RINGO_TOKEN")).filter(token -> !token.isBlank());
+      return Stream.of("RINGO_TOKEN", "RINGO_SECRET_KEY")
+          .map(System::getenv)
+          .filter(token -> token != null && !token.isBlank())
+          .findFirst();
     }
     try {
       return Optional.of(textOf(tokenFile).strip());

@@ -80,6 +80,7 @@ public final class RetentionCommands {
     Map<?, ?> policy = (path.endsWith("?") ? gateway.get(path) : gateway.post(path)).map();
     json.report(
         policy.entrySet().stream()
+            .filter(rule -> !rule.getKey().equals("bucket-rules"))
             .map(rule -> "%-10s %s".formatted(rule.getKey(), rule.getValue()))
             .collect(Collectors.joining("\n")),
         policy);

@@ -1,10 +1,14 @@
 package dev.ringo.node.cli.remote;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.JsonOption;
 import dev.ringo.node.cli.TextTable;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -113,22 +117,49 @@ public final class TokenCommand {
               names = "--s3",
               description = "Prints the token and its S3 access key as shell variables.")
           boolean s3,
+      @Option(
+              names = "--secret-key-file",
+              paramLabel = "FILE",
+              description =
+                  "Keeps the S3 secret access key in this file, or - for standard input. TOKEN_NAME is its access key.")
+          Path keyFile,
       @Mixin GatewayClient gateway,
-      @Mixin JsonOption json) {
+      @Mixin JsonOption json)
+      throws IOException {
     String query =
         permissions.query()
             + parameter("expires", expires)
             + parameter("requests", requests)
             + parameter("bytes", bytes)
             + (s3 ? "&s3" : "");
-    Map<?, ?> created = gateway.post(path(name) + "?" + query).map();
+    Request request = gateway.post(path(name) + "?" + query);
+    if (keyFile != null) {
+      String key =
+          new String(
+                  keyFile.toString().equals("-")
+                      ? System.in.readAllBytes()
+                      : Files.readAllBytes(keyFile),
+                  UTF_8)
+              .strip();
+      if (!key.matches("[!-~]+")) {
+        throw new IOException(keyFile + " must contain only the secret access key");
+      }
+      request = request.with("Ringo-Secret-Key", key);
+    }
+    Map<?, ?> created = request.map();
     json.report(s3 ? exports(created) : String.valueOf(created.get("token")), created);
   }
 
   private static String exports(Map<?, ?> created) {
     return "export RINGO_TOKEN=%s%nexport AWS_ACCESS_KEY_ID=%s%nexport AWS_SECRET_ACCESS_KEY=%s"
         .formatted(
-            created.get("token"), created.get("access_key_id"), created.get("secret_access_key"));
+            created.get("token"),
+            created.get("access_key_id"),
+            quoted(created.get("secret_access_key").toString()));
+  }
+
+  private static String quoted(String word) {
+    return word.matches("\\w+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 
   private static String parameter(String name, Object value) {

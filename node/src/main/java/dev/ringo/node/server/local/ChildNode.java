@@ -1,5 +1,6 @@
 package dev.ringo.node.server.local;
 
+import dev.ringo.node.server.NodeAddress;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.ProcessBuilder.Redirect;
@@ -74,13 +75,13 @@ public record ChildNode(String address, Process process) {
     }
   }
 
-  /** Copies the node's further output until the node exits. */
+  /** Copies the node's further output, without its S3 endpoint, until the node exits. */
   void relay(PrintStream out) {
     Thread relay =
         new Thread(
             () -> {
               for (Optional<String> line = nextLine(); line.isPresent(); line = nextLine()) {
-                out.println(line.get());
+                line.filter(text -> !text.startsWith(NodeAddress.S3_LINE)).ifPresent(out::println);
               }
             },
             "ringo-output-" + address);

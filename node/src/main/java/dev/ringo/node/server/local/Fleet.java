@@ -111,6 +111,14 @@ final class Fleet {
       table.add(Stream.concat(values, Stream.of(nodes.get(i).process().pid())).toArray());
     }
     out.print(table);
+    first
+        .s3Port()
+        .ifPresent(
+            port ->
+                out.println(
+                    NodeAddress.S3_LINE
+                        + (ready.join().get(0).contains("=https:") ? "https://" : "http://")
+                        + new Endpoint(first.host(), port)));
     out.flush();
     nodes.forEach(node -> node.relay(out));
     certificates.invite(out);

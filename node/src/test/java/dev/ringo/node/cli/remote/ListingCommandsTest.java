@@ -143,6 +143,7 @@ final class ListingCommandsTest {
 
   @Test
   void oneValueIsWrittenExactlyAndSeveralAsLines() {
+    gateway.on("GET /mon/data?name=d", 200, "{\"end\":true,\"domains\":0}\n");
     gateway.on("GET /mon/data/d/k", 200, "3 ok hi\n");
     assertThat(run("get d k").out()).isEqualTo("hi\n");
     gateway.on("GET /mon/data/d/k", 200, "0 ok 1 ok b");
@@ -172,6 +173,7 @@ final class ListingCommandsTest {
 
   @Test
   void getForProgramsPrintsTheGatewaysLinesToTheirEnd() {
+    gateway.on("GET /mon/data?name=d", 200, "{\"end\":true,\"domains\":0}\n");
     String values =
         """
         {"id":"A1","time":1,"size":1,"value":"eA=="}
@@ -194,6 +196,7 @@ final class ListingCommandsTest {
   /** The JDK takes the end of a connection for that of the answer. */
   @Test
   void aValueThatIsInterruptedIsAFailure() {
+    gateway.on("GET /mon/data?name=d", 200, "{\"end\":true,\"domains\":0}\n");
     gateway.on(
         "GET /mon/data/d/k?single",
         exchange -> {
@@ -251,7 +254,6 @@ final class ListingCommandsTest {
         ok: One copy is being filled.
         nodes: 1 of 2 answer, not ringo-bb@h
         behind entries: 7
-        damaged: 0
         moving: domain d, chunk 0
         """);
     gateway.on(

@@ -1,9 +1,16 @@
-package dev.ringo.node.backup;
+package dev.ringo.node.s3;
 
 import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.remote.GatewayClient;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
+import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
@@ -23,7 +30,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 
 /** Configures the AWS SDK so that it works with both Amazon S3 and S3-compatible servers. */
-final class S3Clients {
+public final class S3Clients {
 
   private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(60);
 
@@ -36,7 +43,7 @@ final class S3Clients {
   private S3Clients() {}
 
   /** Returns the SDK's default credentials chain. Fails if it yields no credentials. */
-  static AwsCredentialsProvider defaultCredentials() {
+  public static AwsCredentialsProvider defaultCredentials() {
     AwsCredentialsProvider chain = DefaultCredentialsProvider.builder().build();
     try {
       chain.resolveCredentials();
@@ -52,29 +59,57 @@ final class S3Clients {
     }
   }
 
-  static S3Client create(
+  public static S3Client create(
       Optional<URI> endpoint, AwsCredentialsProvider credentials, ExecutionInterceptor guard) {
     S3ClientBuilder builder =
-        S3Client.builder()
-            .credentialsProvider(credentials)
-            .region(region())
+        builder(credentials, guard)
             .httpClientBuilder(
                 UrlConnectionHttpClient.builder()
                     .connectionTimeout(SOCKET_TIMEOUT)
-                    .socketTimeout(SOCKET_TIMEOUT))
-            // Many compatible servers have no virtual hosts, chunked uploads or checksum trailers.
-            .serviceConfiguration(
-                s3 -> s3.pathStyleAccessEnabled(true).chunkedEncodingEnabled(false))
-            .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
-            .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-            .overrideConfiguration(
-                client ->
-                    client
-                        .retryStrategy(retryStrategy())
-                        .addExecutionInterceptor(new ContentLengthCheck())
-                        .addExecutionInterceptor(guard));
+                    .socketTimeout(SOCKET_TIMEOUT));
     endpoint.map(S3Clients::originOf).ifPresent(builder::endpointOverride);
     return builder.build();
+  }
+
+  /** Returns a client for the S3 operations on a gateway's own port, with the command's token. */
+  static S3Client forGateway(GatewayClient gateway) throws IOException {
+    SSLSocketFactory sockets = gateway.trust().getSocketFactory();
+    return builder(AnonymousCredentialsProvider.create(), new GatewayRequests(gateway))
+        .endpointOverride(gateway.reachable().resolve("/mon/s3"))
+        .httpClient(UrlConnectionHttpClient.create(uri -> connect(uri, sockets)))
+        .build();
+  }
+
+  private static HttpURLConnection connect(URI uri, SSLSocketFactory sockets) {
+    try {
+      HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection();
+      if (connection instanceof HttpsURLConnection secure) {
+        secure.setSSLSocketFactory(sockets);
+      }
+      connection.setConnectTimeout((int) SOCKET_TIMEOUT.toMillis());
+      connection.setReadTimeout((int) SOCKET_TIMEOUT.toMillis());
+      return connection;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static S3ClientBuilder builder(
+      AwsCredentialsProvider credentials, ExecutionInterceptor guard) {
+    return S3Client.builder()
+        .credentialsProvider(credentials)
+        .region(region())
+
+        // Many compatible servers have no virtual hosts, chunked uploads or checksum trailers.
+        .serviceConfiguration(s3 -> s3.pathStyleAccessEnabled(true).chunkedEncodingEnabled(false))
+        .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+        .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+        .overrideConfiguration(
+            client ->
+                client
+                    .retryStrategy(retryStrategy())
+                    .addExecutionInterceptor(new ContentLengthCheck())
+                    .addExecutionInterceptor(guard));
   }
 
   private static URI originOf(URI endpoint) {

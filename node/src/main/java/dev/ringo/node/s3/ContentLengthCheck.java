@@ -1,4 +1,4 @@
-package dev.ringo.node.backup;
+package dev.ringo.node.s3;
 
 import java.io.IOException;
 import java.io.InputStream;

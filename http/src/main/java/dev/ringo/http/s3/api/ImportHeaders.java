@@ -1,0 +1,41 @@
+package dev.ringo.http.s3.api;
+
+import dev.ringo.http.exchange.Permission;
+import dev.ringo.http.s3.exchange.S3Request;
+import dev.ringo.objects.Attributes;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The headers with which an administrator gives a new version the time and the ETag that it has in
+ * another store.
+ */
+public final class ImportHeaders {
+
+  /** In seconds since 1970. */
+  public static final String MODIFIED = "x-amz-ringo-modified";
+
+  /** Without quotes. */
+  public static final String ETAG = "x-amz-ringo-etag";
+
+  private ImportHeaders() {}
+
+  static Attributes addTo(Attributes attributes, S3Request request) {
+    Attributes dated =
+        read(request, MODIFIED, "[0-9]{1,10}")
+            .map(Long::valueOf)
+            .map(Instant::ofEpochSecond)
+            .map(attributes::withModified)
+            .orElse(attributes);
+    return read(request, ETAG, "[-\\w+/=.]{1,128}").map(dated::withEtag).orElse(dated);
+  }
+
+  private static Optional<String> read(S3Request request, String name, String format) {
+    Optional<String> value = request.header(name);
+    value.ifPresent(any -> request.require(Permission.ADMIN, request.domain()));
+    if (value.isPresent() && !value.get().matches(format)) {
+      throw Arguments.invalid(name + " must match " + format + ".");
+    }
+    return value;
+  }
+}

@@ -1,0 +1,338 @@
+package dev.ringo.http.gateway;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ringo.cluster.MetadataLog;
+import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.http.exchange.Permission;
+import dev.ringo.http.s3.api.RouteSamples;
+import dev.ringo.http.s3.signing.SdkSigner;
+import dev.ringo.http.s3.signing.SdkSigner.Mode;
+import dev.ringo.http.s3.signing.SdkSigner.Signed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What web applications need from the S3 port, and the rights of each of its operations. */
+@Tag("system")
+final class S3WebTest {
+
+  private static final SdkSigner ADMIN = new SdkSigner("admin-token-file", "s".repeat(32));
+  private static final String BEARER = "Authorization: Bearer " + ADMIN.secret();
+  private static final String BRIDGE = "Ringo-Command: s3";
+  private static final String ORIGIN = "Origin: https://app.example.com";
+  private static final String POLICY =
+      "{'Statement':{'Effect':'Allow','Principal':'*','Action':'s3:GetObject','Resource':'arn:aws:s3:::web/open/*'}}"
+          .replace('\'', '"');
+
+  @TempDir private static Path directory;
+  private static RealNode node;
+
+  @BeforeAll
+  static void start() throws IOException {
+    node =
+        RealNode.with(
+            """
+            include "ringo-disk.conf"
+            ringo.journal.directory = "%s"
+            ringo.value { max = 5 MiB, lifecycle-day = 1 s }
+            ringo.http { s3.port = 0, tokens = on, admin-token-file = "%s" }
+            """
+                .formatted(
+                    Files.createDirectory(directory.resolve("data")),
+                    Files.writeString(directory.resolve("token"), ADMIN.secret())));
+    node.eventually(
+        () -> assertThat(unsigned("GET", "/minio/health/cluster", "").status()).isEqualTo(200));
+    node.eventually(() -> admin("PUT", "/web", ""));
+    admin("PUT", "/web?policy", POLICY);
+    admin("PUT", "/web/open/k", "public", "x-amz-acl: public-read");
+    admin("PUT", "/web/closed", "private");
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  private static Reply send(Signed request) {
+    try (Wire wire = new Wire(node.s3Address())) {
+      wire.send(request.bytes());
+      return request.head().startsWith("HEAD") ? wire.readHead() : wire.read();
+    }
+  }
+
+  private static Reply admin(String method, String target, String body, String... headers) {
+    Reply reply = send(ADMIN.sign(Mode.HASHED, method, target, body, headers));
+    assertThat(reply.status()).as(reply::text).isBetween(200, 299);
+    return reply;
+  }
+
+  private static Reply unsigned(String method, String target, String body, String... headers) {
+    String more = Stream.of(headers).map(it -> it + "\r\n").collect(Collectors.joining());
+    return send(
+        new Signed(
+            "%s %s HTTP/1.1\r\nHost: localhost\r\nContent-Length: %s\r\n%s\r\n"
+                .formatted(method, target, body.length(), more),
+            body));
+  }
+
+  private static JsonNode token(String name, String query, String... headers) throws IOException {
+    return new ObjectMapper()
+        .readTree(
+            node.send(
+                    "POST",
+                    "/mon/tokens/" + name + "?" + query,
+                    "",
+                    Stream.concat(Stream.of(BEARER), Stream.of(headers)).toArray(String[]::new))
+                .text());
+  }
+
+  private static String signV2(String text) throws GeneralSecurityException {
+    Mac mac = Mac.getInstance("HmacSHA1");
+    mac.init(new SecretKeySpec(ADMIN.secret().getBytes(UTF_8), "HmacSHA1"));
+    return Base64.getEncoder().encodeToString(mac.doFinal(text.getBytes(UTF_8)));
+  }
+
+  @Test
+  void everyOperationNeedsItsPermissionOnBothPorts() throws IOException {
+    Map<Permission, String> others =
+        Map.of(
+            Permission.READ,
+            "write=web",
+            Permission.APPEND,
+            "read=web",
+            Permission.WRITE,
+            "read=web&append=web",
+            Permission.ADMIN,
+            "read=web&write=web");
+    for (Permission needed : Permission.values()) {
+      JsonNode token = token("lacks-" + needed, others.get(needed) + "&admin=other");
+      SdkSigner key = new SdkSigner("lacks-" + needed, token.get("secret_access_key").asText());
+      for (RouteSamples.Sample it : RouteSamples.needing(needed)) {
+        String target = it.target("web", "closed");
+        assertThat(unsigned(it.method(), target, "", it.headers()).status())
+            .as("%s", it)
+            .isEqualTo(403);
+        assertThat(send(key.sign(Mode.HASHED, it.method(), target, "", it.headers())).status())
+            .as("%s", it)
+            .isEqualTo(403);
+        if (!it.method().equals("HEAD")) {
+          assertThat(
+                  node.send(
+                          it.method(),
+                          "/mon/s3" + target,
+                          "",
+                          it.headers(
+                              BRIDGE, "Authorization: Bearer " + token.get("token").asText()))
+                      .status())
+              .as("%s", it)
+              .isEqualTo(403);
+        }
+        assertThat(unsigned(it.method(), it.target("web", "open/k"), "", it.headers()).status())
+            .as("%s", it)
+            .isEqualTo(Set.of("GET /B/K", "HEAD /B/K").contains(it.line()) ? 200 : 403);
+      }
+    }
+  }
+
+  @Test
+  void aPolicyOpensOnlyWhatItNamesUntilItIsDeleted() {
+    assertThat(unsigned("GET", "/web/open/k", "").text()).isEqualTo("public");
+    assertThat(node.send("GET", "/mon/ring/health", "", BEARER).text())
+        .containsPattern("\"public_buckets\":[^]]*\"web\"");
+    for (String target :
+        List.of(
+            "/",
+            "/missing/open/k",
+            "/web?location",
+            "/web/open/k?versionId=null",
+            "/web/open/k?response-content-type=text/html")) {
+      assertThat(unsigned("GET", target, "").status()).as(target).isEqualTo(403);
+    }
+    assertThat(unsigned("GET", "/web/open/../closed", "").status()).isEqualTo(404);
+
+    admin("PUT", "/brief", "");
+    admin("PUT", "/brief?policy", POLICY.replace("web", "brief"));
+    assertThat(unsigned("GET", "/brief/open/k", "").status()).isEqualTo(404);
+    admin("DELETE", "/brief?policy", "");
+    assertThat(unsigned("GET", "/brief/open/k", "").status()).isEqualTo(403);
+  }
+
+  @Test
+  void anyOriginIsAllowedUntilABucketHasRules() {
+    String put = "Access-Control-Request-Method: PUT";
+    admin("PUT", "/cors", "");
+    assertThat(unsigned("OPTIONS", "/cors/k", "", "Origin: https://other.test", put).status())
+        .isEqualTo(200);
+    assertThat(
+            admin("PUT", "/cors/k", "v", ORIGIN)
+                .header("access-control-expose-headers")
+                .orElseThrow())
+        .contains("ETag");
+
+    admin(
+        "PUT",
+        "/cors?cors",
+        "<CORSConfiguration><CORSRule><AllowedOrigin>https://*.example.com</AllowedOrigin><AllowedMethod>PUT</AllowedMethod></CORSRule></CORSConfiguration>");
+    assertThat(
+            unsigned("OPTIONS", "/cors/k", "", ORIGIN, put).header("access-control-allow-origin"))
+        .contains("https://app.example.com");
+    assertThat(unsigned("OPTIONS", "/cors/k", "", ORIGIN + ".test", put).status()).isEqualTo(403);
+    assertThat(
+            unsigned("OPTIONS", "/cors/k", "", ORIGIN, put, "Access-Control-Request-Headers: x-a")
+                .status())
+        .isEqualTo(403);
+    assertThat(admin("GET", "/cors/k", "", ORIGIN).header("access-control-allow-origin")).isEmpty();
+  }
+
+  @Test
+  void aUrlWithSignatureV2AllowsOnlyItsOwnRequest() throws Exception {
+    String url =
+        "/web/v2?AWSAccessKeyId=admin-token-file&Expires=9999999999&Signature="
+            + PercentEncoding.encode(signV2("PUT\n\n\n9999999999\n/web/v2"));
+    String name =
+        new String("attachment; filename=Gr\u00fc\u00dfe.pdf".getBytes(UTF_8), ISO_8859_1);
+    assertThat(unsigned("PUT", url, "v", "Content-Disposition: " + name).status()).isEqualTo(200);
+    assertThat(admin("GET", "/web/v2", "").header("content-disposition")).contains(name);
+    for (String more :
+        List.of("&legal-hold", "&retention", "&tagging", "&x-amz-copy-source=web/closed")) {
+      assertThat(unsigned("PUT", url + more, "").text()).as(more).contains("SignatureDoesNotMatch");
+    }
+    assertThat(unsigned("PUT", url.replace("9999999999", "1"), "").text()).contains("has expired");
+  }
+
+  @Test
+  void aPresignedChecksumIsIgnoredOnlyIfItIsThatOfAnEmptyBody() {
+    String url = "/web/js?x-amz-sdk-checksum-algorithm=CRC32&x-amz-checksum-crc32=";
+    assertThat(send(ADMIN.sign(Mode.PRESIGNED, "PUT", url + "AAAAAA%3D%3D", "v")).status())
+        .isEqualTo(200);
+    assertThat(send(ADMIN.sign(Mode.PRESIGNED, "PUT", url + "BAAAAA%3D%3D", "v")).text())
+        .contains("BadDigest");
+  }
+
+  private static String form(String file, String... fields) throws GeneralSecurityException {
+    String policy =
+        Base64.getEncoder()
+            .encodeToString(
+                ("{'expiration':'2999-01-01T00:00:00Z','conditions':[{'bucket':'web'},['starts-with','$key','up/'],"
+                        + "['starts-with','$Content-Type','image/'],['content-length-range',2,6000000]]}")
+                    .replace('\'', '"')
+                    .getBytes(UTF_8));
+    String part = "--edge\r\nContent-Disposition: form-data; name=\"%s\"%s\r\n\r\n%s\r\n";
+    return Stream.concat(
+                Stream.of(fields),
+                Stream.of(
+                    "AWSAccessKeyId=admin-token-file",
+                    "policy=" + policy,
+                    "signature=" + signV2(policy)))
+            .map(it -> it.split("=", 2))
+            .map(it -> part.formatted(it[0], "", it[1]))
+            .collect(Collectors.joining())
+        + part.formatted("file", "; filename=\"a.png\"", file)
+        + part.formatted("submit", "", "Upload")
+        + "--edge--\r\n";
+  }
+
+  private static Reply post(String form) {
+    return unsigned("POST", "/web", form, "Content-Type: multipart/form-data; boundary=edge");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 600_000, 6_000_000})
+  void aFormStoresItsFile(int size) throws Exception {
+    String file = "\r\n--edg".repeat(size / 7 + 1).substring(0, size);
+    assertThat(
+            post(form(file, "key=up/" + size + "/${filename}", "Content-Type=image/png")).status())
+        .isEqualTo(204);
+    Reply stored = admin("GET", "/web/up/" + size + "/a.png", "");
+    assertThat(stored.text().equals(file)).isTrue();
+    assertThat(stored.header("content-type")).contains("image/png");
+  }
+
+  @Test
+  void aFormThatBreaksItsPolicyOrIsCutOffStoresNothing() throws Exception {
+    String key = "key=up/no";
+    String type = "Content-Type=image/png";
+    assertThat(post(form("v", key, type)).text()).contains("EntityTooSmall");
+    assertThat(post(form("v".repeat(6_000_001), key, type)).text()).contains("EntityTooLarge");
+    assertThat(post(form("vv", "key=closed", type)).status()).isEqualTo(403);
+    assertThat(post(form("vv", key, type + ",text/html")).status()).isEqualTo(403);
+    assertThat(post(form("vv", key, type, "x-amz-meta-a=b")).status()).isEqualTo(403);
+    assertThat(post(form("vv", key, type, "KEY=closed")).status()).isEqualTo(400);
+    String whole = form("v".repeat(100), key, type);
+    for (int end = 0; end < whole.lastIndexOf("v\r\n--edge") + 8; end += 5) {
+      assertThat(post(whole.substring(0, end)).status()).as("cut at %s", end).isEqualTo(400);
+    }
+    assertThat(admin("GET", "/web?prefix=up/no", "").text()).doesNotContain("<Key>");
+  }
+
+  @Test
+  void aMangledFormNeverFailsTheServer() throws Exception {
+    String whole = form("value", "key=up/mangled", "Content-Type=image/png");
+    Random random = new Random(1);
+    for (int i = 0; i < 400; i++) {
+      StringBuilder mangled = new StringBuilder(whole);
+      random
+          .ints(2, 0, whole.length())
+          .forEach(at -> mangled.setCharAt(at, "\r\n\";=-\0\377a".charAt(random.nextInt(9))));
+      assertThat(post(mangled.toString()).status()).as("%s", mangled).isIn(204, 400, 403);
+    }
+    node.eventually(() -> assertThat(node.budgets.uploads().used()).isZero());
+  }
+
+  @Test
+  void anExistingAccessKeyIsKeptButNotStoredInPlainText() throws IOException {
+    JsonNode token = token("ada.l@example", "read=web", "Ringo-Secret-Key: minio/secret+1");
+    assertThat(
+            send(new SdkSigner("ada.l@example", "minio/secret+1")
+                    .sign(Mode.HASHED, "GET", "/web/closed", ""))
+                .text())
+        .isEqualTo("private");
+    assertThat(MetadataLog.get(node.system).image().tokens().toString())
+        .contains("ada.l")
+        .doesNotContain("secret+1");
+
+    String share = "/mon/s3/web/closed?share=1h&endpoint=http://localhost";
+    String bearer = "Authorization: Bearer " + token.get("token").asText();
+    assertThat(node.send("GET", share, "", bearer).status()).isEqualTo(400);
+    String url =
+        new ObjectMapper()
+            .readTree(node.send("GET", share, "", bearer, BRIDGE).text())
+            .get("url")
+            .asText();
+    assertThat(unsigned("GET", url, "").text()).isEqualTo("private");
+  }
+
+  @Test
+  void aLifecycleRuleIsAnnouncedAndAppliedByItself() {
+    admin(
+        "PUT",
+        "/web?lifecycle",
+        "<LifecycleConfiguration><Rule><ID>tmp</ID><Status>Enabled</Status><Prefix>tmp/</Prefix><Expiration><Days>1</Days></Expiration></Rule></LifecycleConfiguration>");
+    assertThat(admin("PUT", "/web/tmp/k", "v").header("x-amz-expiration").orElseThrow())
+        .endsWith("00:00:00 GMT\", rule-id=\"tmp\"");
+    node.eventually(
+        () -> assertThat(admin("GET", "/web?prefix=tmp/", "").text()).doesNotContain("<Key>"));
+  }
+}
