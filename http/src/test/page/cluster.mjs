@@ -44,7 +44,7 @@ async function isFree(port) {
 }
 
 /** Finds consecutive free ports in a range that no other test script uses, and returns the first. */
-async function freePorts(count) {
+export async function freePorts(count) {
   for (;;) {
     const first = 21_000 + Math.floor(Math.random() * 4_900);
     const free = await Promise.all(Array.from({ length: count }, (_, i) => isFree(first + i)));

@@ -5,3 +5,4 @@ import './sizes.mjs';
 import './states.mjs';
 import './tokens.mjs';
 import './files.mjs';
+import './buckets.mjs';

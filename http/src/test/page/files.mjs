@@ -182,7 +182,7 @@ test('an upload is stored once if it is canceled before its reply and retried', 
   await choose(page, { a: 'first', b: 'second' });
   await until('the first file is sent', () => headers);
   await ask('POST', '/mon/versions/retries/a', 'first', { 'Idempotency-Key': headers['idempotency-key'], 'Ringo-Metadata': headers['ringo-metadata'] });
-  await link(page, 'Domains and tables').click();
+  await link(page, 'Data').click();
   await button(page, 'Cancel').click();
   await shows(page, '.uploads li', ['a: Canceled. It may have been stored.', 'b: Skipped.']);
   await button(page, 'Retry').click();

@@ -10,8 +10,11 @@ test('axe finds nothing serious in light, dark and on a phone', async (t) => {
   for (const options of [DESK, { ...DESK, colorScheme: 'dark' }, { ...PHONE, colorScheme: 'dark' }]) {
     const page = await open(t, options);
     await page.locator('.nodes tbody tr').nth(2).waitFor();
+    await isAccessible(page, 'the cluster');
+    await fits(page);
+    await page.getByRole('link', { name: 'Data', exact: true }).click();
     await page.locator('.domains tbody tr').nth(2).waitFor();
-    await isAccessible(page, 'the whole cluster');
+    await isAccessible(page, 'the domains');
     await fits(page);
     await page.goto(`${url}/#/events/2026-12-12`);
     await page.getByText('Replica placement').click();
@@ -38,7 +41,9 @@ test('a thousand domains and fifty nodes can be browsed', async (t) => {
     assert.match(await page.locator('.nodes tbody tr').first().textContent(), /unreachable/);
     assert.match(await page.locator('.nodes tbody tr').nth(1).textContent(), /full in 12 days/);
     await fits(page);
-    await page.getByRole('button', { name: 'Size' }).click();
+    await page.getByRole('link', { name: 'Data', exact: true }).click();
+    await page.getByRole('button', { name: 'Stored' }).click();
+    await fits(page);
     assert.match(await page.locator('.domains tbody tr').first().textContent(), /tenant-999/);
     await page.getByLabel('Find a domain or table').fill('tenant-77');
     await page.waitForFunction(() => document.querySelectorAll('.domains tbody tr').length === 10);
@@ -102,6 +107,7 @@ test('ten thousand chunks are paged, and background work shows its progress', as
   await page.reload();
   await page.getByText('40 replicas (4.0 GB) left, 20 MB/s, about 3 minutes to go').waitFor();
   await page.getByText('1 of 4 sealed replicas done').waitFor();
+  await page.getByRole('link', { name: 'Data', exact: true }).click();
   await page.getByRole('link', { name: 'big' }).click();
   await Promise.all([page.waitForRequest(/chunks=9990-9999/), page.getByText('Replica placement').click()]);
   await Promise.all([page.waitForRequest(/chunks=9980-9989/), page.getByRole('button', { name: 'Earlier' }).click()]);

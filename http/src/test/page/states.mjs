@@ -21,7 +21,7 @@ async function work() {
 test('each state says what is wrong, since when, where, what works, and what to do', async (t) => {
   const page = await open(t);
   await state(page, 'ok');
-  await page.locator('.domains tbody tr').nth(2).waitFor();
+  await page.locator('.nodes tbody tr').nth(2).waitFor();
   if (IMAGES) {
     await work();
     await page.reload();
@@ -48,8 +48,11 @@ test('each state says what is wrong, since when, where, what works, and what to 
   await page.locator('.nodes [data-state=bad]', { hasText: new RegExp(`^${dead.slice(0, 8)}.*missing since`) }).waitFor();
   assert.match(await row(page, 'Where'), new RegExp(`^${dead.slice(0, 8)} 127.0.0.1 unreachable since`));
   assert.match(await row(page, 'What to do'), new RegExp(`ringo start --data DIRECTORY/${dead}`));
-  await page.locator('.domains tbody tr', { hasText: 'events' }).getByText('at most 2 of 3').waitFor();
+  await page.getByText('2 of 3 reachable').waitFor();
   await image(page, 'console-dead-node');
+  await page.getByRole('link', { name: 'Data', exact: true }).click();
+  await page.locator('.domains tbody tr', { hasText: 'events' }).getByText('at most 2 of 3').waitFor();
+  await page.getByRole('link', { name: 'under-replicated', exact: true }).click();
 
   cluster.kill(1);
   await state(page, 'unavailable');

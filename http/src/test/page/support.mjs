@@ -1,12 +1,12 @@
 // Shared fixtures: a three-node cluster, a browser, and hostile names.
 
 import assert from 'node:assert/strict';
-import { mkdirSync, readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { after, before } from 'node:test';
 import { chromium } from 'playwright-core';
-import { Cluster } from './cluster.mjs';
+import { Cluster, freePorts } from './cluster.mjs';
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 export const IMAGES = process.env.PAGE_IMAGES;
@@ -53,7 +53,11 @@ after(async () => {
 
 /** Returns the URL and the administrator's token of a separate node that requires tokens. Starts it on first use. */
 export async function nodeWithTokens() {
-  secured ??= await Cluster.start(1, ['--set', 'ringo.http.tokens=on']);
+  if (!secured) {
+    const key = join(cluster.directory, 'master-key');
+    writeFileSync(key, 'k'.repeat(32));
+    secured = await Cluster.start(1, ['--set', 'ringo.http.tokens=on', '--set', `ringo.http.s3.master-key-file=${key}`, '--s3-port', await freePorts(1)]);
+  }
   return { url: secured.nodes[0].url, admin: await secured.token() };
 }
 

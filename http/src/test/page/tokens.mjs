@@ -40,14 +40,16 @@ test('the console asks for a token, and shows what it may see', async (t) => {
   await page.getByRole('button', { name: 'Sign out' }).click();
   await page.getByText('You are signed out.').waitFor();
   await signIn(reader);
+  await page.getByRole('link', { name: 'Data', exact: true }).click();
   await page.getByRole('link', { name: 'events' }).click();
   const put = page.getByRole('form', { name: 'Put a value' });
   await put.getByLabel('Key', { exact: true }).fill('k');
   await put.getByRole('button', { name: 'Put' }).click();
   await put.getByText("The token 'reader' does not have the permission append for 'events'.").waitFor();
-  await page.getByRole('link', { name: 'Domains and tables' }).click();
+  await page.getByRole('link', { name: 'Data', exact: true }).click();
   await page.locator('.domains tbody a').first().waitFor();
   assert.deepEqual(await page.locator('.domains tbody a').allTextContents(), ['events']);
+  await page.getByRole('link', { name: 'Cluster', exact: true }).click();
   await page.locator('.nodes tbody button').click();
   await page.getByText("The token 'reader' does not have the permission read for all names ('*').").waitFor();
 
@@ -55,9 +57,10 @@ test('the console asks for a token, and shows what it may see', async (t) => {
   await page.getByLabel('Token').waitFor();
   const { token: brief } = await ask('POST', '/mon/tokens/brief?read=events&expires=20s');
   await signIn(brief);
+  await page.getByRole('link', { name: 'Cluster', exact: true }).click();
   await page.locator('.health').waitFor();
   await page.getByText('This token has expired.').waitFor();
   assert.equal(await page.locator('.health').count(), 0);
   await signIn(admin);
-  await state(page, 'under-replicated');
+  await state(page, 'ok');
 });

@@ -16,18 +16,20 @@ test('a healthy cluster is shown with its nodes, domains and load', async (t) =>
   await nodes.getByText(/^leader, lag \d/).waitFor();
   assert.deepEqual((await nodes.locator('button').allTextContents()).sort(), cluster.nodes.map((node) => node.id.slice(0, 8)).sort());
   for (const row of await nodes.allTextContents()) assert.match(row, /up.* left, forecast after an hour.* of .*per second(leader|voter|observer), lag \d+0\.1\.0$/);
-  const events = page.locator('.domains tr', { hasText: 'events' });
-  assert.match(await events.textContent(), /^events[\d.]+ kB303$/);
   await page.locator('#load ~ .charts canvas').nth(1).waitFor();
+  await page.getByRole('link', { name: 'Data', exact: true }).click();
+  assert.match(await page.locator('.domains tr', { hasText: 'events' }).textContent(), /^events[\d.]+ kB303$/);
 });
 
 test('a domain is created, and its values are put, looked at and downloaded', async (t) => {
-  const page = await open(t);
-  await page.getByText('New domain or table').click();
+  const page = await open(t, DESK, '/#/');
+  await page.getByText('New bucket, domain or table').click();
   await page.getByLabel('Name', { exact: true }).fill('made here/ü');
+  await page.getByLabel('Kind').selectOption('domain');
   await page.getByLabel('Replicas').fill('3');
   await page.getByRole('button', { name: 'Create' }).click();
   await page.getByText('Created.').waitFor();
+  await page.getByLabel('Kind').selectOption('domain');
   await page.getByLabel('Name', { exact: true }).fill('made here/ü');
   await page.getByRole('button', { name: 'Create' }).click();
   await page.getByText('domain already exists').waitFor();
@@ -72,7 +74,7 @@ test('keys are found by prefix, page by page', async (t) => {
   const lines = Array.from({ length: 250 }, (_, i) => JSON.stringify({ key: `${i % 2 ? 'odd' : 'even'}/${1000 + i}`, text: 'v' }));
   const put = await fetch(`${url}/mon/data/pages?batch&summary`, { method: 'POST', headers: { 'Content-Type': 'application/x-ndjson' }, body: lines.join('\n') });
   assert.equal(put.status, 200);
-  const page = await open(t);
+  const page = await open(t, DESK, '/#/');
   await page.getByRole('link', { name: 'pages' }).click();
   const keys = page.locator('.keys li');
   await keys.nth(1).waitFor();
@@ -90,9 +92,9 @@ test('keys are found by prefix, page by page', async (t) => {
 });
 
 test('a key of a table is changed only if nobody else has changed it', async (t) => {
-  const page = await open(t);
+  const page = await open(t, DESK, '/#/');
   page.mayFail = true; // Chromium writes each 404 and 412 to the console.
-  await page.getByText('New domain or table').click();
+  await page.getByText('New bucket, domain or table').click();
   await page.getByLabel('Name', { exact: true }).fill('<i>sessions</i>');
   await page.getByLabel('Kind').selectOption('table');
   await page.getByText('Advanced options').click();
@@ -126,7 +128,7 @@ test('a link leads to no other path than that of a key', async (t) => {
 });
 
 test('the keyboard is enough', async (t) => {
-  const page = await open(t);
+  const page = await open(t, DESK, '/#/');
   await page.locator('.domains tbody tr').nth(2).waitFor();
   const tabTo = async (name) => {
     for (let i = 0; i < 30; i += 1) {
@@ -152,7 +154,7 @@ test('hostile names are text, whatever they look like', async (t) => {
   for (const name of HOSTILE) await create(encodeURIComponent(name));
   await create('%FF%FE%00');
   await post(url, `/mon/data/${encodeURIComponent(HOSTILE[0])}/${encodeURIComponent(HOSTILE[1])}`, HOSTILE[2]);
-  const page = await open(t, PHONE);
+  const page = await open(t, PHONE, '/#/');
   for (const name of [...HOSTILE, '%FF%FE%00']) {
     await page.getByLabel('Find a domain or table').fill(name.includes('\n') ? 'gnp.exe' : name.slice(0, 60));
     const link = page.locator('.domains tbody a');
@@ -169,6 +171,6 @@ test('hostile names are text, whatever they look like', async (t) => {
       assert.equal(await page.locator('.values pre').textContent(), HOSTILE[2]);
     }
     assert.equal(await page.locator('main img, main script, main iframe').count(), 0);
-    await page.getByRole('link', { name: 'Domains and tables' }).click();
+    await page.getByRole('link', { name: 'Data', exact: true }).click();
   }
 });

@@ -1,8 +1,8 @@
 // Requests to the gateway. Names and keys are bytes, percent-encoded in paths.
 
 const TIMEOUT_MS = 5000;
-const READ_TIMEOUT_MS = 15000;
-const WRITE_TIMEOUT_MS = 65000;
+export const READ_TIMEOUT_MS = 15000;
+export const WRITE_TIMEOUT_MS = 65000;
 
 /** An error with a message for the user, and the gateway's error code if there is one. */
 export class ApiError extends Error {
@@ -28,8 +28,16 @@ export function pathOf(text, isEncoded) {
   return text;
 }
 
+/** Returns the root of a document of the S3 API. */
+export const parseXml = (text) => new DOMParser().parseFromString(text, 'application/xml').documentElement;
+
+export const textOf = (element, name) => element.querySelector(name)?.textContent;
+
+export const errorIn = (root) => new ApiError(textOf(root, 'Message'), textOf(root, 'Code'));
+
 async function parseError(response) {
   const text = (await response.text()).slice(0, 2000);
+  if (text.startsWith('<?xml')) return errorIn(parseXml(text));
   try {
     const body = JSON.parse(text);
     return new ApiError(String(body.message ?? body), body.code);
@@ -61,13 +69,13 @@ const fetchWithProgress = (path, { method, headers, body, signal }, onProgress) 
   Object.entries(headers).forEach(([name, value]) => request.setRequestHeader(name, value));
   request.upload.onprogress = (event) => onProgress(event.loaded);
   request.onloadend = () => (request.status === 0 ? reject(new Error('no response'))
-    : resolve(new Response(request.responseText || null, { status: request.status })));
+    : resolve(new Response(request.responseText || null, { status: request.status, headers: { ETag: request.getResponseHeader('ETag') } })));
   signal.addEventListener('abort', () => request.abort());
   request.send(body);
 });
 
 /** Sends a request. Throws on an error status, or if neither upload progress nor a response arrives within the timeout. */
-async function send(path, { onProgress, signal, ...options } = {}, timeoutMs = TIMEOUT_MS) {
+export async function send(path, { onProgress, signal, ...options } = {}, timeoutMs = TIMEOUT_MS) {
   // The browser would drop such a segment, and send the request to another resource.
   if (/\/(\.|%2e){1,2}(\/|\?|$)/i.test(path)) throw new ApiError('Browsers cannot address the names "." and "..". Use the command line.');
   signal?.throwIfAborted();
@@ -158,6 +166,12 @@ export async function domains() {
 
 export const domain = async (path) => (await itemsOf(await send(`/mon/data?size&name=${path}`))).items[0];
 
+export const tokens = async () => (await itemsOf(await send('/mon/tokens', {}, READ_TIMEOUT_MS))).items;
+
+export const createToken = async (name, query) => (await send(`/mon/tokens/${encode(name)}?${query}`, { method: 'POST' }, WRITE_TIMEOUT_MS)).json();
+
+export const revokeToken = (name) => send(`/mon/tokens/${encode(name)}`, { method: 'DELETE' }, WRITE_TIMEOUT_MS);
+
 const kindOf = (domain) => (domain.table ? 'table' : 'data');
 
 /** Lists one page of the keys with a percent-encoded prefix, after the given key. Only domains have folders. */
@@ -208,7 +222,11 @@ export const storedBytes = async (domain, key, version) => (version.metadata?.en
 /** Returns the first bytes of a version, after the browser has undone its content encoding. */
 export async function decodedBytes(domain, key, version, maxBytes, signal) {
   const headers = version.size > maxBytes && !version.metadata?.encoding ? { Range: `bytes=0-${maxBytes - 1}` } : {};
-  const reader = (await getVersion(domain, key, version, { headers, signal })).body.getReader();
+  return firstBytes(await getVersion(domain, key, version, { headers, signal }), maxBytes);
+}
+
+export async function firstBytes(response, maxBytes) {
+  const reader = response.body.getReader();
   const parts = [];
   for (let size = 0; size <= maxBytes;) {
     const { done, value } = await reader.read();
@@ -236,6 +254,8 @@ export async function createDomain(path, options) {
   await requireOk(response);
   return response.headers.get('Ringo-Replicas');
 }
+
+export const setReplicas = (path, count) => send(`/mon/replicas/${path}?replicas=${count}`, { method: 'POST' }, WRITE_TIMEOUT_MS);
 
 export const createTable = (path, options) =>
   send(`/mon/table/${path}?${['create', ...options].join('&')}`, { method: 'POST' }, WRITE_TIMEOUT_MS);

@@ -104,3 +104,37 @@ export function Form({ label, buttons, action, children }) {
       </div>
     </form>`;
 }
+
+/** Sends a request, and again whenever one of its inputs changes. Returns its `value` or its `error`. */
+export function useRequest(request, inputs = []) {
+  const [state, setState] = useState({});
+  useEffect(() => {
+    let isCurrent = true;
+    request().then((value) => ({ value }), (error) => ({ error })).then((result) => isCurrent && setState(result));
+    return () => { isCurrent = false; };
+  }, inputs);
+  return state;
+}
+
+/** A disclosure whose content exists only while it is open. */
+export function Lazy({ summary, isOpen = false, children }) {
+  const [open, setOpen] = useState(isOpen);
+  return html`<details open=${open} onToggle=${(event) => setOpen(event.currentTarget.open)}><summary>${summary}</summary>${open && children}</details>`;
+}
+
+/** A button that asks the question in its children before it runs its action. */
+export function Confirm({ label, action, children }) {
+  const [asks, setAsks] = useState(false);
+  const dialog = useRef();
+  useEffect(() => dialog.current?.showModal(), [asks]);
+  const answer = async (_, button) => {
+    if (button === label) await action();
+    dialog.current?.close();
+  };
+  return html`
+    <button type="button" class="link" onClick=${() => setAsks(true)}>${label} …</button>
+    ${asks && html`
+      <dialog ref=${dialog} aria-label=${label} onclose=${() => setAsks(false)}>
+        <${Form} label=${label} buttons=${['Cancel', label]} action=${answer}><div>${children}</div><//>
+      </dialog>`}`;
+}

@@ -1,6 +1,8 @@
 // The console's entry point. It shows the cluster as seen by the node that serves it.
 
 import * as api from './api.js';
+import { AccessKeys } from './access.js';
+import { Bucket } from './bucket.js';
 import { Domain } from './domain.js';
 import { Domains } from './domains.js';
 import { nameIn, time } from './format.js';
@@ -11,11 +13,12 @@ import { html, render, useEffect, useState } from './preact.js';
 import { Health } from './health.js';
 import { Uploads, clearUploads } from './upload.js';
 
-/** Returns the domain and the key or folder in the URL fragment as path segments. The URL is untrusted input. */
+/** Reads the URL fragment `#PAGE/DOMAIN/KEY`. The page of data has no name. The URL is untrusted input. */
 function useRoute() {
   const read = () => {
-    const [path, target] = location.hash.slice(2).split('/').filter(api.isSegment);
-    return { path, target, isFolder: /%2F\/$/i.test(location.hash) };
+    const [page, ...names] = (location.hash.slice(1) || 'cluster').split('/');
+    const [path, target] = names.filter(api.isSegment);
+    return { page, path, target, isFolder: /%2F\/$/i.test(location.hash) };
   };
   const [route, setRoute] = useState(read);
   useEffect(() => {
@@ -29,35 +32,52 @@ function useRoute() {
 const ConnectionAlert = ({ error, at }) => html`
   <p class="lost" role="alert">${errorMessage(error)} ${at ? `Last updated at ${time(at)}. ` : ''}Open the console of another node, or wait: this page keeps retrying.</p>`;
 
-function Cluster() {
-  const { path, target, isFolder } = useRoute();
-  const [node, setNode] = useState(null);
-  const health = usePoll(api.health, 2000);
+function Cluster({ health, onChoose }) {
   const nodes = usePoll(api.nodes, 5000);
   const minute = usePoll(api.lastMinute, 10000);
   const hour = usePoll(api.lastHour, 30000);
+  return html`
+    ${health.value ? html`<${Health} health=${health.value} />` : !health.error && html`<p role="status">Loading …</p>`}
+    ${nodes.value && html`<${Nodes} nodes=${nodes.value} health=${health.value} load=${minute.value} onChoose=${onChoose} />`}
+    ${hour.value && html`<${Charts} nodes=${hour.value} />`}`;
+}
+
+function Data({ route: { page, path, target, isFolder }, health, node, onAnyNode }) {
   const domains = usePoll(api.domains, byLength(10000));
   const opened = domains.value?.find((domain) => domain.path === path);
-  const state = health.value?.state;
-  useEffect(() => { document.title = !state || state === 'ok' ? 'Ringo' : `${state} – Ringo`; }, [state]);
+  if (opened?.bucket) return html`<${Bucket} key=${path} bucket=${opened} showsSettings=${page === 'settings'} ...${{ target, isFolder, health }} />`;
+  if (opened) return html`<${Domain} key=${path} listed=${opened} ...${{ target, isFolder, health }} />`;
+  return html`
+    ${path && domains.value && html`
+      <p class="lost" role="alert"><bdi>${nameIn(path)}</bdi> is not in the list. It does not exist${api.isSignedIn() && ', or your token may not read it'}.</p>`}
+    <${Domains} key=${node} all=${domains.value} error=${domains.error} refresh=${domains.refresh} ...${{ health, node, onAnyNode }} />`;
+}
+
+function Page({ route }) {
+  const [node, setNode] = useState(null);
+  const health = usePoll(api.health, 2000);
+  const state = health.value?.state ?? 'ok';
+  useEffect(() => { document.title = state === 'ok' ? 'Ringo' : `${state} – Ringo`; }, [state]);
   const choose = (name) => {
     setNode(name);
     location.hash = '#/';
-    document.getElementById('domains')?.focus();
   };
   return html`
     <main data-stale=${Boolean(health.error)}>
       ${health.error && html`<${ConnectionAlert} ...${health} />`}
-      ${health.value ? html`<${Health} health=${health.value} />` : !health.error && html`<p role="status">Loading …</p>`}
-      ${nodes.value && html`<${Nodes} nodes=${nodes.value} health=${health.value} load=${minute.value} onChoose=${choose} />`}
-      ${path && domains.value && !opened && html`
-        <p class="lost" role="alert"><bdi>${nameIn(path)}</bdi> is not in the list. It does not exist${api.isSignedIn() && ', or your token may not read it'}.</p>`}
-      ${opened ? html`<${Domain} key=${path} listed=${opened} target=${target} isFolder=${isFolder} health=${health.value} />`
-        : html`<${Domains} key=${node} all=${domains.value} health=${health.value} error=${domains.error} refresh=${domains.refresh} node=${node} onAnyNode=${() => setNode(null)} />`}
-      ${hour.value && html`<${Charts} nodes=${hour.value} />`}
+      ${route.page !== 'cluster' && state !== 'ok' && html`<p class="lost">State of the cluster: <a href="#cluster">${state}</a></p>`}
+      ${route.page === 'cluster' ? html`<${Cluster} health=${health} onChoose=${choose} />`
+        : route.page === 'access' ? html`<${AccessKeys} />`
+          : html`<${Data} ...${{ route, node }} health=${health.value} onAnyNode=${() => setNode(null)} />`}
       <${Uploads} />
     </main>`;
 }
+
+const Pages = ({ page }) => html`
+  <nav aria-label="Pages">
+    ${[['#cluster', 'Cluster', ['cluster']], ['#/', 'Data', ['', 'settings']], ['#access', 'Access keys', ['access']]].map(([href, title, pages]) => html`
+      <a href=${href} aria-current=${pages.includes(page) && 'page'}>${title}</a>`)}
+  </nav>`;
 
 /** Asks for a token, which is kept until the tab is closed. */
 function SignIn({ reason, onDone }) {
@@ -69,7 +89,7 @@ function SignIn({ reason, onDone }) {
     <main>
       <section aria-labelledby="sign-in">
         <h1 id="sign-in">Sign in</h1>
-        <p>${reason} <a href="/page/guide.html?run/tokens" target="_blank">How to get a token</a></p>
+        <p>${reason} If the node was started with RINGO_SECRET_KEY, enter that. <a href="/page/guide.html?run/tokens" target="_blank">How to get a token</a></p>
         <${Form} label="Sign in" buttons=${['Sign in']} action=${action}>
           <${Field} label="Token"><input name="token" type="password" required autofocus autocomplete="off" /><//>
         <//>
@@ -78,6 +98,7 @@ function SignIn({ reason, onDone }) {
 }
 
 function Console() {
+  const route = useRoute();
   const [reason, setReason] = useState('');
   useEffect(() => api.whenUnauthorized(setReason), []);
   const signOut = () => {
@@ -87,10 +108,11 @@ function Console() {
   };
   return html`
     <header>
-      <img src="/page/icon.svg" alt="" width="24" height="24" /> <b>Ringo</b> <span class="dim">${location.host}</span>
+      <img src="/page/icon.svg" alt="" width="24" height="24" /> <b>Ringo</b> <span class="dim wide">${location.host}</span>
+      ${!reason && html`<${Pages} page=${route.page} />`}
       ${!reason && api.isSignedIn() && html`<button type="button" class="link" onClick=${signOut}>Sign out</button>`}
     </header>
-    ${reason ? html`<${SignIn} reason=${reason} onDone=${() => setReason('')} />` : html`<${Cluster} />`}`;
+    ${reason ? html`<${SignIn} reason=${reason} onDone=${() => setReason('')} />` : html`<${Page} route=${route} />`}`;
 }
 
 render(html`<${Console} />`, document.body);

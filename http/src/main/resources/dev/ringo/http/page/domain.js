@@ -3,7 +3,7 @@
 import * as api from './api.js';
 import { linkTo, replicasOf } from './domains.js';
 import { bytes, count, counted, nameIn, nameOf, nodeName } from './format.js';
-import { Check, Field, Form, usePoll, errorMessage } from './components.js';
+import { Check, Field, Form, Lazy, usePoll, errorMessage } from './components.js';
 import { Keys, folderOf } from './keys.js';
 import { html, useEffect, useRef, useState } from './preact.js';
 import { DropZone, useFinishedUploads } from './upload.js';
@@ -81,7 +81,7 @@ function ReplicaPage({ domain, first, last }) {
 }
 
 /** Pages through the chunks, starting with the newest. */
-function Replicas({ domain }) {
+export function Replicas({ domain }) {
   const newest = domain.chunks - 1;
   const [chosen, choose] = useState(Infinity);
   const last = Math.max(0, Math.min(chosen, newest));
@@ -107,7 +107,6 @@ export function Domain({ listed, target, isFolder, health }) {
   const changes = edits + useFinishedUploads();
   const onChange = () => setEdits((many) => many + 1);
   const [row, setRow] = useState({});
-  const [showsReplicas, setShowsReplicas] = useState(false);
   useEffect(() => heading.current.focus(), [target, isFolder]);
   useEffect(() => {
     let isCurrent = true;
@@ -120,7 +119,6 @@ export function Domain({ listed, target, isFolder, health }) {
   const name = nameOf(domain.domain, domain.path);
   return html`
     <section aria-labelledby="domain" class="domain">
-      <nav aria-label="Breadcrumb"><a href="#/">Domains and tables</a></nav>
       <h2 id="domain" tabindex="-1" ref=${heading}><bdi>${name}</bdi>${target && html` <span class="dim">/</span> <bdi>${nameIn(target)}</bdi>`}</h2>
       <p class="dim">${domain.table ? 'Table' : 'Domain'}${domain.size !== undefined && `, ${counted(domain.entries, domain.table ? 'key' : 'entry', domain.table ? 'keys' : 'entries')}, ${bytes(domain.size)}`},
         ${` replicas: ${replicasOf(domain, health)}`}</p>
@@ -132,9 +130,6 @@ export function Domain({ listed, target, isFolder, health }) {
           <${Put} ...${{ domain, folder, path }} version=${known.version} onDone=${onChange} />
         </div>
       </div>
-      <details onToggle=${(event) => setShowsReplicas(event.currentTarget.open)}>
-        <summary>Replica placement</summary>
-        ${showsReplicas && html`<${Replicas} domain=${domain} />`}
-      </details>
+      <${Lazy} summary="Replica placement"><${Replicas} domain=${domain} /><//>
     </section>`;
 }

@@ -3,6 +3,8 @@
 import * as api from './api.js';
 import { bytes, count, nameOf, nodeName } from './format.js';
 import { Check, Field, Form, byLength, useMore, usePoll, errorMessage } from './components.js';
+import { ObjectCount } from './count.js';
+import { createBucket } from './objects.js';
 import { html, useMemo, useState } from './preact.js';
 
 const PAGE_SIZE = 10;
@@ -16,7 +18,7 @@ const ORDERS = {
 /** Describes a domain's replicas. Only a healthy cluster is known to have the configured number. */
 export function replicasOf(domain, health) {
   const configured = domain.replicas === 'all' ? 'every node' : count(domain.replicas);
-  if (health?.state === 'ok') return configured;
+  if (health?.state === 'ok') return health.nodes < domain.replicas ? `${health.nodes} of ${configured}` : configured;
   const up = health && health.nodes + health.leaving_nodes - health.unreachable.length;
   return up < domain.replicas ? `at most ${count(up)} of ${configured}` : `up to ${configured}`;
 }
@@ -25,6 +27,11 @@ export const linkTo = (domain, key) => `#/${domain.path}${key === undefined ? ''
 
 async function create({ name, kind, replicas, partitions, everywhere, noindex, encoded }) {
   const path = api.pathOf(name.value, encoded.checked);
+  if (kind.value === 'bucket') {
+    await createBucket(path);
+    if (replicas.value) await api.setReplicas(path, replicas.value);
+    return 'Created.';
+  }
   const isTable = kind.value === 'table';
   const options = [
     replicas.value && !(isTable && everywhere.checked) && `replicas=${replicas.value}`,
@@ -37,15 +44,15 @@ async function create({ name, kind, replicas, partitions, everywhere, noindex, e
 
 const New = ({ onCreated }) => html`
   <details class="new">
-    <summary>New domain or table</summary>
-    <${Form} label="New domain or table" buttons=${['Create']} action=${async (fields) => {
+    <summary>New bucket, domain or table</summary>
+    <${Form} label="New bucket, domain or table" buttons=${['Create']} action=${async (fields) => {
       const message = await create(fields);
       onCreated();
       return message;
     }}>
       <div class="fields">
         <${Field} label="Name"><input name="name" required autocomplete="off" spellcheck="false" /><//>
-        <${Field} label="Kind"><select name="kind"><option value="domain">domain: immutable values</option><option value="table">table: mutable values</option></select><//>
+        <${Field} label="Kind"><select name="kind"><option value="bucket">bucket: objects, as in S3</option><option value="domain">domain: immutable values</option><option value="table">table: mutable values</option></select><//>
         <${Field} label="Replicas"><input name="replicas" type="number" min="1" max="100" placeholder="default" /><//>
       </div>
       <details>
@@ -64,9 +71,10 @@ function Row({ domain, health }) {
   const name = nameOf(domain.domain, domain.path);
   return html`
     <tr>
-      <th scope="row"><div class="name"><a href=${linkTo(domain)} title=${name}><bdi>${name}</bdi></a>${domain.table && html`<span class="tag">table</span>`}</div></th>
+      <th scope="row"><div class="name"><a href=${linkTo(domain)} title=${name}><bdi>${name}</bdi></a>${[domain.table && 'table', domain.bucket && 'bucket', health?.public_buckets?.includes(domain.domain) && 'public']
+        .map((tag) => tag && html`<span class="tag">${tag}</span>`)}</div></th>
       <td>${domain.size === undefined ? '–' : bytes(domain.size)}</td>
-      <td class="wide">${domain.entries === undefined ? '–' : count(domain.entries)}</td>
+      <td class="wide">${domain.bucket ? html`<${ObjectCount} bucket=${domain} isBrief />` : domain.entries === undefined ? '–' : count(domain.entries)}</td>
       <td>${replicasOf(domain, health)}</td>
     </tr>`;
 }
@@ -94,7 +102,7 @@ export function Domains({ all, health, error, node, onAnyNode, refresh }) {
     </th>`;
   return html`
     <section aria-labelledby="domains">
-      <h2 id="domains" tabindex="-1">Domains and tables <small>${all && count(all.length)}</small></h2>
+      <h2 id="domains" tabindex="-1">Buckets, domains and tables <small>${all && count(all.length)}</small></h2>
       <div class="find">
         <input type="search" aria-label="Find a domain or table" placeholder="Find by name" autocomplete="off" spellcheck="false"
           value=${find} onInput=${(event) => setFind(event.currentTarget.value)} />
@@ -102,7 +110,7 @@ export function Domains({ all, health, error, node, onAnyNode, refresh }) {
       </div>
       ${found.length > 0 && html`
         <table class="domains">
-          <thead><tr>${head('Name', 'name')}${head('Size', 'size')}${head('Entries', 'entries', true)}<th scope="col">Replicas</th></tr></thead>
+          <thead><tr>${head('Name', 'name')}${head('Stored', 'size')}${head('Items', 'entries', true)}<th scope="col">Replicas</th></tr></thead>
           <tbody>${shown.map((domain) => html`<${Row} key=${domain.path} domain=${domain} health=${health} />`)}</tbody>
         </table>`}
       ${more}

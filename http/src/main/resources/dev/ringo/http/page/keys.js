@@ -13,7 +13,7 @@ const join = (folders) => folders.map((name) => `${name}%2F`).join('');
 export const folderOf = (path) => join(partsOf(path).slice(0, -1));
 
 /** The final slash distinguishes a folder from a key of the same name. */
-const linkToFolder = (domain, folder) => (folder ? `${linkTo(domain, folder)}/` : linkTo(domain));
+export const linkToFolder = (domain, folder) => (folder ? `${linkTo(domain, folder)}/` : linkTo(domain));
 
 function Parents({ domain, folder }) {
   const names = partsOf(folder).slice(0, -1);

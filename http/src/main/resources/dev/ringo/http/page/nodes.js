@@ -52,7 +52,7 @@ function requests(node, load) {
 function roleOf(node, log) {
   const copy = log?.copies.find((one) => one.node === node.node);
   if (!copy) return '–';
-  return copy.lag === undefined ? copy.role : `${copy.role}, lag ${short(copy.lag)}`;
+  return copy.lag === undefined ? copy.role : `${copy.role}, lag ${copy.lag}`;
 }
 
 const Quorum = ({ log }) => log && html`

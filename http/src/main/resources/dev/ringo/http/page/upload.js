@@ -3,6 +3,7 @@
 import * as api from './api.js';
 import { useMore } from './components.js';
 import { bytes, count, counted, nameIn } from './format.js';
+import * as objects from './objects.js';
 import { html, useEffect, useRef, useState } from './preact.js';
 
 const MAX_FILES = 10000;
@@ -45,7 +46,8 @@ async function send(upload, signal) {
   upload.wasAttempted = true;
   try {
     onProgress(0);
-    await api.put(upload.domain, upload.key, upload.file, upload.idempotencyKey, { isKeyUnused, onProgress, signal });
+    await (upload.domain.bucket ? objects.put(upload.domain, upload.key, upload.file, { onProgress, signal })
+      : api.put(upload.domain, upload.key, upload.file, upload.idempotencyKey, { isKeyUnused, onProgress, signal }));
     Object.assign(upload, { isStored: true, error: undefined });
   } catch (error) {
     upload.error = error instanceof api.ApiError ? error.message
@@ -150,7 +152,7 @@ export function DropZone({ domain, folder }) {
   return html`
     <div class="drop" data-over=${isOver}>
       <p>Drop files or folders to upload them to <b><bdi>${nameIn(domain.path)}/${nameIn(folder)}</bdi></b></p>
-      <button type="button" class="quiet" onClick=${() => input.current.click()}>Choose files</button>
+      <button type="button" class="quiet" onClick=${() => input.current.click()}>${domain.bucket ? 'Upload' : 'Choose files'}</button>
       <input type="file" multiple hidden ref=${input} onChange=${onChoose} />
       <p role="status" data-state="failed">${error}</p>
     </div>`;

@@ -10,7 +10,7 @@ const VERSIONS = 100;
 
 /** Older and larger versions are previewed only on request. */
 const AUTO_PREVIEWS = 10;
-const MAX_AUTO_PREVIEW_BYTES = 4 * 2 ** 20;
+export const MAX_AUTO_PREVIEW_BYTES = 4 * 2 ** 20;
 
 function download(data, name) {
   const link = document.createElement('a');
@@ -21,7 +21,7 @@ function download(data, name) {
 }
 
 /** A button, because a link cannot send the token. */
-function Download({ path, read }) {
+export function Download({ path, read }) {
   const [{ isBusy, error }, setState] = useState({});
   const start = async () => {
     if (isBusy) return;
@@ -118,7 +118,7 @@ export function Versions({ domain, path, changes, onChange }) {
   };
   const rows = (newest ? [...items, newest] : [...items]).reverse().map((version, i) => html`
     <${Version} key=${version.id} ...${{ domain, path, version, onErased }} isRecent=${i < AUTO_PREVIEWS}
-      isNewest=${i === 0 && !warning && (isComplete || version === newest)} />`);
+      isNewest=${i === 0 && !domain.bucket && !warning && (isComplete || version === newest)} />`);
   const total = `${isComplete && !warning ? '' : 'At least '}${counted(rows.length, 'version')}`;
   if (!isComplete) {
     rows.splice(newest ? 1 : 0, 0, html`<li key="gap"><button type="button" class="quiet" onClick=${() => load(items)}>Show omitted versions</button></li>`);

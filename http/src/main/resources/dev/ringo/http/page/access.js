@@ -1,0 +1,59 @@
+// The page of access keys. Each is a token, and works with both APIs.
+
+import * as api from './api.js';
+import { Confirm, Field, Form, errorMessage, useMore, usePoll } from './components.js';
+import { nameIn, time } from './format.js';
+import { html, useState } from './preact.js';
+
+const PERMISSIONS = ['read', 'append', 'write', 'admin'];
+
+const permissionsOf = (token) => PERMISSIONS.filter((one) => token[one]).map((one) => `${one} ${token[one].map(nameIn).join(', ')}`).join('; ');
+
+const Secrets = ({ created }) => html`
+  <div class="secrets" role="status">
+    <p><b>Copy these now. They are not shown again.</b></p>
+    <dl>
+      ${created.secret_access_key ? html`<dt>Access key</dt><dd><pre>${created.access_key_id}</pre></dd><dt>Secret key</dt><dd><pre>${created.secret_access_key}</pre></dd>`
+        : html`<dt>Access key</dt><dd>None, until ringo.http.s3.master-key-file is set on all nodes.</dd>`}
+      <dt>Token</dt><dd><pre>${created.token}</pre></dd>
+    </dl>
+  </div>`;
+
+export function AccessKeys() {
+  const { value: tokens, error, refresh } = usePoll(api.tokens, 30000);
+  const [created, setCreated] = useState();
+  const [shown, more] = useMore(tokens ?? [], 50);
+  const create = async ({ name, may, names, days }) => {
+    const list = names.value.split(',').map((one) => api.encode(one.trim()).replace(/%2A$/, '*')).join(',');
+    const query = [...may.value.split(' ').map((permission) => `${permission}=${list}`), days.value && `expires=${days.value}d`];
+    setCreated(await api.createToken(name.value, query.filter(Boolean).join('&')));
+    refresh();
+  };
+  return html`
+    <section aria-labelledby="access">
+      <h2 id="access">Access keys</h2>
+      <p role="status">${error && html`${errorMessage(error)} <a href="/page/guide.html?run/tokens" target="_blank">About tokens</a>`}</p>
+      ${tokens && html`
+        <table class="tokens">
+          <thead><tr><th scope="col">Name</th><th scope="col">Permissions</th><th scope="col" class="wide">Expires</th><td /></tr></thead>
+          <tbody>${shown.map((token) => html`
+            <tr key=${token.name}>
+              <th scope="row">${token.name}</th><td>${permissionsOf(token)}</td><td class="wide">${token.expires ? time(new Date(token.expires)) : 'never'}</td>
+              <td><${Confirm} label="Revoke" action=${() => api.revokeToken(token.name).then(refresh)}>Revoke ${token.name}? Its share links stop working too.<//></td>
+            </tr>`)}</tbody>
+        </table>
+        ${more}
+        <${Form} label="New access key" buttons=${['Create']} action=${create}>
+          <h3>New access key</h3>
+          <div class="fields">
+            <${Field} label="Name"><input name="name" required autocomplete="off" spellcheck="false" /><//>
+            <${Field} label="May"><select name="may">
+              <option value="read write">read and write</option><option value="read">read</option><option value="append">only add</option><option value="admin">administer</option>
+            </select><//>
+            <${Field} label="Buckets, domains and tables"><input name="names" required placeholder="photos, logs-*" /><//>
+            <${Field} label="Expires after days"><input name="days" type="number" min="1" placeholder="never" /><//>
+          </div>
+        <//>`}
+      ${created && html`<${Secrets} created=${created} />`}
+    </section>`;
+}

@@ -1,0 +1,100 @@
+// The settings of a bucket. The forms add common rules; other rules are listed, and stay as they are.
+
+import { parseXml, textOf } from './api.js';
+import { Confirm, Field, Form, Lazy, errorMessage, useRequest } from './components.js';
+import { Replicas } from './domain.js';
+import * as objects from './objects.js';
+import { html } from './preact.js';
+
+const serialize = (node) => new XMLSerializer().serializeToString(node);
+const leaf = (name, text) => `<${name}>${serialize(new Text(text))}</${name}>`;
+
+const DISABLED = leaf('Status', 'Disabled');
+
+/** Describes an element by its leaves, such as "Prefix: logs/, Days: 30". */
+const describe = (element) => [...element.querySelectorAll('*')].filter((one) => one.children.length === 0 && one.textContent && one.localName !== 'ID')
+  .map((one) => `${one.localName.replace(/\B[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`)}: ${one.textContent}`).join(', ');
+
+/** A format converts between a setting's document and the texts of its rules. */
+const xmlFormat = (root) => ({
+  split: (text) => [...parseXml(text).children].map(serialize),
+  join: (rules) => `<${root}>${rules.join('')}</${root}>`,
+  describe: (rule) => describe(parseXml(rule)),
+});
+
+const POLICY = {
+  split: (text) => JSON.parse(text).Statement.map((rule) => JSON.stringify(rule)),
+  join: (rules) => `{"Statement":[${rules}]}`,
+  describe: (rule) => {
+    const { Action, Resource } = JSON.parse(rule);
+    return `Anybody: ${Action.join(', ')} on ${Resource.join(', ').replaceAll('arn:aws:s3:::', '')}`;
+  },
+};
+
+/** A list of rules, and a form whose fields `ruleFrom` turns into another one. */
+function Rules({ bucket, changes, onChange, title, name, format, none, button, ruleFrom, children }) {
+  const read = () => objects.setting(bucket, name).then((text) => (text ? format.split(text) : []));
+  const { value: rules, error } = useRequest(read, [changes]);
+  // Reads again, as somebody else may have changed the rules since the page was opened.
+  const change = async (edit) => {
+    const edited = edit(await read());
+    await objects.configure(bucket, name, edited.length > 0 ? format.join(edited) : '');
+    onChange();
+  };
+  return html`
+    <section class="setting" aria-label=${title}>
+      <h3>${title}</h3>
+      <p role="status">${error ? errorMessage(error) : rules?.length === 0 && none}</p>
+      ${rules?.map((rule) => html`
+        <div class="buttons" key=${rule}>${format.describe(rule)}
+          ${rule.includes(DISABLED) && html`
+            <${Confirm} label="Enable" action=${() => change((all) => all.map((one) => (one === rule ? one.replace(DISABLED, leaf('Status', 'Enabled')) : one)))}>
+              Enable this rule? What is due is deleted within minutes.
+            <//>`}
+          <${Confirm} label="Remove" action=${() => change((all) => all.filter((other) => other !== rule))}>Remove this rule?<//>
+        </div>`)}
+      <${Form} label=${button} buttons=${[button]} action=${(fields) => change((all) => [...all, ruleFrom(fields)])}><div class="fields">${children}</div><//>
+    </section>`;
+}
+
+const lifecycleRule = ({ prefix, what, days }) => {
+  const [action, field] = what.value.split(' ');
+  return `<Rule><Status>Enabled</Status><Filter>${leaf('Prefix', prefix.value)}</Filter><${action}>${leaf(field, days.value)}</${action}></Rule>`;
+};
+
+const corsRule = ({ origin, methods }) => `<CORSRule>${leaf('AllowedOrigin', origin.value.replace(/\/$/, ''))}
+  ${methods.value.split(' ').map((method) => leaf('AllowedMethod', method)).join('')}${leaf('AllowedHeader', '*')}${leaf('ExposeHeader', 'ETag')}</CORSRule>`;
+
+export function Settings(props) {
+  const { bucket, versioning, onChange } = props;
+  const { value: lock } = useRequest(() => objects.setting(bucket, 'object-lock').then((text) => text && parseXml(text)));
+  const [verb, status, effect] = versioning === 'Enabled' ? ['Suspend', 'Suspended', 'New objects will be lost when they are overwritten or deleted.']
+    : ['Enable', 'Enabled', 'Overwritten and deleted objects will keep their space.'];
+  const toggle = () => objects.configure(bucket, 'versioning', `<VersioningConfiguration>${leaf('Status', status)}</VersioningConfiguration>`).then(onChange);
+  const grant = ({ prefix }) => JSON.stringify({ Effect: 'Allow', Principal: '*', Action: 's3:GetObject', Resource: `arn:aws:s3:::${bucket.domain}/${prefix.value}*` });
+  const prefix = () => html`<${Field} label="Prefix"><input name="prefix" placeholder="the whole bucket" autocomplete="off" spellcheck="false" /><//>`;
+  return html`
+    <section class="setting" aria-label="Versioning">
+      <h3>Versioning</h3>
+      <div class="buttons">${versioning ?? 'Off'}${lock ? `, with object lock. ${textOf(lock, 'Rule') ? describe(lock.querySelector('Rule')) : ''}`
+        : html`<${Confirm} label=${verb} action=${toggle}>${effect}<//>`}</div>
+    </section>
+    <${Rules} ...${props} title="Public access" name="policy" format=${POLICY} none="Every request needs an access key." button="Let anybody download" ruleFrom=${grant}>
+      ${prefix()}
+    <//>
+    <${Rules} ...${props} title="Lifecycle" name="lifecycle" format=${xmlFormat('LifecycleConfiguration')} none="No rule deletes anything." button="Add lifecycle rule" ruleFrom=${lifecycleRule}>
+      <${Field} label="Delete"><select name="what">
+        <option value="NoncurrentVersionExpiration NoncurrentDays">old versions</option>
+        <option value="Expiration Days">objects, including existing ones</option>
+        <option value="AbortIncompleteMultipartUpload DaysAfterInitiation">incomplete uploads</option>
+      </select><//>
+      ${prefix()}
+      <${Field} label="After days"><input name="days" type="number" min="1" required /><//>
+    <//>
+    <${Rules} ...${props} title="CORS" name="cors" format=${xmlFormat('CORSConfiguration')} button="Add CORS rule" ruleFrom=${corsRule}
+      none="Any web page can send signed requests. While tokens are off, only pages from localhost can.">
+      <${Field} label="Origin"><input name="origin" required placeholder="https://app.example.com" /><//>
+      <${Field} label="May"><select name="methods"><option value="GET HEAD">read</option><option value="GET HEAD PUT POST DELETE">read and write</option></select><//>
+    <//>
+    <${Lazy} summary="Replica placement"><${Replicas} domain=${bucket} /><//>`;
+}

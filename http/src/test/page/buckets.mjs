@@ -1,0 +1,127 @@
+// The console as an object browser, and what browsers do with objects from the S3 port.
+
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { test } from 'node:test';
+import { until } from './cluster.mjs';
+import { DESK, HOSTILE, PHONE, browser, fits, image, isAccessible, newPage, nodeWithTokens } from './support.mjs';
+
+async function setUp(t, bucket) {
+  const { url, admin } = await nodeWithTokens();
+  const s3 = async (method, target, body) => {
+    const reply = await fetch(`${url}/mon/s3/${bucket}/${target}`, { method, body, headers: { Authorization: `Bearer ${admin}`, 'Ringo-Command': 's3' } });
+    assert.ok(reply.ok, `${target}: ${reply.status}`);
+    return Buffer.from(await reply.arrayBuffer());
+  };
+  const page = await newPage(t, DESK, url);
+  await page.addInitScript((secret) => sessionStorage.setItem('ringo-token', secret), admin);
+  await page.goto(`${url}/#/`);
+  await page.getByText('New bucket, domain or table').click();
+  await page.getByLabel('Name', { exact: true }).fill(bucket);
+  await page.getByRole('button', { name: 'Create' }).click();
+  await page.getByLabel('Find a domain or table').fill(bucket);
+  await page.getByText('0 objects').waitFor();
+  const follow = (name) => page.getByRole('link', { name, exact: true }).click();
+  const confirm = async (within, label) => {
+    await within.getByRole('button', { name: `${label} …` }).click();
+    await page.getByRole('dialog').getByRole('button', { name: label }).click();
+    await page.getByRole('dialog').waitFor({ state: 'detached' });
+  };
+  return { page, s3, follow, confirm, linkTo: async (key) => JSON.parse(await s3('GET', `${key}?share=1h`)).url };
+}
+
+test('objects are counted, uploaded, deleted, restored and shared', async (t) => {
+  const { page, s3, follow, confirm } = await setUp(t, 'documents');
+  await s3('PUT', '?versioning', '<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>');
+  for (const text of ['first', 'second']) await s3('PUT', 'notes.txt?content-type=text/plain', text);
+  for (const key of ['invoices/2026-11.pdf', 'invoices/2026-12.pdf', 'Grüße + Küsse.pdf', 'budget.xlsx', 'notes.txt.bak', `photos/${HOSTILE[0]}`]) {
+    await s3('PUT', encodeURIComponent(key), randomBytes(3000 * key.length));
+  }
+  await follow('documents');
+  await page.getByText(/^7 objects/).waitFor();
+  assert.ok((await page.locator('.objects').boundingBox()).y < 200);
+  const buffer = randomBytes(17 * 2 ** 20);
+  await page.locator('input[type=file]').setInputFiles({ name: 'talk.mp4', mimeType: 'video/mp4', buffer });
+  await page.getByText(/^8 objects/).waitFor();
+  assert.ok(buffer.equals(await s3('GET', 'talk.mp4')));
+  await page.getByRole('button', { name: 'Close' }).click();
+  await isAccessible(page, 'a bucket');
+  await image(page, 'console-bucket', { clip: { x: 0, y: 0, width: 1180, height: 520 } });
+
+  await confirm(page.getByRole('row', { name: 'notes.txt 6 B' }), 'Delete');
+  await page.getByText(/^7 objects/).waitFor();
+  await page.getByLabel('Show deleted').check();
+  await page.getByRole('row', { name: 'notes.txt deleted' }).getByRole('link').click();
+  await page.getByText('This object is deleted.').waitFor();
+  assert.deepEqual(await page.locator('.history .tag').allTextContents(), ['delete marker']);
+  await confirm(page.locator('.history li').nth(2), 'Restore');
+  await page.locator('.history pre', { hasText: 'first' }).waitFor();
+  await page.getByText('Share', { exact: true }).first().click();
+  await page.getByRole('button', { name: 'Create link' }).click();
+  assert.equal(await (await fetch(await page.getByLabel('Anybody with this link').inputValue())).text(), 'first');
+  await isAccessible(page, 'an object');
+
+  await page.setViewportSize(PHONE.viewport);
+  await fits(page);
+  await follow('documents');
+  await follow('photos/');
+  await page.getByText(HOSTILE[0]).waitFor();
+  await fits(page);
+});
+
+test('settings and access keys are changed', async (t) => {
+  const { page, s3, follow, confirm, linkTo } = await setUp(t, 'site');
+  page.mayFail = true; // Chromium writes each 404 to the console.
+  await s3('PUT', 'k', 'v');
+  const anonymous = async () => (await fetch((await linkTo('k')).split('?')[0])).status;
+  await follow('site');
+  await follow('Settings');
+  await confirm(page, 'Enable');
+  await page.getByRole('button', { name: 'Suspend …' }).waitFor();
+  await page.getByRole('button', { name: 'Let anybody download' }).click();
+  await page.getByText('public', { exact: true }).waitFor();
+  assert.equal(await anonymous(), 200);
+  for (const days of ['30', '7']) {
+    await page.getByLabel('After days').fill(days);
+    await page.getByRole('button', { name: 'Add lifecycle rule' }).click();
+    await page.getByText(`Noncurrent days: ${days}`).waitFor();
+  }
+  assert.match(String(await s3('GET', '?lifecycle')), />30<.*>7</);
+  await page.getByLabel('Origin').fill('https://app.example.com');
+  await page.getByRole('button', { name: 'Add CORS rule' }).click();
+  await page.getByText('Allowed origin: https://app.example.com').waitFor();
+  await isAccessible(page, 'the settings');
+  await confirm(page.getByRole('region', { name: 'Public access' }), 'Remove');
+  assert.equal(await anonymous(), 403);
+
+  await follow('Access keys');
+  await page.getByLabel('Name', { exact: true }).fill('shop');
+  await page.getByLabel('Buckets, domains and tables').fill('site, shop-*');
+  await page.getByRole('button', { name: 'Create' }).click();
+  assert.match(await page.locator('.secrets pre').nth(1).textContent(), /^[0-9a-f]{40}$/);
+  await isAccessible(page, 'the access keys');
+  const row = page.getByRole('row', { name: 'shop read site, shop-*; write site, shop-*' });
+  await confirm(row, 'Revoke');
+  await row.waitFor({ state: 'detached' });
+});
+
+test('styled pages, audio and PDFs open from the S3 port, and a page has no origin', async (t) => {
+  const { s3, linkTo } = await setUp(t, 'media');
+  const tab = await browser.newPage();
+  t.after(() => tab.close());
+  const open = async (type, body) => {
+    await s3('PUT', `${type}?content-type=${type}`, body);
+    await tab.goto(await linkTo(type));
+  };
+  await open('text/css', 'p { color: rgb(1, 2, 3) }');
+  await open('text/html', `<link rel="stylesheet" href="${await linkTo('text/css')}"><p>text</p>
+    <script>try { sessionStorage.length; } catch (error) { document.title = origin + ' ' + error.name; }</script>`);
+  assert.equal(await tab.locator('p').evaluate((p) => getComputedStyle(p).color), 'rgb(1, 2, 3)');
+  assert.equal(await tab.title(), 'null SecurityError');
+
+  const header = '52494646641f000057415645666d74201000000001000100401f0000401f00000100080064617461401f0000';
+  await open('audio/wav', Buffer.concat([Buffer.from(header, 'hex'), Buffer.alloc(8000, 128)]));
+  await until('the sound is loaded', () => tab.evaluate(() => document.querySelector('video').duration === 1));
+  await open('application/pdf', '%PDF-1.4\n1 0 obj<</Pages<</Count 1/Kids[<</MediaBox[0 0 9 9]>>]>>>>endobj\ntrailer<</Root 1 0 R>>');
+  await until('the PDF viewer starts', () => tab.frames().some((frame) => frame.url().startsWith('chrome-extension:')));
+});
