@@ -129,10 +129,13 @@
     <!-- JVMs that run a module's tests at the same time. -->
     <test.forks>2</test.forks>
 
+    <!-- Options for a module whose tests use the flight recorder. -->
+    <test.recorder/>
+
     <!-- On two cores the common pool has no parallelism, and CompletableFuture then starts a thread for each callback. -->
     <!-- Compile early and with C1 only: most tests finish before C2 would pay off. -->
     <test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=192m -XX:CompileThresholdScaling=0.1 -XX:+UseSerialGC</test.compiler>
-    <test.argLine>-Djava.util.concurrent.ForkJoinPool.common.parallelism=2 ${test.compiler} ${test.jdk}</test.argLine>
+    <test.argLine>-Djava.util.concurrent.ForkJoinPool.common.parallelism=2 ${test.compiler} ${test.recorder} ${test.jdk}</test.argLine>
   </properties>
 
   <dependencyManagement>

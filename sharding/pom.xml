@@ -16,6 +16,9 @@
   <properties>
     <!-- Its test classes run side by side in one JVM: junit-platform.properties. -->
     <test.forks>1</test.forks>
+    <!-- Some tests count reads with the flight recorder. Its first use discards all compiled code, which would stall
+         every running cluster, so it starts with the JVM. -->
+    <test.recorder>-XX:StartFlightRecording=settings=none,disk=false -Xlog:jfr+startup=off</test.recorder>
   </properties>
 
   <dependencies>

@@ -79,6 +79,7 @@ final class BlobPushTest extends NodesWithBlobs {
 
   @Test
   void eachNodeOpensOneFileAndNoBlockIsPulled() throws IOException {
+    new BlobFiles(replica.incoming().getParent()).unchecked().setOpen(CHUNK, true, Runnable::run);
     stageBody();
     BlobRef value = upload.finish().value();
     assertThat(value.crc()).isEqualTo(Frame.crcOf(bytes));

@@ -118,10 +118,9 @@ record FormPolicy(Map<String, String> fields) implements Signature {
             .fieldNames()
             .forEachRemaining(name -> unchecked.remove(check("eq", name, condition.get(name))));
       } else if (condition.size() == 3 && operator.equals("content-length-range")) {
-        lengths =
-            new Lengths(
-                Math.max(lengths.min(), length(condition.get(1))),
-                Math.min(lengths.max(), length(condition.get(2))));
+        long min = Math.max(lengths.min(), length(condition.get(1)));
+        long max = Math.min(lengths.max(), length(condition.get(2)));
+        lengths = new Lengths(min, max);
       } else if (condition.size() == 3 && condition.path(1).asText().startsWith("$")) {
         unchecked.remove(check(operator, condition.get(1).asText().substring(1), condition.get(2)));
       } else {
