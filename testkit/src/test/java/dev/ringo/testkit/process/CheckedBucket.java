@@ -1,8 +1,11 @@
 package dev.ringo.testkit.process;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.URLEncoder;
 import java.net.http.HttpResponse;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -98,11 +101,27 @@ final class CheckedBucket {
   private void checkListing() {
     Set<String> acknowledged = new HashSet<>(loadKeys);
     acknowledged.addAll(objects.keySet());
-    assertThat(elements("Key", client.get(path + "?list-type=2")))
+    assertThat(listKeys())
         .as(path)
         .doesNotHaveDuplicates()
         .containsAll(acknowledged)
         .doesNotContain("deleted");
+  }
+
+  /** Follows the pages, because one that had to wait for a failover ends early. */
+  private List<String> listKeys() {
+    List<String> keys = new ArrayList<>();
+    String query = "?list-type=2";
+    while (true) {
+      String page = client.get(path + query);
+      keys.addAll(elements("Key", page));
+      if (elements("IsTruncated", page).equals(List.of("false"))) {
+        return keys;
+      }
+      query =
+          "?list-type=2&continuation-token="
+              + URLEncoder.encode(elements("NextContinuationToken", page).get(0), UTF_8);
+    }
   }
 
   private void put(String key, String value) {

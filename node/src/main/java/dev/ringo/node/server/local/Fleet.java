@@ -110,15 +110,14 @@ final class Fleet {
       Stream<String> values = words.map(word -> word.split("=", 2)[1]);
       table.add(Stream.concat(values, Stream.of(nodes.get(i).process().pid())).toArray());
     }
-    out.print(table);
-    first
-        .s3Port()
-        .ifPresent(
-            port ->
-                out.println(
-                    NodeAddress.S3_LINE
-                        + (ready.join().get(0).contains("=https:") ? "https://" : "http://")
-                        + new Endpoint(first.host(), port)));
+    String scheme = ready.join().get(0).contains("=https:") ? "https://" : "http://";
+    // One write, so that a script that waits for the table finds the endpoint too.
+    out.print(
+        table
+            + first
+                .s3Port()
+                .map(port -> NodeAddress.S3_LINE + scheme + new Endpoint(first.host(), port) + "\n")
+                .orElse(""));
     out.flush();
     nodes.forEach(node -> node.relay(out));
     certificates.invite(out);
