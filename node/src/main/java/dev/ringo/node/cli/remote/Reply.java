@@ -1,5 +1,6 @@
 package dev.ringo.node.cli.remote;
 
+import dev.ringo.http.reply.ReplyJson;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -19,6 +21,18 @@ public final class Reply {
   static final String NO_SUCH = "no-such-";
 
   private Reply() {}
+
+  /** Only the last line of a list has this field. */
+  record End(Optional<Boolean> end) {}
+
+  /** Reads a reply as a record, by the rules of {@link ReplyJson}. */
+  public static <T> T as(String json, Class<T> type) {
+    try {
+      return ReplyJson.read(json, type);
+    } catch (IOException e) {
+      throw unexpected(json);
+    }
+  }
 
   /** Returns the elements after "ok" in the reply to a create or a put. */
   public static List<?> ok(String json) {

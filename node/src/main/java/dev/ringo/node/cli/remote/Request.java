@@ -258,6 +258,47 @@ public final class Request {
     return lines;
   }
 
+  /** Reads the response as a record. See {@link Reply#as}. */
+  public <T> T as(Class<T> type) {
+    return Reply.as(text(), type);
+  }
+
+  /** Reads a JSON array of records. */
+  public <T> List<T> rows(Class<T[]> type) {
+    return List.of(as(type));
+  }
+
+  @FunctionalInterface
+  public interface LineReader<T> {
+    void read(T line) throws IOException;
+  }
+
+  /**
+   * Reads a list of JSON lines, and returns its trailer for {@link Reply#as}. Fails unless the
+   * trailer marks the list as complete.
+   */
+  public <T> String list(String label, Class<T> type, LineReader<T> each) throws IOException {
+    try (BufferedReader lines = lines()) {
+      String line = lines.readLine();
+      while (line != null && Reply.as(line, Reply.End.class).end().isEmpty()) {
+        each.read(Reply.as(line, type));
+        line = lines.readLine();
+      }
+      Reply.requireEnd("list of " + label, line == null ? "" : line);
+      return line;
+    }
+  }
+
+  public <T> List<T> list(String label, Class<T> type) {
+    List<T> lines = new ArrayList<>();
+    try {
+      list(label, type, lines::add);
+    } catch (IOException e) {
+      throw explain(e);
+    }
+    return lines;
+  }
+
   public Map<?, ?> map() {
     return Reply.map(text());
   }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 final class ReplyTest {
@@ -38,5 +40,23 @@ final class ReplyTest {
         .hasMessageContaining("not the reply of a Ringo gateway");
     assertThatThrownBy(() -> Reply.ok("{}"))
         .hasMessageContaining("not the reply of a Ringo gateway");
+  }
+
+  record Row(
+      String name,
+      long numEntries,
+      boolean open,
+      List<String> nodes,
+      Optional<String> zone,
+      OptionalLong size) {}
+
+  @Test
+  void onlyOptionalsCollectionsAndFlagsMayBeMissing() {
+    assertThat(Reply.as("{\"name\":\"a\",\"num_entries\":2,\"other\":1}", Row.class))
+        .isEqualTo(new Row("a", 2, false, List.of(), Optional.empty(), OptionalLong.empty()));
+    for (String json : List.of("{\"name\":\"a\"}", "{\"num_entries\":2}", "null", "[]", "<html>")) {
+      assertThatThrownBy(() -> Reply.as(json, Row.class))
+          .hasMessageContaining("not the reply of a Ringo gateway");
+    }
   }
 }
