@@ -1,8 +1,8 @@
 package dev.ringo.bucket;
 
-import dev.ringo.catalog.Catalog;
-import dev.ringo.catalog.CatalogEntry;
-import dev.ringo.cluster.ClusterView;
+import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.CatalogEntry;
+import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.objects.Bucket;
 import java.util.List;
 import java.util.Optional;

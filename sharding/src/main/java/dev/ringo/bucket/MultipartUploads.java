@@ -5,8 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import akka.actor.typed.ActorSystem;
-import dev.ringo.client.internal.Content;
-import dev.ringo.client.internal.ObjectLog;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
@@ -20,6 +18,8 @@ import dev.ringo.objects.UploadState;
 import dev.ringo.objects.UploadedPart;
 import dev.ringo.objects.VersionId;
 import dev.ringo.objects.WriteOptions;
+import dev.ringo.request.object.Content;
+import dev.ringo.request.object.ObjectLog;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,6 @@ package dev.ringo.bucket;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import akka.actor.typed.ActorSystem;
-import dev.ringo.client.internal.LockTime;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.DefaultRetention;
@@ -13,6 +12,7 @@ import dev.ringo.objects.ObjectVersion;
 import dev.ringo.objects.Retention;
 import dev.ringo.objects.VersionId;
 import dev.ringo.objects.Versioning;
+import dev.ringo.request.object.LockTime;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.PolicyChange;
 import java.util.List;

@@ -2,14 +2,10 @@ package dev.ringo.bucket;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.ringo.client.Failure;
-import dev.ringo.client.ReadException;
-import dev.ringo.client.internal.Content;
-import dev.ringo.client.internal.LockTime;
-import dev.ringo.client.internal.ObjectLog;
-import dev.ringo.client.internal.StoredObject;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
+import dev.ringo.model.Failure;
+import dev.ringo.model.ReadException;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.DefaultRetention;
@@ -20,6 +16,10 @@ import dev.ringo.objects.ObjectVersion;
 import dev.ringo.objects.VersionId;
 import dev.ringo.objects.Versioning;
 import dev.ringo.objects.WriteOptions;
+import dev.ringo.request.object.Content;
+import dev.ringo.request.object.LockTime;
+import dev.ringo.request.object.ObjectLog;
+import dev.ringo.request.object.StoredObject;
 import dev.ringo.retention.Decision;
 import java.time.Instant;
 import java.util.ArrayList;

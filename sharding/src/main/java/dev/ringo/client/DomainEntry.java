@@ -2,6 +2,7 @@ package dev.ringo.client;
 
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
+import dev.ringo.model.ScanCursor;
 
 /**
  * An entry of a domain.

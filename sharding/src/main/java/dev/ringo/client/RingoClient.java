@@ -4,9 +4,34 @@ import akka.NotUsed;
 import akka.actor.typed.ActorSystem;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
-import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.format.EntryId;
 import dev.ringo.maintenance.repair.Scrubber;
+import dev.ringo.metadata.CatalogEntry;
+import dev.ringo.model.ChunkReplicas;
+import dev.ringo.model.ChunkStatus;
+import dev.ringo.model.CreateOptions;
+import dev.ringo.model.CreateResult;
+import dev.ringo.model.DeleteResult;
+import dev.ringo.model.DomainEnd;
+import dev.ringo.model.EraseResult;
+import dev.ringo.model.ErasureReport;
+import dev.ringo.model.GetOptions;
+import dev.ringo.model.KeysResult;
+import dev.ringo.model.LeaveStatus;
+import dev.ringo.model.NodeReport;
+import dev.ringo.model.NodeStatus;
+import dev.ringo.model.PolicyResult;
+import dev.ringo.model.PutOptions;
+import dev.ringo.model.PutResult;
+import dev.ringo.model.RemovalStatus;
+import dev.ringo.model.ReplicaCountResult;
+import dev.ringo.model.Scan;
+import dev.ringo.model.ScanResult;
+import dev.ringo.model.Value;
+import dev.ringo.model.ValueLimits;
+import dev.ringo.model.ValueResult;
+import dev.ringo.model.ValuesResult;
+import dev.ringo.model.Version;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.DomainSize;
 import dev.ringo.monitoring.LoadReport;
@@ -43,7 +68,7 @@ public interface RingoClient {
 
   /**
    * Waits until this member knows a node that stores replicas; until then, requests are refused
-   * with {@link Failure.Reason#NO_NODES}. For applications that have just started.
+   * with {@link dev.ringo.model.Failure.Reason#NO_NODES}. For applications that have just started.
    *
    * @return false if there is no such node in time
    */
@@ -56,7 +81,7 @@ public interface RingoClient {
    * Whether this member cannot reach a majority of its cluster. A node then reads only the
    * committed values in its own replicas, and the newest ones only if the options {@linkplain
    * GetOptions#allowsStale allow stale results}. All other requests, and reads that find nothing,
-   * fail at once with {@link Failure#NO_MAJORITY}.
+   * fail at once with {@link dev.ringo.model.Failure#NO_MAJORITY}.
    */
   default boolean isInMinority() {
     return false;
@@ -83,8 +108,8 @@ public interface RingoClient {
   CompletionStage<CreateResult> create(DomainName domain, CreateOptions options);
 
   /**
-   * Permanently deletes a domain and all of its values. Refused with {@link Failure.Reason#LOCKED}
-   * under a lock or legal hold.
+   * Permanently deletes a domain and all of its values. Refused with {@link
+   * dev.ringo.model.Failure.Reason#LOCKED} under a lock or legal hold.
    */
   CompletionStage<DeleteResult> delete(DomainName domain, Duration timeout);
 
@@ -92,8 +117,8 @@ public interface RingoClient {
   CompletionStage<DeleteResult> deleteTable(DomainName table, Duration timeout);
 
   /**
-   * Changes a domain's retention policy. Refused with {@link Failure.Reason#LOCKED} if it would
-   * shorten a compliance lock.
+   * Changes a domain's retention policy. Refused with {@link dev.ringo.model.Failure.Reason#LOCKED}
+   * if it would shorten a compliance lock.
    *
    * @param changes the changes to apply; empty to only read the policy
    */
@@ -106,10 +131,12 @@ public interface RingoClient {
   /**
    * Changes the replica count of a domain or table. Completes when the metadata log has committed
    * it. Replicas are then added or removed in the background, which {@link #health} shows. A
-   * decrease is refused with {@link Failure.Reason#LOCKED} under a compliance lock or object lock.
+   * decrease is refused with {@link dev.ringo.model.Failure.Reason#LOCKED} under a compliance lock
+   * or object lock.
    *
-   * @param replicas 1 to 100, or for a table {@link TableOptions#ALL_NODES}. Other counts, and an
-   *     increase above the number of nodes, are refused with {@link Failure.Reason#INVALID}
+   * @param replicas 1 to 100, or for a table {@link dev.ringo.model.TableOptions#ALL_NODES}. Other
+   *     counts, and an increase above the number of nodes, are refused with {@link
+   *     dev.ringo.model.Failure.Reason#INVALID}
    */
   CompletionStage<ReplicaCountResult> setReplicaCount(
       DomainName name, int replicas, Duration timeout);
@@ -169,9 +196,10 @@ public interface RingoClient {
   Source<ByteString, NotUsed> stream(Value value, long from, long to);
 
   /**
-   * Loads a value into memory. For a blob, fails with {@link Failure.Reason#INVALID} if it exceeds
-   * {@code ringo.client.max-reply-bytes}, and with {@link Failure.Reason#BUSY} if other reads have
-   * used up that budget. Never returns {@code Missing}.
+   * Loads a value into memory. For a blob, fails with {@link
+   * dev.ringo.model.Failure.Reason#INVALID} if it exceeds {@code ringo.client.max-reply-bytes}, and
+   * with {@link dev.ringo.model.Failure.Reason#BUSY} if other reads have used up that budget. Never
+   * returns {@code Missing}.
    */
   CompletionStage<ValueResult<byte[]>> bytes(Value value, GetOptions options);
 
@@ -190,10 +218,10 @@ public interface RingoClient {
 
   /**
    * Streams the versions of a key, the oldest first, without reading blobs. Fails with a {@link
-   * ReadException} if they cannot be read or may be incomplete.
+   * dev.ringo.model.ReadException} if they cannot be read or may be incomplete.
    *
    * @param after the version after which to begin. If the key no longer has it, the stream fails
-   *     with {@link Failure.Reason#INVALID}
+   *     with {@link dev.ringo.model.Failure.Reason#INVALID}
    */
   Source<Version, NotUsed> versions(
       DomainName domain, byte[] key, Optional<EntryId> after, GetOptions options);
@@ -205,23 +233,23 @@ public interface RingoClient {
 
   /**
    * Erases all existing values of a key from every replica. Waits for the reachable nodes; the
-   * others erase the values when they return. Refused with {@link Failure.Reason#LOCKED} under a
-   * lock or legal hold.
+   * others erase the values when they return. Refused with {@link
+   * dev.ringo.model.Failure.Reason#LOCKED} under a lock or legal hold.
    */
   CompletionStage<EraseResult> erase(DomainName domain, byte[] key, Duration timeout);
 
   /**
    * Like {@link #erase}, but only for the value with an entry id. Concurrent erasures share their
    * work on the nodes. Repeating one succeeds, and counts no value. Fails with {@link
-   * Failure.Reason#NO_SUCH_VERSION} if the key has no such value, and with {@link
-   * Failure.Reason#INVALID} in a {@code noindex} domain.
+   * dev.ringo.model.Failure.Reason#NO_SUCH_VERSION} if the key has no such value, and with {@link
+   * dev.ringo.model.Failure.Reason#INVALID} in a {@code noindex} domain.
    */
   CompletionStage<EraseResult> eraseVersion(
       DomainName domain, byte[] key, EntryId version, Duration timeout);
 
   /**
    * Returns all erasures, the newest first, with the nodes that have completed them. Fails with a
-   * {@link dev.ringo.client.ReadException} if they cannot be read.
+   * {@link dev.ringo.model.ReadException} if they cannot be read.
    */
   CompletionStage<List<ErasureReport>> erasures(Duration timeout);
 
@@ -252,7 +280,7 @@ public interface RingoClient {
   /**
    * Makes the cluster continue without missing nodes, and refuse their data directories forever.
    * Without a majority, all missing nodes must be named, and it takes until 12 seconds after its
-   * loss. Fails with a {@link ReadException} that says what prevents it.
+   * loss. Fails with a {@link dev.ringo.model.ReadException} that says what prevents it.
    *
    * @param nodes names from {@link ClusterHealth#forgettable}. None, if all nodes are running but
    *     most voters have lost their votes
@@ -262,8 +290,8 @@ public interface RingoClient {
 
   /**
    * Makes the offline chunks of a domain or table continue from the replicas on the reachable
-   * nodes, which may lack acknowledged writes. Fails with a {@link ReadException} if a node or the
-   * metadata log does not respond; some chunks may have changed then.
+   * nodes, which may lack acknowledged writes. Fails with a {@link dev.ringo.model.ReadException}
+   * if a node or the metadata log does not respond; some chunks may have changed then.
    *
    * @return the number of those chunks; 0 if none is offline and has such a replica
    */

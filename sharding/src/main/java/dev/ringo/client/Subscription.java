@@ -3,6 +3,7 @@ package dev.ringo.client;
 import akka.NotUsed;
 import akka.stream.javadsl.FlowWithContext;
 import akka.stream.javadsl.Source;
+import dev.ringo.model.ScanCursor;
 import java.util.function.BiFunction;
 
 /**
@@ -11,14 +12,15 @@ import java.util.function.BiFunction;
  * by a space and the domain's creation id, and for {@link #exactlyOnce} by a line feed and the
  * state. A domain that was deleted and re-created is read from the beginning.
  *
- * <p>The streams never complete. They fail with a {@link ReadException} if the domain or the table
- * is unavailable, or if another stream with the same name has saved an offset. Restart them in that
- * case, for example with {@link akka.stream.javadsl.RestartSource}.
+ * <p>The streams never complete. They fail with a {@link dev.ringo.model.ReadException} if the
+ * domain or the table is unavailable, or if another stream with the same name has saved an offset.
+ * Restart them in that case, for example with {@link akka.stream.javadsl.RestartSource}.
  *
- * <p>They never skip entries silently. They fail with {@link Failure.Reason#INCOMPLETE} while
- * missing nodes may have the next entries, and with {@link Failure.Reason#EXPIRED} if those have
- * expired. To continue anyway, give the domain {@link GetOptions#allowingPartial} or {@link
- * GetOptions#skippingExpired}.
+ * <p>They never skip entries silently. They fail with {@link
+ * dev.ringo.model.Failure.Reason#INCOMPLETE} while missing nodes may have the next entries, and
+ * with {@link dev.ringo.model.Failure.Reason#EXPIRED} if those have expired. To continue anyway,
+ * give the domain {@link dev.ringo.model.GetOptions#allowingPartial} or {@link
+ * dev.ringo.model.GetOptions#skippingExpired}.
  */
 public interface Subscription<K, V> {
 
@@ -27,8 +29,9 @@ public interface Subscription<K, V> {
    * failure, up to a few thousand entries are redelivered.
    *
    * @param work fails the stream if it fails, or if it emits a failed result such as {@link
-   *     PutResult.NotStored}. It is materialized for each batch of up to 1,000 entries, whose
-   *     offset is saved when it completes, so it may emit any number of results per entry
+   *     dev.ringo.model.PutResult.NotStored}. It is materialized for each batch of up to 1,000
+   *     entries, whose offset is saved when it completes, so it may emit any number of results per
+   *     entry
    * @return the offsets that were saved
    */
   <T, M> Source<ScanCursor, NotUsed> atLeastOnce(

@@ -5,6 +5,17 @@ import akka.japi.Pair;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.FlowWithContext;
 import akka.stream.javadsl.Source;
+import dev.ringo.model.CreateTableResult;
+import dev.ringo.model.FetchResult;
+import dev.ringo.model.GetOptions;
+import dev.ringo.model.SizeResult;
+import dev.ringo.model.TableChange;
+import dev.ringo.model.TableCursor;
+import dev.ringo.model.TableItem;
+import dev.ringo.model.TableOptions;
+import dev.ringo.model.UpdateResult;
+import dev.ringo.model.ValueResult;
+import dev.ringo.model.WriteResult;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.List;
@@ -122,8 +133,8 @@ public interface Table<K, V> {
 
   /**
    * Returns all keys with a value, unordered, from a snapshot of each partition. The stream fails
-   * with a {@link ReadException} if a partition cannot be read, if the replica being read becomes
-   * unavailable, or if the reader pauses for more than 30 s.
+   * with a {@link dev.ringo.model.ReadException} if a partition cannot be read, if the replica
+   * being read becomes unavailable, or if the reader pauses for more than 30 s.
    */
   Source<TableItem<K, V>, NotUsed> entries();
 
@@ -131,8 +142,8 @@ public interface Table<K, V> {
    * Returns the {@link #entries()} of one partition, even if others are unavailable. A key's
    * partition is the CRC-32 of its bytes modulo the number of partitions.
    *
-   * @param partition counted from 0; the stream fails with a {@link ReadException} if the table has
-   *     no such partition
+   * @param partition counted from 0; the stream fails with a {@link dev.ringo.model.ReadException}
+   *     if the table has no such partition
    */
   Source<TableItem<K, V>, NotUsed> entries(int partition);
 
@@ -148,9 +159,9 @@ public interface Table<K, V> {
   /**
    * Streams all changes after a cursor, indefinitely. The changes of a key come in order, without
    * duplicates. Begins with all entries at {@link TableCursor#START}. Omits changes that were
-   * compacted away, but never the newest one of a key. Fails with a {@link ReadException} if a
-   * partition does not respond within the read timeout. Another stream can resume at the last
-   * {@link TableChange#next}.
+   * compacted away, but never the newest one of a key. Fails with a {@link
+   * dev.ringo.model.ReadException} if a partition does not respond within the read timeout. Another
+   * stream can resume at the last {@link TableChange#next}.
    */
   Source<TableChange<K, V>, NotUsed> watch(TableCursor from);
 
@@ -166,7 +177,8 @@ public interface Table<K, V> {
   /**
    * Returns the keys with a value that begin with the bytes of {@code prefix} and come after {@code
    * after}, in unsigned lexicographic order. A key that is set concurrently may be missing. Fails
-   * with a {@link ReadException} if a partition does not respond within the read timeout.
+   * with a {@link dev.ringo.model.ReadException} if a partition does not respond within the read
+   * timeout.
    *
    * @param max maximum number of keys to emit
    */

@@ -10,30 +10,30 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /** Converts between the members of Akka Cluster and the terms of the metadata log. */
-final class Members {
+public final class Members {
   private Members() {}
 
-  static Stream<Member> of(Cluster cluster) {
+  public static Stream<Member> of(Cluster cluster) {
     return StreamSupport.stream(cluster.state().getMembers().spliterator(), false);
   }
 
   /** Returns the store of a member, even a retired one. */
-  static Optional<StoreId> storeOf(Member member) {
+  public static Optional<StoreId> storeOf(Member member) {
     Set<String> roles = member.getRoles();
     return Membership.anyNodeOf(roles)
         .flatMap(node -> Membership.storeOf(roles).map(store -> new StoreId(node, store)));
   }
 
-  static long uidOf(Member member) {
+  public static long uidOf(Member member) {
     return member.uniqueAddress().longUid();
   }
 
-  static String hostPort(Address address) {
+  public static String hostPort(Address address) {
     return address.getHost().orElse("") + ":" + address.getPort().orElse(0);
   }
 
   /** Returns the address of the actor system at {@code HOST:PORT}. */
-  static Address addressOf(Cluster cluster, String hostPort) {
+  public static Address addressOf(Cluster cluster, String hostPort) {
     int colon = hostPort.lastIndexOf(':');
     Address self = cluster.selfAddress();
     return new Address(

@@ -87,7 +87,7 @@ public record Membership(
   }
 
   /** Returns the stores whose process has not changed since an earlier membership. */
-  List<Long> storesNotRestartedSince(Membership before) {
+  public List<Long> storesNotRestartedSince(Membership before) {
     return stores.keySet().stream()
         .filter(
             node ->
@@ -145,7 +145,7 @@ public record Membership(
     return valueOf(roles, STORE_ID_ROLE).map(store -> Long.parseUnsignedLong(store, 16));
   }
 
-  static Optional<String> valueOf(Set<String> roles, String prefix) {
+  public static Optional<String> valueOf(Set<String> roles, String prefix) {
     return roles.stream()
         .filter(role -> role.startsWith(prefix))
         .map(role -> role.substring(prefix.length()))
@@ -159,7 +159,7 @@ public record Membership(
    * @param leaving the stores that are about to leave
    * @param ring computes the ring from its members
    */
-  static Membership of(
+  public static Membership of(
       CurrentClusterState state,
       ClusterImage image,
       Set<Long> leaving,
@@ -217,7 +217,7 @@ public record Membership(
         || member.status().equals(MemberStatus.removed());
   }
 
-  static boolean isJoining(Member member) {
+  public static boolean isJoining(Member member) {
     return member.status().equals(MemberStatus.joining())
         || member.status().equals(MemberStatus.weaklyUp());
   }

@@ -32,7 +32,8 @@ public final class NodeProfiles {
   private static final Duration MAX_REPEAT_INTERVAL = Duration.ofSeconds(10);
 
   /** The state of the process with an Akka uid. */
-  record Announcement(long uid, boolean isWeighted, boolean isFull) implements ControlMessage {}
+  public record Announcement(long uid, boolean isWeighted, boolean isFull)
+      implements ControlMessage {}
 
   private final Map<Long, Announcement> announced = new HashMap<>();
   private final long uid;
@@ -40,7 +41,7 @@ public final class NodeProfiles {
   private long changedNanos = System.nanoTime();
   private long dueNanos = changedNanos;
 
-  NodeProfiles(long uid) {
+  public NodeProfiles(long uid) {
     this.uid = uid;
   }
 
@@ -86,7 +87,7 @@ public final class NodeProfiles {
         state.isFull());
   }
 
-  static String zoneOf(Member member) {
+  public static String zoneOf(Member member) {
     return Membership.valueOf(member.getRoles(), ZONE_ROLE).orElse("");
   }
 
@@ -95,7 +96,7 @@ public final class NodeProfiles {
   }
 
   /** Returns whether the announcement is news. */
-  synchronized boolean record(Announcement state) {
+  public synchronized boolean record(Announcement state) {
     if (state.equals(stateOf(state.uid()))) {
       return false;
     }
@@ -107,7 +108,7 @@ public final class NodeProfiles {
   }
 
   /** Sets the uids of the members, and returns this node's announcement if it is to be sent now. */
-  synchronized Optional<Announcement> update(Set<Long> current) {
+  public synchronized Optional<Announcement> update(Set<Long> current) {
     if (!current.equals(members)) {
       members = current;
       announced.keySet().removeIf(process -> process != uid && !current.contains(process));

@@ -3,4 +3,4 @@ package dev.ringo.cluster;
 import akka.cluster.UniqueAddress;
 
 /** Published on the system's event stream when a member's process is proven dead. */
-record ProcessExited(UniqueAddress member) {}
+public record ProcessExited(UniqueAddress member) {}

@@ -1,5 +1,2 @@
-/**
- * Cluster membership: the local view, failure detection and downing. The rules are in {@link
- * dev.ringo.membership}.
- */
+/** The members of the Akka cluster, their roles, and failure detection. */
 package dev.ringo.cluster;

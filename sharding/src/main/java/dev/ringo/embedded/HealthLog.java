@@ -2,8 +2,8 @@ package dev.ringo.embedded;
 
 import akka.actor.typed.ActorSystem;
 import dev.ringo.client.RingoClient;
-import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
+import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.ClusterHealth.State;
 import dev.ringo.ring.NodeId;

@@ -3,8 +3,8 @@ package dev.ringo.entity;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.actor.typed.ActorRef;
-import dev.ringo.catalog.Catalog;
-import dev.ringo.replica.OwnerMessage;
+import dev.ringo.metadata.Catalog;
+import dev.ringo.replica.read.OwnerMessage;
 import dev.ringo.replication.ChunkInfo;
 import java.util.concurrent.CompletableFuture;
 

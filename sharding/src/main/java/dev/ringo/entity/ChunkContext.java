@@ -2,11 +2,11 @@ package dev.ringo.entity;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
-import dev.ringo.cluster.ClusterView;
+import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.replica.LocalReplicaInventory;
-import dev.ringo.replica.OwnerMessage;
-import dev.ringo.replica.PublishedReplica;
-import dev.ringo.replica.ReplicaReader;
+import dev.ringo.replica.read.OwnerMessage;
+import dev.ringo.replica.read.ReplicaReader;
+import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.ReplicaId;

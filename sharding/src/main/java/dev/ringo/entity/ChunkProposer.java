@@ -4,13 +4,13 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
-import dev.ringo.catalog.Catalog;
-import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
-import dev.ringo.cluster.MetadataLog;
+import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.image.ChunkRecord;
 import dev.ringo.metadata.log.ProposalOutcome;
-import dev.ringo.replica.OwnerMessage;
+import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.replica.read.OwnerMessage;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.Epoch;

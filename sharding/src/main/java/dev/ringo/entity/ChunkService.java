@@ -1,6 +1,6 @@
 package dev.ringo.entity;
 
-import dev.ringo.replica.OwnerMessage.Request;
+import dev.ringo.replica.read.OwnerMessage.Request;
 
 /** Serves client requests for an owned chunk: a domain's chunk or a table's partition. */
 interface ChunkService {

@@ -1,6 +1,6 @@
 package dev.ringo.entity;
 
-import dev.ringo.replica.ReplicaReader.ReadStatus;
+import dev.ringo.replica.read.ReplicaReader.ReadStatus;
 import dev.ringo.replication.PutCondition;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeName;

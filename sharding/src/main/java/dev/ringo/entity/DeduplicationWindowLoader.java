@@ -2,11 +2,11 @@ package dev.ringo.entity;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
-import dev.ringo.cluster.ClusterClock;
-import dev.ringo.cluster.ClusterView;
-import dev.ringo.replica.IdentitiesRequest;
-import dev.ringo.replica.OwnerMessage;
-import dev.ringo.replica.ReplicaReader;
+import dev.ringo.metadata.clock.ClusterClock;
+import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.replica.read.IdentitiesRequest;
+import dev.ringo.replica.read.OwnerMessage;
+import dev.ringo.replica.read.ReplicaReader;
 import dev.ringo.replication.DeduplicationWindow;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;

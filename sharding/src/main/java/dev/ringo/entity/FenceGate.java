@@ -1,6 +1,6 @@
 package dev.ringo.entity;
 
-import dev.ringo.catalog.Catalog;
+import dev.ringo.metadata.Catalog;
 import dev.ringo.retention.WriteFence;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package dev.ringo.entity;
 
 import akka.actor.typed.ActorRef;
-import dev.ringo.replica.OwnerMessage.Request;
-import dev.ringo.replica.ReplicaReader.ReadStatus;
+import dev.ringo.replica.read.OwnerMessage.Request;
+import dev.ringo.replica.read.ReplicaReader.ReadStatus;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;

@@ -3,7 +3,7 @@ package dev.ringo.entity;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.cluster.Membership;
 import dev.ringo.monitoring.RateLimit;
-import dev.ringo.replica.CatchUpPermits;
+import dev.ringo.replica.store.CatchUpPermits;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package dev.ringo.entity;
 
 import dev.ringo.entity.Acknowledgements.Condition;
-import dev.ringo.replica.OwnerMessage.Request;
-import dev.ringo.replica.PublishedReplica;
-import dev.ringo.replica.ReplicaReader;
-import dev.ringo.replica.ReplicaReader.Read;
-import dev.ringo.replica.ReplicaReader.ReadStatus;
-import dev.ringo.replica.TableReadRequest;
-import dev.ringo.replica.TableRequest;
-import dev.ringo.replica.TableWatchRequest;
+import dev.ringo.replica.read.OwnerMessage.Request;
+import dev.ringo.replica.read.ReplicaReader;
+import dev.ringo.replica.read.ReplicaReader.Read;
+import dev.ringo.replica.read.ReplicaReader.ReadStatus;
+import dev.ringo.replica.read.TableReadRequest;
+import dev.ringo.replica.read.TableRequest;
+import dev.ringo.replica.read.TableWatchRequest;
+import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.ReplicaId;
 import java.util.Optional;

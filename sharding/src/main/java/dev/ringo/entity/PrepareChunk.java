@@ -1,7 +1,7 @@
 package dev.ringo.entity;
 
 import akka.actor.typed.ActorRef;
-import dev.ringo.replica.OwnerMessage;
+import dev.ringo.replica.read.OwnerMessage;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.rpc.ControlMessage;
 

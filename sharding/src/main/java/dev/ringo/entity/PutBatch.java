@@ -1,7 +1,7 @@
 package dev.ringo.entity;
 
 import akka.actor.typed.ActorRef;
-import dev.ringo.replica.ReplicaReader.ReadStatus;
+import dev.ringo.replica.read.ReplicaReader.ReadStatus;
 import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.PutCondition;
 import dev.ringo.ring.ChunkId;

@@ -1,6 +1,6 @@
 package dev.ringo.entity;
 
-import dev.ringo.replica.ReplicaReader.ReadStatus;
+import dev.ringo.replica.read.ReplicaReader.ReadStatus;
 import dev.ringo.replication.Appender;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.ring.NodeName;

@@ -1,6 +1,6 @@
 package dev.ringo.entity;
 
-import dev.ringo.replica.OwnerMessage;
+import dev.ringo.replica.read.OwnerMessage;
 import dev.ringo.replication.PutCondition;
 import java.util.List;
 import java.util.Optional;

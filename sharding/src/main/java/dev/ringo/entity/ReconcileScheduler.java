@@ -1,16 +1,16 @@
 package dev.ringo.entity;
 
 import akka.actor.typed.ActorSystem;
-import dev.ringo.catalog.Catalog;
-import dev.ringo.cluster.ClusterView;
 import dev.ringo.cluster.Membership;
 import dev.ringo.entity.ChunkOwner.Reconcile;
 import dev.ringo.maintenance.retention.Expiry;
+import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.image.StoreRegistration;
-import dev.ringo.replica.BackgroundTask;
+import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.replica.LocalReplicaInventory;
-import dev.ringo.replica.PublishedReplica;
-import dev.ringo.replica.StoreHealth;
+import dev.ringo.replica.store.BackgroundTask;
+import dev.ringo.replica.store.PublishedReplica;
+import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.Epoch;

@@ -1,13 +1,13 @@
 package dev.ringo.entity;
 
 import akka.actor.typed.ActorRef;
-import dev.ringo.catalog.Catalog;
-import dev.ringo.cluster.ClusterView;
-import dev.ringo.cluster.Connectivity;
 import dev.ringo.cluster.Membership;
-import dev.ringo.cluster.MetadataLog;
+import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.host.MetadataLog;
+import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.view.Connectivity;
 import dev.ringo.monitoring.RateLimit;
-import dev.ringo.replica.OwnerMessage;
+import dev.ringo.replica.read.OwnerMessage;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.ReplicaId;

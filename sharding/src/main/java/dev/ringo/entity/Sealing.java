@@ -1,11 +1,11 @@
 package dev.ringo.entity;
 
 import akka.actor.typed.ActorRef;
-import dev.ringo.catalog.Catalog;
-import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
 import dev.ringo.entity.PrepareChunk.PrepareReply;
+import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.CatalogEntry;
 import dev.ringo.replication.Appender;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Ownership;

@@ -1,7 +1,7 @@
 package dev.ringo.entity;
 
 import dev.ringo.format.CodecTag;
-import dev.ringo.replica.ReplicaReader.ReadStatus;
+import dev.ringo.replica.read.ReplicaReader.ReadStatus;
 
 /**
  * The outcome of an entry of a table. With any status but {@link #STORED}, this request has not

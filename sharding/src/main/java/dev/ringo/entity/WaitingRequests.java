@@ -1,13 +1,13 @@
 package dev.ringo.entity;
 
-import dev.ringo.catalog.Catalog;
-import dev.ringo.catalog.CatalogEntry;
-import dev.ringo.cluster.ClusterView;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
+import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.CatalogEntry;
 import dev.ringo.metadata.image.DomainImage;
-import dev.ringo.replica.OwnerMessage.Request;
-import dev.ringo.replica.ReplicaReader.ReadStatus;
+import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.replica.read.OwnerMessage.Request;
+import dev.ringo.replica.read.ReplicaReader.ReadStatus;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeName;

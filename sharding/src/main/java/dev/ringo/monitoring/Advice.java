@@ -1,7 +1,7 @@
 package dev.ringo.monitoring;
 
-import dev.ringo.cluster.MissingNode;
-import dev.ringo.replica.StoreHealth;
+import dev.ringo.metadata.view.MissingNode;
+import dev.ringo.replica.store.StoreHealth;
 import java.util.List;
 
 /**

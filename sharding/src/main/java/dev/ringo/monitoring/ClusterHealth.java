@@ -1,6 +1,6 @@
 package dev.ringo.monitoring;
 
-import dev.ringo.cluster.MissingNode;
+import dev.ringo.metadata.view.MissingNode;
 import dev.ringo.monitoring.NodeHealth.CatchUpProgress;
 import dev.ringo.ring.NodeName;
 import java.time.Instant;

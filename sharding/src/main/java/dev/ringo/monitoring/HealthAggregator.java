@@ -1,10 +1,10 @@
 package dev.ringo.monitoring;
 
-import dev.ringo.cluster.MissingNode;
+import dev.ringo.metadata.view.MissingNode;
 import dev.ringo.monitoring.NodeHealth.CatchUpProgress;
 import dev.ringo.monitoring.ReplicaHealth.Flag;
-import dev.ringo.replica.PublishedReplica;
-import dev.ringo.replica.StoreHealth;
+import dev.ringo.replica.store.PublishedReplica;
+import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.replication.ChunkState;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;

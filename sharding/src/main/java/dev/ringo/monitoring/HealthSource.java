@@ -1,6 +1,6 @@
 package dev.ringo.monitoring;
 
-import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ChunkState;
 import dev.ringo.ring.ChunkId;

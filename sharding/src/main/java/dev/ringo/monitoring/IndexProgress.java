@@ -1,6 +1,6 @@
 package dev.ringo.monitoring;
 
-import dev.ringo.replica.SealedKeyIndex;
+import dev.ringo.replica.index.SealedKeyIndex;
 
 /**
  * The state of the key index of one node, or the sum over several nodes.

@@ -1,6 +1,6 @@
 package dev.ringo.monitoring;
 
-import dev.ringo.cluster.MetadataLog;
+import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.metadata.image.VoterId;
 import dev.ringo.metadata.log.QuorumStatus;

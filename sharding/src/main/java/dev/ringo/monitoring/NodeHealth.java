@@ -1,8 +1,8 @@
 package dev.ringo.monitoring;
 
-import dev.ringo.cluster.MissingNode;
+import dev.ringo.metadata.view.MissingNode;
 import dev.ringo.monitoring.ClusterHealth.State;
-import dev.ringo.replica.StoreHealth;
+import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.rpc.ControlMessage;
 import java.time.Instant;

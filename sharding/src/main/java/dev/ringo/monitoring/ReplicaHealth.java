@@ -1,7 +1,7 @@
 package dev.ringo.monitoring;
 
 import dev.ringo.monitoring.NodeHealth.CatchUpProgress;
-import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.ReplicaId;

@@ -3,6 +3,8 @@ package dev.ringo.replica;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
+import dev.ringo.replica.store.CatchUpPermits;
+import dev.ringo.replica.transfer.ChunkPull;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Protocol;
 import dev.ringo.replication.Protocol.TransferStatus;
@@ -22,9 +24,9 @@ import org.slf4j.LoggerFactory;
  *               └───────────┴──failure, other event, erasure──> CANCELLED
  * </pre>
  */
-final class ChunkReceiver {
+public final class ChunkReceiver {
   /** Maximum number of chunks that a node receives concurrently. */
-  static final int MAX_TRANSFERS = 8;
+  public static final int MAX_TRANSFERS = 8;
 
   /** The indexes of these chunks may use 1/4 of the node's replica memory. */
   private static final int MEMORY_SHARE = 4;

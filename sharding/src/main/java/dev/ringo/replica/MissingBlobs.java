@@ -3,6 +3,8 @@ package dev.ringo.replica;
 import akka.actor.typed.ActorRef;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryScan;
+import dev.ringo.replica.blob.BlobHost;
+import dev.ringo.replica.blob.LocalBlobs;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog.Appended;
@@ -23,12 +25,12 @@ import org.slf4j.LoggerFactory;
  * The blobs that a replica is missing. An append waits until the node has pulled the blobs of its
  * entries. Not thread-safe.
  */
-final class MissingBlobs {
+public final class MissingBlobs {
 
   private static final Logger LOG = LoggerFactory.getLogger(MissingBlobs.class);
 
   /** Maximum number of concurrent pulls per replica. */
-  static final int PARALLELISM = 16;
+  public static final int PARALLELISM = 16;
 
   /** Time after which an unfinished pull is requested again, as the request may be lost. */
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);

@@ -1,6 +1,12 @@
 package dev.ringo.replica;
 
 import akka.actor.typed.ActorSystem;
+import dev.ringo.replica.blob.LocalBlobs;
+import dev.ringo.replica.store.HostMetadata;
+import dev.ringo.replica.store.NodeReplicas;
+import dev.ringo.replica.store.NodeStore;
+import dev.ringo.replica.store.StorageLimit;
+import dev.ringo.replica.table.TableReplica;
 import dev.ringo.ring.ChunkId;
 import java.util.Optional;
 import java.util.Set;
@@ -16,7 +22,7 @@ import java.util.concurrent.CompletionStage;
  * @param blobs the blob store; empty if the node has no disk
  * @param active the chunks whose replica has an actor; thread-safe
  */
-record NodeResources(
+public record NodeResources(
     NodeStore store,
     NodeReplicas published,
     StorageLimit limit,

@@ -17,6 +17,11 @@ import dev.ringo.journal.EntryFile;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.FileSnapshots;
 import dev.ringo.journal.StagedEvents;
+import dev.ringo.replica.blob.BlobHost;
+import dev.ringo.replica.read.ReplicaReader;
+import dev.ringo.replica.store.ErasedKeys;
+import dev.ringo.replica.store.PartialReplicas;
+import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
@@ -68,7 +73,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
           AwaitAppends {}
 
   /** A claim that the host has checked; {@code mayCreate} if the replica need not exist yet. */
-  record Claim(Protocol.Claim claim, boolean mayCreate, ActorRef<ClaimReply> replyTo)
+  public record Claim(Protocol.Claim claim, boolean mayCreate, ActorRef<ClaimReply> replyTo)
       implements Command {}
 
   /** The reply to a claim, with the actor to send appends to. */
@@ -164,10 +169,10 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   }
 
   /** Stops an idle replica and leaves its published log readable. Ignored if it is busy. */
-  record Passivate(ActorRef<Passivating> replyTo) implements Command {}
+  public record Passivate(ActorRef<Passivating> replyTo) implements Command {}
 
   /** The replica is stopping, and its published state is final. */
-  record Passivating(ChunkId chunk) {}
+  public record Passivating(ChunkId chunk) {}
 
   /**
    * Makes a replica write a snapshot, as a file of a table's partition is damaged, or that of a
@@ -178,7 +183,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   }
 
   /** The replica of a table's partition has shrunk enough for a compaction. */
-  enum Shrunk implements Command {
+  public enum Shrunk implements Command {
     INSTANCE
   }
 
@@ -276,7 +281,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   }
 
   @Override
-  ReplicaState restore(Object stored) {
+  public ReplicaState restore(Object stored) {
     ReplicaSnapshot snapshot = (ReplicaSnapshot) stored;
     IndexFile file = index.flatMap(SealedIndexStore::index).orElseThrow();
     boolean hasAll =
@@ -463,12 +468,12 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   }
 
   @Override
-  long sizeOf(List<Batch> batches) {
+  public long sizeOf(List<Batch> batches) {
     return node.limit().sizeOf(batches);
   }
 
   @Override
-  void onAppended(ReplicaState state) {
+  protected void onAppended(ReplicaState state) {
     // Long keys could fill the memory before an incomplete replica gets its seal, which frees it.
     if (!isPartial) {
       state.sortKeys();
@@ -483,7 +488,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   }
 
   @Override
-  void publish(ReplicaState state) {
+  public void publish(ReplicaState state) {
     if (entries instanceof FileEntries onDisk
         && onDisk.file().pinnedId() == 0
         && state.log().exists()) {
@@ -558,7 +563,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   }
 
   @Override
-  void onRecovered(ReplicaState state) {
+  public void onRecovered(ReplicaState state) {
     recoveredNanos = System.nanoTime();
     state.onReplayCompleted();
     long fileId = passivated.isPresent() ? dataFileId() : 0;
@@ -572,7 +577,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   }
 
   @Override
-  void onStopped(ReplicaState state) {
+  public void onStopped(ReplicaState state) {
     super.onStopped(state);
     receiver.onStopped();
     node.limit().partial().remove(chunk);

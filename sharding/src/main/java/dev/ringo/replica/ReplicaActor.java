@@ -50,12 +50,12 @@ import java.util.function.Consumer;
  *   request ──> pure core decides ──> event persisted ──> state and published replica ──> reply
  * </pre>
  */
-abstract class ReplicaActor<S extends StoredReplicaState>
+public abstract class ReplicaActor<S extends StoredReplicaState>
     extends EventSourcedBehavior<Command, PersistedEvent, S> {
 
-  final ActorContext<Command> context;
-  final NodeResources node;
-  final ChunkId chunk;
+  public final ActorContext<Command> context;
+  public final NodeResources node;
+  public final ChunkId chunk;
   private final DataTransport transport;
   private final TailQuarantine tails;
   private final Consumer<Boolean> onUnreadable;
@@ -63,7 +63,7 @@ abstract class ReplicaActor<S extends StoredReplicaState>
   /**
    * @param onUnreadable called when the events cannot be read; receives whether they are damaged
    */
-  ReplicaActor(
+  public ReplicaActor(
       PersistenceId id,
       ActorContext<Command> context,
       NodeResources node,
@@ -101,9 +101,9 @@ abstract class ReplicaActor<S extends StoredReplicaState>
   }
 
   /** Returns the state in a snapshot, to which the events after it are applied. */
-  abstract S restore(Object snapshot);
+  protected abstract S restore(Object snapshot);
 
-  final CommandHandlerBuilderByState<Command, PersistedEvent, S, S> commands() {
+  protected final CommandHandlerBuilderByState<Command, PersistedEvent, S, S> commands() {
     return newCommandHandlerBuilder()
         .forAnyState()
         .onCommand(Claim.class, this::onClaim)
@@ -113,7 +113,7 @@ abstract class ReplicaActor<S extends StoredReplicaState>
         .onCommand(Reload.class, command -> Effect().stop());
   }
 
-  final SignalHandlerBuilder<S> signals() {
+  protected final SignalHandlerBuilder<S> signals() {
     return newSignalHandlerBuilder()
         .onSignal(RecoveryCompleted.instance(), this::onRecovered)
         .onSignal(RecoveryFailed.class, (state, failed) -> onRecoveryFailed(failed.getFailure()))
@@ -156,7 +156,7 @@ abstract class ReplicaActor<S extends StoredReplicaState>
         });
   }
 
-  final Effect<PersistedEvent, S> persist(Optional<Event> event, Consumer<S> callback) {
+  protected final Effect<PersistedEvent, S> persist(Optional<Event> event, Consumer<S> callback) {
     if (event.isEmpty()) {
       return Effect().none().thenRun(callback::accept);
     }
@@ -245,12 +245,12 @@ abstract class ReplicaActor<S extends StoredReplicaState>
   }
 
   /** Looks up the chunk's replicas, without learners. Too slow for every append. */
-  final List<ReplicaId> listedReplicas() {
+  protected final List<ReplicaId> listedReplicas() {
     return node.metadata().find(chunk).map(ChunkState::replicas).orElse(List.of());
   }
 
   /** Returns the bytes that batches count against the node's limit. */
-  abstract long sizeOf(List<Batch> batches);
+  protected abstract long sizeOf(List<Batch> batches);
 
   /** Whether an append has to wait. Then it is resumed later, or the owner resends it. */
   boolean mustWait(S state, Append command, Event event) {
@@ -259,7 +259,7 @@ abstract class ReplicaActor<S extends StoredReplicaState>
 
   void beforePersist() {}
 
-  void onAppended(S state) {}
+  protected void onAppended(S state) {}
 
   private Effect<PersistedEvent, S> onDrop(S state, Drop command) {
     if (!state.log().mayBeDroppedBy(command.epoch())) {
@@ -289,13 +289,13 @@ abstract class ReplicaActor<S extends StoredReplicaState>
     return state.log().exists() ? Effect().none() : Effect().stop();
   }
 
-  void publish(S state) {
+  public void publish(S state) {
     if (state.log().exists()) {
       node.published().put(chunk, state.published());
     }
   }
 
-  void onRecovered(S state) {
+  public void onRecovered(S state) {
     state.onReplayCompleted();
     publish(state);
   }

@@ -1,5 +1,7 @@
 package dev.ringo.replica;
 
+import dev.ringo.replica.store.PublishedReplica;
+import dev.ringo.replica.store.StorageLimit;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ReplicaLog;
 import dev.ringo.replication.ReplicaLog.Appended;
@@ -48,7 +50,7 @@ public final class ReplicaState extends StoredReplicaState {
   }
 
   @Override
-  ReplicaSnapshot snapshot() {
+  public ReplicaSnapshot snapshot() {
     onPersisted();
     return entries.snapshot(log().snapshot());
   }
@@ -103,7 +105,7 @@ public final class ReplicaState extends StoredReplicaState {
   }
 
   @Override
-  void add(PersistedEvent persisted) {
+  protected void add(PersistedEvent persisted) {
     Event event = persisted.event();
     if (event instanceof Claimed claimed && entries.last() == 0) {
       entries = new StoredLog(store, !claimed.info().noindex(), limit::add);

@@ -1,5 +1,7 @@
 package dev.ringo.replica;
 
+import dev.ringo.replica.store.PublishedReplica;
+import dev.ringo.replica.store.StorageLimit;
 import dev.ringo.replication.ReplicaLog;
 import dev.ringo.storage.log.LocalLog;
 import dev.ringo.storage.log.PersistedEvent;
@@ -28,7 +30,7 @@ public abstract class StoredReplicaState {
   /** Bytes of the replica that the limit includes. */
   private long counted;
 
-  StoredReplicaState(StorageLimit limit, Supplier<ReplicaLog> newLog) {
+  public StoredReplicaState(StorageLimit limit, Supplier<ReplicaLog> newLog) {
     this.limit = limit;
     this.newLog = newLog;
     this.log = newLog.get();
@@ -38,7 +40,7 @@ public abstract class StoredReplicaState {
     return log;
   }
 
-  final boolean isReplaying() {
+  protected final boolean isReplaying() {
     return isReplaying;
   }
 
@@ -62,7 +64,7 @@ public abstract class StoredReplicaState {
     }
   }
 
-  abstract void add(PersistedEvent event);
+  protected abstract void add(PersistedEvent event);
 
   public void onReplayCompleted() {
     isReplaying = false;
@@ -81,7 +83,7 @@ public abstract class StoredReplicaState {
   }
 
   /** Counts the bytes of the replica against the limit of the node. */
-  final void count(long bytes) {
+  public final void count(long bytes) {
     limit.add(bytes - counted);
     counted = bytes;
   }
@@ -94,7 +96,7 @@ public abstract class StoredReplicaState {
   public abstract LocalLog entries();
 
   /** Returns the state as a snapshot. */
-  abstract Object snapshot();
+  public abstract Object snapshot();
 
   final PublishedReplica published() {
     return new PublishedReplica(

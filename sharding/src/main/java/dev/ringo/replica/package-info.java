@@ -1,4 +1,2 @@
-/**
- * The replicas that a node stores: their persistent actors, life cycle, reads and blob transfers.
- */
+/** The actor that stores one replica, and the inventory of a node's replicas. */
 package dev.ringo.replica;

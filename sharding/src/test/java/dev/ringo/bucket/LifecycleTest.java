@@ -3,16 +3,16 @@ package dev.ringo.bucket;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.client.internal.Content;
 import dev.ringo.client.internal.LocalCluster;
-import dev.ringo.cluster.TrustedTime;
 import dev.ringo.format.Metadata;
+import dev.ringo.metadata.clock.TrustedTime;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.Lifecycle;
 import dev.ringo.objects.Retention;
 import dev.ringo.objects.VersionId;
 import dev.ringo.objects.WriteOptions;
+import dev.ringo.request.object.Content;
 import dev.ringo.retention.LifecycleRule;
 import dev.ringo.retention.LifecycleRule.Current;
 import dev.ringo.retention.LifecycleRule.Filter;

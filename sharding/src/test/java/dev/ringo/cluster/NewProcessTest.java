@@ -12,6 +12,8 @@ import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.client.internal.LocalCluster;
+import dev.ringo.metadata.host.LogMemory;
+import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.StoreId;
 import java.time.Duration;

@@ -1,9 +1,8 @@
 package dev.ringo.embedded;
 
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
-import dev.ringo.client.TableOptions;
 import dev.ringo.client.internal.LocalCluster;
-import dev.ringo.replica.NodeDirectory;
+import dev.ringo.model.TableOptions;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import java.nio.file.Path;

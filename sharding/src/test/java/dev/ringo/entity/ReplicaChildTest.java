@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.cluster.sharding.typed.javadsl.ClusterSharding;
-import dev.ringo.replica.ReplicaReader;
+import dev.ringo.replica.read.ReplicaReader;
 import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.ChildProtocol;
 import dev.ringo.replication.ChildProtocol.ChildId;

@@ -3,7 +3,7 @@ package dev.ringo.entity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.cluster.Membership;
-import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.Epoch;

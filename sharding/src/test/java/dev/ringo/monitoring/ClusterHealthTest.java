@@ -2,12 +2,12 @@ package dev.ringo.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.cluster.MissingNode;
+import dev.ringo.metadata.view.MissingNode;
 import dev.ringo.monitoring.ClusterHealth.MemberReport;
 import dev.ringo.monitoring.ClusterHealth.State;
 import dev.ringo.monitoring.NodeHealth.CatchUpProgress;
-import dev.ringo.replica.StoreHealth;
-import dev.ringo.replica.StoreHealth.Report;
+import dev.ringo.replica.store.StoreHealth;
+import dev.ringo.replica.store.StoreHealth.Report;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;

@@ -9,6 +9,7 @@ import dev.ringo.format.EntryId;
 import dev.ringo.format.ValueDigest;
 import dev.ringo.format.file.EntryReader;
 import dev.ringo.format.file.EntryReader.Entry;
+import dev.ringo.replica.store.NodeStore;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package dev.ringo.replica;
 
+import dev.ringo.replica.store.HostMetadata;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.Epoch;
@@ -13,12 +14,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /** The chunk states of a node without a cluster. */
-final class FakeMetadata implements HostMetadata {
+public final class FakeMetadata implements HostMetadata {
 
   private final Map<ChunkId, ChunkState> states = new ConcurrentHashMap<>();
   private volatile Consumer<ChunkId> listener = chunk -> {};
 
-  static ChunkState active(
+  public static ChunkState active(
       ChunkInfo chunk, Epoch epoch, List<ReplicaId> inSync, ReplicaId... outOfSync) {
     return new ChunkState(
         chunk,
@@ -31,7 +32,7 @@ final class FakeMetadata implements HostMetadata {
         false);
   }
 
-  void put(ChunkState state) {
+  public void put(ChunkState state) {
     states.put(state.info().id(), state);
     listener.accept(state.info().id());
   }

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A disk with faults. An unreadable byte can be read again after it was overwritten. */
-final class FaultyDisk extends FileAccess {
+public final class FaultyDisk extends FileAccess {
 
   private final Set<Long> unreadable = ConcurrentHashMap.newKeySet();
   private final Set<Path> forced = ConcurrentHashMap.newKeySet();
@@ -28,34 +28,34 @@ final class FaultyDisk extends FileAccess {
   private volatile int writers = 1;
 
   /** Runs at the start of each sync of a file or a directory. */
-  volatile Runnable beforeSync = () -> {};
+  public volatile Runnable beforeSync = () -> {};
 
-  final AtomicLong opens = new AtomicLong();
-  final AtomicLong closes = new AtomicLong();
-  final AtomicLong reads = new AtomicLong();
-  final AtomicLong writes = new AtomicLong();
-  final AtomicLong fileSyncs = new AtomicLong();
-  final AtomicBoolean failsNextFileSync = new AtomicBoolean();
+  public final AtomicLong opens = new AtomicLong();
+  public final AtomicLong closes = new AtomicLong();
+  public final AtomicLong reads = new AtomicLong();
+  public final AtomicLong writes = new AtomicLong();
+  public final AtomicLong fileSyncs = new AtomicLong();
+  public final AtomicBoolean failsNextFileSync = new AtomicBoolean();
 
   /** Makes all reads fail that include this byte of a file. */
-  void refuseToRead(long offset) {
+  public void refuseToRead(long offset) {
     unreadable.add(offset);
   }
 
-  boolean isUnreadable(long offset) {
+  public boolean isUnreadable(long offset) {
     return unreadable.contains(offset);
   }
 
-  void refuseToOpen(boolean refuse) {
+  public void refuseToOpen(boolean refuse) {
     opensNothing = refuse;
   }
 
-  void leave(long bytes) {
+  public void leave(long bytes) {
     usable.set(bytes);
   }
 
   /** Sets how many writers there are: each write takes the space of as many. */
-  void shareWith(int all) {
+  public void shareWith(int all) {
     writers = all;
   }
 
@@ -65,15 +65,15 @@ final class FaultyDisk extends FileAccess {
   }
 
   /** Sets whether the sync of directories fails from now on. */
-  void refuseToForce(boolean refuse) {
+  public void refuseToForce(boolean refuse) {
     forcesNothing = refuse;
   }
 
-  void refuseToLink() {
+  public void refuseToLink() {
     linksNothing = true;
   }
 
-  Set<Path> forced() {
+  public Set<Path> forced() {
     return forced;
   }
 

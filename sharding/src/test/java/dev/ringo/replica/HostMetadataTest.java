@@ -9,6 +9,7 @@ import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.metadata.image.StoreLocation;
 import dev.ringo.metadata.image.VoterId;
 import dev.ringo.metadata.image.VoterProgress;
+import dev.ringo.replica.store.HostMetadata;
 import dev.ringo.replication.ChunkState;
 import dev.ringo.ring.ChunkId;
 import java.util.List;

@@ -11,10 +11,20 @@ import dev.ringo.format.Frame;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.replica.Replica.AppendReply;
 import dev.ringo.replica.Replica.ClaimReply;
-import dev.ringo.replica.ReplicaHost.ClaimReplica;
-import dev.ringo.replica.ReplicaHost.FindReplica;
-import dev.ringo.replica.ReplicaReader.ReadReply;
-import dev.ringo.replica.ReplicaReader.ReadStatus;
+import dev.ringo.replica.blob.BlobHost;
+import dev.ringo.replica.blob.LocalBlobs;
+import dev.ringo.replica.host.ReplicaHost;
+import dev.ringo.replica.host.ReplicaHost.ClaimReplica;
+import dev.ringo.replica.host.ReplicaHost.FindReplica;
+import dev.ringo.replica.read.ReplicaReader;
+import dev.ringo.replica.read.ReplicaReader.ReadReply;
+import dev.ringo.replica.read.ReplicaReader.ReadStatus;
+import dev.ringo.replica.store.ErasedKeys;
+import dev.ringo.replica.store.NodeReplicas;
+import dev.ringo.replica.store.NodeStore;
+import dev.ringo.replica.store.PublishedReplica;
+import dev.ringo.replica.store.StorageLimit;
+import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ChunkState;
@@ -69,7 +79,7 @@ public abstract class ReplicaOnDisk {
   public StorageLimit limit;
   public TestProbe<BlobHost.Command> valueHost;
 
-  final FakeMetadata metadata = new FakeMetadata();
+  public final FakeMetadata metadata = new FakeMetadata();
   private final Set<Map.Entry<ChunkId, ReplicaId>> created = new HashSet<>();
 
   @BeforeEach
@@ -161,7 +171,7 @@ public abstract class ReplicaOnDisk {
         .map(any -> published.get(chunk().id()));
   }
 
-  boolean canServeWithoutOwner() {
+  protected boolean canServeWithoutOwner() {
     return published.get(CHUNK.id()).canServeIn(metadata.find(CHUNK.id()));
   }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
+import dev.ringo.replica.store.StorageLimit;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Capacity;
 import dev.ringo.replication.LogPosition;

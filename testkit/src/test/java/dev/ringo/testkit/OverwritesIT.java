@@ -2,14 +2,14 @@ package dev.ringo.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.client.CreateTableResult.TableCreated;
-import dev.ringo.client.FetchResult.Present;
-import dev.ringo.client.GetOptions;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Table;
-import dev.ringo.client.TableOptions;
-import dev.ringo.client.WriteResult;
-import dev.ringo.client.WriteResult.Written;
+import dev.ringo.model.CreateTableResult.TableCreated;
+import dev.ringo.model.FetchResult.Present;
+import dev.ringo.model.GetOptions;
+import dev.ringo.model.TableOptions;
+import dev.ringo.model.WriteResult;
+import dev.ringo.model.WriteResult.Written;
 import dev.ringo.testkit.harness.LiveHeap;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -3,12 +3,12 @@ package dev.ringo.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.Codec;
-import dev.ringo.client.CreateResult.Created;
 import dev.ringo.client.Domain;
-import dev.ringo.client.GetOptions;
-import dev.ringo.client.PutOptions;
-import dev.ringo.client.PutResult.Stored;
-import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.model.CreateResult.Created;
+import dev.ringo.model.GetOptions;
+import dev.ringo.model.PutOptions;
+import dev.ringo.model.PutResult.Stored;
+import dev.ringo.model.ValuesResult.Found;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.testkit.harness.ApplicationMember;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package dev.ringo.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.catalog.Catalog;
-import dev.ringo.cluster.ClusterView;
+import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.ring.BuiltInTables;

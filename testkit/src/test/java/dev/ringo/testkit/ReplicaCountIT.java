@@ -3,13 +3,13 @@ package dev.ringo.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.InternalActorRef;
-import dev.ringo.catalog.Catalog;
-import dev.ringo.client.ChunkStatus;
-import dev.ringo.client.Failure;
-import dev.ringo.client.ReplicaCountResult;
 import dev.ringo.client.RingoClient;
-import dev.ringo.cluster.ClusterView;
 import dev.ringo.httpclient.Ringo;
+import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.model.ChunkStatus;
+import dev.ringo.model.Failure;
+import dev.ringo.model.ReplicaCountResult;
 import dev.ringo.node.Main;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.ring.ChunkId;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.format.Digests;
 import dev.ringo.format.file.CheckedFile;
 import dev.ringo.format.file.DirectoryFormat;
@@ -14,7 +15,6 @@ import dev.ringo.node.server.NodeAddress;
 import dev.ringo.node.server.NodeOptions;
 import dev.ringo.reader.DomainReader;
 import dev.ringo.reader.Entry;
-import dev.ringo.replica.NodeDirectory;
 import dev.ringo.testkit.harness.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -2,16 +2,16 @@ package dev.ringo.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.client.ChunkStatus;
 import dev.ringo.client.Codec;
-import dev.ringo.client.CreateTableResult.TableCreated;
-import dev.ringo.client.FetchResult.Present;
-import dev.ringo.client.GetOptions;
 import dev.ringo.client.Table;
-import dev.ringo.client.TableOptions;
-import dev.ringo.client.UpdateResult;
-import dev.ringo.client.UpdateResult.NotUpdated;
-import dev.ringo.client.UpdateResult.Updated;
+import dev.ringo.model.ChunkStatus;
+import dev.ringo.model.CreateTableResult.TableCreated;
+import dev.ringo.model.FetchResult.Present;
+import dev.ringo.model.GetOptions;
+import dev.ringo.model.TableOptions;
+import dev.ringo.model.UpdateResult;
+import dev.ringo.model.UpdateResult.NotUpdated;
+import dev.ringo.model.UpdateResult.Updated;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.ArrayList;

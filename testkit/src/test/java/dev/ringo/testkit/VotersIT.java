@@ -2,12 +2,12 @@ package dev.ringo.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.catalog.Catalog;
-import dev.ringo.cluster.ClusterView;
-import dev.ringo.cluster.LogFiles;
-import dev.ringo.cluster.MetadataLog;
 import dev.ringo.embedded.RingoStore;
+import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.host.LogFiles;
+import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.image.VoterId;
+import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.replication.ChunkState;
 import dev.ringo.testkit.harness.Directories;
 import java.io.IOException;

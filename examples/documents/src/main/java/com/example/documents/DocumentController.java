@@ -4,10 +4,10 @@ import static org.springframework.http.HttpStatus.NOT_FOUND;
 import static org.springframework.http.HttpStatus.SERVICE_UNAVAILABLE;
 
 import dev.ringo.client.Domain;
-import dev.ringo.client.FailedResult;
-import dev.ringo.client.ValueResult;
-import dev.ringo.client.ValueResult.Found;
 import dev.ringo.client.Table;
+import dev.ringo.model.FailedResult;
+import dev.ringo.model.ValueResult;
+import dev.ringo.model.ValueResult.Found;
 import java.util.concurrent.CompletionStage;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;

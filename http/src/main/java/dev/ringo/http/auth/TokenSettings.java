@@ -1,7 +1,7 @@
 package dev.ringo.http.auth;
 
 import com.typesafe.config.Config;
-import dev.ringo.cluster.MetadataDirectory;
+import dev.ringo.metadata.host.MetadataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

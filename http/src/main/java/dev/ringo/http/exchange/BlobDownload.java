@@ -16,7 +16,7 @@ import akka.stream.stage.OutHandler;
 import akka.stream.stage.TimerGraphStageLogic;
 import akka.util.ByteString;
 import dev.ringo.client.RingoClient;
-import dev.ringo.client.Value;
+import dev.ringo.model.Value;
 import java.io.EOFException;
 import java.time.Duration;
 import java.util.Optional;

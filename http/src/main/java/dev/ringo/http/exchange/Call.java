@@ -5,7 +5,7 @@ import akka.http.javadsl.model.HttpMethod;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.headers.RawRequestURI;
-import dev.ringo.client.GetOptions;
+import dev.ringo.model.GetOptions;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.Arrays;

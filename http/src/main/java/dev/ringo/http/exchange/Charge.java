@@ -1,6 +1,6 @@
 package dev.ringo.http.exchange;
 
-import dev.ringo.client.Failure;
+import dev.ringo.model.Failure;
 
 /**
  * The bytes of a budget that one request holds. Thread-safe. A watch always holds {@link

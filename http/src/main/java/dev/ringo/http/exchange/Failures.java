@@ -1,7 +1,7 @@
 package dev.ringo.http.exchange;
 
 import akka.http.javadsl.model.HttpResponse;
-import dev.ringo.client.Failure;
+import dev.ringo.model.Failure;
 import java.util.Map;
 
 /** The replies for failures of the Java client. */

@@ -2,8 +2,8 @@ package dev.ringo.http.exchange;
 
 import akka.http.javadsl.model.HttpResponse;
 import akka.util.ByteString;
-import dev.ringo.client.ValueLimits;
 import dev.ringo.format.BlobRef;
+import dev.ringo.model.ValueLimits;
 import dev.ringo.storage.blob.IncomingBlob;
 import dev.ringo.storage.blob.SpooledBlob;
 import java.io.IOException;

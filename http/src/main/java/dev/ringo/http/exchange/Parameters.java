@@ -1,12 +1,12 @@
 package dev.ringo.http.exchange;
 
 import akka.http.javadsl.model.HttpResponse;
-import dev.ringo.client.CreateOptions;
-import dev.ringo.client.GetOptions.Read;
-import dev.ringo.client.Scan;
-import dev.ringo.client.ScanCursor;
-import dev.ringo.client.TableOptions;
 import dev.ringo.format.EntryId;
+import dev.ringo.model.CreateOptions;
+import dev.ringo.model.GetOptions.Read;
+import dev.ringo.model.Scan;
+import dev.ringo.model.ScanCursor;
+import dev.ringo.model.TableOptions;
 import dev.ringo.monitoring.LoadSpan;
 import dev.ringo.ring.ChunkSpan;
 import java.time.Duration;

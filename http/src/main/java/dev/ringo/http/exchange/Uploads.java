@@ -12,7 +12,7 @@ import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Sink;
 import akka.util.ByteString;
 import dev.ringo.client.RingoClient;
-import dev.ringo.client.ValueLimits;
+import dev.ringo.model.ValueLimits;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.blob.SpooledBlob;
 import java.util.Optional;

@@ -1,13 +1,13 @@
 package dev.ringo.http.management;
 
 import akka.http.javadsl.model.HttpResponse;
-import dev.ringo.client.Failure;
-import dev.ringo.client.RemovalStatus;
 import dev.ringo.client.RingoClient;
-import dev.ringo.cluster.ClockStatus;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.Replies;
+import dev.ringo.metadata.clock.ClockStatus;
+import dev.ringo.model.Failure;
+import dev.ringo.model.RemovalStatus;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;

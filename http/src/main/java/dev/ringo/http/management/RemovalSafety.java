@@ -1,6 +1,6 @@
 package dev.ringo.http.management;
 
-import dev.ringo.cluster.MissingNode;
+import dev.ringo.metadata.view.MissingNode;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.ring.DomainName;
 import java.util.ArrayList;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpResponse;
 import akka.util.ByteString;
-import dev.ringo.client.ValueLimits;
 import dev.ringo.format.EntryId;
+import dev.ringo.model.ValueLimits;
 import dev.ringo.storage.blob.BlobFiles;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,9 +2,9 @@ package dev.ringo.http.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.client.Failure;
-import dev.ringo.client.Failure.Reason;
-import dev.ringo.client.PutResult;
+import dev.ringo.model.Failure;
+import dev.ringo.model.Failure.Reason;
+import dev.ringo.model.PutResult;
 import dev.ringo.ring.DomainName;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

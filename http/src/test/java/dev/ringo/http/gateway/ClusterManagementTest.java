@@ -11,7 +11,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.ringo.client.CreateOptions;
+import dev.ringo.model.CreateOptions;
 import dev.ringo.ring.DomainName;
 import java.io.IOException;
 import java.net.URLEncoder;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.Done;
-import dev.ringo.client.PutResult;
-import dev.ringo.client.Value;
-import dev.ringo.client.ValuesResult;
+import dev.ringo.model.PutResult;
+import dev.ringo.model.Value;
+import dev.ringo.model.ValuesResult;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.net.SocketException;

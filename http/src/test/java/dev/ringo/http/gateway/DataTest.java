@@ -2,9 +2,9 @@ package dev.ringo.http.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.client.CreateResult;
-import dev.ringo.client.GetOptions.Read;
-import dev.ringo.client.PutOptions;
+import dev.ringo.model.CreateResult;
+import dev.ringo.model.GetOptions.Read;
+import dev.ringo.model.PutOptions;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;

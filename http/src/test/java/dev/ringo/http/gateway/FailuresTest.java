@@ -2,11 +2,11 @@ package dev.ringo.http.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.client.CreateResult;
-import dev.ringo.client.Failure;
-import dev.ringo.client.Failure.Reason;
-import dev.ringo.client.PutResult;
-import dev.ringo.client.ValuesResult;
+import dev.ringo.model.CreateResult;
+import dev.ringo.model.Failure;
+import dev.ringo.model.Failure.Reason;
+import dev.ringo.model.PutResult;
+import dev.ringo.model.ValuesResult;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;

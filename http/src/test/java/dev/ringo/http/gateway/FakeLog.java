@@ -1,11 +1,11 @@
 package dev.ringo.http.gateway;
 
-import dev.ringo.client.Failure;
-import dev.ringo.client.KeysResult;
-import dev.ringo.client.Scan;
-import dev.ringo.client.ScanCursor;
-import dev.ringo.client.ScanResult;
-import dev.ringo.replica.KeyPage;
+import dev.ringo.model.Failure;
+import dev.ringo.model.KeysResult;
+import dev.ringo.model.Scan;
+import dev.ringo.model.ScanCursor;
+import dev.ringo.model.ScanResult;
+import dev.ringo.replica.read.KeyPage;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableSet;

@@ -3,28 +3,28 @@ package dev.ringo.http.gateway;
 import akka.NotUsed;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
-import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.client.Codec;
-import dev.ringo.client.CreateOptions;
-import dev.ringo.client.CreateResult;
-import dev.ringo.client.DeleteResult;
-import dev.ringo.client.Failure;
-import dev.ringo.client.GetOptions;
-import dev.ringo.client.KeysResult;
-import dev.ringo.client.PolicyResult;
-import dev.ringo.client.PutOptions;
-import dev.ringo.client.PutResult;
-import dev.ringo.client.Scan;
-import dev.ringo.client.ScanCursor;
-import dev.ringo.client.ScanResult;
 import dev.ringo.client.Table;
-import dev.ringo.client.Value;
-import dev.ringo.client.ValueLimits;
-import dev.ringo.client.ValueResult;
-import dev.ringo.client.ValuesResult;
-import dev.ringo.client.ValuesResult.Cursor;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
+import dev.ringo.metadata.CatalogEntry;
+import dev.ringo.model.CreateOptions;
+import dev.ringo.model.CreateResult;
+import dev.ringo.model.DeleteResult;
+import dev.ringo.model.Failure;
+import dev.ringo.model.GetOptions;
+import dev.ringo.model.KeysResult;
+import dev.ringo.model.PolicyResult;
+import dev.ringo.model.PutOptions;
+import dev.ringo.model.PutResult;
+import dev.ringo.model.Scan;
+import dev.ringo.model.ScanCursor;
+import dev.ringo.model.ScanResult;
+import dev.ringo.model.Value;
+import dev.ringo.model.ValueLimits;
+import dev.ringo.model.ValueResult;
+import dev.ringo.model.ValuesResult;
+import dev.ringo.model.ValuesResult.Cursor;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.RetentionPolicy;
@@ -147,7 +147,7 @@ final class FakeRingo extends FakeStatus {
   }
 
   @Override
-  protected CompletionStage<ChunkInfo> newestChunk(DomainName domain, Duration timeout) {
+  public CompletionStage<ChunkInfo> newestChunk(DomainName domain, Duration timeout) {
     throw new UnsupportedOperationException("no request over HTTP needs it");
   }
 

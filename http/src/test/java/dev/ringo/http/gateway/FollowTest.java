@@ -2,15 +2,15 @@ package dev.ringo.http.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.client.Failure;
-import dev.ringo.client.Failure.Reason;
-import dev.ringo.client.Scan;
-import dev.ringo.client.ScanCursor;
-import dev.ringo.client.ScanResult;
-import dev.ringo.client.ScanResult.ScanFailed;
-import dev.ringo.client.Value;
 import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.Charge;
+import dev.ringo.model.Failure;
+import dev.ringo.model.Failure.Reason;
+import dev.ringo.model.Scan;
+import dev.ringo.model.ScanCursor;
+import dev.ringo.model.ScanResult;
+import dev.ringo.model.ScanResult.ScanFailed;
+import dev.ringo.model.Value;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;

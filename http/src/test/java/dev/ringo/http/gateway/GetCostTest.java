@@ -2,13 +2,13 @@ package dev.ringo.http.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.client.GetOptions;
 import dev.ringo.client.RingoClient;
-import dev.ringo.client.Value;
-import dev.ringo.client.ValuesResult;
-import dev.ringo.client.internal.KeyLookups;
+import dev.ringo.model.GetOptions;
+import dev.ringo.model.Value;
+import dev.ringo.model.ValuesResult;
 import dev.ringo.replica.LocalReplicaInventory;
-import dev.ringo.replica.SealedKeyIndex;
+import dev.ringo.replica.index.SealedKeyIndex;
+import dev.ringo.request.read.KeyLookups;
 import dev.ringo.ring.DomainName;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.jr.ob.JSON;
-import dev.ringo.client.ValueLimits;
 import dev.ringo.format.Frame;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.file.MetadataCodec;
+import dev.ringo.model.ValueLimits;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;

@@ -2,14 +2,14 @@ package dev.ringo.http.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.client.ChunkStatus;
-import dev.ringo.client.NodeStatus;
 import dev.ringo.http.management.Status;
-import dev.ringo.replica.DiskForecast;
-import dev.ringo.replica.ReplicaHost.NodeStats;
-import dev.ringo.replica.ReplicaHost.ReplicaList;
-import dev.ringo.replica.StoreHealth;
-import dev.ringo.replica.TreeRoot;
+import dev.ringo.model.ChunkStatus;
+import dev.ringo.model.NodeStatus;
+import dev.ringo.replica.host.ReplicaHost.NodeStats;
+import dev.ringo.replica.host.ReplicaHost.ReplicaList;
+import dev.ringo.replica.store.DiskForecast;
+import dev.ringo.replica.store.StoreHealth;
+import dev.ringo.replica.store.TreeRoot;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.ReplicaId;

@@ -2,10 +2,10 @@ package dev.ringo.http.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.client.Failure;
-import dev.ringo.client.PutResult;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
+import dev.ringo.model.Failure;
+import dev.ringo.model.PutResult;
 import dev.ringo.ring.DomainName;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;

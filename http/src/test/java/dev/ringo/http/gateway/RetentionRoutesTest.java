@@ -2,13 +2,13 @@ package dev.ringo.http.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.client.GetOptions;
-import dev.ringo.client.Value;
-import dev.ringo.client.ValuesResult;
 import dev.ringo.format.Arrival;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.http.exchange.ByteBudget;
+import dev.ringo.model.GetOptions;
+import dev.ringo.model.Value;
+import dev.ringo.model.ValuesResult;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.time.Instant;

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.ringo.cluster.MetadataLog;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.exchange.Permission;
 import dev.ringo.http.s3.api.RouteSamples;
 import dev.ringo.http.s3.signing.SdkSigner;
 import dev.ringo.http.s3.signing.SdkSigner.Mode;
 import dev.ringo.http.s3.signing.SdkSigner.Signed;
+import dev.ringo.metadata.host.MetadataLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,14 +2,14 @@ package dev.ringo.http.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.client.NodeReport;
+import dev.ringo.model.NodeReport;
 import dev.ringo.monitoring.ClusterHealth.MemberReport;
 import dev.ringo.monitoring.IndexProgress;
 import dev.ringo.monitoring.LoadReport;
 import dev.ringo.monitoring.NodeHealth;
 import dev.ringo.monitoring.NodeHealth.CatchUpProgress;
 import dev.ringo.monitoring.RebuildProgress;
-import dev.ringo.replica.StoreHealth.Report;
+import dev.ringo.replica.store.StoreHealth.Report;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeName;

@@ -2,10 +2,10 @@ package dev.ringo.http.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.client.Failure;
-import dev.ringo.client.Failure.Reason;
-import dev.ringo.client.Value;
-import dev.ringo.client.ValuesResult;
+import dev.ringo.model.Failure;
+import dev.ringo.model.Failure.Reason;
+import dev.ringo.model.Value;
+import dev.ringo.model.ValuesResult;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

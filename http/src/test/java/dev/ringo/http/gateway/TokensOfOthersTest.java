@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ringo.cluster.Membership;
-import dev.ringo.cluster.MetadataLog;
 import dev.ringo.format.Digests;
+import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.image.Token;
 import dev.ringo.metadata.image.TokenRecord;
 import dev.ringo.ring.NodeId;

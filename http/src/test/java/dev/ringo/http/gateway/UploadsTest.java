@@ -2,7 +2,7 @@ package dev.ringo.http.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.client.PutResult;
+import dev.ringo.model.PutResult;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.nio.charset.StandardCharsets;

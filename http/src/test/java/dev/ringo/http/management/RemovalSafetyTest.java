@@ -2,7 +2,7 @@ package dev.ringo.http.management;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.cluster.MissingNode;
+import dev.ringo.metadata.view.MissingNode;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.IndexProgress;
 import dev.ringo.monitoring.MetadataHealth;

@@ -1,6 +1,5 @@
 package dev.ringo.node.backup;
 
-import dev.ringo.cluster.LogFiles;
 import dev.ringo.format.file.CatalogFile;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.format.file.DirectoryFormat;
@@ -11,12 +10,13 @@ import dev.ringo.format.file.InfoFile;
 import dev.ringo.format.file.StoredBlob;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.OfflineJournal;
+import dev.ringo.metadata.host.LogFiles;
 import dev.ringo.metadata.image.DomainImage;
 import dev.ringo.metadata.image.ErasuresImage;
 import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.replica.TableReplica;
 import dev.ringo.replica.TailQuarantine;
+import dev.ringo.replica.table.TableReplica;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.ChunkId;

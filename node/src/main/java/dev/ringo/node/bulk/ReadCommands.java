@@ -1,5 +1,6 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.format.file.EntryReader;
 import dev.ringo.format.file.StoredBlob;
 import dev.ringo.node.cli.CommandFailure;
@@ -8,7 +9,6 @@ import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.node.cli.remote.Reply;
 import dev.ringo.node.cli.remote.TimeOptions;
-import dev.ringo.replica.NodeDirectory;
 import dev.ringo.ring.DomainName;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

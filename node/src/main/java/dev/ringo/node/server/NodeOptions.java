@@ -1,7 +1,7 @@
 package dev.ringo.node.server;
 
 import dev.ringo.cluster.Membership;
-import dev.ringo.replica.NodeDirectory;
+import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.ring.NodeId;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,12 +2,12 @@ package dev.ringo.node.server;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.ringo.cluster.MetadataDirectory;
 import dev.ringo.cluster.NodeProfiles;
+import dev.ringo.embedded.NodeDirectory;
+import dev.ringo.embedded.NodeDisks;
+import dev.ringo.metadata.host.MetadataDirectory;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.InvitedNode;
-import dev.ringo.replica.NodeDirectory;
-import dev.ringo.replica.NodeDisks;
 import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.tls.Invitation;
 import java.io.IOException;

@@ -3,17 +3,18 @@ package dev.ringo.client.internal;
 import akka.NotUsed;
 import akka.stream.javadsl.Source;
 import dev.ringo.client.Codec;
-import dev.ringo.client.DeleteResult;
 import dev.ringo.client.Domain;
-import dev.ringo.client.GetOptions;
-import dev.ringo.client.PutOptions;
 import dev.ringo.client.RingoClient;
-import dev.ringo.client.ScanCursor;
-import dev.ringo.client.Value;
-import dev.ringo.client.ValuesResult;
-import dev.ringo.client.Version;
 import dev.ringo.format.EntryId;
+import dev.ringo.model.DeleteResult;
+import dev.ringo.model.GetOptions;
+import dev.ringo.model.PutOptions;
+import dev.ringo.model.ScanCursor;
+import dev.ringo.model.Value;
+import dev.ringo.model.ValuesResult;
+import dev.ringo.model.Version;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.request.read.KeyVersions;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.Optional;
@@ -61,9 +62,9 @@ public abstract class AbstractRingoClient implements RingoClient {
 
   /**
    * Returns the parameters of a domain's newest chunk, with its internal name. Fails with a {@link
-   * dev.ringo.client.ReadException}.
+   * dev.ringo.model.ReadException}.
    */
-  protected abstract CompletionStage<ChunkInfo> newestChunk(DomainName domain, Duration timeout);
+  public abstract CompletionStage<ChunkInfo> newestChunk(DomainName domain, Duration timeout);
 
   /**
    * Returns the position after the first entry of a scan if that entry is permanently unreadable;

@@ -9,34 +9,8 @@ import akka.actor.typed.ExtensionId;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import com.typesafe.config.Config;
-import dev.ringo.catalog.CatalogEntry;
 import dev.ringo.client.Codec;
-import dev.ringo.client.CreateOptions;
-import dev.ringo.client.CreateResult;
-import dev.ringo.client.CreateResult.AlreadyExists;
-import dev.ringo.client.CreateResult.CreateFailed;
-import dev.ringo.client.CreateResult.Created;
-import dev.ringo.client.EraseResult;
-import dev.ringo.client.ErasureReport;
-import dev.ringo.client.FailedResult;
-import dev.ringo.client.Failure;
-import dev.ringo.client.Failure.Reason;
-import dev.ringo.client.GetOptions;
-import dev.ringo.client.KeysResult;
-import dev.ringo.client.PutOptions;
-import dev.ringo.client.PutResult;
-import dev.ringo.client.ReadException;
-import dev.ringo.client.Scan;
-import dev.ringo.client.ScanCursor;
-import dev.ringo.client.ScanResult;
-import dev.ringo.client.ScanResult.ScanFailed;
 import dev.ringo.client.Table;
-import dev.ringo.client.Value;
-import dev.ringo.client.ValueLimits;
-import dev.ringo.client.ValueResult;
-import dev.ringo.client.ValuesResult;
-import dev.ringo.client.Version;
-import dev.ringo.cluster.Connectivity;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
 import dev.ringo.entity.HandOver;
@@ -47,17 +21,66 @@ import dev.ringo.format.Frame;
 import dev.ringo.format.Metadata;
 import dev.ringo.lookup.ChunkRange;
 import dev.ringo.lookup.ValueSearch.Mode;
+import dev.ringo.metadata.CatalogEntry;
 import dev.ringo.metadata.image.DomainImage;
+import dev.ringo.metadata.view.Connectivity;
+import dev.ringo.model.CreateOptions;
+import dev.ringo.model.CreateResult;
+import dev.ringo.model.CreateResult.AlreadyExists;
+import dev.ringo.model.CreateResult.CreateFailed;
+import dev.ringo.model.CreateResult.Created;
+import dev.ringo.model.EraseResult;
+import dev.ringo.model.ErasureReport;
+import dev.ringo.model.FailedResult;
+import dev.ringo.model.Failure;
+import dev.ringo.model.Failure.Reason;
+import dev.ringo.model.GetOptions;
+import dev.ringo.model.KeysResult;
+import dev.ringo.model.PutOptions;
+import dev.ringo.model.PutResult;
+import dev.ringo.model.ReadException;
+import dev.ringo.model.Scan;
+import dev.ringo.model.ScanCursor;
+import dev.ringo.model.ScanResult;
+import dev.ringo.model.ScanResult.ScanFailed;
+import dev.ringo.model.Value;
+import dev.ringo.model.ValueLimits;
+import dev.ringo.model.ValueResult;
+import dev.ringo.model.ValuesResult;
+import dev.ringo.model.Version;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.DefaultRetention;
 import dev.ringo.objects.search.KeySearch;
 import dev.ringo.objects.search.Matches;
-import dev.ringo.replica.BlobNodes;
-import dev.ringo.replica.BlobReader;
-import dev.ringo.replica.ErasedKeys;
 import dev.ringo.replica.LocalReplicaInventory;
-import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.blob.BlobNodes;
+import dev.ringo.replica.blob.BlobReader;
+import dev.ringo.replica.store.ErasedKeys;
+import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.request.KnownChunks;
+import dev.ringo.request.Paged;
+import dev.ringo.request.PolicyGate;
+import dev.ringo.request.RequestSender;
+import dev.ringo.request.RequestsByName;
+import dev.ringo.request.admin.DomainChanges;
+import dev.ringo.request.admin.Erasures;
+import dev.ringo.request.admin.StatusClient;
+import dev.ringo.request.object.NativeView;
+import dev.ringo.request.object.PartReader;
+import dev.ringo.request.read.ChunkReads;
+import dev.ringo.request.read.Gets;
+import dev.ringo.request.read.MinorityReads;
+import dev.ringo.request.read.NodeLookups;
+import dev.ringo.request.read.ReadRequest;
+import dev.ringo.request.read.ReplyBudget;
+import dev.ringo.request.read.SealedReads;
+import dev.ringo.request.scan.LostEntries;
+import dev.ringo.request.scan.RecentScans;
+import dev.ringo.request.scan.Scans;
+import dev.ringo.request.table.TableClient;
+import dev.ringo.request.write.ConditionalPuts;
+import dev.ringo.request.write.Puts;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -85,7 +108,7 @@ import java.util.function.ObjLongConsumer;
 /**
  * The client of an actor system: checks requests, limits how many are in flight, and sends them.
  */
-final class ClusterClient extends StatusClient implements Extension {
+public final class ClusterClient extends StatusClient implements Extension {
 
   private static final ExtensionId<ClusterClient> ID = new OnePerSystem<>(ClusterClient::new);
 
@@ -215,7 +238,7 @@ final class ClusterClient extends StatusClient implements Extension {
   }
 
   @Override
-  protected CompletionStage<ChunkInfo> newestChunk(DomainName domain, Duration timeout) {
+  public CompletionStage<ChunkInfo> newestChunk(DomainName domain, Duration timeout) {
     return catalog
         .resolveName(domain, timeout)
         .thenApply(ReadException::nameOrThrow)
@@ -507,11 +530,11 @@ final class ClusterClient extends StatusClient implements Extension {
                             : new NativeView(this, internalName, options).values(key, mode, raw)));
   }
 
-  Puts puts() {
+  public Puts puts() {
     return puts;
   }
 
-  SealedReads sealedReads() {
+  public SealedReads sealedReads() {
     return gets.sealed();
   }
 
@@ -527,7 +550,7 @@ final class ClusterClient extends StatusClient implements Extension {
   }
 
   /** See {@link Gets#search}. */
-  CompletionStage<ValuesResult<Matches>> search(
+  public CompletionStage<ValuesResult<Matches>> search(
       DomainName domain, List<KeySearch> searches, int maxBytes, GetOptions options) {
     return byName.send(
         domain,
@@ -544,7 +567,7 @@ final class ClusterClient extends StatusClient implements Extension {
   }
 
   /** See {@link Gets#probe}. */
-  CompletionStage<Gets.Probe> probe(DomainName internalName, byte[] key, Duration timeout) {
+  public CompletionStage<Gets.Probe> probe(DomainName internalName, byte[] key, Duration timeout) {
     ReplyBudget budget = new ReplyBudget(replyBytes, maxReplyBytes, maxBytesPerGet, timeout);
     if (!budget.growTo(Gets.FIRST_BYTES)) {
       return CompletableFuture.failedStage(new ReadException(RequestSender.BUSY));
@@ -555,7 +578,7 @@ final class ClusterClient extends StatusClient implements Extension {
   }
 
   /** Returns the parameters of a domain, or fails with a {@link ReadException}. */
-  CompletionStage<ChunkInfo> infoOf(DomainName internalName, Duration timeout) {
+  public CompletionStage<ChunkInfo> infoOf(DomainName internalName, Duration timeout) {
     Optional<CatalogEntry> listed = catalog.find(internalName);
     return listed.isPresent()
         ? completedFuture(listed.get().firstChunk())
@@ -563,7 +586,7 @@ final class ClusterClient extends StatusClient implements Extension {
   }
 
   /** Gets the next values of an earlier get. */
-  CompletionStage<ValuesResult<Value>> next(
+  public CompletionStage<ValuesResult<Value>> next(
       ReadRequest template, List<ChunkRange> remaining, Optional<Failure> incomplete) {
     return read(
         Optional.empty(),
@@ -668,7 +691,7 @@ final class ClusterClient extends StatusClient implements Extension {
                             : result));
   }
 
-  CompletionStage<ScanResult> page(
+  public CompletionStage<ScanResult> page(
       DomainName domain, Scan scan, int max, GetOptions options, boolean isForCompaction) {
     Selection selection =
         isForCompaction ? Selection.heads(options.times()) : Selection.all(options.times());

@@ -8,26 +8,31 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ringo.client.Codec;
 import dev.ringo.client.CodecException;
-import dev.ringo.client.CreateTableResult;
-import dev.ringo.client.Failure;
-import dev.ringo.client.Failure.Reason;
-import dev.ringo.client.FetchResult;
-import dev.ringo.client.FetchResult.NotFetched;
-import dev.ringo.client.FetchResult.Present;
-import dev.ringo.client.GetOptions;
-import dev.ringo.client.SizeResult;
 import dev.ringo.client.Table;
-import dev.ringo.client.TableChange;
-import dev.ringo.client.TableCursor;
-import dev.ringo.client.TableItem;
-import dev.ringo.client.TableOptions;
-import dev.ringo.client.UpdateResult;
-import dev.ringo.client.UpdateResult.NotUpdated;
-import dev.ringo.client.ValueResult;
-import dev.ringo.client.WriteResult;
-import dev.ringo.client.WriteResult.NotWritten;
 import dev.ringo.entity.TableWrite;
 import dev.ringo.format.Frame;
+import dev.ringo.model.CreateTableResult;
+import dev.ringo.model.Failure;
+import dev.ringo.model.Failure.Reason;
+import dev.ringo.model.FetchResult;
+import dev.ringo.model.FetchResult.NotFetched;
+import dev.ringo.model.FetchResult.Present;
+import dev.ringo.model.GetOptions;
+import dev.ringo.model.SizeResult;
+import dev.ringo.model.TableChange;
+import dev.ringo.model.TableCursor;
+import dev.ringo.model.TableItem;
+import dev.ringo.model.TableOptions;
+import dev.ringo.model.UpdateResult;
+import dev.ringo.model.UpdateResult.NotUpdated;
+import dev.ringo.model.ValueResult;
+import dev.ringo.model.WriteResult;
+import dev.ringo.model.WriteResult.NotWritten;
+import dev.ringo.request.Paged;
+import dev.ringo.request.RequestSender;
+import dev.ringo.request.table.TableClient;
+import dev.ringo.request.table.TableScanStream;
+import dev.ringo.request.table.TableWatchStream;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.log.Selection;
 import dev.ringo.storage.log.TableKey;
@@ -43,7 +48,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** The implementation of {@link Table} for members of the cluster. */
-final class ClusterTable<K, V> implements Table<K, V> {
+public final class ClusterTable<K, V> implements Table<K, V> {
 
   private static final int PUT_ALL_PARALLELISM = 1000;
   private static final int KEY_PAGE_SIZE = 10_000;
@@ -55,7 +60,7 @@ final class ClusterTable<K, V> implements Table<K, V> {
   private final Duration writeTimeout;
   private final GetOptions gets;
 
-  ClusterTable(
+  public ClusterTable(
       DomainName name,
       TableClient client,
       Codec<K> keys,

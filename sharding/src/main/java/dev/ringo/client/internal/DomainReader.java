@@ -8,26 +8,29 @@ import akka.stream.javadsl.Source;
 import dev.ringo.client.Codec;
 import dev.ringo.client.CodecException;
 import dev.ringo.client.DomainEntry;
-import dev.ringo.client.FailedResult;
-import dev.ringo.client.Failure;
-import dev.ringo.client.Failure.Reason;
-import dev.ringo.client.GetOptions;
-import dev.ringo.client.KeyOrFolder;
-import dev.ringo.client.KeysResult;
-import dev.ringo.client.ReadException;
-import dev.ringo.client.Scan;
-import dev.ringo.client.ScanResult;
-import dev.ringo.client.ScanResult.Page;
-import dev.ringo.client.ScanResult.ScanFailed;
-import dev.ringo.client.Value;
-import dev.ringo.client.ValueResult;
-import dev.ringo.client.ValuesResult;
-import dev.ringo.client.ValuesResult.Cursor;
-import dev.ringo.client.ValuesResult.Failed;
-import dev.ringo.client.ValuesResult.Found;
-import dev.ringo.client.internal.Paged.PageRequest;
 import dev.ringo.format.EntryId;
-import dev.ringo.replica.KeyPage;
+import dev.ringo.model.FailedResult;
+import dev.ringo.model.Failure;
+import dev.ringo.model.Failure.Reason;
+import dev.ringo.model.GetOptions;
+import dev.ringo.model.KeyOrFolder;
+import dev.ringo.model.KeysResult;
+import dev.ringo.model.ReadException;
+import dev.ringo.model.Scan;
+import dev.ringo.model.ScanResult;
+import dev.ringo.model.ScanResult.Page;
+import dev.ringo.model.ScanResult.ScanFailed;
+import dev.ringo.model.Value;
+import dev.ringo.model.ValueResult;
+import dev.ringo.model.ValuesResult;
+import dev.ringo.model.ValuesResult.Cursor;
+import dev.ringo.model.ValuesResult.Failed;
+import dev.ringo.model.ValuesResult.Found;
+import dev.ringo.replica.read.KeyPage;
+import dev.ringo.request.Paged;
+import dev.ringo.request.Paged.PageRequest;
+import dev.ringo.request.RequestSender;
+import dev.ringo.request.read.FolderListing;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +49,7 @@ import java.util.function.Supplier;
  *
  * @param skipped see {@link Domain#skipping}
  */
-record DomainReader<K, V>(
+public record DomainReader<K, V>(
     AbstractRingoClient client,
     DomainName name,
     Codec<K> keys,
@@ -74,7 +77,7 @@ record DomainReader<K, V>(
     return new DomainReader<>(client, name, keys, values, options, Optional.of(report));
   }
 
-  CompletionStage<ValuesResult<V>> get(K key, Duration timeout) {
+  public CompletionStage<ValuesResult<V>> get(K key, Duration timeout) {
     return RequestSender.ask(
         () -> keys.encode(key),
         Failed::new,
@@ -88,21 +91,21 @@ record DomainReader<K, V>(
         bytes -> client.getOne(name, bytes, options.withTimeout(timeout)).thenCompose(this::first));
   }
 
-  CompletionStage<ValueResult<V>> getLatest(K key) {
+  public CompletionStage<ValueResult<V>> getLatest(K key) {
     return RequestSender.ask(
         () -> keys.encode(key),
         ValueResult.Failed::new,
         bytes -> client.getLatest(name, bytes, options).thenCompose(this::first));
   }
 
-  CompletionStage<ValueResult<V>> getVersion(K key, EntryId id) {
+  public CompletionStage<ValueResult<V>> getVersion(K key, EntryId id) {
     return RequestSender.ask(
         () -> keys.encode(key),
         ValueResult.Failed::new,
         bytes -> client.getVersion(name, bytes, id, options).thenCompose(this::first));
   }
 
-  CompletionStage<ValuesResult<V>> next(Cursor cursor) {
+  public CompletionStage<ValuesResult<V>> next(Cursor cursor) {
     return client.next(cursor).thenCompose(this::values);
   }
 
@@ -206,7 +209,7 @@ record DomainReader<K, V>(
     return Paged.all(() -> valuePage(remaining -> get(key, remaining))).mapConcat(page -> page);
   }
 
-  static <T> PageRequest<T> failing(Failure failure) {
+  public static <T> PageRequest<T> failing(Failure failure) {
     return () -> CompletableFuture.failedFuture(new ReadException(failure));
   }
 
@@ -343,7 +346,7 @@ record DomainReader<K, V>(
     return retry(request, System.nanoTime() + options.timeout().toNanos());
   }
 
-  static <R> CompletionStage<R> retry(
+  public static <R> CompletionStage<R> retry(
       Function<Duration, CompletionStage<R>> request, long deadlineNanos) {
     return request
         .apply(Duration.ofNanos(deadlineNanos - System.nanoTime()))

@@ -12,7 +12,7 @@ import akka.stream.stage.AsyncCallback;
 import akka.stream.stage.GraphStage;
 import akka.stream.stage.GraphStageLogic;
 import akka.stream.stage.TimerGraphStageLogic;
-import dev.ringo.client.FailedResult;
+import dev.ringo.model.FailedResult;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;

@@ -1,5 +1,2 @@
-/**
- * The implementation of the Java API: routing, batching and retries. Not for applications; it may
- * change in any release.
- */
+/** Implements the public API with the requests of {@code dev.ringo.request}. */
 package dev.ringo.client.internal;

@@ -1,7 +1,7 @@
 package dev.ringo.maintenance.compaction;
 
-import dev.ringo.client.ScanCursor;
 import dev.ringo.format.file.CheckedFile;
+import dev.ringo.model.ScanCursor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package dev.ringo.maintenance.compaction;
 
-import dev.ringo.client.Value;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
+import dev.ringo.model.Value;
 import dev.ringo.objects.CompactionRule;
 import dev.ringo.objects.DeadEntries;
 import dev.ringo.objects.ObjectEntry;
-import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.retention.RetentionPolicy;
 import java.util.ArrayList;
 import java.util.BitSet;

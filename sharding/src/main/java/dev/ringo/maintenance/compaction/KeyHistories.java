@@ -1,13 +1,13 @@
 package dev.ringo.maintenance.compaction;
 
-import dev.ringo.client.FailedResult;
-import dev.ringo.client.GetOptions;
-import dev.ringo.client.ReadException;
 import dev.ringo.client.RingoClient;
-import dev.ringo.client.Value;
-import dev.ringo.client.ValuesResult;
-import dev.ringo.client.ValuesResult.Found;
 import dev.ringo.maintenance.erasure.ReplicaActors;
+import dev.ringo.model.FailedResult;
+import dev.ringo.model.GetOptions;
+import dev.ringo.model.ReadException;
+import dev.ringo.model.Value;
+import dev.ringo.model.ValuesResult;
+import dev.ringo.model.ValuesResult.Found;
 import dev.ringo.objects.ObjectEntry;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package dev.ringo.maintenance.erasure;
 
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.file.Erasure;
-import dev.ringo.replica.SealedKeyIndex;
+import dev.ringo.replica.index.SealedKeyIndex;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;

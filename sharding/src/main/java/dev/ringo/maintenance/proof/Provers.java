@@ -1,10 +1,10 @@
 package dev.ringo.maintenance.proof;
 
 import akka.actor.typed.ActorRef;
-import dev.ringo.client.internal.RequestSender;
-import dev.ringo.cluster.ClusterView;
 import dev.ringo.maintenance.proof.ChunkProver.Prove;
 import dev.ringo.maintenance.proof.ChunkProver.Proven;
+import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.request.RequestSender;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;

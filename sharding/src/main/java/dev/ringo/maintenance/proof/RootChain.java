@@ -7,10 +7,10 @@ import akka.actor.typed.ActorSystem;
 import akka.japi.Pair;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
-import dev.ringo.catalog.Catalog;
-import dev.ringo.cluster.ClusterView;
 import dev.ringo.maintenance.proof.ChunkProver.Prove;
 import dev.ringo.maintenance.proof.ChunkProver.Proven;
+import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.proof.ChunkRoot;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads and extends the chain of one domain's roots on behalf of one request. Any member may extend
  * the chain: a root is added only if it is absent, and only after the root to which it is chained.
- * Stages fail with a {@link dev.ringo.client.ReadException} if the table of roots is unavailable.
+ * Stages fail with a {@link dev.ringo.model.ReadException} if the table of roots is unavailable.
  */
 final class RootChain {
 

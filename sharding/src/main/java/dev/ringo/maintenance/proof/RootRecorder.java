@@ -1,11 +1,11 @@
 package dev.ringo.maintenance.proof;
 
 import akka.actor.typed.ActorSystem;
-import dev.ringo.catalog.Catalog;
-import dev.ringo.cluster.ClusterView;
-import dev.ringo.replica.BackgroundTask;
+import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.replica.LocalReplicaInventory;
-import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.store.BackgroundTask;
+import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.ReplicaId;

@@ -5,7 +5,7 @@ import dev.ringo.format.EntryStub;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.Trailer;
 import dev.ringo.journal.EntryFile;
-import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.Batch;
 import dev.ringo.storage.log.Damage;
 import dev.ringo.storage.log.StoredLog;

@@ -3,13 +3,13 @@ package dev.ringo.maintenance.repair;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.typed.Cluster;
-import dev.ringo.catalog.Catalog;
 import dev.ringo.cluster.Membership;
 import dev.ringo.journal.FileJournal;
-import dev.ringo.replica.BackgroundTask;
+import dev.ringo.metadata.Catalog;
 import dev.ringo.replica.LocalReplicaInventory;
-import dev.ringo.replica.ReplicaHost;
 import dev.ringo.replica.TailQuarantine;
+import dev.ringo.replica.host.ReplicaHost;
+import dev.ringo.replica.store.BackgroundTask;
 import java.time.Duration;
 
 /** Starts the detection and repair of damage in a node's replica files. */

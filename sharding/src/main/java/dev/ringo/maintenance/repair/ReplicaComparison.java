@@ -1,11 +1,11 @@
 package dev.ringo.maintenance.repair;
 
-import dev.ringo.cluster.ClusterView;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.ErasedEntry;
-import dev.ringo.replica.PublishedReplica;
-import dev.ringo.replica.ReplicaReader;
-import dev.ringo.replica.StoreHealth;
+import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.replica.read.ReplicaReader;
+import dev.ringo.replica.store.PublishedReplica;
+import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;

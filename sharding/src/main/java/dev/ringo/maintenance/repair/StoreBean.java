@@ -3,7 +3,7 @@ package dev.ringo.maintenance.repair;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import dev.ringo.replica.LocalReplicaInventory;
-import dev.ringo.replica.StoreHealth;
+import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.ring.NodeId;
 import java.lang.management.ManagementFactory;
 import java.util.List;

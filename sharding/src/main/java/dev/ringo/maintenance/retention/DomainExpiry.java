@@ -1,18 +1,18 @@
 package dev.ringo.maintenance.retention;
 
 import akka.actor.typed.ActorSystem;
-import dev.ringo.catalog.Catalog;
-import dev.ringo.catalog.CatalogEntry;
-import dev.ringo.cluster.ClusterClock;
-import dev.ringo.cluster.ClusterView;
-import dev.ringo.cluster.TrustedTime;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.TimeSpan;
+import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.CatalogEntry;
+import dev.ringo.metadata.clock.ClusterClock;
+import dev.ringo.metadata.clock.TrustedTime;
+import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.monitoring.DomainSize;
 import dev.ringo.monitoring.HealthHost;
 import dev.ringo.replica.LocalReplicaInventory;
-import dev.ringo.replica.PublishedReplica;
-import dev.ringo.replica.ReplicaHost;
+import dev.ringo.replica.host.ReplicaHost;
+import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ChunkState;
 import dev.ringo.retention.PolicyChange;

@@ -3,7 +3,7 @@ package dev.ringo.maintenance.retention;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import dev.ringo.extension.OnePerSystem;
-import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.store.PublishedReplica;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongPredicate;

@@ -5,13 +5,13 @@ import static dev.ringo.client.internal.LocalCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.Codec;
-import dev.ringo.client.FetchResult.Present;
-import dev.ringo.client.GetOptions;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Table;
-import dev.ringo.client.TableOptions;
+import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.journal.FileJournal;
-import dev.ringo.replica.NodeDirectory;
+import dev.ringo.model.FetchResult.Present;
+import dev.ringo.model.GetOptions;
+import dev.ringo.model.TableOptions;
 import dev.ringo.ring.NodeId;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -3,6 +3,7 @@ package dev.ringo.client.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import dev.ringo.request.read.LocalReads;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;

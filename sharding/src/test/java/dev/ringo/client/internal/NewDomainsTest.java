@@ -4,9 +4,9 @@ import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.catalog.Catalog;
-import dev.ringo.catalog.CatalogEntry;
-import dev.ringo.client.CreateOptions;
+import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.CatalogEntry;
+import dev.ringo.model.CreateOptions;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.DomainName;
 import java.util.Map;

@@ -2,8 +2,9 @@ package dev.ringo.client.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.client.Scan;
-import dev.ringo.client.ScanCursor;
+import dev.ringo.model.Scan;
+import dev.ringo.model.ScanCursor;
+import dev.ringo.request.scan.Scans;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.RetentionPolicy;
 import java.util.List;

@@ -5,9 +5,9 @@ import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.client.CreateOptions;
-import dev.ringo.client.PutOptions;
-import dev.ringo.client.PutResult.Stored;
+import dev.ringo.model.CreateOptions;
+import dev.ringo.model.PutOptions;
+import dev.ringo.model.PutResult.Stored;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;

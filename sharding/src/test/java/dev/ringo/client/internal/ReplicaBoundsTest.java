@@ -12,6 +12,8 @@ import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.request.scan.DomainEnds;
+import dev.ringo.request.scan.TimeSeek;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;

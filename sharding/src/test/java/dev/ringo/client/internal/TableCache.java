@@ -2,11 +2,11 @@ package dev.ringo.client.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.client.TableChange;
-import dev.ringo.client.TableChange.Deleted;
-import dev.ringo.client.TableChange.Put;
-import dev.ringo.client.TableChange.Reset;
-import dev.ringo.client.TableCursor;
+import dev.ringo.model.TableChange;
+import dev.ringo.model.TableChange.Deleted;
+import dev.ringo.model.TableChange.Put;
+import dev.ringo.model.TableChange.Reset;
+import dev.ringo.model.TableCursor;
 import java.util.HashMap;
 import java.util.Map;
 

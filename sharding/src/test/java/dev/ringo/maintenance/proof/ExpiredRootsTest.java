@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.typed.ActorSystem;
-import dev.ringo.catalog.Catalog;
-import dev.ringo.client.CreateOptions;
-import dev.ringo.client.PutOptions;
-import dev.ringo.client.PutResult.Stored;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.internal.LocalCluster;
+import dev.ringo.metadata.Catalog;
+import dev.ringo.model.CreateOptions;
+import dev.ringo.model.PutOptions;
+import dev.ringo.model.PutResult.Stored;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.DomainName;
 import java.util.List;

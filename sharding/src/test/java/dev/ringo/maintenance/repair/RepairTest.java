@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
-import dev.ringo.replica.PublishedReplica;
+import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;

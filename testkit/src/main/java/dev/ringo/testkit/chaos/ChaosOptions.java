@@ -1,6 +1,6 @@
 package dev.ringo.testkit.chaos;
 
-import dev.ringo.client.GetOptions;
+import dev.ringo.model.GetOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;

@@ -1,14 +1,14 @@
 package dev.ringo.testkit.chaos;
 
-import dev.ringo.client.FetchResult.Absent;
-import dev.ringo.client.FetchResult.Present;
-import dev.ringo.client.UpdateResult;
-import dev.ringo.client.UpdateResult.UnknownUpdate;
-import dev.ringo.client.UpdateResult.Updated;
-import dev.ringo.client.WriteResult;
-import dev.ringo.client.WriteResult.Conflict;
-import dev.ringo.client.WriteResult.UnknownWrite;
-import dev.ringo.client.WriteResult.Written;
+import dev.ringo.model.FetchResult.Absent;
+import dev.ringo.model.FetchResult.Present;
+import dev.ringo.model.UpdateResult;
+import dev.ringo.model.UpdateResult.UnknownUpdate;
+import dev.ringo.model.UpdateResult.Updated;
+import dev.ringo.model.WriteResult;
+import dev.ringo.model.WriteResult.Conflict;
+import dev.ringo.model.WriteResult.UnknownWrite;
+import dev.ringo.model.WriteResult.Written;
 import dev.ringo.testkit.harness.RecordingTable;
 import java.util.concurrent.ThreadLocalRandom;
 

@@ -3,11 +3,11 @@ package dev.ringo.testkit.chaos;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import dev.ringo.client.Codec;
-import dev.ringo.client.CreateTableResult;
-import dev.ringo.client.CreateTableResult.TableNotCreated;
-import dev.ringo.client.GetOptions.Read;
 import dev.ringo.client.RingoClient;
-import dev.ringo.client.TableOptions;
+import dev.ringo.model.CreateTableResult;
+import dev.ringo.model.CreateTableResult.TableNotCreated;
+import dev.ringo.model.GetOptions.Read;
+import dev.ringo.model.TableOptions;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.ring.DomainName;
 import dev.ringo.testkit.chaos.TableUser.Outcome;

@@ -1,7 +1,7 @@
 package dev.ringo.testkit.harness;
 
+import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.node.Main;
-import dev.ringo.replica.NodeDirectory;
 import dev.ringo.ring.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.ringo.client.Codec;
 import dev.ringo.client.Domain;
-import dev.ringo.client.ValuesResult.Found;
+import dev.ringo.model.ValuesResult.Found;
 import dev.ringo.testkit.RingoCluster;
 import java.util.List;
 import java.util.Optional;

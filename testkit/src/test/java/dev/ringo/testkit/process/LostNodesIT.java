@@ -3,7 +3,7 @@ package dev.ringo.testkit.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.RingoClient;
-import dev.ringo.cluster.MissingNode;
+import dev.ringo.metadata.view.MissingNode;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.node.Main;
 import dev.ringo.node.cli.ExitCode;

@@ -2,8 +2,8 @@ package dev.ringo.testkit.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.format.EntryId;
-import dev.ringo.replica.NodeDirectory;
 import dev.ringo.ring.NodeId;
 import dev.ringo.testkit.harness.Programs;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package dev.ringo.testkit.ycsb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.cluster.typed.Cluster;
-import dev.ringo.client.SizeResult.Size;
+import dev.ringo.model.SizeResult.Size;
 import dev.ringo.node.Main;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.testkit.RingoCluster;

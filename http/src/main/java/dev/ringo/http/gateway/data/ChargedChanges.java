@@ -1,10 +1,10 @@
 package dev.ringo.http.gateway.data;
 
 import akka.util.ByteString;
-import dev.ringo.client.ReadException;
 import dev.ringo.http.exchange.ByteBudget;
 import dev.ringo.http.exchange.Charge;
 import dev.ringo.http.exchange.FlowStage;
+import dev.ringo.model.ReadException;
 import java.time.Duration;
 
 /**

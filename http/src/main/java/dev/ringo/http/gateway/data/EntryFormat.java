@@ -1,14 +1,14 @@
 package dev.ringo.http.gateway.data;
 
 import akka.util.ByteString;
-import dev.ringo.client.ScanResult.Entry;
-import dev.ringo.client.Value;
-import dev.ringo.client.Version;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.gateway.data.ValueWriter.Item;
+import dev.ringo.model.ScanResult.Entry;
+import dev.ringo.model.Value;
+import dev.ringo.model.Version;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;

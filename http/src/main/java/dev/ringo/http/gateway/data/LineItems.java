@@ -1,10 +1,10 @@
 package dev.ringo.http.gateway.data;
 
 import akka.util.ByteString;
-import dev.ringo.client.PutOptions;
 import dev.ringo.format.Frame;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.gateway.data.BatchItem.Valid;
+import dev.ringo.model.PutOptions;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;

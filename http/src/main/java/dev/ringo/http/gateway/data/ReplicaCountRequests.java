@@ -1,8 +1,6 @@
 package dev.ringo.http.gateway.data;
 
 import akka.http.javadsl.model.HttpResponse;
-import dev.ringo.client.Failure;
-import dev.ringo.client.ReplicaCountResult;
 import dev.ringo.client.RingoClient;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.ErrorCode;
@@ -10,6 +8,8 @@ import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.Operation;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.Timeouts;
+import dev.ringo.model.Failure;
+import dev.ringo.model.ReplicaCountResult;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.List;

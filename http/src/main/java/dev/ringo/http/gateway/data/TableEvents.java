@@ -1,14 +1,14 @@
 package dev.ringo.http.gateway.data;
 
 import akka.util.ByteString;
-import dev.ringo.client.Failure;
-import dev.ringo.client.TableChange;
-import dev.ringo.client.TableChange.Deleted;
-import dev.ringo.client.TableChange.Put;
-import dev.ringo.client.TableChange.Reset;
-import dev.ringo.client.TableItem;
 import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.Replies;
+import dev.ringo.model.Failure;
+import dev.ringo.model.TableChange;
+import dev.ringo.model.TableChange.Deleted;
+import dev.ringo.model.TableChange.Put;
+import dev.ringo.model.TableChange.Reset;
+import dev.ringo.model.TableItem;
 import java.util.Map;
 import java.util.Optional;
 

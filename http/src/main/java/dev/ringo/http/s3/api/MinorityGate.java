@@ -3,8 +3,6 @@ package dev.ringo.http.s3.api;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import akka.http.javadsl.model.HttpResponse;
-import dev.ringo.client.Failure;
-import dev.ringo.client.GetOptions;
 import dev.ringo.client.RingoClient;
 import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.Replies;
@@ -13,6 +11,8 @@ import dev.ringo.http.s3.exchange.S3Exception;
 import dev.ringo.http.s3.exchange.S3Handler;
 import dev.ringo.http.s3.exchange.S3Operation;
 import dev.ringo.http.s3.exchange.S3Request;
+import dev.ringo.model.Failure;
+import dev.ringo.model.GetOptions;
 import dev.ringo.retention.BucketRules;
 import dev.ringo.ring.DomainName;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package dev.ringo.http.s3.api;
 
-import dev.ringo.client.ReadException;
 import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Exception;
 import dev.ringo.http.s3.xml.MalformedXmlException;
+import dev.ringo.model.ReadException;
 import dev.ringo.objects.ObjectException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -2,13 +2,13 @@ package dev.ringo.http.s3.api;
 
 import dev.ringo.bucket.MultipartUploads;
 import dev.ringo.bucket.ObjectStore;
-import dev.ringo.client.internal.Content;
 import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.s3.exchange.ContentStream;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Upload;
 import dev.ringo.objects.UploadedPart;
 import dev.ringo.objects.WriteOptions;
+import dev.ringo.request.object.Content;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;

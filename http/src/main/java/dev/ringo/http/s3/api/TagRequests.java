@@ -4,10 +4,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.http.javadsl.model.HttpResponse;
 import dev.ringo.bucket.ObjectStore;
-import dev.ringo.client.internal.StoredObject;
 import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Request;
 import dev.ringo.objects.Bucket;
+import dev.ringo.request.object.StoredObject;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 

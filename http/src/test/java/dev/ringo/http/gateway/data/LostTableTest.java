@@ -2,11 +2,11 @@ package dev.ringo.http.gateway.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.client.Failure;
-import dev.ringo.client.Failure.Reason;
-import dev.ringo.client.SizeResult;
-import dev.ringo.client.SizeResult.NotCounted;
-import dev.ringo.cluster.MissingNode;
+import dev.ringo.metadata.view.MissingNode;
+import dev.ringo.model.Failure;
+import dev.ringo.model.Failure.Reason;
+import dev.ringo.model.SizeResult;
+import dev.ringo.model.SizeResult.NotCounted;
 import dev.ringo.monitoring.ChunkAvailability;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.IndexProgress;
@@ -14,7 +14,7 @@ import dev.ringo.monitoring.MetadataHealth;
 import dev.ringo.monitoring.NodeHealth;
 import dev.ringo.monitoring.Outage;
 import dev.ringo.monitoring.RebuildProgress;
-import dev.ringo.replica.StoreHealth.Report;
+import dev.ringo.replica.store.StoreHealth.Report;
 import dev.ringo.ring.NodeName;
 import java.time.Instant;
 import java.util.List;

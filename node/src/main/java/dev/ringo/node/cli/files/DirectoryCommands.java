@@ -1,15 +1,15 @@
 package dev.ringo.node.cli.files;
 
-import dev.ringo.cluster.MetadataDirectory;
+import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.format.file.EntryReader;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.JournalLock;
+import dev.ringo.metadata.host.MetadataDirectory;
 import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.JsonOption;
 import dev.ringo.node.cli.TextTable;
 import dev.ringo.node.server.TlsBootstrap;
-import dev.ringo.replica.NodeDirectory;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.NodeId;
 import dev.ringo.storage.log.DerivedFiles;

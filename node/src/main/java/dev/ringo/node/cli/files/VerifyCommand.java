@@ -1,5 +1,6 @@
 package dev.ringo.node.cli.files;
 
+import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.format.file.EntryReader;
 import dev.ringo.format.file.EventReader;
@@ -13,7 +14,6 @@ import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.JsonOption;
 import dev.ringo.node.cli.Progress;
-import dev.ringo.replica.NodeDirectory;
 import dev.ringo.storage.log.DerivedFiles;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package dev.ringo.node.cli.remote;
 
-import dev.ringo.cluster.MetadataLog;
 import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.cli.Json;

@@ -1,5 +1,6 @@
 package dev.ringo.node.server.local;
 
+import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.server.AddressOptions;
 import dev.ringo.node.server.Endpoint;
@@ -7,7 +8,6 @@ import dev.ringo.node.server.LastAddress;
 import dev.ringo.node.server.NodeAddress;
 import dev.ringo.node.server.NodeConfig;
 import dev.ringo.node.server.Ports;
-import dev.ringo.replica.NodeDirectory;
 import dev.ringo.ring.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;

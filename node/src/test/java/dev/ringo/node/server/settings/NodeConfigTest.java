@@ -77,7 +77,7 @@ final class NodeConfigTest {
     assertThat(config.getDuration("akka.cluster.gossip-interval")).isEqualTo(Duration.ofSeconds(3));
     assertThat(config.getDuration("ringo.node.join-timeout")).isEqualTo(Duration.ofSeconds(7));
     assertThat(config.getString("akka.cluster.downing-provider-class"))
-        .isEqualTo("dev.ringo.cluster.VotedDowning");
+        .isEqualTo("dev.ringo.metadata.host.VotedDowning");
     assertThat(config.getString("akka.actor.provider")).isEqualTo("cluster");
   }
 

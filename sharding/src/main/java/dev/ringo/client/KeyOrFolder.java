@@ -1,8 +1,0 @@
-package dev.ringo.client;
-
-/**
- * An item of {@link Domain#list}.
- *
- * @param name a whole key, or the common prefix of a folder's keys, which ends with the delimiter
- */
-public record KeyOrFolder<K>(K name, boolean isFolder) {}

@@ -1,4 +1,0 @@
-package dev.ringo.client;
-
-/** A key of a table with its version and value. Bytes must not be modified. */
-public record TableItem<K, V>(K key, long version, V value) {}

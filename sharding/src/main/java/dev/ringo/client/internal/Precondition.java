@@ -1,8 +1,0 @@
-package dev.ringo.client.internal;
-
-import java.util.concurrent.CompletionStage;
-
-/** A condition on the entries of the key that is being put. It is checked before each attempt. */
-interface Precondition {
-  CompletionStage<Boolean> isMet();
-}

@@ -1,0 +1,83 @@
+package dev.ringo.metadata;
+
+import dev.ringo.metadata.image.ChunkRecord;
+import dev.ringo.metadata.image.ChunksImage;
+import dev.ringo.metadata.image.ClusterImage;
+import dev.ringo.metadata.image.ClusterRecord;
+import dev.ringo.metadata.image.MetadataDelta;
+import dev.ringo.metadata.image.MetadataRecord;
+import dev.ringo.replication.ChunkState;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.ring.ChunkId;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+
+/** The replicas of all chunks in this member's metadata image. Thread-safe. */
+public final class ChunkStates {
+  private final List<Consumer<ChunkId>> listeners = new CopyOnWriteArrayList<>();
+  private volatile ChunksImage image = ChunksImage.EMPTY;
+
+  ChunkStates() {}
+
+  void apply(MetadataDelta delta) {
+    image = delta.after().chunks();
+    if (delta.records().isEmpty()
+        || delta.records().get().stream()
+            .anyMatch(it -> mayChangeAny(it, delta.after().cluster()))) {
+      ChunksImage before = delta.before().chunks();
+      image
+          .byId()
+          .forEach(
+              (chunk, state) -> {
+                if (!state.equals(before.byId().get(chunk))) {
+                  notifyListeners(chunk);
+                }
+              });
+    } else {
+      delta.records().get().stream()
+          .filter(ChunkRecord.class::isInstance)
+          .map(record -> ((ChunkRecord) record).chunk())
+          .forEach(this::notifyListeners);
+    }
+  }
+
+  private static boolean mayChangeAny(MetadataRecord record, ClusterImage cluster) {
+    return record instanceof ClusterRecord.ForgetStores
+        || (record instanceof ClusterRecord.RegisterStore added
+            && cluster.find(added.store()).stream()
+                .allMatch(it -> it.history().rolledBackAt() > added.basedOn()));
+  }
+
+  private void notifyListeners(ChunkId chunk) {
+    listeners.forEach(listener -> listener.accept(chunk));
+  }
+
+  /**
+   * Returns empty if the chunk was never created, has expired or was deleted, or if a recovery has
+   * lost it with all its replicas.
+   */
+  public Optional<ChunkState> find(ChunkId chunk) {
+    return image.find(chunk);
+  }
+
+  /** Returns a chunk's replicas, those in sync first; none if it has no state. */
+  public List<ReplicaId> replicasOf(ChunkId chunk) {
+    return find(chunk).map(ChunkState::replicas).orElse(List.of());
+  }
+
+  /** Returns an immutable snapshot, sorted by id. */
+  public NavigableMap<ChunkId, ChunkState> all() {
+    return image.byId();
+  }
+
+  /**
+   * Calls a listener after a state was added or changed, but not after its removal. The listener
+   * must not block.
+   */
+  public void subscribe(Consumer<ChunkId> listener) {
+    listeners.add(listener);
+  }
+}

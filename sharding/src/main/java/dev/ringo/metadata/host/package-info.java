@@ -1,0 +1,2 @@
+/** Runs the metadata log in an actor system, and applies its membership decisions. */
+package dev.ringo.metadata.host;

@@ -1,0 +1,129 @@
+package dev.ringo.metadata.view;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.ringo.format.file.DirectoryFormat;
+import dev.ringo.format.file.Disk;
+import dev.ringo.metadata.image.DiskFailure;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Tests a disk on a thread of its own, since the test may hang. Not thread-safe. */
+public final class DiskProbe {
+
+  private static final ExecutorService THREADS =
+      Executors.newCachedThreadPool(
+          task -> {
+            Thread thread = new Thread(task, "ringo-disk-probe");
+            thread.setDaemon(true);
+            return thread;
+          });
+
+  /** Errors that mean a lack of resources. Java gives only their messages. */
+  private static final Pattern EXHAUSTED =
+      Pattern.compile(
+          "No space left|[Qq]uota exceeded|File too large|Too many open files|allocate memory");
+
+  private static final int BLOCK_BYTES = 4096;
+  private static final long WAIT_MILLIS = 250;
+
+  /** Blocking operations that fail if a disk is broken. */
+  public interface Test {
+    void run() throws IOException;
+  }
+
+  /** A failed test, with the error for the log. */
+  public record Fault(DiskFailure kind, String detail) {
+    @Override
+    public String toString() {
+      return kind.description() + " (" + detail + ")";
+    }
+  }
+
+  private final Test test;
+  private Future<Optional<Fault>> running = completedFuture(Optional.empty());
+
+  public DiskProbe(Test test) {
+    this.test = test;
+  }
+
+  /** Runs the test, or waits for the last one if that still hangs. */
+  public Optional<Fault> run(Duration timeout) {
+    if (running.isDone()) {
+      running = THREADS.submit(this::runTest);
+    }
+    // Counts waits instead of measuring time, so that a pause of the process is not a stall.
+    for (long waited = 0; waited < timeout.toMillis(); ) {
+      try {
+        return running.get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
+      } catch (TimeoutException e) {
+        waited += WAIT_MILLIS;
+      } catch (ExecutionException | InterruptedException e) {
+        throw new IllegalStateException("the disk could not be tested", e);
+      }
+    }
+    return Optional.of(new Fault(DiskFailure.STALLED, "for " + timeout.toSeconds() + " s"));
+  }
+
+  private Optional<Fault> runTest() {
+    try {
+      test.run();
+      return Optional.empty();
+    } catch (NoSuchFileException e) {
+      return Optional.of(new Fault(DiskFailure.MISSING, e.getMessage()));
+    } catch (IOException | UncheckedIOException e) {
+      String error = e.toString();
+      DiskFailure kind =
+          error.contains("Read-only file system") ? DiskFailure.READ_ONLY : DiskFailure.IO_ERROR;
+      return EXHAUSTED.matcher(error).find()
+          ? Optional.empty()
+          : Optional.of(new Fault(kind, error));
+    }
+  }
+
+  /** Overwrites, syncs and reads one block in a directory that a node has used. */
+  public static void testWrite(Path directory) throws IOException {
+    if (Stream.of("lock", DirectoryFormat.FILE)
+        .map(directory::resolve)
+        .allMatch(Files::notExists)) {
+      throw new NoSuchFileException(directory + " does not have the node's files");
+    }
+    try {
+      overwrite(directory.resolve("probe"));
+    } catch (IOException e) {
+      // One damaged file is not a broken disk.
+      overwrite(directory.resolve("probe-2"));
+    }
+  }
+
+  private static void overwrite(Path path) throws IOException {
+    try (FileChannel file =
+        FileChannel.open(
+            path,
+            StandardOpenOption.CREATE,
+            StandardOpenOption.READ,
+            StandardOpenOption.WRITE,
+            LinkOption.NOFOLLOW_LINKS)) {
+      Disk.writeAll(file, 0, ByteBuffer.allocate(BLOCK_BYTES));
+      file.force(false);
+      Disk.read(file, 0, BLOCK_BYTES);
+    }
+  }
+}

@@ -1,0 +1,11 @@
+package dev.ringo.model;
+
+import dev.ringo.replica.read.KeyPage;
+
+/** The outcome of a search for keys. */
+public sealed interface KeysResult {
+
+  record Keys(KeyPage page) implements KeysResult {}
+
+  record SearchFailed(Failure failure) implements KeysResult, FailedResult {}
+}

@@ -1,0 +1,512 @@
+package dev.ringo.replica.blob;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.Props;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.Routers;
+import dev.ringo.format.BlobRef;
+import dev.ringo.format.CodecTag;
+import dev.ringo.format.EntryId;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.NodeId;
+import dev.ringo.rpc.DataMessage;
+import dev.ringo.rpc.DataTransport;
+import dev.ringo.storage.blob.BlobFiles;
+import dev.ringo.storage.blob.OrphanBlobCleaner;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The actor that serves a node's blobs, block by block, and pulls blobs for its replicas from other
+ * nodes. Readers request each block, which provides backpressure.
+ */
+public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
+
+  /** The name of the actor, the same on every node. */
+  public static final String NAME = "ringo-values";
+
+  public sealed interface Command
+      permits ReadBlock,
+          PushBlock,
+          DiscardUpload,
+          Abandon,
+          ExpireUploads,
+          Pull,
+          PullFinished,
+          Check,
+          CheckFinished,
+          Repaired,
+          Tick,
+          CleanupFinished {}
+
+  /**
+   * Asks for some bytes of a blob, a block at most.
+   *
+   * @param alsoIn other chunks of the domain whose replicas may have the blob
+   */
+  public record ReadBlock(
+      ChunkId chunk,
+      List<ChunkId> alsoIn,
+      String name,
+      long from,
+      int length,
+      long request,
+      ActorRef<BlockRead> replyTo)
+      implements Command, DataMessage {}
+
+  /**
+   * The bytes, not checked; none if the node does not have them. If {@code partial}, they are from
+   * an incomplete file, where wrong bytes do not indicate damage.
+   */
+  public record BlockRead(long request, byte[] bytes, boolean partial) implements DataMessage {}
+
+  /** A block of an upload in progress, which the node stages for the {@link Pull} that follows. */
+  public record PushBlock(EntryId upload, int block, ActorRef<BlockPushed> replyTo, byte[] bytes)
+      implements Command, DataMessage {}
+
+  /** Says that a block was written or dropped. Only for flow control: it promises nothing. */
+  public record BlockPushed(int block) implements DataMessage {}
+
+  /** Deletes the staged blocks of an upload, unless a pull has adopted them. */
+  public record DiscardUpload(EntryId upload) implements Command, DataMessage {}
+
+  /** Deletes a blob whose put was not stored, unless the node has seen an entry for it. */
+  public record Abandon(String name) implements Command, DataMessage {}
+
+  public enum ExpireUploads implements Command {
+    INSTANCE
+  }
+
+  /**
+   * Asks the node to get a blob for its replica of a chunk. The reply is sent when the pull
+   * succeeds or fails.
+   *
+   * @param alsoIn other chunks of the domain, {@link #MAX_CHUNKS} at most, whose replicas may have
+   *     the blob
+   * @param from nodes that may have it, to be asked before all others
+   * @param forPut whether a client's put waits for it
+   */
+  public record Pull(
+      ChunkId chunk,
+      List<ChunkId> alsoIn,
+      BlobRef value,
+      List<NodeId> from,
+      boolean forPut,
+      ActorRef<Pulled> replyTo)
+      implements Command, DataMessage {}
+
+  /** Asks the node to check a blob of its own replica, and to repair it from other nodes. */
+  public record Check(ChunkId chunk, BlobRef value, ActorRef<Checked> replyTo)
+      implements Command, DataMessage {}
+
+  public enum State {
+    /** The blob has no damage, or is erased. */
+    @CodecTag(0)
+    INTACT,
+    @CodecTag(1)
+    REPAIRED,
+    /** The blob is damaged or missing, and could not be pulled from another node. */
+    @CodecTag(2)
+    DAMAGED,
+    /** The blob was not checked, as too many checks are in flight. */
+    @CodecTag(3)
+    BUSY
+  }
+
+  public record Checked(ChunkId chunk, String name, State state) implements DataMessage {}
+
+  /** The result of a check; empty if the blob cannot be read. */
+  private record CheckFinished(Check check, Optional<Boolean> isIntact) implements Command {}
+
+  private record Repaired(Pulled pulled) implements Command {}
+
+  public enum Outcome {
+    /** The node has the blob, complete, checked and on the disk. */
+    @CodecTag(0)
+    COMPLETE,
+    /** No other node could supply the blob. */
+    @CodecTag(1)
+    NOT_FOUND,
+    /** This node could not write the blob. */
+    @CodecTag(2)
+    NO_SPACE
+  }
+
+  public record Pulled(NodeId node, ChunkId chunk, String name, Outcome outcome)
+      implements DataMessage {}
+
+  record PullFinished(ChunkId chunk, String name, Outcome outcome) implements Command {}
+
+  private enum Tick implements Command {
+    INSTANCE
+  }
+
+  private enum CleanupFinished implements Command {
+    INSTANCE
+  }
+
+  private static final Logger LOG = LoggerFactory.getLogger(BlobHost.class);
+  public static final DispatcherSelector DISK =
+      DispatcherSelector.fromConfig("ringo.value.dispatcher");
+
+  /** Maximum number of other chunks that a {@link Pull} names. */
+  public static final int MAX_CHUNKS = 8;
+
+  /** Runs each pull on its own thread, as it waits for other nodes, which may wait for this one. */
+  public static final Executor PULLING =
+      Executors.newCachedThreadPool(new DefaultThreadFactory("ringo-pull", true));
+
+  private static final int READERS = 4;
+  private static final int MAX_REQUESTERS = 100;
+  private static final int MAX_CHECKS = 100;
+  private static final int MAX_RECENT_PUTS = 1_000;
+
+  /** A staged upload is deleted after one to two such intervals without a block. */
+  private static final Duration UPLOAD_EXPIRY_INTERVAL = Duration.ofSeconds(15);
+
+  /** A blob that is being checked, with the actors that asked for the check. */
+  private record Checking(Check check, Set<ActorRef<Checked>> requesters) {}
+
+  private final DataTransport transport;
+  private final NodeId self;
+  private final BlobFiles files;
+  private final BlobNodes nodes;
+  private final OrphanBlobCleaner cleaner;
+  private final ActorRef<ReadBlock> readers;
+  private final ActorRef<Check> checker;
+  private final PullQueue pulls;
+
+  private final Map<PullQueue.Key, Checking> checking = new HashMap<>();
+
+  private final ActorRef<Pulled> onRepaired;
+  private final Executor disk;
+
+  /** The chunks for which the latest puts' blobs were pulled, by name, oldest first. */
+  private final Map<String, ChunkId> recentPuts = new LinkedHashMap<>();
+
+  private boolean isExpiryScheduled;
+
+  private BlobHost(
+      ActorContext<Command> context,
+      NodeId self,
+      BlobFiles files,
+      BlobNodes nodes,
+      int pullParallelism,
+      OrphanBlobCleaner cleaner) {
+    super(context);
+    this.transport = DataTransport.get(context.getSystem());
+    this.self = self;
+    this.files = files;
+    this.nodes = nodes;
+    this.pulls = new PullQueue(pullParallelism);
+    this.cleaner = cleaner;
+    disk = context.getSystem().dispatchers().lookup(DISK);
+    readers =
+        context.spawn(
+            Routers.pool(
+                    READERS,
+                    Behaviors.<ReadBlock>supervise(Behaviors.receiveMessage(this::read))
+                        .onFailure(SupervisorStrategy.resume()))
+                .withRouteeProps(DISK),
+            "readers");
+    onRepaired = context.messageAdapter(Pulled.class, Repaired::new);
+    ActorRef<Command> host = context.getSelf();
+    checker =
+        context.spawn(
+            Behaviors.<Check>supervise(
+                    Behaviors.receiveMessage(check -> BlobHost.check(files, check, host)))
+                .onFailure(SupervisorStrategy.resume()),
+            "checker",
+            DISK);
+    context.getSelf().tell(Tick.INSTANCE);
+  }
+
+  /** Creates the host of a node's blobs, which has to be started with {@link #props}. */
+  public static Behavior<Command> create(
+      NodeId self,
+      BlobFiles files,
+      BlobNodes nodes,
+      int pullParallelism,
+      OrphanBlobCleaner cleaner) {
+    Behavior<Command> behavior =
+        Behaviors.setup(
+            context -> new BlobHost(context, self, files, nodes, pullParallelism, cleaner));
+    return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume());
+  }
+
+  public static Props props() {
+    return DISK;
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(ReadBlock.class, this::onReadBlock)
+        .onMessage(PushBlock.class, this::onPushBlock)
+        .onMessage(DiscardUpload.class, this::onDiscardUpload)
+        .onMessage(Abandon.class, this::onAbandon)
+        .onMessageEquals(ExpireUploads.INSTANCE, this::onExpireUploads)
+        .onMessage(Pull.class, this::onPull)
+        .onMessage(PullFinished.class, this::onPullFinished)
+        .onMessage(Check.class, this::onCheck)
+        .onMessage(CheckFinished.class, this::onCheckFinished)
+        .onMessage(Repaired.class, this::onRepaired)
+        .onMessageEquals(Tick.INSTANCE, this::onTick)
+        .onMessageEquals(CleanupFinished.INSTANCE, this::onCleanupFinished)
+        .build();
+  }
+
+  private Behavior<Command> onReadBlock(ReadBlock request) {
+    readers.tell(request);
+    return this;
+  }
+
+  private Behavior<ReadBlock> read(ReadBlock request) {
+    BlockRead reply = new BlockRead(request.request(), new byte[0], false);
+    try {
+      BlobFiles.Block block =
+          files.readBlock(
+              request.chunk(), request.alsoIn(), request.name(), request.from(), request.length());
+      reply = new BlockRead(request.request(), block.bytes(), block.partial());
+    } catch (IOException | IllegalArgumentException e) {
+      LOG.warn("{} of {} cannot be read: {}", request.name(), request.chunk(), e.toString());
+    }
+    transport.tellBulk(request.replyTo(), reply);
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onPushBlock(PushBlock push) {
+    files
+        .staged()
+        .write(push.upload(), push.block(), push.bytes(), disk)
+        .thenRun(() -> transport.tell(push.replyTo(), new BlockPushed(push.block())));
+    scheduleExpiry();
+    return this;
+  }
+
+  private Behavior<Command> onDiscardUpload(DiscardUpload discard) {
+    files.staged().discard(discard.upload(), disk);
+    return this;
+  }
+
+  private Behavior<Command> onAbandon(Abandon abandon) {
+    ChunkId chunk = recentPuts.remove(abandon.name());
+    if (chunk != null) {
+      pulls
+          .find(chunk, abandon.name())
+          .ifPresentOrElse(
+              pending -> pending.isAbandoned = true, () -> deleteUnclaimed(chunk, abandon.name()));
+    }
+    return this;
+  }
+
+  private void deleteUnclaimed(ChunkId chunk, String name) {
+    try {
+      files.deleteUnclaimed(chunk, name);
+    } catch (IOException e) {
+      LOG.warn("could not delete {} of {}: {}", name, chunk, e.toString());
+    }
+  }
+
+  private Behavior<Command> onExpireUploads() {
+    isExpiryScheduled = false;
+    files.staged().discardIdle(disk);
+    scheduleExpiry();
+    return this;
+  }
+
+  private void scheduleExpiry() {
+    if (!isExpiryScheduled && !files.staged().isEmpty()) {
+      isExpiryScheduled = true;
+      getContext()
+          .scheduleOnce(UPLOAD_EXPIRY_INTERVAL, getContext().getSelf(), ExpireUploads.INSTANCE);
+    }
+  }
+
+  private Behavior<Command> onPull(Pull pull) {
+    Optional<PullQueue.PendingPull> existing = pulls.find(pull.chunk(), pull.value().name());
+    // Any pull for an entry claims the blob, also if it joins that of the put.
+    boolean isHeld = (existing.isEmpty() || !pull.forPut()) && holds(pull);
+    if (existing.isEmpty() && isHeld) {
+      pull.replyTo().tell(pulled(pull, Outcome.COMPLETE));
+      return this;
+    } else if (!pulls.add(withRecentChunk(pull))) {
+      pull.replyTo().tell(pulled(pull, Outcome.NOT_FOUND));
+    } else if (existing.isEmpty() && pull.forPut()) {
+      remember(pull);
+    }
+    existing.map(value -> value.running).ifPresent(running -> running.startWith(pull.from()));
+    startPulls();
+    return this;
+  }
+
+  private Pulled pulled(Pull pull, Outcome outcome) {
+    return new Pulled(self, pull.chunk(), pull.value().name(), outcome);
+  }
+
+  private boolean holds(Pull pull) {
+    try {
+      return files.holds(pull.chunk(), pull.value());
+    } catch (UncheckedIOException e) {
+      LOG.warn("could not check whether {} exists: {}", pull.value().name(), e.toString());
+      return false;
+    }
+  }
+
+  private void startPulls() {
+    pulls
+        .next()
+        .ifPresent(
+            next -> {
+              Pull pull = next.pull;
+              next.running = new BlobPull(getContext().getSystem(), files, nodes, pull);
+              getContext()
+                  .pipeToSelf(
+                      CompletableFuture.supplyAsync(next.running::run, PULLING),
+                      (outcome, failure) ->
+                          new PullFinished(pull.chunk(), pull.value().name(), outcome));
+              startPulls();
+            });
+  }
+
+  /** Lets a pull link a blob whose chunk was sealed between the blob and its entry. */
+  private Pull withRecentChunk(Pull pull) {
+    ChunkId recent = recentPuts.get(pull.value().name());
+    return recent == null || recent.equals(pull.chunk()) || !pull.alsoIn().isEmpty()
+        ? pull
+        : new Pull(
+            pull.chunk(),
+            List.of(recent),
+            pull.value(),
+            pull.from(),
+            pull.forPut(),
+            pull.replyTo());
+  }
+
+  private void remember(Pull put) {
+    files.markUnclaimed(put.chunk(), put.value().name());
+    recentPuts.put(put.value().name(), put.chunk());
+    if (recentPuts.size() > MAX_RECENT_PUTS) {
+      recentPuts.remove(recentPuts.keySet().iterator().next());
+    }
+  }
+
+  private Behavior<Command> onPullFinished(PullFinished finished) {
+    Optional<PullQueue.PendingPull> done = pulls.complete(finished.chunk(), finished.name());
+    if (done.isPresent()) {
+      if (done.get().isAbandoned) {
+        deleteUnclaimed(finished.chunk(), finished.name());
+      }
+      Pulled reply = pulled(done.get().pull, finished.outcome());
+      done.get().requesters.forEach(requester -> transport.tell(requester, reply));
+      startPulls();
+    }
+    return this;
+  }
+
+  /** Checks each blob only once at a time, and limits the number of checks in flight. */
+  private Behavior<Command> onCheck(Check check) {
+    PullQueue.Key key = new PullQueue.Key(check.chunk(), check.value().name());
+    Checking existing = checking.get(key);
+    if (existing != null && existing.requesters().size() < MAX_REQUESTERS) {
+      existing.requesters().add(check.replyTo());
+    } else if (existing == null && checking.size() < MAX_CHECKS) {
+      checking.put(key, new Checking(check, new LinkedHashSet<>(Set.of(check.replyTo()))));
+      checker.tell(check);
+    } else {
+      check.replyTo().tell(new Checked(check.chunk(), check.value().name(), State.BUSY));
+    }
+    return this;
+  }
+
+  private static Behavior<Check> check(BlobFiles files, Check check, ActorRef<Command> host) {
+    Optional<Boolean> isIntact = Optional.empty();
+    try {
+      isIntact = Optional.of(files.isIntact(check.chunk(), check.value()));
+    } catch (IOException | RuntimeException e) {
+      LOG.warn("{} of {} cannot be read: {}", check.value(), check.chunk(), e.toString());
+    }
+    host.tell(new CheckFinished(check, isIntact));
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onCheckFinished(CheckFinished finished) {
+    Check check = finished.check();
+    if (finished.isIntact().orElse(false) || files.isErased(check.chunk(), check.value().name())) {
+      completeCheck(check, State.INTACT);
+      return this;
+    } else if (finished.isIntact().isEmpty()) {
+      completeCheck(check, State.DAMAGED);
+      return this;
+    }
+    try {
+      if (pulls.find(check.chunk(), check.value().name()).isEmpty()) {
+        LOG.error("{} of {} is damaged or missing", check.value(), check.chunk());
+        files.markPartial(check.chunk(), check.value());
+      }
+    } catch (IOException e) {
+      LOG.warn("{} of {} cannot be repaired: {}", check.value(), check.chunk(), e.toString());
+      completeCheck(check, State.DAMAGED);
+      return this;
+    }
+    return onPull(new Pull(check.chunk(), List.of(), check.value(), List.of(), false, onRepaired));
+  }
+
+  private Behavior<Command> onRepaired(Repaired repaired) {
+    Checking inProgress =
+        checking.get(new PullQueue.Key(repaired.pulled().chunk(), repaired.pulled().name()));
+    if (inProgress != null) {
+      Check check = inProgress.check();
+      boolean isComplete = repaired.pulled().outcome() == Outcome.COMPLETE;
+      if (isComplete) {
+        LOG.info("{} of {} was repaired", check.value(), check.chunk());
+      }
+      completeCheck(check, isComplete ? State.REPAIRED : State.DAMAGED);
+      if (files.isErased(check.chunk(), check.value().name())) {
+        files.delete(check.chunk(), check.value().name());
+      }
+    }
+    return this;
+  }
+
+  private void completeCheck(Check check, State state) {
+    Checking done = checking.remove(new PullQueue.Key(check.chunk(), check.value().name()));
+    Checked reply = new Checked(check.chunk(), check.value().name(), state);
+    done.requesters().forEach(requester -> requester.tell(reply));
+  }
+
+  /** Starts an orphan cleanup. The next one is scheduled when it finishes. */
+  private Behavior<Command> onTick() {
+    getContext()
+        .pipeToSelf(
+            CompletableFuture.runAsync(() -> cleaner.clean(files, Instant.now()), disk),
+            (done, failure) -> CleanupFinished.INSTANCE);
+    return this;
+  }
+
+  private Behavior<Command> onCleanupFinished() {
+    getContext().scheduleOnce(cleaner.interval(), getContext().getSelf(), Tick.INSTANCE);
+    return this;
+  }
+}

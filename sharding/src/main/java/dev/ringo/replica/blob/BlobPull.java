@@ -1,0 +1,150 @@
+package dev.ringo.replica.blob;
+
+import akka.actor.typed.ActorSystem;
+import dev.ringo.format.BlobRef;
+import dev.ringo.format.file.SpaceUse;
+import dev.ringo.replica.blob.BlobHost.Outcome;
+import dev.ringo.replica.blob.BlobHost.Pull;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.NodeId;
+import dev.ringo.storage.blob.BlobFiles;
+import dev.ringo.storage.blob.PartFile;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Pulls one blob from other nodes into a file, a few blocks at a time. If the node already has the
+ * blob elsewhere, that file is hard-linked instead.
+ */
+final class BlobPull {
+
+  private static final Logger LOG = LoggerFactory.getLogger(BlobPull.class);
+
+  /** Maximum number of block requests in flight. */
+  private static final int WINDOW = 4;
+
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(8);
+
+  /**
+   * Additional time for other nodes to supply a block after the hedge delay, before the pull fails.
+   */
+  private static final Duration FALLBACK_TIMEOUT = Duration.ofSeconds(12);
+
+  private record Block(int number, Duration timeout, CompletableFuture<byte[]> bytes) {}
+
+  private final BlobFiles files;
+  private final Pull pull;
+  private final BlobRef value;
+  private final BlobBlocks blocks;
+  private final Path file;
+  private final SpaceUse use;
+
+  BlobPull(ActorSystem<?> system, BlobFiles files, BlobNodes nodes, Pull pull) {
+    this.files = files;
+    this.pull = pull;
+    value = pull.value();
+    use = pull.forPut() ? SpaceUse.PUT : SpaceUse.REPLICATION;
+    file = files.fileOf(pull.chunk(), value.name());
+    blocks =
+        new BlobBlocks(
+            system, nodes, REPLY_TIMEOUT, pull, (node, invalidReply) -> isDamaged(invalidReply));
+  }
+
+  /**
+   * Whether an invalid block comes from a complete file in a replica of this chunk. Other replicas
+   * may not have the blob yet.
+   */
+  private boolean isDamaged(BlobHost.BlockRead invalidReply) {
+    return invalidReply.bytes().length > 0
+        && !invalidReply.partial()
+        && !pull.forPut()
+        && pull.alsoIn().isEmpty();
+  }
+
+  void startWith(List<NodeId> nodes) {
+    blocks.startWith(nodes);
+  }
+
+  /**
+   * Pulls the blob. If some blocks are unavailable, the fetched ones are kept for the next pull.
+   * Blocks its thread.
+   */
+  Outcome run() {
+    try {
+      files.unchecked().add(pull.chunk());
+      if (!files.tryReuse(pull.chunk(), value)
+          && !tryLinkReceived()
+          && pull.alsoIn().stream().noneMatch(this::tryLinkFrom)) {
+        download();
+      }
+
+      // The chunk may have been checked just before the file appeared.
+      files.unchecked().add(pull.chunk());
+      return Outcome.COMPLETE;
+    } catch (IOException | RuntimeException e) {
+      LOG.warn("{} of {} could not be pulled: {}", value, pull.chunk(), e.toString());
+      return e instanceof IOException ? Outcome.NO_SPACE : Outcome.NOT_FOUND;
+    }
+  }
+
+  /** Whether this node received the blob from a client. If so, links to that file. */
+  private boolean tryLinkReceived() throws IOException {
+    Path received = files.incoming(value.name());
+    return received.toFile().length() == value.length() && files.link(file, received);
+  }
+
+  /**
+   * Whether the node's replica of another chunk has the blob, intact. If so, links to that file.
+   */
+  private boolean tryLinkFrom(ChunkId other) {
+    try {
+      return files.isIntact(other, value)
+          && (files.holds(other, value) || files.tryReuse(other, value))
+          && files.link(file, files.fileOf(other, value.name()));
+    } catch (IOException | UncheckedIOException e) {
+      LOG.debug("{} of {} is not linked: {}", value, other, e.toString());
+      return false;
+    }
+  }
+
+  private void download() throws IOException {
+    try (PartFile part = files.openPart(pull.chunk(), value)) {
+      try {
+        files.checkSpaceFor(use, part.missingBytes());
+        write(part);
+        part.finish(files);
+      } catch (IOException e) {
+        part.drop();
+        throw e;
+      }
+    }
+  }
+
+  private void write(PartFile part) throws IOException {
+    Iterator<Integer> missing = part.missing().iterator();
+    Deque<Block> inFlight = new ArrayDeque<>();
+    while (missing.hasNext() || !inFlight.isEmpty()) {
+      while (missing.hasNext() && inFlight.size() < WINDOW) {
+        int number = missing.next();
+        Duration timeout = blocks.hedgeDelay().plus(FALLBACK_TIMEOUT);
+        inFlight.add(new Block(number, timeout, blocks.get(number).toCompletableFuture()));
+      }
+      Block next = inFlight.remove();
+      byte[] bytes =
+          next.bytes().orTimeout(next.timeout().toMillis(), TimeUnit.MILLISECONDS).join();
+      // Other blobs may have used up the space meanwhile.
+      files.checkSpaceFor(use, bytes.length);
+      part.write(next.number(), bytes);
+    }
+  }
+}

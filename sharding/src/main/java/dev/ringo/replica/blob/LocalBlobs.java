@@ -1,0 +1,50 @@
+package dev.ringo.replica.blob;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import com.typesafe.config.Config;
+import dev.ringo.format.file.FileAccess;
+import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.ring.NodeId;
+import dev.ringo.storage.blob.BlobFiles;
+import dev.ringo.storage.blob.OrphanBlobCleaner;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+
+/**
+ * The blobs of a node that stores its replicas on disk.
+ *
+ * @param files the files with the blobs
+ * @param host the actor that serves blobs to other nodes, and pulls blobs from them
+ */
+public record LocalBlobs(BlobFiles files, ActorRef<BlobHost.Command> host) {
+
+  /** Starts to serve and pull blobs in the journal's directory, which is open already. */
+  public static LocalBlobs start(
+      ActorSystem<?> system, NodeId self, OrphanBlobCleaner.Names names) {
+    Config ringo = system.settings().config().getConfig("ringo");
+    BlobFiles files =
+        new BlobFiles(
+            Path.of(ringo.getString("journal.directory")),
+            new FileAccess(),
+            ringo.getBytes("store.min-free-space"));
+    try {
+      files.syncRoot();
+      files.clearIncoming();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    ActorRef<BlobHost.Command> host =
+        system.systemActorOf(
+            BlobHost.create(
+                self,
+                files,
+                BlobNodes.of(ClusterView.get(system)),
+                ringo.getInt("value.max-concurrent-fetches"),
+                new OrphanBlobCleaner(names)),
+            BlobHost.NAME,
+            BlobHost.props());
+    return new LocalBlobs(files, host);
+  }
+}

@@ -1,0 +1,2 @@
+/** Sends, receives and reads large values. */
+package dev.ringo.replica.blob;

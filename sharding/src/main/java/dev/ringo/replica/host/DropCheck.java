@@ -1,0 +1,169 @@
+package dev.ringo.replica.host;
+
+import akka.actor.typed.ActorSystem;
+import dev.ringo.format.BlobRef;
+import dev.ringo.format.EntryScan;
+import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.replica.blob.BlobHost;
+import dev.ringo.replica.host.ReplicaHost.DropReplica.Remaining;
+import dev.ringo.replica.read.ReplicaReader;
+import dev.ringo.replica.store.PublishedReplica;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.ring.ChunkId;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Verifies, before a replica is dropped, that each of its entries and blobs is intact in a
+ * remaining replica. Reading a damaged one makes its node repair it, if necessary from this
+ * replica, so a later check passes. Checks run one at a time, in the background. Thread-safe.
+ */
+final class DropCheck {
+
+  private static final Logger LOG = LoggerFactory.getLogger(DropCheck.class);
+  private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration BLOB_TIMEOUT = Duration.ofMinutes(5);
+  private static final Duration FAILURE_BACKOFF = Duration.ofSeconds(1);
+
+  /** Further requests are ignored. Owners repeat them when the node reports its replicas. */
+  private static final int MAX_PENDING = 1024;
+
+  private final ActorSystem<?> system;
+  private final Map<ChunkId, PublishedReplica> published;
+
+  /** The latest callbacks: a check may outlast the owner that asked first, and its epoch. */
+  private final Map<ChunkId, Runnable> pending = new ConcurrentHashMap<>();
+
+  private final Executor executor =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          1,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          new DefaultThreadFactory("ringo-drop-check", true));
+
+  DropCheck(ActorSystem<?> system, Map<ChunkId, PublishedReplica> published) {
+    this.system = system;
+    this.published = published;
+  }
+
+  /**
+   * Whether a drop needs a check. In a full replica set, the replacement verified every entry when
+   * it copied it. A table's replicas serve from memory, and verify their files when they start.
+   */
+  boolean isNeeded(PublishedReplica replica, Remaining remaining) {
+    return !replica.info().isTable()
+        && replica.entries().entries() > 0
+        && mayBeDamagedElsewhere(replica, remaining);
+  }
+
+  /** A replica that is dropped for a lower count has no replacement. */
+  private boolean mayBeDamagedElsewhere(PublishedReplica replica, Remaining remaining) {
+    return replica.stored().isOnDisk()
+        && remaining.holders().size()
+            < Catalog.get(system).counts(replica.info().domain()).highestOf(replica.info());
+  }
+
+  /** There is nothing to lose if an entry is damaged here too. */
+  private static boolean isDamagedHere(PublishedReplica replica, long index) {
+    replica.stored().check(index, index);
+    return replica.stored().damage().has(index);
+  }
+
+  /** Starts a check unless one is pending. Calls {@code onIntact}, on any thread, if it passes. */
+  void start(ChunkId chunk, Remaining remaining, Runnable onIntact) {
+    if ((pending.size() < MAX_PENDING || pending.containsKey(chunk))
+        && pending.put(chunk, onIntact) == null) {
+      executor.execute(() -> run(chunk, remaining));
+    }
+  }
+
+  private void run(ChunkId chunk, Remaining remaining) {
+    try {
+      PublishedReplica replica = published.get(chunk);
+      if (replica == null || system.whenTerminated().isCompleted()) {
+        return;
+      } else if (isIntactElsewhere(replica, remaining)) {
+        pending.get(chunk).run();
+      } else {
+        LOG.info("Keeping the replica of {} until the others can provide all its values", chunk);
+        LockSupport.parkNanos(FAILURE_BACKOFF.toNanos());
+      }
+    } catch (RuntimeException e) {
+      LOG.warn("Could not check the other replicas of {}: {}", chunk, e.toString());
+    } finally {
+      pending.remove(chunk);
+    }
+  }
+
+  private boolean isIntactElsewhere(PublishedReplica replica, Remaining remaining) {
+    ChunkId chunk = replica.info().id();
+    long last = remaining.log().commonWith(replica.log());
+    for (long next = 1; next <= last; ) {
+      List<Batch> batches = fetch(chunk, remaining.holders(), next, last);
+      if (batches.isEmpty() && !isDamagedHere(replica, next++)) {
+        return false;
+      }
+      for (Batch batch : batches) {
+        for (EntryScan scan = new EntryScan(batch.bytes(), 0); scan.next(); ) {
+          if (scan.blobRef().filter(blob -> mayBeOnlyHere(replica, remaining, blob)).isPresent()) {
+            return false;
+          }
+        }
+        next = batch.last() + 1;
+      }
+    }
+    return true;
+  }
+
+  /** Returns verified entries from an index on; none if no holder provides the first. */
+  private List<Batch> fetch(ChunkId chunk, Collection<ReplicaId> holders, long from, long upTo) {
+    for (ReplicaId holder : holders) {
+      Optional<ReplicaReader.Fetched> reply =
+          ClusterView.get(system)
+              .await(
+                  holder.node(),
+                  ReplicaReader.NAME,
+                  replyTo -> new ReplicaReader.Fetch(holder, chunk, from, upTo, replyTo),
+                  FETCH_TIMEOUT);
+      if (reply.isPresent() && !reply.get().batches().isEmpty()) {
+        return reply.get().batches();
+      }
+    }
+    return List.of();
+  }
+
+  private boolean mayBeOnlyHere(PublishedReplica replica, Remaining remaining, BlobRef blob) {
+    ChunkId chunk = replica.info().id();
+    return remaining.holders().stream()
+            .map(holder -> stateOf(blob, chunk, holder))
+            .noneMatch(state -> state == BlobHost.State.INTACT || state == BlobHost.State.REPAIRED)
+        && stateOf(blob, chunk, replica.replica()) != BlobHost.State.DAMAGED;
+  }
+
+  private BlobHost.State stateOf(BlobRef blob, ChunkId chunk, ReplicaId holder) {
+    return ClusterView.get(system)
+        .<BlobHost.Command, BlobHost.Checked>await(
+            holder.node(),
+            BlobHost.NAME,
+            replyTo -> new BlobHost.Check(chunk, blob, replyTo),
+            BLOB_TIMEOUT)
+        .map(BlobHost.Checked::state)
+        .orElse(BlobHost.State.BUSY);
+  }
+}

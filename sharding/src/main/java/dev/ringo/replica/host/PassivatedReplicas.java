@@ -1,0 +1,137 @@
+package dev.ringo.replica.host;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import dev.ringo.journal.EntryFile;
+import dev.ringo.journal.FileJournal;
+import dev.ringo.journal.OpenFiles;
+import dev.ringo.replica.store.PublishedReplica;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.storage.log.StoredLog;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Converts the replicas of a node on disk to inventory rows and back. Thread-safe. */
+public final class PassivatedReplicas {
+
+  /** Each loaded closed replica maps up to two files. */
+  private static final int MAX_LOADED_CLOSED = 4096;
+
+  /** Each loaded open replica has its index in the heap. Most of its reads activate it instead. */
+  public static final int MAX_LOADED_OPEN = 32;
+
+  private static final int MAX_INTERNED = 4096;
+
+  private static final Logger LOG = LoggerFactory.getLogger(PassivatedReplicas.class);
+
+  private final ActorSystem<?> system;
+  private final Path root;
+  private final InventoryFile file;
+  private final Consumer<ChunkId> onLoadFailure;
+  private final OpenFiles loadedClosed = new OpenFiles(MAX_LOADED_CLOSED);
+  private final OpenFiles loadedOpen = new OpenFiles(MAX_LOADED_OPEN);
+
+  /** Values that many rows have in common. */
+  private final Map<Object, Object> interned = new ConcurrentHashMap<>();
+
+  /**
+   * @param exists whether the node has a replica of a chunk; thread-safe
+   * @param onLoadFailure called by any thread if a passivated replica has to be recovered
+   */
+  public PassivatedReplicas(
+      ActorSystem<?> system, Predicate<ChunkId> exists, Consumer<ChunkId> onLoadFailure) {
+    this.system = system;
+    this.root = FileJournal.directory(system);
+    this.file = new InventoryFile(root, exists);
+    this.onLoadFailure = onLoadFailure;
+  }
+
+  /** Returns the replicas whose files have not changed since their rows were written. Blocks. */
+  public Map<ChunkId, PublishedReplica> restore() {
+    Set<String> incomplete;
+    try {
+      incomplete = Set.copyOf(FileJournal.incompleteDirectories(system));
+    } catch (IOException e) {
+      LOG.warn("Ignoring the inventory because {} cannot be listed: {}", root, e.toString());
+      return Map.of();
+    }
+    long now = Instant.now().getEpochSecond();
+    Map<ChunkId, PublishedReplica> replicas = new HashMap<>();
+    file.read()
+        .forEach(
+            (chunk, row) -> {
+              String name = chunk.directoryName();
+              if (!incomplete.contains(name) && row.fingerprint().matches(root.resolve(name))) {
+                replicas.put(chunk, toReplica(chunk, row, now));
+              }
+            });
+    return replicas;
+  }
+
+  /**
+   * Closes the files of a replica whose actor has stopped, writes its row, and returns the state to
+   * publish. Fails if the replica has to be recovered instead.
+   */
+  CompletionStage<PublishedReplica> passivate(ChunkId chunk, PublishedReplica replica) {
+    return FileJournal.release(system, chunk.directoryName())
+        .thenApplyAsync(
+            dataBytes -> {
+              InventoryRow row = InventoryRow.of(replica, fingerprint(chunk, dataBytes));
+              file.append(row);
+              return toReplica(chunk, row, replica.started());
+            },
+            system.dispatchers().lookup(DispatcherSelector.fromConfig("ringo.store.dispatcher")));
+  }
+
+  private InventoryRow.Fingerprint fingerprint(ChunkId chunk, long dataBytes) {
+    try {
+      InventoryRow.Fingerprint found =
+          InventoryRow.Fingerprint.of(root.resolve(chunk.directoryName()));
+      if (found.dataBytes() != dataBytes) {
+        throw new IOException(
+            "the data file has " + found.dataBytes() + " bytes, not " + dataBytes);
+      }
+      return found;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private PublishedReplica toReplica(ChunkId chunk, InventoryRow row, long started) {
+
+    return new PublishedReplica(
+        intern(row.replica()),
+        intern(row.info().at(0)).at(row.info().number()),
+        row.promised(),
+        row.log(),
+        row.committed(),
+        row.committed(),
+        row.seal(),
+        row.isClosed(),
+        started,
+        StoredLog.passivated(
+            row.summary(),
+            EntryFile.of(system, chunk.directoryName()),
+            row.isClosed() ? loadedClosed : loadedOpen,
+            () -> onLoadFailure.accept(chunk)));
+  }
+
+  @SuppressWarnings("unchecked") // Equal records have the same class.
+  private <T extends Record> T intern(T value) {
+    if (interned.size() >= MAX_INTERNED) {
+      interned.clear();
+    }
+    return (T) interned.computeIfAbsent(value, absent -> value);
+  }
+}

@@ -1,0 +1,88 @@
+package dev.ringo.replica.host;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.ActorContext;
+import dev.ringo.replica.NodeResources;
+import dev.ringo.replica.Replica;
+import dev.ringo.replica.host.ReplicaHost.ClaimReplica;
+import dev.ringo.replica.host.ReplicaHost.FindReplica;
+import dev.ringo.replica.host.ReplicaHost.FindReplicaReply;
+import dev.ringo.replication.ChunkState;
+import dev.ringo.replication.ClaimDecision;
+import dev.ringo.replication.Protocol;
+import dev.ringo.replication.Protocol.ClaimReply;
+import dev.ringo.ring.ChunkId;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Handles owners' requests to find or claim this node's replica of a chunk. A claim creates the
+ * replica if there is none, but never one that was dropped or lost. Confined to the host's thread.
+ *
+ * @param suspect receives the chunks whose owner claims a different replica from the one the node
+ *     has
+ */
+record ReplicaClaims(
+    ActorContext<ReplicaHost.Command> context,
+    NodeResources node,
+    LocalReplicas replicas,
+    Set<ChunkId> suspect,
+    ParkedRequests<ClaimReplica> parked) {
+
+  void find(FindReplica request) {
+    ChunkId chunk = request.chunk();
+    Optional<FindReplicaReply.Found> found =
+        node.published()
+            .replicaOf(chunk)
+            .map(
+                it ->
+                    new FindReplicaReply.Found(
+                        it.replica(), it.log(), it.isClosed(), it.entries().damageCount() > 0));
+    if (found.isPresent() || replicas.state(chunk) == ReplicaLifecycle.ABSENT) {
+      request.replyTo().tell(new FindReplicaReply(found));
+    } else {
+      replicas.activate(chunk);
+    }
+  }
+
+  void claim(ClaimReplica command) {
+    Protocol.Claim claim = command.claim();
+    ChunkId chunk = claim.info().id();
+    Optional<ChunkState> state = node.metadata().find(chunk);
+    switch (ClaimDecision.of(claim, state, node.store().id())) {
+      case WAIT -> parked.park(chunk, command);
+      case REFUSE ->
+          refuse(command, new Protocol.ClaimRefused(claim.epoch(), state.orElseThrow().epoch()));
+      case GONE -> refuse(command, new Protocol.ReplicaGone(claim.epoch()));
+      case OPEN -> open(chunk, command, false);
+      case OPEN_OR_CREATE -> open(chunk, command, true);
+    }
+  }
+
+  /** Decides again on a claim that was ahead of the metadata image. */
+  void resume(ChunkId chunk) {
+    parked.take(chunk).ifPresent(this::claim);
+  }
+
+  private void open(ChunkId chunk, ClaimReplica command, boolean mayCreate) {
+    Protocol.Claim claim = command.claim();
+    Replica.Claim forwarded = new Replica.Claim(claim, mayCreate, command.replyTo());
+    if (replicas.state(chunk) != ReplicaLifecycle.ABSENT) {
+      node.published()
+          .replicaOf(chunk)
+          .filter(local -> !local.replica().equals(claim.replica()))
+          .ifPresent(another -> suspect.add(chunk));
+      // Only an actor that has read the files replies.
+      replicas.tell(chunk, forwarded);
+    } else if (mayCreate) {
+      replicas.create(forwarded);
+    } else {
+      refuse(command, new Protocol.ReplicaGone(claim.epoch()));
+    }
+  }
+
+  private void refuse(ClaimReplica command, ClaimReply reply) {
+    ActorRef<Replica.Append> deadLetters = context.getSystem().deadLetters();
+    command.replyTo().tell(new Replica.ClaimReply(reply, deadLetters));
+  }
+}

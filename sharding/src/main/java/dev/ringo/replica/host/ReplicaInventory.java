@@ -1,0 +1,76 @@
+package dev.ringo.replica.host;
+
+import akka.actor.typed.ActorRef;
+import dev.ringo.replica.Replica;
+import dev.ringo.ring.ChunkId;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * A node's replicas and their {@link ReplicaLifecycle} states. Rejects illegal transitions, and
+ * keeps nothing for an absent replica. Not thread-safe.
+ */
+final class ReplicaInventory {
+
+  /** What the node knows about one replica. */
+  static final class Row {
+    private ReplicaLifecycle state = ReplicaLifecycle.ABSENT;
+
+    boolean isTable;
+
+    /** Valid in the states that {@link ReplicaLifecycle#hasActor have an actor}. */
+    ActorRef<Replica.Command> actor;
+
+    /** The number of recoveries that failed because of corrupt data. */
+    int corruptRecoveries;
+  }
+
+  private final Map<ChunkId, Row> rows = new HashMap<>();
+  private int pendingRecoveries;
+  private int replaying;
+  private int beingPassivated;
+
+  ReplicaLifecycle state(ChunkId chunk) {
+    Row row = rows.get(chunk);
+    return row == null ? ReplicaLifecycle.ABSENT : row.state;
+  }
+
+  /** Returns the row of a replica, which must not be absent. */
+  Row row(ChunkId chunk) {
+    return Objects.requireNonNull(rows.get(chunk), () -> "No replica of " + chunk);
+  }
+
+  /**
+   * Moves a replica to another state.
+   *
+   * @throws IllegalStateException if the transition is illegal; the state is then unchanged
+   */
+  void transition(ChunkId chunk, ReplicaLifecycle next) {
+    ReplicaLifecycle current = state(chunk);
+    if (!current.canTransitionTo(next)) {
+      throw new IllegalStateException(
+          "The replica of " + chunk + " cannot transition from " + current + " to " + next);
+    }
+    pendingRecoveries += (next.isPendingRecovery() ? 1 : 0) - (current.isPendingRecovery() ? 1 : 0);
+    replaying += (next.isReplaying() ? 1 : 0) - (current.isReplaying() ? 1 : 0);
+    beingPassivated += (next.isBeingPassivated() ? 1 : 0) - (current.isBeingPassivated() ? 1 : 0);
+    if (next == ReplicaLifecycle.ABSENT) {
+      rows.remove(chunk);
+    } else {
+      rows.computeIfAbsent(chunk, absent -> new Row()).state = next;
+    }
+  }
+
+  int replayingCount() {
+    return replaying;
+  }
+
+  int beingPassivatedCount() {
+    return beingPassivated;
+  }
+
+  boolean hasPendingRecoveries() {
+    return pendingRecoveries > 0;
+  }
+}

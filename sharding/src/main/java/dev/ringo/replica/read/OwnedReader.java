@@ -1,0 +1,102 @@
+package dev.ringo.replica.read;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.Props;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.Behaviors;
+import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.replica.store.ErasedKeys;
+import dev.ringo.replica.store.OwnedLogs;
+import dev.ringo.replica.store.PublishedReplica;
+import dev.ringo.replication.OwnedLog;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.rpc.DataTransport;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
+
+/** The actors that answer reads for a node's owners, if the client confirms the epoch itself. */
+public final class OwnedReader {
+
+  private static final String NAME = "ringo-owned-reader-";
+
+  private static final int READERS = 4;
+
+  private OwnedReader() {}
+
+  /** Returns the name of the system actor that reads a chunk, the same on every node. */
+  public static String nameFor(ChunkId chunk) {
+    return NAME + Math.floorMod(chunk.hashCode(), READERS);
+  }
+
+  /**
+   * Starts the readers of a node.
+   *
+   * @param disk runs the reads of domains, which may wait for a disk
+   */
+  public static void start(
+      ActorSystem<?> system,
+      Function<ChunkId, PublishedReplica> published,
+      OwnedLogs owned,
+      Executor disk) {
+    for (int i = 0; i < READERS; i++) {
+      system.systemActorOf(create(published, owned, disk), NAME + i, Props.empty());
+    }
+  }
+
+  private static Behavior<OwnedReadRequest> create(
+      Function<ChunkId, PublishedReplica> published, OwnedLogs owned, Executor disk) {
+    Behavior<OwnedReadRequest> behavior =
+        Behaviors.receive(
+            (context, read) -> {
+              ActorSystem<?> system = context.getSystem();
+              // The log has to be looked up first, or the replica may be missing the newest
+              // entries.
+              Optional<OwnedLog> log = logFor(read, owned);
+              PublishedReplica replica = published.apply(read.chunk());
+              if (log.isEmpty() || !tryDelegate(system, read, log.get(), replica)) {
+                Executor reader =
+                    replica == null || replica.info().isTable() || read.keys().isEmpty()
+                        ? Runnable::run
+                        : disk;
+                reader.execute(
+                    () ->
+                        DataTransport.get(system)
+                            .tell(
+                                read.replyTo(),
+                                read.execute(
+                                    log, published.apply(read.chunk()), ErasedKeys.get(system))));
+              }
+              return Behaviors.same();
+            });
+    return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume());
+  }
+
+  private static Optional<OwnedLog> logFor(OwnedReadRequest read, OwnedLogs owned) {
+    // Reads of a closed replica must not keep the chunk's owner alive.
+    return read.closedBytes().isPresent()
+        ? Optional.empty()
+        : read.delegated()
+            .map(OwnedReadRequest.ReadIndex::log)
+            .orElseGet(() -> owned.read(read.chunk()));
+  }
+
+  /** Passes a read on to a random in-sync replica, unless that is this node's. */
+  private static boolean tryDelegate(
+      ActorSystem<?> system, OwnedReadRequest read, OwnedLog log, PublishedReplica own) {
+    Optional<OwnedReadRequest> delegated = read.delegate(log, own);
+    Optional<ActorRef<OwnedReadRequest>> reader =
+        delegated
+            .map(
+                any ->
+                    log.replicas().get(ThreadLocalRandom.current().nextInt(log.replicas().size())))
+            .filter(chosen -> !chosen.equals(own.replica()))
+            .flatMap(
+                chosen -> ClusterView.get(system).actorOn(chosen.node(), nameFor(read.chunk())));
+    reader.ifPresent(it -> DataTransport.get(system).tell(it, delegated.orElseThrow()));
+    return reader.isPresent();
+  }
+}

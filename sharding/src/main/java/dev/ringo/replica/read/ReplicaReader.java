@@ -1,0 +1,458 @@
+package dev.ringo.replica.read;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.BehaviorBuilder;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Routers;
+import dev.ringo.format.CodecTag;
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.clock.ClusterClock;
+import dev.ringo.replica.store.ErasedKeys;
+import dev.ringo.replica.store.PublishedReplica;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.ChunkState;
+import dev.ringo.replication.Protocol;
+import dev.ringo.replication.Protocol.Confirmed;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.NodeName;
+import dev.ringo.rpc.DataMessage;
+import dev.ringo.rpc.DataTransport;
+import dev.ringo.rpc.Reply;
+import dev.ringo.storage.log.LocalLog;
+import dev.ringo.storage.log.Selection;
+import dev.ringo.storage.log.StoredLog;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The actor that serves all read-only requests to a node's replicas: reads, fetches, and epoch
+ * confirmations.
+ */
+public final class ReplicaReader {
+
+  public static final String NAME = "ringo-reader";
+
+  public sealed interface Command extends DataMessage
+      permits ConfirmEpoch, Read, Fetch, IdentitiesRequest, LookupRequest, TableRequest {}
+
+  public record ConfirmEpoch(
+      ReplicaId replica, ChunkId chunk, Protocol.Confirm confirm, ActorRef<EpochConfirmed> replyTo)
+      implements Command {}
+
+  public record EpochConfirmed(ReplicaId replica, Confirmed confirmed)
+      implements DataMessage, Reply {
+
+    @Override
+    public long request() {
+      return confirmed.round();
+    }
+  }
+
+  /**
+   * Asks for entries.
+   *
+   * @param replica the target replica. The owner takes it as a preference. Empty for any replica on
+   *     a node: that replica replies, up to the index that it knows to be committed, if it {@link
+   *     PublishedReplica#canServeWithoutOwner}
+   * @param from the first index, {@code upTo} the last; 0 for all that is acknowledged
+   * @param maxEntries maximum number of entries in the reply
+   * @param maxBytes maximum size of the entries in the reply. No entries with a {@code next} other
+   *     than 0 mean that the entry there alone is larger, or that those before it were filtered out
+   * @param chunks minimum number of chunks in the domain, for the reply; 0 if it is not known
+   * @param request returned with the reply
+   */
+  public record Read(
+      Optional<ReplicaId> replica,
+      ChunkId chunk,
+      Selection selection,
+      long from,
+      long upTo,
+      int maxEntries,
+      int maxBytes,
+      long chunks,
+      long request,
+      ActorRef<ReadReply> replyTo)
+      implements Command, OwnerMessage.Request {
+
+    /** Creates a request to the owner for the first of all acknowledged entries. */
+    public static Read first(
+        ChunkId chunk,
+        Selection selection,
+        int max,
+        int bytes,
+        long request,
+        ActorRef<ReadReply> replyTo) {
+      return new Read(Optional.empty(), chunk, selection, 1, 0, max, bytes, 0, request, replyTo);
+    }
+
+    /**
+     * Returns the same request to one replica.
+     *
+     * @param last last index to read, which the replica must have
+     * @param knownChunks minimum number of chunks in the domain
+     */
+    public Read forReplica(ReplicaId replica, long last, long knownChunks) {
+      return new Read(
+          Optional.of(replica),
+          chunk,
+          selection,
+          from,
+          last,
+          maxEntries,
+          maxBytes,
+          knownChunks,
+          request,
+          replyTo);
+    }
+
+    public boolean isKeyListing() {
+      return selection.kind() == Selection.Kind.KEYS;
+    }
+
+    /** Whether this uses the sorted keys, which can be slow even in memory. */
+    public boolean needsSortedKeys() {
+      return isKeyListing() || selection.kind() == Selection.Kind.SEARCHES;
+    }
+
+    @Override
+    public void refuse(ReadStatus reason, NodeName owner) {
+      replyTo.tell(ReadReply.failed(request, reason));
+    }
+  }
+
+  public enum ReadStatus {
+    @CodecTag(0)
+    OK,
+    @CodecTag(1)
+    NO_REPLICA,
+    @CodecTag(2)
+    NO_SUCH_DOMAIN,
+    @CodecTag(3)
+    BUSY,
+    @CodecTag(4)
+    UNAVAILABLE,
+    @CodecTag(5)
+    DAMAGED,
+    /** The replica's keys are being sorted. */
+    @CodecTag(6)
+    UNSORTED
+  }
+
+  /**
+   * The reply to a read.
+   *
+   * @param frames the entries, each a complete frame, as {@link Selection.Kind} says
+   * @param next the index from which to continue, or 1 after keys; 0 if there are no more
+   * @param upTo the last index that was scanned
+   * @param chunks minimum number of chunks in the domain. Includes later chunks than this one only
+   *     if this one is sealed, and then it has no entries after {@code upTo}
+   */
+  public record ReadReply(
+      long request, ReadStatus status, List<byte[]> frames, long next, long upTo, long chunks)
+      implements DataMessage, Reply {
+
+    public static ReadReply failed(long request, ReadStatus status) {
+      return new ReadReply(request, status, List.of(), 0, 0, 0);
+    }
+  }
+
+  /**
+   * Asks one replica for entries of its log.
+   *
+   * @param liveUpTo index up to which overwritten entries of a table are omitted; the replica must
+   *     have reached it
+   * @param request returned with the reply
+   */
+  public record Fetch(
+      ReplicaId replica,
+      ChunkId chunk,
+      long from,
+      long upTo,
+      long liveUpTo,
+      long request,
+      ActorRef<Fetched> replyTo)
+      implements Command {
+
+    /**
+     * Asks for all entries that the replica has between two indexes.
+     *
+     * @param replyTo receives only the reply to this request, so that the request needs no number
+     */
+    public Fetch(
+        ReplicaId replica, ChunkId chunk, long from, long upTo, ActorRef<Fetched> replyTo) {
+      this(replica, chunk, from, upTo, 0, 0, replyTo);
+    }
+  }
+
+  /** A prefix of the entries that a {@link Fetch} requested. */
+  public record Fetched(long request, List<Batch> batches) implements DataMessage {}
+
+  /** The threads that may wait for a disk or sort many keys. The others serve connections, too. */
+  private static final DispatcherSelector BLOCKING_DISPATCHER =
+      DispatcherSelector.fromConfig("ringo.store.dispatcher");
+
+  private final Function<ChunkId, PublishedReplica> published;
+  private final Function<ChunkId, Optional<ChunkState>> registeredState;
+  private final ActorSystem<?> system;
+
+  private final ActorRef<TableScans.Message> scans;
+
+  /** Answers watchers whose changes come from a table's map, which has to be sorted first. */
+  private final ActorRef<TableWatchRequest> listings;
+
+  private ReplicaReader(
+      Function<ChunkId, PublishedReplica> published,
+      Function<ChunkId, Optional<ChunkState>> registeredState,
+      ActorContext<Command> context) {
+    this.registeredState = registeredState;
+    this.published = published;
+    this.system = context.getSystem();
+    this.scans = context.spawn(TableScans.create(published), "scans");
+    this.listings =
+        context.spawn(
+            supervised(Behaviors.receiveMessage(this::sendChanges)),
+            "listings",
+            BLOCKING_DISPATCHER);
+  }
+
+  /**
+   * Creates the reader of a node's replicas. It confirms the epochs of all owners, so it must not
+   * block: slow requests go to workers.
+   *
+   * @param published returns the state of a chunk's replica, or null; thread-safe
+   * @param registeredState see {@link dev.ringo.replica.store.HostMetadata#find}
+   * @param workers number of workers; 0 for a single one, if the replicas are in memory
+   */
+  public static Behavior<Command> create(
+      Function<ChunkId, PublishedReplica> published,
+      Function<ChunkId, Optional<ChunkState>> registeredState,
+      int workers) {
+    return Behaviors.setup(
+        context -> {
+          ReplicaReader reader = new ReplicaReader(published, registeredState, context);
+          Behavior<Command> worker = supervised(reader.worker());
+          ActorRef<Command> pool =
+              workers == 0
+                  ? context.spawn(worker, "workers", BLOCKING_DISPATCHER)
+                  : context.spawn(
+                      Routers.pool(workers, worker).withRouteeProps(BLOCKING_DISPATCHER),
+                      "workers");
+          BehaviorBuilder<Command> own =
+              Behaviors.receive(Command.class)
+                  .onMessage(ConfirmEpoch.class, reader::onConfirm)
+                  .onMessage(LookupRequest.class, reader::onLookup)
+                  // The values of tables are in memory.
+                  .onMessage(TableReadRequest.class, reader::onReadTable)
+                  .onMessage(TableScanRequest.class, reader::onScanTable)
+                  .onMessage(TableWatchRequest.class, reader::onWatchTable);
+          if (workers == 0) {
+            own = own.onMessage(Read.class, read -> !read.needsSortedKeys(), reader::onRead);
+          }
+          return supervised(
+              own.onAnyMessage(
+                      read -> {
+                        pool.tell(read);
+                        return Behaviors.same();
+                      })
+                  .build());
+        });
+  }
+
+  private Behavior<Command> worker() {
+    return Behaviors.receive(Command.class)
+        .onMessage(Read.class, this::onRead)
+        .onMessage(Fetch.class, this::onFetch)
+        .onMessage(IdentitiesRequest.class, this::onIdentify)
+        .build();
+  }
+
+  /** Keeps a reader alive when a request fails. */
+  private static <T> Behavior<T> supervised(Behavior<T> behavior) {
+    return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume());
+  }
+
+  private <T> void tell(ActorRef<T> to, T message) {
+    DataTransport.get(system).tell(to, message);
+  }
+
+  private Behavior<Command> onConfirm(ConfirmEpoch command) {
+    PublishedReplica replica = published.apply(command.chunk());
+    Optional<ChunkState> state = registeredState.apply(command.chunk());
+    if (replica != null && command.replica().equals(replica.replica()) && state.isPresent()) {
+      Confirmed confirmed =
+          new Confirmed(state.get().epochToConfirm(replica.promised()), command.confirm().round());
+      tell(command.replyTo(), new EpochConfirmed(replica.replica(), confirmed));
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onLookup(LookupRequest lookup) {
+    LookupServer.get(system).serve(lookup);
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onRead(Read read) {
+    ReadReply reply =
+        replicaOf(read.chunk(), read.replica())
+            .map(replica -> execute(replica, read, ErasedKeys.get(system)))
+            .orElseGet(() -> ReadReply.failed(read.request(), ReadStatus.NO_REPLICA));
+    tell(read.replyTo(), reply);
+    return Behaviors.same();
+  }
+
+  /**
+   * Returns this node's replica of a chunk, if it is the target, or may serve a request without
+   * one.
+   */
+  private Optional<PublishedReplica> replicaOf(ChunkId chunk, Optional<ReplicaId> target) {
+    return Optional.ofNullable(published.apply(chunk))
+        .filter(
+            replica ->
+                target.isEmpty()
+                    ? replica.canServeWithoutOwner(Catalog.get(system).states())
+                    : target.get().equals(replica.replica()));
+  }
+
+  /**
+   * Reads a replica that may serve the request. Omits entries that are erased but not yet
+   * physically removed.
+   */
+  public static ReadReply execute(PublishedReplica replica, Read read, ErasedKeys erased) {
+    boolean isTable = replica.info().isTable();
+    if (isTable && !read.isKeyListing()) {
+      return ReadReply.failed(read.request(), ReadStatus.NO_SUCH_DOMAIN);
+    }
+
+    long requested = read.upTo() == 0 ? Long.MAX_VALUE : read.upTo();
+    long upTo = read.replica().isPresent() ? read.upTo() : Math.min(requested, replica.committed());
+    if (upTo > replica.log().last() || (isTable && !replica.table().isComplete())) {
+      return ReadReply.failed(read.request(), ReadStatus.UNAVAILABLE);
+    }
+
+    try {
+
+      if (!isTable && read.needsSortedKeys() && !replica.stored().hasSortedKeys(upTo)) {
+        return ReadReply.failed(read.request(), ReadStatus.UNSORTED);
+      }
+      StoredLog.Found found = find(replica, read, upTo, erased);
+      return new ReadReply(
+          read.request(),
+          ReadStatus.OK,
+          found.frames(),
+          found.next(),
+          upTo,
+          isTable ? 0 : read.replica().isPresent() ? read.chunks() : replica.chunks());
+    } catch (DamagedEntryException e) {
+      return ReadReply.failed(read.request(), ReadStatus.DAMAGED);
+    }
+  }
+
+  private static StoredLog.Found find(
+      PublishedReplica replica, Read read, long upTo, ErasedKeys erased) {
+    Selection selection = read.selection();
+    ChunkInfo chunk = replica.info();
+    int max = read.maxEntries();
+    int bytes = read.maxBytes();
+    if (chunk.isTable()) {
+      return replica.table().keys(selection, upTo, max, bytes);
+    } else if (read.needsSortedKeys()) {
+      return selection.answer(
+          replica
+              .stored()
+              .keyIndex(selection, chunk.number(), upTo, entry -> erased.isErased(chunk, entry)),
+          max,
+          bytes);
+    }
+    boolean keepPositions = selection.isScan();
+    long from = read.from();
+    StoredLog.Found found;
+    List<byte[]> visible;
+    do {
+      found = replica.stored().find(selection, from, upTo, max, bytes);
+      visible = erased.without(chunk, found.frames(), keepPositions);
+      if (selection.kind() == Selection.Kind.NEWEST) {
+        // If the newest entry is erased, an earlier one with a later timestamp may not be.
+        selection = Selection.ofKey(selection.key(), selection.times());
+      } else {
+        from = found.next();
+      }
+      // An empty reply would mean that the next entry is too large for it.
+    } while (visible.isEmpty() && !found.frames().isEmpty() && from > 0);
+    return new StoredLog.Found(visible, found.next());
+  }
+
+  private Behavior<Command> onReadTable(TableReadRequest read) {
+    TableValues values =
+        replicaOf(read.chunk(), read.replica())
+            .map(read::execute)
+            .orElseGet(() -> TableValues.failed(read.request(), ReadStatus.NO_REPLICA));
+    tell(read.replyTo(), values);
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onScanTable(TableScanRequest request) {
+    scans.tell(new TableScans.PageRequested(request));
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onWatchTable(TableWatchRequest request) {
+    if (request.isExpensive(published.apply(request.chunk()))) {
+      listings.tell(request);
+    } else {
+      sendChanges(request);
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<TableWatchRequest> sendChanges(TableWatchRequest request) {
+    request.replyTo().tell(request.execute(published.apply(request.chunk())));
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onFetch(Fetch fetch) {
+    PublishedReplica replica = published.apply(fetch.chunk());
+    if (replica != null && fetch.replica().equals(replica.replica())) {
+      DataTransport.get(system)
+          .tellBulk(fetch.replyTo(), new Fetched(fetch.request(), batches(replica, fetch)));
+    }
+    return Behaviors.same();
+  }
+
+  /** Returns the entries for a {@link Fetch}; none if the first one is damaged. */
+  public static List<Batch> batches(PublishedReplica replica, Fetch fetch) {
+    long upTo = Math.min(fetch.upTo(), replica.log().last());
+    if (fetch.from() > upTo) {
+      return List.of();
+    }
+    if (replica.info().isTable()) {
+      return fetch.liveUpTo() <= replica.log().last()
+          ? replica
+              .table()
+              .read(replica.log(), fetch.from(), upTo, fetch.liveUpTo(), LocalLog.MAX_READ_BYTES)
+          : List.of();
+    }
+    try {
+      return replica.stored().read(fetch.from(), upTo, LocalLog.MAX_READ_BYTES);
+    } catch (DamagedEntryException e) {
+      replica.stored().damage().markRequested(fetch.from());
+      return List.of();
+    }
+  }
+
+  private Behavior<Command> onIdentify(IdentitiesRequest identify) {
+    PublishedReplica replica = published.apply(identify.chunk());
+    if (replica != null) {
+      identify.reply(replica, ClusterClock.get(system).now());
+    }
+    return Behaviors.same();
+  }
+}

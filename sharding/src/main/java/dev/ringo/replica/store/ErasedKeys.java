@@ -1,0 +1,230 @@
+package dev.ringo.replica.store;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import com.typesafe.config.Config;
+import dev.ringo.cluster.Membership;
+import dev.ringo.extension.OnePerSystem;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.EntryScan;
+import dev.ringo.format.ErasedEntry;
+import dev.ringo.format.Frame;
+import dev.ringo.format.file.Erasure;
+import dev.ringo.format.file.ErasureFile;
+import dev.ringo.journal.FileJournal;
+import dev.ringo.metadata.host.MetadataLog;
+import dev.ringo.metadata.image.ErasureRecord;
+import dev.ringo.metadata.image.ErasuresImage;
+import dev.ringo.metadata.image.MetadataDelta;
+import dev.ringo.metadata.image.MetadataRecord;
+import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.objects.search.IndexedEntry;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.ring.DomainName;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The erasures that this node knows. Its replicas store only a placeholder for an erased entry,
+ * whichever node sends it. Keys are known by their hashes alone. It follows the local metadata
+ * image, but never drops an erasure, even if a recovery of the log does. Thread-safe.
+ */
+public final class ErasedKeys implements Extension {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ErasedKeys.class);
+
+  private static final ExtensionId<ErasedKeys> ID = new OnePerSystem<>(ErasedKeys::new);
+
+  /**
+   * All known erasures.
+   *
+   * @param logged those of the metadata image
+   * @param unlogged those that the log has lost, or that its local copy has yet to fetch again
+   */
+  private record Known(ErasuresImage logged, ErasuresImage unlogged) {
+    boolean covers(Erasure erasure) {
+      return logged.covers(erasure) || unlogged.covers(erasure);
+    }
+  }
+
+  /** Empty if the node stores its replicas in memory. */
+  private final Optional<ErasureFile> file;
+
+  private final AtomicBoolean isFollowing = new AtomicBoolean();
+  private final Set<Erasure> unfinished = new HashSet<>();
+  private final LongAdder searchedReplicas = new LongAdder();
+  private volatile Known known = new Known(ErasuresImage.EMPTY, ErasuresImage.EMPTY);
+  private volatile long generation;
+
+  private ErasedKeys(ActorSystem<?> system) {
+    Config config = system.settings().config();
+    boolean isOnDisk =
+        config.getBoolean("ringo.store.on-disk")
+            && Membership.failureOf(config.getStringList("akka.cluster.roles")).isEmpty();
+    file =
+        isOnDisk ? Optional.of(new ErasureFile(FileJournal.directory(system))) : Optional.empty();
+
+    file.ifPresent(this::load);
+  }
+
+  private void load(ErasureFile finished) {
+    try {
+      finished.read(erasure -> known = new Known(known.logged, known.unlogged.with(erasure)));
+    } catch (IOException e) {
+      LOG.warn("Repeating erasures: {}", e.toString());
+    }
+  }
+
+  public static ErasedKeys get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  /** Returns the erasures of a cluster member, which follow its metadata log from now on. */
+  public static ErasedKeys start(ActorSystem<?> system) {
+    ErasedKeys erased = get(system);
+    if (!erased.isFollowing.getAndSet(true)) {
+      boolean hasReplicas = ClusterView.get(system).self().isPresent();
+      MetadataLog.get(system).subscribe(delta -> erased.apply(delta, hasReplicas));
+    }
+    return erased;
+  }
+
+  /** Follows a change of the image. Only a snapshot takes time for each known erasure. */
+  public synchronized void apply(MetadataDelta delta, boolean hasReplicas) {
+    Known before = known;
+    ErasuresImage logged = delta.after().erasures();
+    ErasuresImage unlogged = before.unlogged;
+    if (delta.records().isEmpty()) {
+      unlogged =
+          ErasuresImage.EMPTY.withAll(
+              Stream.concat(before.logged.all(), unlogged.all())
+                  .filter(it -> !logged.covers(it))
+                  .toList());
+    }
+    known = new Known(logged, unlogged);
+    Stream<Erasure> added = delta.records().map(ErasedKeys::erasuresIn).orElseGet(logged::all);
+    if (hasReplicas && unfinished.addAll(added.filter(it -> !before.covers(it)).toList())) {
+      generation++;
+    }
+  }
+
+  private static Stream<Erasure> erasuresIn(List<MetadataRecord> records) {
+    return records.stream()
+        .flatMap(
+            it -> it instanceof ErasureRecord added ? added.erasures().stream() : Stream.empty());
+  }
+
+  /** Returns the erasures that this node applies although the metadata image lacks them. */
+  public synchronized List<Erasure> unlogged() {
+    List<Erasure> lost = known.unlogged.all().filter(it -> !known.logged.covers(it)).toList();
+    if (lost.isEmpty()) {
+      known = new Known(known.logged, ErasuresImage.EMPTY);
+    }
+    return lost;
+  }
+
+  /** Whether any erasure of a domain is known. */
+  public boolean has(DomainName domain) {
+    Known now = known;
+    return now.logged.has(domain) || now.unlogged.has(domain);
+  }
+
+  /** See {@link ErasuresImage#upTo}. */
+  public long upTo(ChunkInfo chunk, Frame entry) {
+    Known now = known;
+    return Math.max(now.logged.upTo(chunk, entry), now.unlogged.upTo(chunk, entry));
+  }
+
+  public boolean isErased(ChunkInfo chunk, Frame entry) {
+    return entry.id().seconds() <= upTo(chunk, entry);
+  }
+
+  public void countSearchedReplica() {
+    searchedReplicas.increment();
+  }
+
+  /** Returns how many replicas erasures have read since the node started. */
+  public long searchedReplicas() {
+    return searchedReplicas.sum();
+  }
+
+  /** Returns a counter that increases whenever a new or extended erasure is added. */
+  public long generation() {
+    return generation;
+  }
+
+  /** Returns the erasures whose entries may still be in replicas of this node. */
+  public synchronized Set<Erasure> unfinished() {
+    return new HashSet<>(unfinished);
+  }
+
+  /** Durably records that erasures are complete on this node. One thread at a time. */
+  public void markFinished(Set<Erasure> completed) throws IOException {
+    if (file.isPresent()) {
+      file.get().append(completed);
+    }
+    synchronized (this) {
+      unfinished.removeAll(completed);
+    }
+  }
+
+  /** Returns batches of a chunk, with erased entries replaced by placeholders. */
+  public List<Batch> without(ChunkInfo chunk, List<Batch> batches) {
+    return has(chunk.domain())
+        ? batches.stream().map(batch -> without(chunk, batch)).toList()
+        : batches;
+  }
+
+  /**
+   * Filters erased entries out of user entries.
+   *
+   * @param keepPositions whether to keep an empty array in place of each erased entry
+   */
+  public List<byte[]> without(ChunkInfo chunk, List<byte[]> entries, boolean keepPositions) {
+    if (!has(chunk.domain())) {
+      return entries;
+    }
+    Stream<byte[]> filtered =
+        entries.stream().map(entry -> isErased(chunk, entry) ? new byte[0] : entry);
+    return (keepPositions ? filtered : filtered.filter(entry -> entry.length > 0)).toList();
+  }
+
+  public boolean isErased(ChunkInfo chunk, IndexedEntry entry) {
+    return has(chunk.domain())
+        && isErased(
+            chunk, Frame.encode(new EntryId(entry.summary().id()), 0, entry.key(), new byte[0]));
+  }
+
+  private boolean isErased(ChunkInfo chunk, byte[] entry) {
+    EntryScan scan = new EntryScan(entry, 0);
+    return scan.next() && isErased(chunk, scan.frame());
+  }
+
+  private Batch without(ChunkInfo chunk, Batch batch) {
+    byte[] bytes = batch.bytes();
+    if (batch.kind() != Batch.Kind.DATA) {
+      return batch;
+    }
+    for (EntryScan scan = new EntryScan(batch.bytes(), 0); scan.next(); ) {
+      if (isErased(chunk, scan.frame())) {
+        bytes = bytes == batch.bytes() ? bytes.clone() : bytes;
+        int length = scan.end() - scan.start();
+        byte[] hash = ErasedEntry.hash(bytes, scan.start(), scan.end());
+        System.arraycopy(ErasedEntry.of(hash, length), 0, bytes, scan.start(), length);
+      }
+    }
+    return bytes == batch.bytes()
+        ? batch
+        : new Batch(batch.epoch(), batch.first(), batch.count(), batch.kind(), bytes);
+  }
+}

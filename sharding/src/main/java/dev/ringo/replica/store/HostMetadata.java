@@ -1,0 +1,37 @@
+package dev.ringo.replica.store;
+
+import dev.ringo.metadata.ChunkStates;
+import dev.ringo.metadata.image.MetadataImage;
+import dev.ringo.replication.ChunkState;
+import dev.ringo.ring.ChunkId;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The chunk states on which a node's replicas may act. Thread-safe. */
+public interface HostMetadata {
+
+  /**
+   * Returns empty unless the node's metadata image has both the chunk and this process. Only then
+   * does it reflect a rollback of the store.
+   */
+  Optional<ChunkState> find(ChunkId chunk);
+
+  /** Calls a listener, which must not block, after a state was added or changed. */
+  void subscribe(Consumer<ChunkId> listener);
+
+  static HostMetadata of(Supplier<MetadataImage> current, ChunkStates states, long processUid) {
+    return new HostMetadata() {
+      @Override
+      public Optional<ChunkState> find(ChunkId chunk) {
+        MetadataImage image = current.get();
+        return image.cluster().findProcess(processUid).flatMap(any -> image.chunks().find(chunk));
+      }
+
+      @Override
+      public void subscribe(Consumer<ChunkId> listener) {
+        states.subscribe(listener);
+      }
+    };
+  }
+}

@@ -1,0 +1,103 @@
+package dev.ringo.replica.store;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import dev.ringo.journal.EntryFile;
+import dev.ringo.journal.FileJournal;
+import dev.ringo.journal.FileSnapshots;
+import dev.ringo.replica.memory.MemoryJournal;
+import dev.ringo.replica.memory.MemorySnapshots;
+import dev.ringo.replica.memory.NodeMemory;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.NodeId;
+import dev.ringo.storage.log.EntryStore;
+import dev.ringo.storage.log.FileEntries;
+import dev.ringo.storage.log.MemoryEntries;
+import dev.ringo.storage.log.SealedIndexStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+
+/**
+ * The store of a node's replicas. A store that loses its contents gets a new id.
+ *
+ * @param onDisk whether the replicas are in the journal's directory, and not in memory
+ */
+public record NodeStore(NodeId node, long id, boolean onDisk) {
+
+  /** The threads that delete files of replicas. */
+  public static final DispatcherSelector BLOB_DISPATCHER =
+      DispatcherSelector.fromConfig("ringo.value.dispatcher");
+
+  public String journal() {
+    return onDisk ? FileJournal.ID : MemoryJournal.ID;
+  }
+
+  public String snapshots() {
+    return onDisk ? "ringo.store.snapshots" : MemoryJournal.NO_SNAPSHOTS;
+  }
+
+  /** Returns the snapshot plugin of tables' replicas, which need snapshots even in memory. */
+  public String tableSnapshots() {
+    return onDisk ? "ringo.store.table-snapshots" : MemorySnapshots.ID;
+  }
+
+  /** Returns the ids that have events, except those of the given passivated replicas. */
+  public List<String> persistenceIds(ActorSystem<?> system, Set<ChunkId> passivated) {
+    Set<String> skipped =
+        passivated.stream().map(ChunkId::directoryName).collect(Collectors.toSet());
+    return onDisk
+        ? FileJournal.persistenceIdsExcept(system, skipped)
+        : NodeMemory.get(system).persistenceIds();
+  }
+
+  /**
+   * Deletes all events and snapshots of a replica that was dropped and has stopped. What remains
+   * must be readable after a crash: a domain's replica loses its index first, as no snapshot is
+   * used without it; a table's replica loses its snapshot last, as its events need it.
+   */
+  public CompletionStage<Void> erase(ActorSystem<?> system, String persistenceId, boolean isTable) {
+    if (!onDisk) {
+      NodeMemory.get(system).erase(persistenceId);
+      return CompletableFuture.completedFuture(null);
+    } else if (isTable) {
+      return FileJournal.deleteUpTo(system, persistenceId, Long.MAX_VALUE)
+          .thenCompose(done -> FileSnapshots.deleteBefore(system, persistenceId, Long.MAX_VALUE));
+    }
+    return deleteIndex(system, persistenceId)
+        .thenCompose(done -> FileSnapshots.deleteBefore(system, persistenceId, Long.MAX_VALUE))
+        .thenCompose(done -> FileJournal.deleteUpTo(system, persistenceId, Long.MAX_VALUE));
+  }
+
+  /**
+   * Deletes what is left of a replica without events. Called at startup, when there are no readers.
+   */
+  public CompletionStage<Void> deleteEmpty(ActorSystem<?> system, String persistenceId) {
+    // An index may have been written after its replica was erased.
+    return onDisk
+        ? deleteIndex(system, persistenceId)
+            .thenCompose(done -> FileJournal.deleteEmpty(system, persistenceId))
+        : CompletableFuture.completedFuture(null);
+  }
+
+  private CompletionStage<Void> deleteIndex(ActorSystem<?> system, String persistenceId) {
+    return CompletableFuture.runAsync(
+        () -> {
+          try (EntryFile data = EntryFile.of(system, persistenceId)) {
+            SealedIndexStore.delete(data);
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        },
+        system.dispatchers().lookup(BLOB_DISPATCHER));
+  }
+
+  /** Returns the store of a replica's entries, which the replica has to close. */
+  public EntryStore entries(ActorSystem<?> system, String persistenceId) {
+    return onDisk ? new FileEntries(EntryFile.of(system, persistenceId)) : new MemoryEntries();
+  }
+}

@@ -1,0 +1,182 @@
+package dev.ringo.replica.store;
+
+import dev.ringo.format.file.SpaceUse;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.Capacity;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The memory and disk limits for a node's replicas. At {@code maxBytes} the store is full and
+ * owners reject puts. Other writes may go further: see {@link SpaceUse}. Thread-safe.
+ */
+public final class StorageLimit {
+
+  /** Approximate memory of an event in the journal in memory, besides its bytes. */
+  private static final int BATCH_OVERHEAD = 400;
+
+  /** Approximate memory of an entry in the index, and in the state of the owner. */
+  private static final int ENTRY_OVERHEAD = 64;
+
+  private static final Duration REFRESH_INTERVAL = Duration.ofMillis(10);
+
+  private final long maxBytes;
+  private final boolean entriesOnDisk;
+  private final Optional<Path> disk;
+  private final long reservedBytes;
+  private final PartialReplicas partial;
+  private final CatchUpPermits transfers = new CatchUpPermits();
+  private final CatchUpPermits installs = new CatchUpPermits();
+  private final AtomicLong stored = new AtomicLong();
+
+  /** The cached free disk space in bytes, and when to refresh it. */
+  private volatile long free;
+
+  private volatile long refreshNanos;
+
+  /**
+   * @param entriesOnDisk whether the entries are on disk, so that only their index takes memory
+   */
+  public StorageLimit(long maxBytes, boolean entriesOnDisk) {
+    this(maxBytes, entriesOnDisk, Optional.empty(), 0);
+  }
+
+  /**
+   * @param disk a directory on the disk
+   * @param reservedBytes bytes of the disk that puts leave free
+   */
+  public StorageLimit(
+      long maxBytes, boolean entriesOnDisk, Optional<Path> disk, long reservedBytes) {
+    this.maxBytes = maxBytes;
+    this.entriesOnDisk = entriesOnDisk;
+    this.disk = disk;
+    this.reservedBytes = reservedBytes;
+    this.partial = new PartialReplicas(maxBytes / 4);
+    this.free = disk.map(StorageLimit::usableSpace).orElse(Long.MAX_VALUE);
+    this.refreshNanos = System.nanoTime() + REFRESH_INTERVAL.toNanos();
+  }
+
+  /** Returns an estimate of the memory that batches take. */
+  public long sizeOf(List<Batch> batches) {
+    long size = 0;
+    for (Batch batch : batches) {
+      size += sizeOf(batch);
+    }
+    return size;
+  }
+
+  private long sizeOf(Batch batch) {
+    long index = (long) ENTRY_OVERHEAD * batch.count();
+    return entriesOnDisk ? index : index + batch.bytes().length + BATCH_OVERHEAD;
+  }
+
+  public long maxBytes() {
+    return maxBytes;
+  }
+
+  /** Returns the number of entries whose index fits into the memory. */
+  public long maxEntries() {
+    return maxBytes / ENTRY_OVERHEAD;
+  }
+
+  /** Returns the disk reserve in bytes. */
+  public long reservedBytes() {
+    return reservedBytes;
+  }
+
+  public long stored() {
+    return stored.get();
+  }
+
+  public PartialReplicas partial() {
+    return partial;
+  }
+
+  /** Returns the permits for chunks that this node receives as files. */
+  public CatchUpPermits transfers() {
+    return transfers;
+  }
+
+  /** Returns the permits for received files that are being installed and replayed, in bytes. */
+  public CatchUpPermits installs() {
+    return installs;
+  }
+
+  /** Whether there is memory for the index of this many entries, and free disk space. */
+  public boolean hasCapacityForEntries(long entries) {
+    return hasRoom(SpaceUse.REPLICATION, entries * ENTRY_OVERHEAD);
+  }
+
+  public boolean isFull() {
+    return fullReason().isPresent();
+  }
+
+  /** Returns why the store rejects puts; empty if it accepts them. */
+  public Optional<String> fullReason() {
+    if (stored.get() >= maxBytes) {
+      return Optional.of("its memory for replicas is full: see ringo.memory.max-bytes");
+    }
+    return free() < reservedBytes
+        ? Optional.of("its disk is full: see ringo.store.min-free-space")
+        : Optional.empty();
+  }
+
+  /** Whether the store is full, or its disk is about to be. */
+  boolean isNearlyFull(long maxValueBytes) {
+    return stored.get() >= maxBytes || spareBytes(maxValueBytes) < 0;
+  }
+
+  /** Whether a store that was nearly full has enough space to get replicas again. */
+  boolean hasAmpleSpace(long maxValueBytes) {
+    return stored.get() < maxBytes - maxBytes / 5 && spareBytes(maxValueBytes) >= diskSize() / 50;
+  }
+
+  private long spareBytes(long maxValueBytes) {
+    return free() - Fullness.threshold(diskSize(), reservedBytes, maxValueBytes);
+  }
+
+  private long diskSize() {
+    return disk.map(directory -> directory.toFile().getTotalSpace()).orElse(0L);
+  }
+
+  /** Whether the disk has more free space than its reserve. */
+  public boolean hasFreeDisk() {
+    return free() >= reservedBytes;
+  }
+
+  public Capacity capacity() {
+    if (!isFull()) {
+      return Capacity.ALL;
+    }
+    return hasRoom(SpaceUse.DELETION, 0) ? Capacity.DELETIONS : Capacity.NONE;
+  }
+
+  /** Whether a use may write to the disk, and take this many bytes of memory. */
+  public boolean hasRoom(SpaceUse use, long bytes) {
+    return stored.get() + bytes - maxBytes <= use.extraMemoryBytes(maxBytes)
+        && free() >= use.minFreeBytes(reservedBytes);
+  }
+
+  public void add(long bytes) {
+    stored.addAndGet(bytes);
+  }
+
+  private long free() {
+    if (disk.isPresent() && System.nanoTime() - refreshNanos >= 0) {
+      long next = System.nanoTime() + REFRESH_INTERVAL.toNanos();
+      free = usableSpace(disk.get());
+      refreshNanos = next;
+    }
+    return free;
+  }
+
+  /** Returns the free bytes. If they are unknown, only a write shows that the disk is full. */
+  private static long usableSpace(Path directory) {
+    // This needs no file descriptor. Both sizes are 0 if they are unknown.
+    long usable = directory.toFile().getUsableSpace();
+    return usable > 0 || directory.toFile().getTotalSpace() > 0 ? usable : Long.MAX_VALUE;
+  }
+}

@@ -1,0 +1,2 @@
+/** The replica of a table's partition. */
+package dev.ringo.replica.table;

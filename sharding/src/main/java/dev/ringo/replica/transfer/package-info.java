@@ -1,0 +1,2 @@
+/** Copies closed chunks between nodes. */
+package dev.ringo.replica.transfer;

@@ -1,0 +1,212 @@
+package dev.ringo.request.admin;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.Done;
+import akka.stream.javadsl.Source;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.TimeSpan;
+import dev.ringo.metadata.clock.ClusterClock;
+import dev.ringo.model.FailedResult;
+import dev.ringo.model.Failure;
+import dev.ringo.model.ReadException;
+import dev.ringo.objects.ObjectException;
+import dev.ringo.objects.ObjectLock;
+import dev.ringo.objects.ObjectVersion;
+import dev.ringo.objects.Upload;
+import dev.ringo.objects.search.DomainIndex;
+import dev.ringo.objects.search.EntryFilter;
+import dev.ringo.objects.search.EntrySummary;
+import dev.ringo.objects.search.KeyHistory;
+import dev.ringo.objects.search.KeySearch;
+import dev.ringo.objects.search.Positions;
+import dev.ringo.request.object.Content;
+import dev.ringo.request.object.LockTime;
+import dev.ringo.request.object.ObjectLog;
+import dev.ringo.request.object.VersionRemovals;
+import dev.ringo.retention.WriteFence;
+import dev.ringo.ring.DomainName;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Prepares an erasure in a bucket, which may get locks at any time. An erasure has no place in the
+ * log, so the versions are first removed by {@link VersionRemovals}, which a concurrent lock either
+ * prevents or fails on. Stages fail with a {@link ReadException}.
+ */
+final class LockedErasure {
+  /** How far ahead of the clock the fence may move the ids of all new entries, in seconds. */
+  private static final long MAX_SECONDS_AHEAD = 60;
+
+  private static final Failure IN_USE =
+      new Failure(
+          Failure.Reason.BUSY,
+          "the key was written during its erasure, or has timestamps in the future: try again later");
+
+  private static final Failure TOO_MANY_VERSIONS =
+      new Failure(
+          Failure.Reason.TIMEOUT,
+          "timed out removing the versions of the key: repeat the erasure, or raise its timeout");
+
+  private final StatusClient client;
+  private final DomainName domain;
+  private final byte[] key;
+  private final long deadline;
+
+  LockedErasure(StatusClient client, DomainName internalName, byte[] key, long deadlineNanos) {
+    this.client = client;
+    this.domain = internalName;
+    this.key = key;
+    this.deadline = deadlineNanos;
+  }
+
+  /** What the entries of the key amount to. */
+  private static final class KeyState {
+    final Set<EntryId> openUploads = new HashSet<>();
+    long newestSecond;
+
+    void add(EntrySummary entry) {
+      newestSecond = Math.max(newestSecond, new EntryId(entry.id()).seconds());
+      if (entry.role() == EntrySummary.Role.PART || entry.role() == EntrySummary.Role.UPLOAD) {
+        openUploads.add(new EntryId(entry.upload()));
+      } else {
+        openUploads.remove(new EntryId(entry.upload()));
+      }
+    }
+  }
+
+  /** Removes the version that an entry created, unless it is locked. */
+  CompletionStage<Void> removeVersion(EntryId entry) {
+    return time()
+        .thenCompose(now -> remove(entry, now))
+        .exceptionallyCompose(LockedErasure::translate);
+  }
+
+  /**
+   * Removes all versions, unless one is locked. Returns an epoch second that covers the ids of all
+   * entries of the key, and of none that it gets later.
+   */
+  CompletionStage<Long> removeKey() {
+    return time()
+        .thenCompose(this::removeAll)
+        .thenCompose(removed -> read())
+        .thenCompose(state -> abortAll(state.openUploads))
+        .thenCompose(aborted -> read())
+        .thenCompose(state -> fence(state.newestSecond))
+        .thenCompose(
+            second ->
+                read()
+                    .thenCombine(
+                        log().query(domain, key, KeyHistory::current),
+                        (state, current) -> {
+                          if (state.newestSecond > second
+                              || current.isPresent()
+                              || !state.openUploads.isEmpty()) {
+                            throw new ReadException(IN_USE);
+                          }
+                          return second;
+                        }))
+        .exceptionallyCompose(LockedErasure::translate);
+  }
+
+  /** With object lock, no version is removed before all have been checked. */
+  private CompletionStage<Void> removeAll(LockTime now) {
+    Consumer<ObjectVersion> check = lockCheck(now);
+    CompletionStage<Void> checked =
+        client.catalog.policy(domain).hasObjectLock()
+            ? forEachPage(
+                Positions.ALL,
+                page -> completedFuture(page).thenAccept(versions -> versions.forEach(check)))
+            : completedFuture(null);
+    return checked.thenCompose(
+        done ->
+            forEachPage(
+                Positions.ALL, page -> log().removals(domain, key).removeInOrder(page, check)));
+  }
+
+  private static Consumer<ObjectVersion> lockCheck(LockTime now) {
+    return version -> ObjectLock.of(version).checkRemoval(now, false);
+  }
+
+  /** Goes from the oldest version to the newest, so that no old one becomes the current one. */
+  private CompletionStage<Void> forEachPage(
+      Positions range, Function<List<ObjectVersion>, CompletionStage<Void>> action) {
+    int size = VersionRemovals.MAX_VERSIONS;
+    if (deadline - System.nanoTime() <= 0) {
+      throw new ReadException(TOO_MANY_VERSIONS);
+    }
+    return log()
+        .query(
+            domain,
+            key,
+            history ->
+                history
+                    .versions(TimeSpan.ALWAYS, range, KeySearch.Order.OLDEST_FIRST, size)
+                    .thenCompose(log().index(domain)::describe))
+        .thenCompose(
+            page ->
+                action
+                    .apply(page.stream().map(DomainIndex.Described::version).toList())
+                    .thenCompose(
+                        done ->
+                            page.size() < size
+                                ? completedFuture(null)
+                                : forEachPage(
+                                    range.from(page.get(size - 1).head().position() + 1), action)));
+  }
+
+  /** An upload could otherwise become a locked version whose parts are erased. */
+  private CompletionStage<Done> abortAll(Set<EntryId> uploads) {
+    return Source.from(uploads)
+        .mapAsync(1, upload -> log().append(domain, key, Content.EMPTY, Upload.endOf(upload)))
+        .run(client.system);
+  }
+
+  private CompletionStage<Void> remove(EntryId entry, LockTime now) {
+    return log()
+        .versions(domain, key, history -> history.withEntry(entry))
+        .thenCompose(
+            versions -> log().removals(domain, key).removeInOrder(versions, lockCheck(now)));
+  }
+
+  private CompletionStage<Long> fence(long newestSecond) {
+    long now = ClusterClock.get(client.system).now().getEpochSecond();
+    if (newestSecond > now + MAX_SECONDS_AHEAD) {
+      throw new ReadException(IN_USE);
+    }
+    long second = Math.max(now, newestSecond);
+    return client
+        .changePolicyOf(
+            domain, List.of(WriteFence.refuseIdsUpTo(second)), Erasures.remaining(deadline))
+        .thenApply(FailedResult::orThrow)
+        .thenCompose(stored -> new Fences(client).enforce(domain, deadline))
+        .thenApply(enforced -> second);
+  }
+
+  private CompletionStage<KeyState> read() {
+    KeyState state = new KeyState();
+    return log().forEachSummary(domain, key, EntryFilter.ANY, state::add).thenApply(done -> state);
+  }
+
+  private ObjectLog log() {
+    return ObjectLog.of(client.system, Erasures.remaining(deadline));
+  }
+
+  private CompletionStage<LockTime> time() {
+    boolean isNeeded = client.catalog.policy(domain).hasObjectLock();
+    return LockTime.read(client.system, isNeeded ? Erasures.remaining(deadline) : Duration.ZERO);
+  }
+
+  private static <T> CompletionStage<T> translate(Throwable thrown) {
+    return CompletableFuture.failedStage(
+        thrown.getCause() instanceof ObjectException refusal
+            ? new ReadException(new Failure(Failure.Reason.LOCKED, refusal.getMessage()))
+            : thrown);
+  }
+}

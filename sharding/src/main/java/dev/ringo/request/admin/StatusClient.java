@@ -1,0 +1,522 @@
+package dev.ringo.request.admin;
+
+import static java.util.concurrent.CompletableFuture.failedFuture;
+import static java.util.function.Function.identity;
+import static java.util.stream.Collectors.toMap;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import dev.ringo.client.internal.AbstractRingoClient;
+import dev.ringo.cluster.Membership;
+import dev.ringo.entity.HandOver;
+import dev.ringo.maintenance.erasure.Eraser;
+import dev.ringo.maintenance.repair.Scrubber;
+import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.CatalogEntry;
+import dev.ringo.metadata.clock.ClusterClock;
+import dev.ringo.metadata.host.MetadataLog;
+import dev.ringo.metadata.image.ChunkRecord;
+import dev.ringo.metadata.image.ClusterRecord;
+import dev.ringo.metadata.image.MetadataImage;
+import dev.ringo.metadata.image.StoreRegistration;
+import dev.ringo.metadata.log.ProposalOutcome;
+import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.model.ChunkReplicas;
+import dev.ringo.model.ChunkStatus;
+import dev.ringo.model.DeleteResult;
+import dev.ringo.model.DomainEnd;
+import dev.ringo.model.Failure;
+import dev.ringo.model.LeaveStatus;
+import dev.ringo.model.NodeReport;
+import dev.ringo.model.NodeStatus;
+import dev.ringo.model.PolicyResult;
+import dev.ringo.model.ReadException;
+import dev.ringo.model.RemovalStatus;
+import dev.ringo.model.ReplicaCountResult;
+import dev.ringo.monitoring.ChunkAvailability;
+import dev.ringo.monitoring.ClusterHealth;
+import dev.ringo.monitoring.DomainSize;
+import dev.ringo.monitoring.HealthHost;
+import dev.ringo.monitoring.LoadHost;
+import dev.ringo.monitoring.LoadReport;
+import dev.ringo.monitoring.LoadSpan;
+import dev.ringo.monitoring.MetadataHealth;
+import dev.ringo.monitoring.NodeHealth;
+import dev.ringo.monitoring.Outage;
+import dev.ringo.replica.host.ReplicaHost;
+import dev.ringo.replica.host.ReplicaHost.ReplicaList;
+import dev.ringo.request.RequestSender;
+import dev.ringo.request.scan.DomainEnds;
+import dev.ringo.retention.PolicyChange;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.ChunkSpan;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import dev.ringo.ring.NodeName;
+import dev.ringo.ring.Ring;
+import dev.ringo.ring.StoreId;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The part of the client that asks nodes about themselves, their replicas and the catalog. Nodes
+ * that do not respond in time have no report.
+ */
+public abstract class StatusClient extends AbstractRingoClient {
+
+  private record Counted(ChunkAvailability chunks, ChunkAvailability.Totals totals) {}
+
+  /**
+   * The last totals, so that an idle cluster's chunks are not visited again; null before the first.
+   */
+  private volatile Counted counted;
+
+  public final ActorSystem<?> system;
+  public final ClusterView view;
+  public final Catalog catalog;
+  private final MetadataLog metadata;
+
+  public StatusClient(ActorSystem<?> system) {
+    this.system = system;
+    this.view = ClusterView.get(system);
+    this.catalog = Catalog.get(system);
+    this.metadata = MetadataLog.get(system);
+  }
+
+  /** Asks the actor of this name on every node, or on every reachable one. */
+  private <Q, R> CompletionStage<List<NodeReport<R>>> askAll(
+      boolean onlyReachable, String name, Function<ActorRef<R>, Q> request, Duration timeout) {
+    Set<NodeId> reachable = view.membership().reachable();
+    return forEachNode(
+        node ->
+            ((onlyReachable && !reachable.contains(node)) || isCutOff(node)
+                    ? CompletableFuture.completedFuture(Optional.<R>empty())
+                    : view.ask(node, name, request, timeout))
+                .thenApply(report -> new NodeReport<>(view.nameOf(node), report)));
+  }
+
+  /** A minority never removes its unreachable members, so each report would wait for them. */
+  private boolean isCutOff(NodeId node) {
+    return isInMinority() && !view.membership().reachable().contains(node);
+  }
+
+  private <T> CompletionStage<List<T>> forEachNode(Function<NodeId, CompletionStage<T>> ask) {
+    return RequestSender.all(nodesInRingOrder().stream().map(ask).toList());
+  }
+
+  /** Returns all nodes, those that are not on the ring last. */
+  private Set<NodeId> nodesInRingOrder() {
+    Membership membership = view.membership();
+    Set<NodeId> nodes = new LinkedHashSet<>(membership.ring().nodes());
+    nodes.addAll(new TreeSet<>(membership.addresses().keySet()));
+    return nodes;
+  }
+
+  private static <T> List<T> concat(List<Optional<List<T>>> lists) {
+    return lists.stream().flatMap(Optional::stream).flatMap(List::stream).toList();
+  }
+
+  @Override
+  public final CompletionStage<List<NodeStatus>> nodes(Duration timeout) {
+    return this.<ReplicaHost.Command, ReplicaHost.NodeStats>askAll(
+            false, ReplicaHost.NAME, ReplicaHost.GetStats::new, timeout)
+        .thenApply(reports -> reports.stream().map(this::describe).toList());
+  }
+
+  @Override
+  public final CompletionStage<Optional<NodeStatus>> thisNode(Duration timeout) {
+    return view.self()
+        .map(
+            self ->
+                view.<ReplicaHost.Command, ReplicaHost.NodeStats>ask(
+                        self.id(), ReplicaHost.NAME, ReplicaHost.GetStats::new, timeout)
+                    .thenApply(stats -> Optional.of(describe(new NodeReport<>(self, stats)))))
+        .orElse(CompletableFuture.completedFuture(Optional.empty()));
+  }
+
+  private NodeStatus describe(NodeReport<ReplicaHost.NodeStats> report) {
+    NodeId node = report.node().id();
+    Membership membership = view.membership();
+    Ring ring = membership.ring();
+    boolean onRing = ring.hosts().containsKey(node);
+    List<NodeId> neighbours = onRing ? ring.neighbours(node) : List.of(node, node);
+    return new NodeStatus(
+        report.node(),
+        onRing,
+        onRing ? ring.shardsOf(node) : 0,
+        onRing ? ring.shareOf(node) : 0,
+        membership.reachable().contains(node),
+        view.nameOf(neighbours.get(0)),
+        view.nameOf(neighbours.get(1)),
+        view.versionOf(node),
+        onRing ? ring.profiles().get(node).zone() : "",
+        report.report());
+  }
+
+  @Override
+  public final RemovalStatus removalStatus() {
+    return new RemovalStatus(catalog.removalPause(), ClusterClock.get(system).status());
+  }
+
+  @Override
+  public final CompletionStage<Boolean> confirmTime() {
+    return ClusterClock.get(system).confirm();
+  }
+
+  @Override
+  public final CompletionStage<Boolean> confirmRecovery(Duration timeout) {
+    MetadataLog log = MetadataLog.get(system);
+    return log.propose(new ClusterRecord.ConfirmRecovery(), timeout)
+        .thenCompose(
+            outcome -> log.awaitLeases().thenApply(any -> outcome == ProposalOutcome.APPLIED));
+  }
+
+  @Override
+  public final void scrub() {
+    nodesInRingOrder().forEach(node -> view.tell(node, Scrubber.NAME, new Scrubber.ScrubNow()));
+  }
+
+  /** Nodes without a disk do not respond. */
+  @Override
+  public final CompletionStage<List<NodeReport<Scrubber.Progress>>> scrubStatus(Duration timeout) {
+    return this.<Scrubber.Command, Scrubber.Progress>askAll(
+        false, Scrubber.NAME, Scrubber.GetProgress::new, timeout);
+  }
+
+  /** Asks each node for its progress with all erasures, or only with the one that has an id. */
+  final CompletionStage<List<NodeReport<Eraser.Progress>>> erasureProgress(
+      Optional<String> only, Duration timeout) {
+    return this.<Eraser.GetProgress, Eraser.Progress>askAll(
+        true, Eraser.NAME, replyTo -> new Eraser.GetProgress(replyTo, only.orElse(null)), timeout);
+  }
+
+  @Override
+  public final CompletionStage<List<CatalogEntry>> domains(
+      Optional<DomainName> after, int max, Duration timeout) {
+    return catalog.list(after, max, timeout);
+  }
+
+  @Override
+  public final CompletionStage<ReplicaCountResult> replicaCount(DomainName name, Duration timeout) {
+    return new DomainChanges(this, catalog).replicaCount(name, timeout);
+  }
+
+  @Override
+  public final CompletionStage<ReplicaCountResult> setReplicaCount(
+      DomainName name, int replicas, Duration timeout) {
+    return new DomainChanges(this, catalog).setReplicaCount(name, replicas, timeout);
+  }
+
+  @Override
+  protected final CompletionStage<DeleteResult> delete(
+      DomainName name, boolean isTable, Duration timeout) {
+    return new DomainChanges(this, catalog).delete(name, isTable, timeout);
+  }
+
+  @Override
+  public final CompletionStage<PolicyResult> changePolicy(
+      DomainName domain, List<PolicyChange> changes, Duration timeout) {
+    return new DomainChanges(this, catalog).changePolicyByName(domain, changes, timeout);
+  }
+
+  /** Like {@link #changePolicy}, but fails if the domain was deleted and created again. */
+  public final CompletionStage<PolicyResult> changePolicyOf(
+      DomainName internalName, List<PolicyChange> changes, Duration timeout) {
+    return new DomainChanges(this, catalog).changePolicy(internalName, changes, timeout);
+  }
+
+  @Override
+  public final LeaveStatus leaveStatus() {
+    HandOver handOver = HandOver.get(system);
+    return new LeaveStatus(view.isLeaving(), handOver.reportReplicas(), handOver.waitingFor());
+  }
+
+  @Override
+  public final CompletionStage<Map<DomainName, DomainEnd>> ends(
+      List<CatalogEntry> domains, Duration timeout) {
+    return new DomainEnds(view, catalog, timeout).of(domains);
+  }
+
+  @Override
+  public final CompletionStage<Map<DomainName, DomainSize>> sizes(
+      Optional<DomainName> after, DomainName last, Duration timeout) {
+    return this.<HealthHost.GetSizes, HealthHost.DomainSizes>askAll(
+            true,
+            HealthHost.NAME,
+            replyTo -> new HealthHost.GetSizes(after, last, replyTo),
+            timeout)
+        .thenApply(
+            reports ->
+                reports.stream()
+                    .flatMap(node -> node.report().stream())
+                    .flatMap(sizes -> sizes.domains().stream())
+                    .collect(toMap(DomainSize::domain, identity(), DomainSize::plus)));
+  }
+
+  @Override
+  public final CompletionStage<Optional<NodeReport<List<ChunkStatus>>>> replicaReport(
+      NodeId node, Duration timeout) {
+    Optional<NodeName> member = view.actorOn(node, ReplicaHost.NAME).map(host -> view.nameOf(node));
+    return replicasOn(node, Optional.empty(), ChunkSpan.ALL, Optional.empty(), timeout)
+        .thenApply(replicas -> member.map(name -> new NodeReport<>(name, replicas)));
+  }
+
+  @Override
+  public final CompletionStage<List<ChunkStatus>> replicasOf(
+      DomainName domain, ChunkSpan chunks, Duration timeout) {
+    Optional<DomainName> internalName = Optional.of(catalog.current(domain));
+    return forEachNode(node -> replicasOn(node, internalName, chunks, Optional.empty(), timeout))
+        .thenApply(
+            lists ->
+                concat(lists).stream()
+                    .filter(replica -> chunks.contains(replica.state().info().number()))
+                    .toList());
+  }
+
+  private CompletionStage<Optional<List<ChunkStatus>>> replicasOn(
+      NodeId node,
+      Optional<DomainName> of,
+      ChunkSpan chunks,
+      Optional<ChunkId> after,
+      Duration timeout) {
+    if (isCutOff(node)) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    return view.<ReplicaHost.Command, ReplicaList>ask(
+            node,
+            ReplicaHost.NAME,
+            to -> new ReplicaHost.ListReplicas(of, chunks, after, to),
+            timeout)
+        .thenCompose(
+            list -> {
+              List<ChunkStatus> replicas = replicasIn(list, node);
+              if (list.isEmpty() || !list.get().more()) {
+                return CompletableFuture.completedFuture(list.map(answered -> replicas));
+              }
+              Optional<ChunkId> last = Optional.of(replicas.get(replicas.size() - 1).chunk());
+              return replicasOn(node, of, chunks, last, timeout)
+                  .thenApply(
+                      remaining -> Optional.of(concat(List.of(Optional.of(replicas), remaining))));
+            });
+  }
+
+  private List<ChunkStatus> replicasIn(Optional<ReplicaList> list, NodeId node) {
+    return list.stream()
+        .flatMap(page -> page.replicas().stream())
+        .map(replica -> describe(node, replica))
+        .toList();
+  }
+
+  private ChunkStatus describe(NodeId node, ReplicaList.ReplicaStatus replica) {
+    Ring ring = view.membership().ring();
+    ChunkId chunk = replica.info().id();
+    List<NodeId> placement =
+        ring.placement(chunk, catalog.replicaCount(replica.info()), List.of(node), holder -> true);
+    return new ChunkStatus(
+        view.nameOf(node),
+        replica,
+        placement.size(),
+        placement.contains(node),
+        !ring.isEmpty() && ring.ownerOf(chunk.shard()).equals(node));
+  }
+
+  @Override
+  public final CompletionStage<ChunkReplicas> replicasOf(ChunkId chunk, Duration timeout) {
+    Optional<ChunkId> before = chunk.position().previous().map(ChunkId::new);
+    return this.<ReplicaHost.Command, ReplicaList>askAll(
+            false,
+            ReplicaHost.NAME,
+            replyTo -> new ReplicaHost.ListReplicas(Optional.empty(), before, replyTo),
+            timeout)
+        .thenApply(lists -> replicasIn(lists, chunk));
+  }
+
+  /** Returns a chunk's replicas, and the unresponsive nodes on which the ring places one. */
+  private ChunkReplicas replicasIn(List<NodeReport<ReplicaList>> lists, ChunkId chunk) {
+    List<ChunkStatus> replicas =
+        lists.stream()
+            .flatMap(list -> replicasIn(list.report(), list.node().id()).stream())
+            .filter(replica -> replica.chunk().equals(chunk))
+            .toList();
+    int replicationFactor = replicas.stream().mapToInt(ChunkStatus::targetReplicas).max().orElse(0);
+    List<NodeName> unresponsive =
+        lists.stream().filter(list -> list.report().isEmpty()).map(NodeReport::node).toList();
+    return new ChunkReplicas(
+        replicas,
+        view.membership().ring().placement(chunk, replicationFactor).stream()
+            .map(view::nameOf)
+            .filter(unresponsive::contains)
+            .toList());
+  }
+
+  @Override
+  public final CompletionStage<List<NodeReport<LoadReport>>> load(
+      LoadSpan span, int spans, Duration timeout) {
+    return this.<LoadHost.GetLoad, LoadReport>askAll(
+        true, LoadHost.NAME, replyTo -> new LoadHost.GetLoad(span, spans, replyTo), timeout);
+  }
+
+  @Override
+  public final CompletionStage<ClusterHealth> health(Duration timeout) {
+    if (isInMinority() && view.self().isPresent() && view.membership().stores().isEmpty()) {
+      return ownHealth(timeout);
+    }
+    Membership membership = view.membership();
+    return healthReports(membership, false, timeout)
+        .thenApply(members -> healthOf(members, membership.stores()));
+  }
+
+  private CompletionStage<List<ClusterHealth.MemberReport>> healthReports(
+      Membership membership, boolean isFresh, Duration timeout) {
+    return this.<HealthHost.GetHealth, NodeHealth>askAll(
+            true, HealthHost.NAME, replyTo -> new HealthHost.GetHealth(isFresh, replyTo), timeout)
+        .thenApply(
+            reports -> reports.stream().map(report -> toMemberReport(membership, report)).toList());
+  }
+
+  private ClusterHealth healthOf(
+      List<ClusterHealth.MemberReport> members, Map<NodeId, Long> stores) {
+    MetadataImage image = metadata.image();
+    ChunkAvailability chunks = ChunkAvailability.of(image, stores, members);
+    Counted last = counted;
+    ChunkAvailability.Totals totals =
+        last != null && last.chunks().equals(chunks) ? last.totals() : chunks.totals();
+    counted = new Counted(chunks, totals);
+    return ClusterHealth.of(
+        members,
+        view.missingNodes(),
+        totals,
+        Outage.of(totals, image.cluster(), view.membership().ring()),
+        MetadataHealth.of(metadata));
+  }
+
+  @Override
+  public final boolean isInMinority() {
+    return metadata.isInMinority();
+  }
+
+  private CompletionStage<ClusterHealth> ownHealth(Duration timeout) {
+    NodeName self = view.self().orElseThrow();
+    return view.<HealthHost.GetHealth, NodeHealth>askLocal(
+            HealthHost.NAME, replyTo -> new HealthHost.GetHealth(true, replyTo), timeout)
+        .thenApply(health -> new ClusterHealth.MemberReport(self, false, true, true, health))
+        .thenApply(
+            report ->
+                healthOf(
+                    List.of(report),
+                    view.image()
+                        .find(self.id())
+                        .map(it -> Map.of(self.id(), it.store().store()))
+                        .orElse(Map.of())));
+  }
+
+  private static ClusterHealth.MemberReport toMemberReport(
+      Membership membership, NodeReport<NodeHealth> report) {
+    NodeId node = report.node().id();
+    return new ClusterHealth.MemberReport(
+        report.node(),
+        membership.ring().hosts().containsKey(node),
+        membership.joining().contains(node),
+        membership.reachable().contains(node),
+        report.report());
+  }
+
+  @Override
+  public final CompletionStage<Boolean> forget(List<String> nodes, Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    return health(timeout.dividedBy(4))
+        .thenCompose(
+            health ->
+                health.forgettable().containsAll(nodes)
+                        && nodes.stream()
+                            .noneMatch(node -> storesOf(List.of(node), health).isEmpty())
+                    ? new Forgetting(
+                            MetadataLog.get(system), view, storesOf(nodes, health), deadline)
+                        .run()
+                        .thenApply(done -> true)
+                    : CompletableFuture.completedFuture(false));
+  }
+
+  @Override
+  public final CompletionStage<Integer> acceptLoss(DomainName name, Duration timeout) {
+    Duration step = timeout.dividedBy(3);
+    return metadata
+        .sync(step)
+        .thenCompose(
+            isSynced ->
+                isSynced
+                    ? lossesOf(name, step)
+                    : failedFuture(new ReadException(Failure.NO_MAJORITY)))
+        .thenCompose(
+            records ->
+                records.stream()
+                    .map(record -> accept(record, step))
+                    .reduce(
+                        CompletableFuture.completedFuture(0),
+                        (sum, next) -> sum.thenCombine(next, Integer::sum)));
+  }
+
+  /**
+   * The image precedes the reports, so the log rejects a record if its chunk was repaired
+   * meanwhile.
+   */
+  private CompletionStage<List<ChunkRecord.AcceptLoss>> lossesOf(
+      DomainName name, Duration timeout) {
+    MetadataImage image = metadata.image();
+    Membership membership = view.membership();
+    return healthReports(membership, true, timeout)
+        .thenApply(
+            members -> {
+              if (members.stream().anyMatch(it -> it.reachable() && it.health().isEmpty())) {
+                throw unavailable("a node that may have a replica did not respond: try again");
+              }
+              return ChunkAvailability.of(image, membership.stores(), members)
+                  .acceptLoss(image.domains().current(name));
+            });
+  }
+
+  private CompletionStage<Integer> accept(ChunkRecord.AcceptLoss record, Duration timeout) {
+    return metadata
+        .propose(record, timeout)
+        .thenApply(
+            outcome -> {
+              if (outcome != ProposalOutcome.APPLIED) {
+                throw unavailable(
+                    "not all chunks have confirmed it: see 'ringo status', and try again");
+              }
+              return 1;
+            });
+  }
+
+  private static ReadException unavailable(String reason) {
+    return new ReadException(new Failure(Failure.Reason.UNAVAILABLE, reason));
+  }
+
+  /**
+   * A node that has returned with an empty disk keeps its name, and only its old store is meant.
+   */
+  private List<StoreId> storesOf(List<String> nodes, ClusterHealth health) {
+    Stream<StoreId> registered =
+        view.image().stores().stream()
+            .filter(it -> nodes.contains(it.name().toString()))
+            .map(StoreRegistration::store)
+            .filter(store -> !view.membership().reaches(store));
+    return Stream.concat(
+            registered, nodes.stream().flatMap(node -> health.outage().storesOf(node).stream()))
+        .toList();
+  }
+
+  @Override
+  public List<DomainName> publicBuckets() {
+    return Catalog.get(system).publicBuckets();
+  }
+}

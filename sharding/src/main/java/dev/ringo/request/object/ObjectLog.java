@@ -1,0 +1,546 @@
+package dev.ringo.request.object;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import akka.actor.typed.ActorSystem;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import dev.ringo.client.internal.ClusterClient;
+import dev.ringo.client.internal.DomainReader;
+import dev.ringo.format.Digests;
+import dev.ringo.format.EntryHead;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Metadata;
+import dev.ringo.format.TimeSpan;
+import dev.ringo.format.file.MetadataCodec;
+import dev.ringo.lookup.ChunkRange;
+import dev.ringo.model.FailedResult;
+import dev.ringo.model.Failure;
+import dev.ringo.model.GetOptions;
+import dev.ringo.model.KeysResult;
+import dev.ringo.model.PutOptions;
+import dev.ringo.model.PutResult;
+import dev.ringo.model.ReadException;
+import dev.ringo.model.Value;
+import dev.ringo.model.ValueResult;
+import dev.ringo.model.ValuesResult;
+import dev.ringo.objects.Attributes;
+import dev.ringo.objects.Bucket;
+import dev.ringo.objects.EntryKind;
+import dev.ringo.objects.ObjectEntry;
+import dev.ringo.objects.ObjectException;
+import dev.ringo.objects.ObjectVersion;
+import dev.ringo.objects.VersionId;
+import dev.ringo.objects.Versioning;
+import dev.ringo.objects.search.DomainIndex;
+import dev.ringo.objects.search.EntryFilter;
+import dev.ringo.objects.search.EntrySummary;
+import dev.ringo.objects.search.KeyHistory;
+import dev.ringo.objects.search.KeySearch;
+import dev.ringo.objects.search.LiveEntry;
+import dev.ringo.objects.search.Match;
+import dev.ringo.objects.search.Matches;
+import dev.ringo.objects.search.Positions;
+import dev.ringo.replica.read.KeyPage;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.request.RequestSender;
+import dev.ringo.request.read.ReadRequest;
+import dev.ringo.request.write.ConditionalPuts;
+import dev.ringo.request.write.Precondition;
+import dev.ringo.request.write.Puts;
+import dev.ringo.retention.PolicyChange;
+import dev.ringo.ring.DomainName;
+import dev.ringo.storage.log.Selection;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Reads and appends the entries of buckets as they are stored. Domains are given by their internal
+ * names. Stages fail with a {@link ReadException} if the cluster cannot answer completely; after
+ * {@link Failure.Reason#TIMEOUT}, an entry may have been stored. Thread-safe.
+ */
+public final class ObjectLog {
+
+  /** Leaves room in the frame for the origin that a restore adds. */
+  private static final int MAX_METADATA_BYTES = Metadata.MAX_FRAME_BYTES - 128;
+
+  /** JSON takes at most this many times {@link Metadata#size}, with short names or escapes. */
+  private static final int MAX_JSON_EXPANSION = 8;
+
+  /** The timeout of an append grows by the time to replicate its content at this rate. */
+  private static final int MIN_BYTES_PER_SECOND = 1 << 20;
+
+  /** The size of a page of keys among deleted ones. */
+  public static final int MAX_KEYS = 4096;
+
+  public static final Failure TOO_MANY_DELETED_KEYS =
+      new Failure(
+          Failure.Reason.TIMEOUT,
+          "timed out skipping the keys of deleted objects: list a longer prefix, or try again once they are compacted");
+
+  /** Number of keys whose histories are searched at once. */
+  private static final int PARALLELISM = 32;
+
+  private static final int PARTS_PER_PAGE = 64;
+
+  private final ClusterClient client;
+  private final GetOptions options;
+
+  ObjectLog(ClusterClient client, GetOptions options) {
+    this.client = client;
+    this.options = options.raw();
+  }
+
+  /** Returns a log with a timeout for each read and append. */
+  public static ObjectLog of(ActorSystem<?> system, Duration timeout) {
+    return new ObjectLog(ClusterClient.get(system), GetOptions.within(timeout));
+  }
+
+  public static ObjectLog of(ActorSystem<?> system, GetOptions options) {
+    return new ObjectLog(ClusterClient.get(system), options);
+  }
+
+  /** Returns the options of raw reads. */
+  public GetOptions options() {
+    return options;
+  }
+
+  /** Returns the parameters of a domain or table, from its owner if the catalog lacks them. */
+  public CompletionStage<ChunkInfo> info(DomainName domain) {
+    return client.infoOf(domain, options.timeout());
+  }
+
+  /** Changes a domain's policy. Fails if it was deleted, even if its name is in use again. */
+  public CompletionStage<?> changePolicy(DomainName domain, List<PolicyChange> changes) {
+    return client
+        .changePolicyOf(domain, changes, options.timeout())
+        .thenApply(FailedResult::orThrow);
+  }
+
+  /** Describes a value of a raw read. Computes the entity tag of a native one. */
+  public static ObjectEntry entryOf(Value value) {
+    Supplier<byte[]> md5 =
+        () ->
+            value
+                .blobLocation()
+                .map(blob -> blob.value().md5())
+                .orElseGet(() -> Digests.md5().digest(value.bytes()));
+    Attributes attributes = Attributes.of(value.metadata()).withNativeEtag(md5);
+    return new ObjectEntry(
+        value.entry(), value.chunkNumber(), value.length(), value.metadata(), attributes);
+  }
+
+  /** Returns the last entry of a key. */
+  public CompletionStage<Optional<Value>> newest(DomainName domain, byte[] key) {
+    return page(() -> client.getLatest(domain, key, options))
+        .thenApply(page -> page.values().stream().findFirst());
+  }
+
+  /** Returns the entry of a key with an id. */
+  public CompletionStage<Optional<Value>> find(DomainName domain, byte[] key, EntryId id) {
+    return page(() -> client.getVersion(domain, key, id, options))
+        .thenApply(page -> page.values().stream().findFirst());
+  }
+
+  private CompletionStage<ValuesResult.Found<Value>> page(ValuesResult.Cursor cursor) {
+    return DomainReader.retry(remaining -> cursor.next(), deadline())
+        .thenApply(result -> (ValuesResult.Found<Value>) FailedResult.orThrow(result));
+  }
+
+  /**
+   * Returns the key indexes of a domain, for one timeout. Searches ignore the time span of the
+   * options.
+   */
+  public DomainIndex index(DomainName domain) {
+    long deadline = deadline();
+    return new DomainIndex((searches, maxBytes) -> search(domain, searches, maxBytes, deadline));
+  }
+
+  private CompletionStage<List<Matches>> search(
+      DomainName domain, List<KeySearch> searches, int maxBytes, long deadline) {
+    if (deadline - System.nanoTime() <= 0) {
+      return failedFuture(
+          new ReadException(
+              new Failure(
+                  Failure.Reason.TIMEOUT,
+                  "timed out searching the versions of a key: try again later")));
+    }
+    return DomainReader.retry(
+            remaining -> client.search(domain, searches, maxBytes, options), deadline)
+        // Even a local answer continues on a new stack, as a long history takes many searches.
+        .thenApplyAsync(
+            result -> ((ValuesResult.Found<Matches>) FailedResult.orThrow(result)).values(),
+            client.system.executionContext());
+  }
+
+  /** Runs searches, and again if an entry is erased or compacted between them. */
+  public <T> CompletionStage<T> consistently(Supplier<CompletionStage<T>> searches) {
+    return DomainReader.<ValueResult<T>>retry(
+            remaining ->
+                completedFuture(searches)
+                    .thenCompose(Supplier::get)
+                    .<ValueResult<T>>thenApply(ValueResult.Found::new)
+                    .exceptionallyCompose(
+                        thrown ->
+                            thrown.getCause() instanceof DomainIndex.EntryGoneException gone
+                                ? completedFuture(
+                                    new ValueResult.Failed<>(
+                                        new Failure(Failure.Reason.BUSY, gone.getMessage())))
+                                : failedFuture(thrown)),
+            deadline())
+        .thenApply(result -> ((ValueResult.Found<T>) FailedResult.orThrow(result)).value());
+  }
+
+  /** Runs a query on a key's history as of now. */
+  public <T> CompletionStage<T> query(
+      DomainName domain, byte[] key, Function<KeyHistory, CompletionStage<T>> query) {
+    return consistently(() -> index(domain).history(key).thenCompose(query));
+  }
+
+  /** Reads the attributes of the live entries that a query selects. */
+  public CompletionStage<List<ObjectVersion>> versions(
+      DomainName domain, byte[] key, Function<KeyHistory, CompletionStage<List<LiveEntry>>> query) {
+    return query(domain, key, history -> query.apply(history).thenCompose(index(domain)::describe))
+        .thenApply(all -> all.stream().map(DomainIndex.Described::version).toList());
+  }
+
+  /**
+   * Reads the attributes of a live version, by default the current one. It may be a delete marker.
+   */
+  public CompletionStage<Optional<ObjectVersion>> describe(
+      DomainName domain, byte[] key, Optional<VersionId> id) {
+    return query(domain, key, history -> history.read(id))
+        .thenApply(found -> found.map(DomainIndex.Described::version));
+  }
+
+  /** Passes the heads of a key's entries that belong to an upload to a consumer, in log order. */
+  public CompletionStage<Void> forEachOfUpload(
+      DomainName domain, byte[] key, EntryId upload, Consumer<Match> consumer) {
+    EntryFilter filter = new EntryFilter.OfUploads(new long[] {upload.value()}, true);
+    return index(domain)
+        .forEach(
+            new KeySearch(
+                key,
+                filter,
+                Positions.ALL,
+                KeySearch.Order.OLDEST_FIRST,
+                PARTS_PER_PAGE,
+                KeySearch.Detail.HEAD),
+            consumer);
+  }
+
+  /** Passes the summaries of a key's entries that a filter selects to a consumer, in log order. */
+  public CompletionStage<Void> forEachSummary(
+      DomainName domain, byte[] key, EntryFilter filter, Consumer<EntrySummary> consumer) {
+    return index(domain)
+        .forEach(
+            KeySearch.all(key, filter, Positions.ALL, KeySearch.Detail.SUMMARY),
+            match -> consumer.accept(match.summary()));
+  }
+
+  /**
+   * Returns a page of keys, which includes all that have a live version, and may include others.
+   */
+  public CompletionStage<KeyPage> keys(DomainName domain, byte[] prefix, byte[] after, int max) {
+    return DomainReader.retry(
+            remaining -> client.keys(domain, prefix, after, max, options), deadline())
+        .thenApply(result -> ((KeysResult.Keys) FailedResult.orThrow(result)).page());
+  }
+
+  /**
+   * Returns the first keys with a prefix whose current version passes a test, at most {@code max}.
+   */
+  public CompletionStage<KeyPage> liveKeys(
+      DomainName domain, byte[] prefix, int max, Predicate<EntrySummary> test) {
+    return keys(domain, prefix, new byte[0], max)
+        .thenCompose(raw -> liveKeys(domain, prefix, raw, max, test, deadline()));
+  }
+
+  /** Filters a page of {@link #keys}, and further ones while no key is left. */
+  CompletionStage<KeyPage> liveKeys(
+      DomainName domain,
+      byte[] prefix,
+      KeyPage raw,
+      int max,
+      Predicate<EntrySummary> test,
+      long deadline) {
+    return liveAmong(domain, raw.keys(), test)
+        .thenCompose(
+            all -> {
+              List<byte[]> live = all.stream().map(LiveKey::current).map(LiveEntry::key).toList();
+              if (!live.isEmpty() || !raw.hasMore()) {
+                return completedFuture(
+                    new KeyPage(
+                        live.subList(0, Math.min(max, live.size())),
+                        raw.hasMore() || live.size() > max));
+              } else if (deadline - System.nanoTime() <= 0) {
+                throw new ReadException(TOO_MANY_DELETED_KEYS);
+              }
+              return keys(domain, prefix, raw.last(), MAX_KEYS)
+                  .thenCompose(next -> liveKeys(domain, prefix, next, max, test, deadline));
+            });
+  }
+
+  /** A key that has a live version, and the newest one. */
+  public record LiveKey(KeyHistory history, LiveEntry current) {}
+
+  /** Returns those of some distinct, ascending keys whose current version passes a test. */
+  public CompletionStage<List<LiveKey>> liveAmong(
+      DomainName domain, List<byte[]> keys, Predicate<EntrySummary> test) {
+    Function<KeyHistory, CompletionStage<List<LiveKey>>> ifLive =
+        history ->
+            history
+                .current()
+                .thenApply(
+                    current ->
+                        current
+                            .filter(it -> test.test(it.creation().summary()))
+                            .map(it -> List.of(new LiveKey(history, it)))
+                            .orElse(List.of()));
+    return consistently(
+        () ->
+            index(domain)
+                .histories(keys, Long.MAX_VALUE)
+                .thenCompose(
+                    all -> each(all.stream().filter(it -> !it.rulesOut(test)).toList(), ifLive)));
+  }
+
+  /**
+   * Runs a query on the histories of distinct, ascending keys up to a position, and joins the
+   * results.
+   */
+  <T> CompletionStage<List<T>> queryEach(
+      DomainName domain,
+      List<byte[]> keys,
+      long upTo,
+      Function<KeyHistory, CompletionStage<List<T>>> query) {
+    return consistently(
+        () -> index(domain).histories(keys, upTo).thenCompose(all -> each(all, query)));
+  }
+
+  private <T> CompletionStage<List<T>> each(
+      List<KeyHistory> histories, Function<KeyHistory, CompletionStage<List<T>>> query) {
+    return Source.from(histories)
+        .mapAsync(PARALLELISM, query::apply)
+        .mapConcat(some -> some)
+        .runWith(Sink.seq(), client.system);
+  }
+
+  /** Returns a key's current version, which may be a delete marker. */
+  public CompletionStage<Optional<StoredObject>> current(Bucket bucket, byte[] key) {
+    return newest(bucket.name(), key).thenCompose(newest -> current(bucket, key, newest));
+  }
+
+  /** The last entry usually decides, however many precede it. */
+  public CompletionStage<Optional<StoredObject>> current(
+      Bucket bucket, byte[] key, Optional<Value> newest) {
+    if (newest.isEmpty()) {
+      return completedFuture(Optional.empty());
+    }
+    ObjectEntry entry = entryOf(newest.get());
+    if (entry.kind().isVersion()) {
+      return completedFuture(Optional.of(new StoredObject(new ObjectVersion(entry), newest.get())));
+    }
+    return entry.kind() == EntryKind.DELETION && bucket.versioning() == Versioning.OFF
+        ? completedFuture(Optional.empty())
+        : read(bucket.name(), key, Optional.empty());
+  }
+
+  /** Returns a live version of a key, which may be a delete marker. */
+  public CompletionStage<Optional<StoredObject>> version(
+      DomainName domain, byte[] key, VersionId id) {
+    return read(domain, key, Optional.of(id));
+  }
+
+  private CompletionStage<Optional<StoredObject>> read(
+      DomainName domain, byte[] key, Optional<VersionId> id) {
+    return query(
+        domain,
+        key,
+        history ->
+            history
+                .read(id)
+                .thenCompose(
+                    found ->
+                        values(domain, key, found.stream().toList())
+                            .thenApply(
+                                values ->
+                                    found.map(
+                                        it -> new StoredObject(it.version(), values.get(0))))));
+  }
+
+  /** Reads the values of a key's versions. Small ones have come with their heads. */
+  public CompletionStage<List<Value>> values(
+      DomainName domain, byte[] key, List<DomainIndex.Described> versions) {
+    return RequestSender.all(versions.stream().map(it -> valueAt(domain, key, it.head())).toList());
+  }
+
+  /** Reads by position, which any replica can do. Only one searches an open chunk. */
+  private CompletionStage<Value> valueAt(DomainName domain, byte[] key, Match head) {
+    if (EntryHead.omittedBytes(head.scan()) == 0) {
+      return completedFuture(Value.of(head.scan(), domain, head.chunk()));
+    }
+    long index = Positions.indexOf(head.position());
+    int bytes = head.frames().length + EntryHead.omittedBytes(head.scan());
+    ChunkRange entry = new ChunkRange(head.chunk(), head.chunk(), index, index, bytes);
+    ReadRequest template =
+        new ReadRequest(
+            domain, 0, Selection.ofKey(key, TimeSpan.ALWAYS), 1, 0, 1, 0, true, options);
+    return page(() -> client.next(template, List.of(entry), Optional.empty()))
+        .thenApply(
+            found ->
+                found.values().stream()
+                    .filter(it -> it.entry().value() == head.summary().id())
+                    .findAny()
+                    .orElseThrow(DomainIndex.EntryGoneException::new));
+  }
+
+  /** Appends an entry, and deletes the content's file. The domain must be marked as a bucket. */
+  public CompletionStage<EntryId> append(
+      DomainName domain, byte[] key, Content content, Metadata metadata) {
+    return put(domain, key, content, metadata, Optional.empty()).thenApply(ObjectLog::idOf);
+  }
+
+  /**
+   * Like {@link #append}, but only if a check passes and the key gets no other entry in between.
+   *
+   * @param check reads the key before each attempt. If it fails, the append fails in the same way
+   */
+  public CompletionStage<EntryId> appendIf(
+      DomainName domain,
+      byte[] key,
+      Content content,
+      Metadata metadata,
+      Supplier<? extends CompletionStage<?>> check) {
+    return tryAppend(domain, key, content, metadata, () -> check.get().thenApply(any -> true))
+        .thenApply(Optional::orElseThrow);
+  }
+
+  /**
+   * Appends the entry without content that a function derives from a version, by default the
+   * current one, atomically.
+   *
+   * @param decision returns the entry's attributes, or nothing to append none, or throws. It runs
+   *     at least twice before an append, and must return equal results for equal versions
+   * @return the version on which the decision was made
+   */
+  public CompletionStage<Optional<ObjectVersion>> decide(
+      DomainName domain,
+      byte[] key,
+      Optional<VersionId> id,
+      Function<Optional<ObjectVersion>, Optional<Attributes>> decision) {
+    return decide(domain, key, id, decision, deadline());
+  }
+
+  private CompletionStage<Optional<ObjectVersion>> decide(
+      DomainName domain,
+      byte[] key,
+      Optional<VersionId> id,
+      Function<Optional<ObjectVersion>, Optional<Attributes>> decision,
+      long deadline) {
+    return describe(domain, key, id)
+        .thenCompose(
+            version -> {
+              Optional<Attributes> entry = decision.apply(version);
+              if (entry.isEmpty()) {
+                return completedFuture(version);
+              }
+              checkDeadline(deadline);
+              Precondition isUnchanged =
+                  () ->
+                      describe(domain, key, id).thenApply(now -> decision.apply(now).equals(entry));
+              return tryAppend(
+                      domain, key, Content.EMPTY, entry.get().applyTo(Metadata.NONE), isUnchanged)
+                  .thenCompose(
+                      stored ->
+                          stored.isPresent()
+                              ? completedFuture(version)
+                              : decide(domain, key, id, decision, deadline));
+            });
+  }
+
+  /** Returns the remover of a key's versions. */
+  public VersionRemovals removals(DomainName domain, byte[] key) {
+    return new VersionRemovals(this, client.view, domain, key);
+  }
+
+  /** Returns nothing if the precondition is not met, and passes on its failure. */
+  private CompletionStage<Optional<EntryId>> tryAppend(
+      DomainName domain,
+      byte[] key,
+      Content content,
+      Metadata metadata,
+      Precondition precondition) {
+    AtomicReference<Throwable> refusal = new AtomicReference<>();
+    Precondition recording =
+        () ->
+            completedFuture(precondition)
+                .thenCompose(Precondition::isMet)
+                .exceptionally(
+                    thrown -> {
+                      refusal.set(thrown);
+                      return false;
+                    });
+    return put(domain, key, content, metadata, Optional.of(recording))
+        .thenCompose(
+            result -> {
+              if (!result.equals(ConditionalPuts.KEY_EXISTS)) {
+                return completedFuture(Optional.of(idOf(result)));
+              }
+              return refusal.get() == null
+                  ? completedFuture(Optional.empty())
+                  : failedFuture(refusal.get());
+            });
+  }
+
+  private CompletionStage<PutResult> put(
+      DomainName domain,
+      byte[] key,
+      Content content,
+      Metadata metadata,
+      Optional<Precondition> precondition) {
+    if (metadata.size() > MAX_METADATA_BYTES / MAX_JSON_EXPANSION
+        && MetadataCodec.toFrame(metadata).length > MAX_METADATA_BYTES) {
+      discard(content);
+      return failedFuture(
+          new ObjectException(
+              ObjectException.Reason.TOO_LARGE,
+              "metadata and tags are limited to " + MAX_METADATA_BYTES + " bytes of JSON"));
+    }
+    Puts puts = client.puts();
+    PutOptions put =
+        PutOptions.within(options.timeout().plusSeconds(content.length() / MIN_BYTES_PER_SECOND))
+            .withMetadata(metadata);
+    return content
+        .file()
+        .map(file -> puts.deleteAfter(puts.put(domain, key, file, put, precondition), file))
+        .orElseGet(() -> puts.put(domain, key, content.bytes(), put, precondition));
+  }
+
+  /** Deletes the file of content that will not be appended, in the background. */
+  public void discard(Content content) {
+    content.file().ifPresent(client.puts()::discard);
+  }
+
+  private static EntryId idOf(PutResult result) {
+    return ((PutResult.Stored) FailedResult.orThrow(result)).entry();
+  }
+
+  long deadline() {
+    return System.nanoTime() + options.timeout().toNanos();
+  }
+
+  private static void checkDeadline(long deadline) {
+    if (deadline - System.nanoTime() <= 0) {
+      throw new ReadException(Failure.busy("key"));
+    }
+  }
+}

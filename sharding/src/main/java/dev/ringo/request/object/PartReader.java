@@ -1,0 +1,133 @@
+package dev.ringo.request.object;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import akka.NotUsed;
+import akka.actor.typed.ActorSystem;
+import akka.stream.javadsl.Source;
+import akka.util.ByteString;
+import dev.ringo.client.internal.ClusterClient;
+import dev.ringo.format.EntryId;
+import dev.ringo.model.FailedResult;
+import dev.ringo.model.Failure;
+import dev.ringo.model.GetOptions;
+import dev.ringo.model.ReadException;
+import dev.ringo.model.Value;
+import dev.ringo.model.ValueResult;
+import dev.ringo.objects.PartList;
+import dev.ringo.objects.Upload;
+import dev.ringo.objects.UploadedPart;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Reads the parts of one multipart object. A part costs one lookup, however many there are. Fails
+ * with a {@link ReadException}. Thread-safe.
+ */
+public final class PartReader {
+
+  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(30);
+
+  /** The next part is looked up while one is streamed. */
+  private static final int LOOKAHEAD = 2;
+
+  private final ClusterClient client;
+  private final ObjectLog log;
+  private final Value.Multipart object;
+
+  /** The entry ids of the parts by their origins; null until a lookup by origin has failed. */
+  private CompletionStage<Map<EntryId, EntryId>> currentIds;
+
+  public PartReader(ClusterClient client, Value.Multipart object) {
+    this.client = client;
+    // A part that is found is the right one, whatever missing nodes may have.
+    this.log = new ObjectLog(client, GetOptions.within(LOOKUP_TIMEOUT).allowingPartial());
+    this.object = object;
+  }
+
+  public static PartReader of(ActorSystem<?> system, Value.Multipart object) {
+    return new PartReader(ClusterClient.get(system), object);
+  }
+
+  public CompletionStage<PartList> list() {
+    return client
+        .bytes(object.manifest(), log.options())
+        .thenApply(
+            bytes ->
+                PartList.decode(((ValueResult.Found<byte[]>) FailedResult.orThrow(bytes)).value()));
+  }
+
+  /** Returns a part's attributes. */
+  public CompletionStage<UploadedPart> describe(PartList.Item item) {
+    return find(item).thenApply(value -> new UploadedPart(ObjectLog.entryOf(value)));
+  }
+
+  /** Streams the object from one byte offset, inclusive, to another, exclusive. */
+  public Source<ByteString, NotUsed> stream(long from, long to) {
+    return Source.lazyCompletionStage(this::list)
+        .mapConcat(parts -> parts.between(from, to))
+        .mapAsync(
+            LOOKAHEAD,
+            item ->
+                find(item)
+                    .thenApply(
+                        part ->
+                            client.stream(
+                                part,
+                                Math.max(0, from - item.offset()),
+                                Math.min(to, item.end()) - item.offset())))
+        .flatMapConcat(bytes -> bytes);
+  }
+
+  private CompletionStage<Value> find(PartList.Item item) {
+    return find(item, item.origin())
+        // A minority fails where it finds nothing.
+        .exceptionallyCompose(
+            thrown ->
+                client.isInMinority() ? completedFuture(Optional.empty()) : failedFuture(thrown))
+        .thenCompose(
+            found ->
+                found.isPresent()
+                    ? completedFuture(found)
+                    : currentIds()
+                        .thenCompose(
+                            ids -> find(item, ids.getOrDefault(item.origin(), item.origin()))))
+        .thenApply(found -> found.orElseThrow(() -> missing(item)));
+  }
+
+  private CompletionStage<Optional<Value>> find(PartList.Item item, EntryId id) {
+    return log.find(object.domain(), object.key(), id)
+        .thenApply(found -> found.filter(value -> item.isStoredAs(ObjectLog.entryOf(value))));
+  }
+
+  /** Reads the heads of the whole upload, because a restore may have given the parts other ids. */
+  private synchronized CompletionStage<Map<EntryId, EntryId>> currentIds() {
+    if (currentIds == null) {
+      currentIds =
+          list()
+              .thenCompose(
+                  parts -> {
+                    Map<EntryId, EntryId> ids = new HashMap<>();
+                    parts.items().forEach(item -> ids.put(item.origin(), item.origin()));
+                    return log.forEachOfUpload(
+                            object.domain(),
+                            object.key(),
+                            Upload.idOf(ObjectLog.entryOf(object.manifest())).orElseThrow(),
+                            head -> ids.replace(head.entry().origin(), head.entry().id()))
+                        .thenApply(done -> ids);
+                  });
+    }
+    return currentIds;
+  }
+
+  private static ReadException missing(PartList.Item item) {
+    return new ReadException(
+        new Failure(
+            Failure.Reason.UNAVAILABLE,
+            "part " + item.number() + " of the object was removed, or no reachable node has it"));
+  }
+}

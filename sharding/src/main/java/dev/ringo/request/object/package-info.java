@@ -1,0 +1,2 @@
+/** Reads and writes a bucket's entries as object versions. */
+package dev.ringo.request.object;

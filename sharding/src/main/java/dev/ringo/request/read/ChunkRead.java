@@ -1,0 +1,248 @@
+package dev.ringo.request.read;
+
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.EntryScan;
+import dev.ringo.format.Frame;
+import dev.ringo.lookup.ChunkHits;
+import dev.ringo.model.Failure;
+import dev.ringo.model.ReadException;
+import dev.ringo.model.ScanCursor;
+import dev.ringo.model.ScanResult;
+import dev.ringo.model.Value;
+import dev.ringo.objects.search.KeySearch;
+import dev.ringo.objects.search.Match;
+import dev.ringo.objects.search.Matches;
+import dev.ringo.replica.read.KeyPage;
+import dev.ringo.replica.read.ReplicaReader.ReadReply;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+public sealed interface ChunkRead {
+
+  /** One chunk's result for a get or key search. */
+  sealed interface Result extends ChunkRead {
+
+    /** Returns a lower bound on the domain's chunk count. */
+    long chunks();
+
+    /** Whether a missing node may have more values or keys. */
+    boolean mayBeIncomplete();
+  }
+
+  /**
+   * A page of the key's values.
+   *
+   * @param next the index from which to continue, 0 if there are no more
+   * @param upTo the last index that was searched
+   */
+  record Values(List<Value> values, long next, long upTo, long chunks, boolean mayBeIncomplete)
+      implements Result {
+
+    ChunkHits<Value> hits(long chunk) {
+      return new ChunkHits<>(chunk, values, next, 0);
+    }
+
+    /** Keeps only the last {@code count} values. */
+    Values last(int count) {
+      List<Value> kept = values.subList(Math.max(0, values.size() - count), values.size());
+      return new Values(List.copyOf(kept), next, upTo, chunks, mayBeIncomplete);
+    }
+
+    /** Adds the values that follow, or returns the failure to read them. */
+    public ChunkRead with(ChunkRead following) {
+      if (following instanceof Values more) {
+        List<Value> all = new ArrayList<>(values);
+        all.addAll(more.values);
+        return new Values(
+            all, more.next, more.upTo, more.chunks, mayBeIncomplete || more.mayBeIncomplete);
+      }
+      return following;
+    }
+  }
+
+  record Keys(KeyPage page, long chunks, boolean mayBeIncomplete) implements Result {
+
+    /** Returns the first keys of both pages, at most {@code max}. */
+    Keys merge(Keys other, int max) {
+      return new Keys(
+          KeyPage.merged(List.of(page, other.page), max),
+          Math.max(chunks, other.chunks),
+          mayBeIncomplete || other.mayBeIncomplete);
+    }
+  }
+
+  /** The matches of the first searches of a request. */
+  record Searched(List<Matches> results, long chunks, boolean mayBeIncomplete) implements Result {
+
+    static Searched nothing(List<KeySearch> searches, long chunks, boolean mayBeIncomplete) {
+      return new Searched(
+          Collections.nCopies(searches.size(), Matches.NONE), chunks, mayBeIncomplete);
+    }
+
+    /** Merges the results of the searches that both have answered. */
+    Searched merge(Searched other, List<KeySearch> searches) {
+      return new Searched(
+          IntStream.range(0, Math.min(results.size(), other.results.size()))
+              .mapToObj(i -> results.get(i).merge(other.results.get(i), searches.get(i)))
+              .toList(),
+          Math.max(chunks, other.chunks),
+          mayBeIncomplete || other.mayBeIncomplete);
+    }
+  }
+
+  /**
+   * A page of log entries.
+   *
+   * @param next the index from which to continue, 0 if there are no more
+   * @param upTo the last index that was searched
+   * @param chunks lower bound on the domain's chunk count
+   */
+  record Scanned(
+      List<ScanResult.Entry> entries, long next, long upTo, long chunks, boolean mayBeIncomplete)
+      implements ChunkRead {}
+
+  /** The result of a scan of a chunk that has expired. */
+  record Expired() implements ChunkRead {}
+
+  record Failed(Failure failure) implements ChunkRead {}
+
+  /**
+   * Returns the result of a get or key search, or throws its failure as a {@link ReadException}.
+   */
+  default Result orThrow() {
+    if (this instanceof Failed failed) {
+      throw new ReadException(failed.failure());
+    }
+    return (Result) this;
+  }
+
+  /**
+   * Returns the empty result for an expired chunk.
+   *
+   * @param chunks lower bound on the domain's chunk count
+   */
+  static ChunkRead empty(ReadRequest read, long chunks) {
+    long upTo = read.from() - 1;
+    return switch (read.selection().kind()) {
+      case KEY, NEWEST -> new Values(List.of(), 0, upTo, chunks, false);
+      case ALL, HEADS -> new Expired();
+      case SEARCHES -> Searched.nothing(read.selection().searches(), chunks, false);
+      case KEYS -> new Keys(new KeyPage(List.of(), false), chunks, false);
+    };
+  }
+
+  /** Returns the empty, incomplete result for a chunk of which no replica can be read. */
+  static ChunkRead unknown(ReadRequest read, long chunks) {
+    return switch (read.selection().kind()) {
+      case KEY, NEWEST -> new Values(List.of(), 0, 0, chunks, true);
+      case ALL, HEADS -> new Scanned(List.of(), 0, 0, chunks, true);
+      case SEARCHES -> Searched.nothing(read.selection().searches(), chunks, true);
+      case KEYS -> new Keys(new KeyPage(List.of(), false), chunks, true);
+    };
+  }
+
+  /**
+   * Decodes a reply and checks its CRCs; empty if the reply was corrupted in transit, or has an
+   * erased entry because its node lags behind the metadata log.
+   */
+  static Optional<ChunkRead> of(ReadRequest read, ReadReply reply, Predicate<Frame> isErased) {
+    return of(read, reply, false, isErased);
+  }
+
+  static Optional<ChunkRead> of(
+      ReadRequest read, ReadReply reply, boolean mayBeIncomplete, Predicate<Frame> isErased) {
+    try {
+      return Optional.of(
+          switch (read.selection().kind()) {
+            case KEY, NEWEST -> decodeValues(read, reply, mayBeIncomplete, isErased);
+            case ALL, HEADS -> decodeEntries(read, reply, mayBeIncomplete, isErased);
+            case SEARCHES ->
+                new Searched(
+                    matchesOf(read, reply.frames(), isErased), reply.chunks(), mayBeIncomplete);
+            case KEYS ->
+                new Keys(
+                    keysOf(reply.frames(), reply.next() > 0, isErased),
+                    reply.chunks(),
+                    mayBeIncomplete);
+          });
+    } catch (DamagedEntryException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Decodes a key's entries; throws {@link DamagedEntryException} if one is corrupt or erased. */
+  static List<Value> valuesOf(ReadRequest read, List<byte[]> entries, Predicate<Frame> isErased) {
+    List<Value> values = new ArrayList<>(entries.size());
+    for (byte[] bytes : entries) {
+      values.add(valueOf(read, scanOf(bytes, isErased)));
+    }
+    return values;
+  }
+
+  /** Like {@link #valuesOf}, for a listing. */
+  static KeyPage keysOf(List<byte[]> frames, boolean hasMore, Predicate<Frame> isErased) {
+    frames.forEach(frame -> checkNotErased(Frame.at(frame, 0), isErased));
+    return KeyPage.ofFrames(frames, hasMore);
+  }
+
+  /** Like {@link #valuesOf}, for searches. */
+  static List<Matches> matchesOf(ReadRequest read, List<byte[]> frames, Predicate<Frame> isErased) {
+    List<Matches> results = Matches.fromFrame(frames.get(0));
+    for (int i = 0; i < results.size(); i++) {
+      byte[] key = read.selection().searches().get(i).key();
+      for (Match match : results.get(i).list()) {
+        byte[] entry = Frame.encode(new EntryId(match.summary().id()), 0, key, new byte[0]);
+        checkNotErased(Frame.at(entry, 0), isErased);
+      }
+    }
+    return results;
+  }
+
+  private static ChunkRead decodeValues(
+      ReadRequest read, ReadReply reply, boolean mayBeIncomplete, Predicate<Frame> isErased) {
+    List<Value> values = valuesOf(read, reply.frames(), isErased);
+    return new Values(values, reply.next(), reply.upTo(), reply.chunks(), mayBeIncomplete);
+  }
+
+  /**
+   * Decodes a reply with one item for each index; the item of an entry that was filtered out is
+   * empty.
+   */
+  private static ChunkRead decodeEntries(
+      ReadRequest read, ReadReply reply, boolean mayBeIncomplete, Predicate<Frame> isErased) {
+    List<ScanResult.Entry> entries = new ArrayList<>();
+    long index = read.from();
+    for (byte[] bytes : reply.frames()) {
+      index++;
+      if (bytes.length > 0) {
+        EntryScan scan = scanOf(bytes, isErased);
+        entries.add(
+            new ScanResult.Entry(
+                scan.frame().key(), valueOf(read, scan), new ScanCursor(read.number(), index)));
+      }
+    }
+    return new Scanned(entries, reply.next(), reply.upTo(), reply.chunks(), mayBeIncomplete);
+  }
+
+  private static EntryScan scanOf(byte[] bytes, Predicate<Frame> isErased) {
+    EntryScan scan = new EntryScan(bytes, 0);
+    scan.next();
+    checkNotErased(scan.frame(), isErased);
+    return scan;
+  }
+
+  private static void checkNotErased(Frame entry, Predicate<Frame> isErased) {
+    if (isErased.test(entry)) {
+      throw new DamagedEntryException(0, "it is erased");
+    }
+  }
+
+  private static Value valueOf(ReadRequest read, EntryScan scan) {
+    return Value.of(scan, read.domain(), read.number());
+  }
+}

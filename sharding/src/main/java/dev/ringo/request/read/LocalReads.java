@@ -1,0 +1,64 @@
+package dev.ringo.request.read;
+
+import akka.actor.Cancellable;
+import akka.actor.typed.ActorSystem;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+
+/**
+ * Runs reads of this node's disk, and gives up on those that another replica would answer sooner.
+ * Thread-safe.
+ */
+public final class LocalReads {
+
+  private static final Duration TIMEOUT = Duration.ofMillis(300);
+
+  private final ActorSystem<?> system;
+  private final Executor disk;
+
+  /** While any read is overdue, no further one is queued. */
+  private final AtomicInteger overdue = new AtomicInteger();
+
+  public LocalReads(ActorSystem<?> system, Executor disk) {
+    this.system = system;
+    this.disk = disk;
+  }
+
+  public boolean isStalled() {
+    return overdue.get() > 0;
+  }
+
+  /** Returns the result of a read, or empty if it fails or times out. */
+  public <T> CompletionStage<Optional<T>> run(Supplier<Optional<T>> read) {
+    CompletableFuture<Optional<T>> running =
+        CompletableFuture.supplyAsync(read, disk)
+            .exceptionally(
+                failure -> {
+                  system
+                      .log()
+                      .warn("A read of this node's replica failed, so another is tried", failure);
+                  return Optional.empty();
+                });
+    if (running.isDone()) {
+      return running;
+    }
+    CompletableFuture<Optional<T>> result = running.copy();
+    Cancellable timer =
+        system
+            .scheduler()
+            .scheduleOnce(
+                TIMEOUT,
+                () -> {
+                  overdue.incrementAndGet();
+                  var unused = running.whenComplete((late, failure) -> overdue.decrementAndGet());
+                  result.complete(Optional.empty());
+                },
+                system.executionContext());
+    return result.whenComplete((found, failure) -> timer.cancel());
+  }
+}

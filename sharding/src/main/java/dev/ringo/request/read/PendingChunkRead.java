@@ -1,0 +1,262 @@
+package dev.ringo.request.read;
+
+import dev.ringo.cluster.Membership;
+import dev.ringo.model.Failure;
+import dev.ringo.model.Failure.Reason;
+import dev.ringo.model.ScanCursor;
+import dev.ringo.replica.read.ReplicaReader;
+import dev.ringo.replica.read.ReplicaReader.ReadReply;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.request.KnownChunks;
+import dev.ringo.request.Messenger;
+import dev.ringo.request.SingleRequest;
+import dev.ringo.ring.NodeId;
+import dev.ringo.rpc.Reply;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A read of one chunk. It goes to the owner, whose reply is complete, or to the nodes one by one if
+ * any replica (or any closed replica) may serve it. If no node has such a replica, it falls back to
+ * the owner, which also reports whether the domain exists.
+ */
+final class PendingChunkRead extends SingleRequest<ChunkRead> {
+
+  /**
+   * Number of nodes asked for a closed replica before the owner, which closes the chunk if needed.
+   */
+  private static final int NODES_BEFORE_OWNER = 3;
+
+  private static final Failure UNSORTED =
+      new Failure(Reason.BUSY, "the keys are being sorted for their first search: try again later");
+
+  private final KnownChunks chunks;
+  private final ReplyBudget budget;
+
+  /** The nodes whose replicas may answer; none if only the owner may. */
+  private List<NodeId> nodes;
+
+  /**
+   * Whether only a closed replica may answer, because others may be missing acknowledged entries.
+   */
+  private final boolean requiresClosed;
+
+  /** The replica that the owner should choose, unless an attempt has failed. */
+  private Optional<ReplicaId> preferred = Optional.empty();
+
+  private ReadRequest read;
+  private boolean isResentImmediately;
+
+  /** Whether a replica reported that the first requested entry is corrupt. */
+  private boolean isDamaged;
+
+  /** Whether the last reply said that the replica is still sorting its keys. */
+  private boolean isUnsorted;
+
+  /** Number of nodes in a row without such a replica; once all have none, the owner is asked. */
+  private int withoutReplica;
+
+  private boolean isAnswered = true;
+  private int sent;
+  private int next;
+
+  private boolean wasSentToOwner;
+
+  /** Whether the owner's last reply said that it has no replica to read. */
+  private boolean isWithoutReplicas;
+
+  /** Null before the read is sent. */
+  private Messenger messenger;
+
+  private PendingChunkRead(
+      ReadRequest read,
+      List<NodeId> nodes,
+      boolean requiresClosed,
+      KnownChunks chunks,
+      ReplyBudget budget) {
+    super(budget.deadlineNanos());
+    this.read = read;
+    this.nodes = nodes;
+    this.requiresClosed = requiresClosed;
+    this.chunks = chunks;
+    this.budget = budget;
+  }
+
+  /** Creates a read that only the owner may answer. */
+  static PendingChunkRead ofOwner(ReadRequest read, KnownChunks chunks, ReplyBudget budget) {
+    return new PendingChunkRead(read, List.of(), false, chunks, budget);
+  }
+
+  /**
+   * Creates a read that replicas may answer: on reachable nodes first, in the chunk's ring order.
+   */
+  static PendingChunkRead ofReplicas(
+      Membership membership,
+      ReadRequest read,
+      boolean requiresClosed,
+      KnownChunks chunks,
+      ReplyBudget budget) {
+    return new PendingChunkRead(
+        read, inOrder(membership, read, false), requiresClosed, chunks, budget);
+  }
+
+  /**
+   * Creates a read of closed replicas that asks the chunk's first node after all reachable ones.
+   */
+  static PendingChunkRead ofOtherReplicas(
+      Membership membership, ReadRequest read, KnownChunks chunks, ReplyBudget budget) {
+    return new PendingChunkRead(read, inOrder(membership, read, true), true, chunks, budget);
+  }
+
+  private static List<NodeId> inOrder(
+      Membership membership, ReadRequest read, boolean tryFirstNodeLast) {
+    List<NodeId> nodes =
+        membership.ring().placement(read.chunk(), membership.ring().nodes().size());
+    return nodes.stream()
+        .sorted(
+            Comparator.<NodeId, Boolean>comparing(node -> !membership.reachable().contains(node))
+                .thenComparing(node -> tryFirstNodeLast && node.equals(nodes.get(0))))
+        .toList();
+  }
+
+  PendingChunkRead preferring(Optional<ReplicaId> replica) {
+    preferred = replica;
+    return this;
+  }
+
+  ReadRequest request() {
+    return read;
+  }
+
+  ReplyBudget budget() {
+    return budget;
+  }
+
+  @Override
+  protected void send(long requestId, Messenger sender) {
+    messenger = sender;
+    if (!isAnswered) {
+      withoutReplica = 0;
+      // A node that was removed meanwhile would keep every round from ending.
+      nodes = nodes.stream().filter(sender.membership().ring().nodes()::contains).toList();
+    }
+    isAnswered = false;
+    sent++;
+    boolean shouldAskOwner = requiresClosed && sent % (NODES_BEFORE_OWNER + 1) == 0;
+    ReplicaReader.Read message = read.toMessage(requestId, messenger.replyTo());
+    wasSentToOwner = shouldAskOwner || withoutReplica >= nodes.size();
+    if (wasSentToOwner) {
+      preferred = preferred.filter(any -> sent == 1 || isResentImmediately);
+      isResentImmediately = false;
+      messenger.toOwner(
+          preferred.map(own -> message.forReplica(own, message.upTo(), 0)).orElse(message));
+    } else {
+      messenger.toReplicas(nodes.get(next++ % nodes.size()), message);
+    }
+  }
+
+  @Override
+  protected boolean isResentImmediately() {
+    return isResentImmediately;
+  }
+
+  @Override
+  protected Optional<ChunkRead> outcomeOf(Reply response) {
+    ReadReply reply = (ReadReply) response;
+    isResentImmediately = false;
+    if (wasSentToOwner) {
+      isWithoutReplicas = reply.status() == ReplicaReader.ReadStatus.NO_REPLICA;
+    }
+
+    isUnsorted = reply.status() == ReplicaReader.ReadStatus.UNSORTED;
+    return switch (reply.status()) {
+      case OK -> found(reply);
+      // Clients learn of later chunks only when these exist.
+      case NO_SUCH_DOMAIN -> read.number() > 0 ? ifRemoved() : failed(Failure.NO_SUCH_DOMAIN);
+      case BUSY -> failed(Failure.busy("domain"));
+      case NO_REPLICA -> noReplica();
+      case UNAVAILABLE, UNSORTED -> Optional.empty();
+      case DAMAGED -> {
+        // Another replica may have the entry, and this replica may be repaired in time.
+        isDamaged = true;
+        yield Optional.empty();
+      }
+    };
+  }
+
+  private static Optional<ChunkRead> failed(Failure failure) {
+    return Optional.of(new ChunkRead.Failed(failure));
+  }
+
+  private Optional<ChunkRead> found(ReadReply reply) {
+    boolean hasItsEntry = read.isForOneEntry() && !reply.frames().isEmpty();
+    if (requiresClosed && !hasItsEntry && reply.chunks() <= read.number() + 1) {
+      return Optional.empty();
+    }
+    boolean isTooLarge = reply.frames().isEmpty() && reply.next() > 0;
+    if (!isTooLarge || !read.allowsOversized() || read.maxBytes() >= ReplyBudget.MAX_ENTRY_BYTES) {
+      return ChunkRead.of(read, reply, chunks.erasedIn(read.domain()));
+    }
+    int bytes = read.maxBytes() < budget.max() ? budget.max() : ReplyBudget.MAX_ENTRY_BYTES;
+    if (!budget.growTo(bytes)) {
+      return failed(ReplyBudget.EXHAUSTED);
+    }
+    read = read.continueFrom(reply.next(), reply.upTo()).withMaxBytes(bytes);
+    isResentImmediately = true;
+    return Optional.empty();
+  }
+
+  /** Returns the outcome if there is no replica; empty unless the chunk is deleted or expired. */
+  private Optional<ChunkRead> ifRemoved() {
+    if (messenger.isDeleted(read.domain())) {
+      return failed(Failure.NO_SUCH_DOMAIN);
+    }
+    return chunks.isExpired(read.domain(), read.number())
+        ? Optional.of(ChunkRead.empty(read, chunks.of(read.domain())))
+        : Optional.empty();
+  }
+
+  private Optional<ChunkRead> noReplica() {
+    isAnswered = true;
+    if (withoutReplica < nodes.size()) {
+      withoutReplica += wasSentToOwner ? 0 : 1;
+      isResentImmediately = true;
+      return Optional.empty();
+    }
+    // Starts over until the deadline, because a node may just be starting.
+    withoutReplica = 0;
+    return ifRemoved().or(this::ifSkipped);
+  }
+
+  private Optional<ChunkRead> ifSkipped() {
+    return read.options().allowsPartial() && isOffline()
+        ? Optional.of(ChunkRead.unknown(read, chunks.of(read.domain())))
+        : Optional.empty();
+  }
+
+  private boolean isOffline() {
+    return messenger != null && messenger.isOffline(read.chunk());
+  }
+
+  @Override
+  protected ChunkRead timedOut() {
+    if (isUnsorted) {
+      return new ChunkRead.Failed(UNSORTED);
+    }
+    if (isDamaged && read.selection().isScan()) {
+      ScanCursor position = new ScanCursor(read.number(), read.from());
+      ScanCursor resumeAt = new ScanCursor(read.number(), read.from() + 1);
+      return new ChunkRead.Failed(
+          new Failure(
+              Reason.DAMAGED,
+              "no reachable replica can read the entry at %s: resume from %s to skip it"
+                  .formatted(position, resumeAt)));
+    }
+    return new ChunkRead.Failed(
+        isWithoutReplicas || isOffline()
+            ? Failure.NO_REPLICA
+            : new Failure(
+                Reason.TIMEOUT, "timed out waiting for the owner and the in-sync replicas"));
+  }
+}

@@ -1,0 +1,2 @@
+/** Gets and key listings. */
+package dev.ringo.request.read;

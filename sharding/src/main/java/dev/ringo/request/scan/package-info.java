@@ -1,0 +1,2 @@
+/** Scans of a domain's entries. */
+package dev.ringo.request.scan;

@@ -1,0 +1,49 @@
+package dev.ringo.request.table;
+
+import dev.ringo.replica.read.TableReadRequest;
+import dev.ringo.request.Messenger;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import java.util.List;
+
+/**
+ * Batches reads that any replica may serve. Tries the replica that last responded, then the others,
+ * then the owner.
+ */
+final class AnyReadBatcher extends ReadBatcher {
+
+  private long lastAsked;
+  private int attempt;
+  private boolean wasOwner;
+
+  AnyReadBatcher(DomainName table, ChunkId chunk, Messenger messenger) {
+    super(table, chunk, messenger);
+  }
+
+  @Override
+  protected void ask(long request, List<byte[]> keys) {
+    if (request == lastAsked) {
+      attempt++;
+    }
+    lastAsked = request;
+    List<NodeId> nodes = messenger().membership().nearest(chunk());
+    int next = Math.floorMod(attempt, nodes.size() + 1);
+    wasOwner = next == nodes.size();
+    if (wasOwner) {
+      askOwner(request, keys);
+    } else {
+      messenger()
+          .toReplicas(
+              nodes.get(next), TableReadRequest.now(request, chunk(), keys, messenger().replyTo()));
+    }
+  }
+
+  @Override
+  void onUnavailable() {
+    attempt++;
+    if (wasOwner) {
+      backOff();
+    }
+  }
+}

@@ -1,0 +1,144 @@
+package dev.ringo.request.table;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.ringo.entity.CreateChunk.CreateStatus;
+import dev.ringo.entity.GetTableInfo;
+import dev.ringo.entity.GetTableInfo.TableFound;
+import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.CatalogEntry;
+import dev.ringo.model.CreateTableResult;
+import dev.ringo.model.CreateTableResult.TableCreated;
+import dev.ringo.model.CreateTableResult.TableExists;
+import dev.ringo.model.CreateTableResult.TableNotCreated;
+import dev.ringo.model.Failure;
+import dev.ringo.model.Failure.Reason;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.PutStatus;
+import dev.ringo.request.Refusals;
+import dev.ringo.request.RequestSender;
+import dev.ringo.request.admin.Erasures;
+import dev.ringo.retention.Decision;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+
+/**
+ * Creates a table's partitions. A retry with the same options completes an interrupted creation.
+ * Creations with other options are not blocked, because they share only the id of partition 0.
+ *
+ * <pre>
+ *   partitions 1 and up ──> metadata record ──> partition 0: the table exists
+ * </pre>
+ */
+record TableCreation(
+    RequestSender requests,
+    Catalog catalog,
+    DomainName name,
+    int partitions,
+    int replicas,
+    long deadlineNanos) {
+
+  private static final int PARALLELISM = 16;
+
+  /** The parameters of an existing chunk; empty if there is none or no reply came in time. */
+  record Found(Optional<ChunkInfo> info, boolean inTime) {}
+
+  /** Looks for the first partition of a table, or for a domain with its name. */
+  static CompletionStage<Found> find(RequestSender requests, DomainName name, long deadlineNanos) {
+    return find(requests, ChunkId.of(0, name), deadlineNanos);
+  }
+
+  /** Looks for a chunk. */
+  static CompletionStage<Found> find(RequestSender requests, ChunkId chunk, long deadlineNanos) {
+
+    return requests
+        .<TableFound>ask(
+            deadlineNanos,
+            (number, messenger) ->
+                messenger.toOwner(new GetTableInfo(number, chunk, messenger.replyTo())),
+            reply -> reply.refused().map(PutStatus.NO_SUCH_DOMAIN::equals).orElse(true))
+        .thenApply(reply -> new Found(reply.flatMap(TableFound::info), reply.isPresent()));
+  }
+
+  /** Starts the creation, after a sync of the catalog. */
+  CompletionStage<CreateTableResult> begin() {
+    Optional<ChunkInfo> existing = catalog.find(name).map(CatalogEntry::firstChunk);
+    return existing.isPresent()
+        ? completedFuture(notCreated(new Found(existing, true)))
+        : continueAt(1);
+  }
+
+  private CompletionStage<CreateTableResult> continueAt(int partition) {
+    return partition < partitions
+        ? createFrom(partition)
+        : catalog
+            .beginCreation(info(0), List.of(), Erasures.remaining(deadlineNanos))
+            .thenCompose(
+                outcome ->
+                    outcome == Decision.DONE
+                        ? createFrom(0)
+                        : completedFuture(new TableNotCreated(Refusals.of(outcome))));
+  }
+
+  /** Creates a batch of partitions concurrently, and then the rest. */
+  private CompletionStage<CreateTableResult> createFrom(int from) {
+    int to = from == 0 ? 1 : Math.min(partitions, from + PARALLELISM);
+    return RequestSender.all(IntStream.range(from, to).mapToObj(this::createPartition).toList())
+        .thenCompose(
+            results -> {
+              Optional<Found> mismatch = results.stream().filter(one -> !isOurs(one)).findAny();
+              if (mismatch.isPresent()) {
+                return completedFuture(notCreated(mismatch.get()));
+              }
+              return from == 0
+                  ? completedFuture(new TableCreated(partitions, replicas))
+                  : continueAt(to);
+            });
+  }
+
+  private CompletionStage<Found> createPartition(int partition) {
+    ChunkInfo info = info(partition);
+    return requests
+        .create(info, deadlineNanos)
+        .thenApply(
+            response ->
+                new Found(
+                    response.flatMap(
+                        reply ->
+                            reply.status() == CreateStatus.CREATED
+                                ? Optional.of(info)
+                                : reply.existing()),
+                    response.isPresent()));
+  }
+
+  private ChunkInfo info(int partition) {
+    return ChunkInfo.ofTable(name, partition, ChunkInfo.nreplOf(replicas), partitions);
+  }
+
+  private boolean isOurs(Found found) {
+    return found.info().filter(existing -> existing.creation() == info(0).creation()).isPresent();
+  }
+
+  /** Returns the reason why a partition could not be created. */
+  private CreateTableResult notCreated(Found found) {
+    if (!found.inTime()) {
+      return new TableNotCreated(requests.createTimeout());
+    }
+    if (found.info().isEmpty()) {
+      return failed(Reason.INVALID, "a domain or table with this name partially exists");
+    }
+    ChunkInfo existing = found.info().get();
+    if (!existing.isTable()) {
+      return failed(Reason.OTHER_KIND, "a domain has this name: " + existing.domain());
+    }
+    return new TableExists(existing.partitions(), catalog.replicaCount(existing));
+  }
+
+  private static CreateTableResult failed(Reason reason, String message) {
+    return new TableNotCreated(new Failure(reason, message));
+  }
+}

@@ -1,0 +1,2 @@
+/** Requests to tables. */
+package dev.ringo.request.table;

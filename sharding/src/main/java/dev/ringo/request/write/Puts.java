@@ -1,0 +1,414 @@
+package dev.ringo.request.write;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.Props;
+import dev.ringo.cluster.Membership;
+import dev.ringo.entity.BlobTransfer;
+import dev.ringo.entity.Owners;
+import dev.ringo.entity.TableWrite;
+import dev.ringo.format.Arrival;
+import dev.ringo.format.BlobRef;
+import dev.ringo.format.EntryHead;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
+import dev.ringo.format.IdempotencyKey;
+import dev.ringo.format.file.MetadataCodec;
+import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.model.Failure;
+import dev.ringo.model.Failure.Reason;
+import dev.ringo.model.PutOptions;
+import dev.ringo.model.PutResult;
+import dev.ringo.model.PutResult.NotStored;
+import dev.ringo.model.PutResult.Stored;
+import dev.ringo.model.ValueLimits;
+import dev.ringo.objects.Attributes;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.blob.BlobNodes;
+import dev.ringo.replica.blob.BlobPusher;
+import dev.ringo.replica.store.ErasedKeys;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.PutStatus;
+import dev.ringo.request.KnownChunks;
+import dev.ringo.request.PendingWrite;
+import dev.ringo.request.RequestSender;
+import dev.ringo.request.admin.Erasures;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import dev.ringo.storage.blob.IncomingBlob;
+import dev.ringo.storage.blob.SpooledBlob;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends puts to domains. Small values are sent to the owner in batches; blobs, which need a disk,
+ * are first sent to the replicas as files. Thread-safe.
+ */
+public final class Puts {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Puts.class);
+  private static final byte[] EMPTY = {};
+
+  private final ActorSystem<?> system;
+  private final ClusterView view;
+  private final LocalReplicaInventory local;
+  private final RequestSender requests;
+  private final KnownChunks chunks;
+  private final ConditionalPuts conditions;
+  private final RestoreGuard restores;
+  private final ErasedKeys erased;
+  private final ValueLimits limits;
+  private final BlobPusher pusher;
+  private final Executor disk;
+  private final AtomicLong blobPuts = new AtomicLong();
+
+  public Puts(
+      ActorSystem<?> system, KnownChunks chunks, ValueLimits limits, ConditionalPuts conditions) {
+    this.system = system;
+    this.view = ClusterView.get(system);
+    this.local = LocalReplicaInventory.get(system);
+    this.requests = RequestSender.get(system);
+    this.chunks = chunks;
+    this.conditions = conditions;
+    this.pusher = new BlobPusher(system, BlobNodes.of(view));
+    this.restores = new RestoreGuard(system);
+    this.erased = ErasedKeys.get(system);
+    // Without a disk, each value has to fit into a message.
+    this.limits =
+        local.blobs().isPresent() ? limits : new ValueLimits(limits.inline(), limits.inline());
+    disk = system.dispatchers().lookup(DispatcherSelector.fromConfig("ringo.value.dispatcher"));
+  }
+
+  public ValueLimits limits() {
+    return limits;
+  }
+
+  public IncomingBlob receive(DomainName domain) throws IOException {
+    EntryId upload = requests.newId();
+    return local
+        .blobs()
+        .orElseThrow(() -> new IOException("this node has no disk"))
+        .files()
+        .receive(upload, pusher.push(upload, () -> expectedReplicas(domain)));
+  }
+
+  /** Returns the other nodes on which the ring places the domain's newest known chunk. */
+  private List<NodeId> expectedReplicas(DomainName domain) {
+    Membership members = view.membership();
+    NodeId self = view.ownNode().orElseThrow();
+    return chunks.newest(domain).stream()
+        .flatMap(
+            chunk ->
+                members
+                    .ring()
+                    .placementOfNew(chunk.id(), chunks.policy(domain).replicas().of(chunk))
+                    .stream())
+        .filter(node -> !node.equals(self) && members.reachable().contains(node))
+        .toList();
+  }
+
+  private EntryId idOf(PutOptions options) {
+    return options.id().orElseGet(requests::newId);
+  }
+
+  public CompletionStage<PutResult> put(
+      DomainName domain,
+      byte[] key,
+      byte[] value,
+      PutOptions options,
+      Optional<Precondition> precondition) {
+    Optional<Failure> rejection = check(domain, key, options).or(() -> check(value));
+    if (rejection.isEmpty() && value.length > limits.inline()) {
+      long deadline = System.nanoTime() + options.timeout().toNanos();
+      // Charging a blob its full length would leave no capacity for other puts.
+      return requests.admit(
+          limits.inline(),
+          rejection,
+          NotStored::new,
+          () ->
+              CompletableFuture.supplyAsync(
+                      () -> spool(domain, key, value, options, precondition, deadline), disk)
+                  .thenCompose(put -> put),
+          requests.putRecorder(Stored.class, (long) key.length + value.length));
+    }
+    int bytes = key.length + value.length + options.metadata().size();
+    return requests.admit(
+        bytes,
+        rejection,
+        NotStored::new,
+        () ->
+            send(
+                domain,
+                options,
+                precondition,
+                write(idOf(options), 0, metadata(options, value), key, value, 0, options)),
+        requests.putRecorder(Stored.class, bytes));
+  }
+
+  private CompletionStage<PutResult> spool(
+      DomainName domain,
+      byte[] key,
+      byte[] value,
+      PutOptions options,
+      Optional<Precondition> precondition,
+      long deadlineNanos) {
+    if (deadlineNanos - System.nanoTime() <= 0) {
+      return CompletableFuture.completedFuture(
+          new NotStored(
+              new Failure(Reason.TIMEOUT, "timed out writing the value to this node's disk")));
+    }
+    try {
+      IncomingBlob incoming = receive(domain);
+      try {
+        incoming.add(ByteBuffer.wrap(value));
+        SpooledBlob spooled = incoming.finish();
+        PutOptions remainingOptions = options.withTimeout(Erasures.remaining(deadlineNanos));
+        return deleteAfter(putBlob(domain, key, spooled, remainingOptions, precondition), spooled);
+      } catch (IOException e) {
+        incoming.drop();
+        throw e;
+      }
+    } catch (IOException e) {
+      LOG.warn("a value cannot be received: {}", e.toString());
+      return CompletableFuture.completedFuture(
+          new NotStored(new Failure(Reason.FULL, "this node cannot write the value to its disk")));
+    }
+  }
+
+  public void discard(SpooledBlob spooled) {
+    disk.execute(spooled::delete);
+  }
+
+  /** Deletes a spooled value after its put, unless the outcome is unknown. */
+  public CompletionStage<PutResult> deleteAfter(
+      CompletionStage<PutResult> put, SpooledBlob spooled) {
+    return put.whenComplete(
+        (outcome, error) -> {
+          if (outcome instanceof NotStored) {
+            pusher.abandon(spooled.value(), view.membership().reachable());
+          }
+          // If the entry may still be stored, replicas may still fetch its value.
+          if (outcome instanceof PutResult.Unknown) {
+            spooled.listener().onEnd();
+          } else {
+            disk.execute(spooled::delete);
+          }
+        });
+  }
+
+  public CompletionStage<PutResult> put(
+      DomainName domain,
+      byte[] key,
+      SpooledBlob value,
+      PutOptions options,
+      Optional<Precondition> precondition) {
+    return requests.admit(
+        0,
+        check(domain, key, options),
+        NotStored::new,
+        () -> putBlob(domain, key, value, options, precondition),
+        requests.putRecorder(Stored.class, key.length + value.value().length()));
+  }
+
+  /** Transfers a value to the nodes of its replicas, and then puts its entry. */
+  private CompletionStage<PutResult> putBlob(
+      DomainName domain,
+      byte[] key,
+      SpooledBlob spooled,
+      PutOptions options,
+      Optional<Precondition> precondition) {
+    BlobRef value = spooled.value();
+    ByteArrayOutputStream metadata = new ByteArrayOutputStream();
+    metadata.writeBytes(metadata(options, EMPTY));
+    metadata.writeBytes(value.metadataFrame());
+    PendingWrite<PutResult> put =
+        write(
+            options.id().orElse(spooled.id()),
+            Frame.EXTERNAL,
+            metadata.toByteArray(),
+            key,
+            value.link(),
+            value.length(),
+            options);
+    local
+        .blobs()
+        .map(blobs -> blobs.files().keepOpen(spooled))
+        .ifPresent(close -> closeAfter(put.result(), close));
+    system.systemActorOf(
+        BlobTransfer.create(
+            Owners.get(system)::tell,
+            BlobNodes.of(view),
+            new BlobTransfer.Task(
+                domain,
+                chunks.of(domain) - 1,
+                value,
+                view.ownNode().orElseThrow(),
+                put.deadlineNanos()),
+            outcome -> {
+              if (outcome.equals(Optional.of(PutStatus.STORED))) {
+                // After a restart, the id dates the idempotency key, so it must not predate a long
+                // upload.
+                put.reassignId(idOf(options));
+                send(domain, options, precondition, put);
+              } else {
+                put.result().complete(new NotStored(failureOf(outcome)));
+              }
+            }),
+        "ringo-large-put-" + blobPuts.incrementAndGet(),
+        Props.empty());
+    return put.result()
+        .whenComplete(
+            (outcome, error) -> {
+              if (outcome instanceof PutResult.Unknown) {
+                local
+                    .blobs()
+                    .ifPresent(blobs -> blobs.files().retain(spooled, domain, key, put.id()));
+              }
+            });
+  }
+
+  private void closeAfter(CompletionStage<PutResult> put, Runnable close) {
+    put.whenCompleteAsync((outcome, error) -> close.run(), disk);
+  }
+
+  private static Failure failureOf(Optional<PutStatus> transfer) {
+    if (transfer.isEmpty()) {
+      return new Failure(
+          Reason.UNAVAILABLE, "this node failed or is shutting down, and did not put the entry");
+    }
+    return switch (transfer.get()) {
+      case NO_SUCH_DOMAIN -> Failure.NO_SUCH_DOMAIN;
+      case NO_REPLICA -> Failure.NO_REPLICA;
+      case BUSY -> Failure.busy("domain");
+      case FULL ->
+          new Failure(
+              Reason.FULL, "the value cannot be written to disk on a majority of the replicas");
+      default -> new Failure(Reason.TIMEOUT, "timed out transferring the value to the replicas");
+    };
+  }
+
+  private static PendingWrite<PutResult> write(
+      EntryId id,
+      int flags,
+      byte[] metadata,
+      byte[] key,
+      byte[] value,
+      long blobBytes,
+      PutOptions options) {
+    long deadline = System.nanoTime() + options.timeout().toNanos();
+    return new PendingWrite<>(
+        PutResult.Unknown::new,
+        id,
+        flags,
+        metadata,
+        key,
+        value,
+        blobBytes,
+        TableWrite.ALWAYS,
+        deadline);
+  }
+
+  private byte[] metadata(PutOptions options, byte[] inlineValue) {
+    byte[] digest =
+        EntryHead.digestFrame(inlineValue, Attributes.of(options.metadata()).isNative());
+    if (options.id().isEmpty()
+        && options.idempotencyKey().isEmpty()
+        && options.metadata().isEmpty()) {
+      return digest;
+    }
+    ByteArrayOutputStream frames = new ByteArrayOutputStream();
+    if (options.id().isPresent()) {
+      frames.writeBytes(new Arrival(requests.newId().seconds(), true).metadataFrame());
+    }
+    options
+        .idempotencyKey()
+        .map(text -> IdempotencyKey.of(text.getBytes(StandardCharsets.UTF_8)).metadataFrame())
+        .ifPresent(frames::writeBytes);
+    frames.writeBytes(digest);
+    frames.writeBytes(MetadataCodec.toFrame(options.metadata()));
+    return frames.toByteArray();
+  }
+
+  private CompletionStage<PutResult> send(
+      DomainName domain,
+      PutOptions options,
+      Optional<Precondition> precondition,
+      PendingWrite<PutResult> put) {
+    if (options.id().isEmpty() && erased.has(domain)) {
+      chunks.newest(domain).ifPresent(chunk -> postdateIfErased(chunk, put));
+    }
+    return options.isIfAbsent() || precondition.isPresent()
+        ? conditions.put(
+            domain, put, options, precondition, attempt -> batch(domain, options, attempt))
+        : batch(domain, options, put);
+  }
+
+  /**
+   * Gives a new put an id that no known erasure covers. The owner would demand one too, but if its
+   * reply were lost, the put could not be told from one that was stored and then erased.
+   */
+  private void postdateIfErased(ChunkInfo chunk, PendingWrite<PutResult> put) {
+    long upTo = erased.upTo(chunk, put.frame());
+    if (put.second() <= upTo) {
+      put.postdate(upTo + 1);
+    }
+  }
+
+  private CompletionStage<PutResult> batch(
+      DomainName domain, PutOptions options, PendingWrite<PutResult> put) {
+    PutBatcher.Key key =
+        new PutBatcher.Key(
+            domain,
+            options.ack() == PutOptions.Ack.ALL,
+            options.id().isPresent(),
+            options.isKeyUnused() && options.sequence().isEmpty(),
+            options.sequence());
+    return requests.add(
+        key,
+        messenger ->
+            key.areRestored()
+                ? new RestoreBatcher(key, chunks, restores, messenger)
+                : new PutBatcher(key, chunks, messenger),
+        put);
+  }
+
+  private Optional<Failure> check(DomainName domain, byte[] key, PutOptions options) {
+    return requests
+        .check(key)
+        .or(() -> conditions.check(options))
+        .or(
+            () ->
+                options
+                    .idempotencyKey()
+                    .filter(text -> !PutOptions.isIdempotencyKey(text))
+                    .map(
+                        text ->
+                            new Failure(
+                                Reason.INVALID,
+                                "an idempotency key must have 1 to %s bytes, not %s"
+                                    .formatted(
+                                        PutOptions.MAX_IDEMPOTENCY_KEY_BYTES,
+                                        text.getBytes(StandardCharsets.UTF_8).length))))
+        .or(() -> chunks.checkIsDomain(domain));
+  }
+
+  private Optional<Failure> check(byte[] value) {
+    return value.length <= limits.max()
+        ? Optional.empty()
+        : Optional.of(
+            new Failure(
+                Reason.INVALID,
+                "a value may have at most %s bytes (ringo.value.max), not %s"
+                    .formatted(limits.max(), value.length)));
+  }
+}

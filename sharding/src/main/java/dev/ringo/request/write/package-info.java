@@ -1,0 +1,2 @@
+/** Puts, conditional puts and restores. */
+package dev.ringo.request.write;

@@ -1,0 +1,101 @@
+package dev.ringo.replica.blob;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.stream.javadsl.Sink;
+import akka.util.ByteString;
+import dev.ringo.format.BlobRef;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.ValueDigest;
+import dev.ringo.replica.blob.BlobHost.BlockRead;
+import dev.ringo.replica.blob.BlobHost.ReadBlock;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import dev.ringo.ring.RingPosition;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** Streams of values from nodes that may disappear and return. */
+final class BlobReaderTest extends NodesWithBlobs {
+
+  private static final NodeId GONE = new NodeId(new RingPosition(1, 0));
+  private static final NodeId LATE = new NodeId(new RingPosition(2, 0));
+
+  private ActorRef<BlobHost.Command> hostWith(byte[] bytes) {
+    return testKit.spawn(
+        Behaviors.receiveMessage(
+            command -> {
+              if (command instanceof ReadBlock ask) {
+                ask.replyTo().tell(new BlockRead(ask.request(), bytes, false));
+              }
+              return Behaviors.same();
+            }));
+  }
+
+  @Test
+  void aBlockThatArrivesAfterTheNextNodeWasAskedIsTaken() throws Exception {
+    byte[] bytes = random(3);
+    BlobRef value = receive(start(1), bytes).value();
+    TestProbe<BlobHost.Command> slow = testKit.createTestProbe();
+    List.of(1, 2, 3).forEach(number -> hosts.put(node(number), slow.ref()));
+    BlobHost.Pull pull =
+        new BlobHost.Pull(CHUNK, List.of(), value, List.of(), false, testKit.system().ignoreRef());
+    Duration timeout = Duration.ofSeconds(1);
+    BlobBlocks blocks =
+        new BlobBlocks(testKit.system(), nodes, timeout, pull, (node, wrong) -> false);
+    CompletionStage<byte[]> block = blocks.get(0);
+    ReadBlock first = slow.expectMessageClass(ReadBlock.class, LIMIT);
+    slow.expectMessageClass(ReadBlock.class, LIMIT);
+    first.replyTo().tell(new BlockRead(first.request(), bytes, false));
+    assertThat(block).succeedsWithin(LIMIT).isEqualTo(bytes);
+    assertThat(blocks.hedgeDelay()).isBetween(timeout.multipliedBy(2), timeout.multipliedBy(5));
+  }
+
+  @Test
+  void aNodeThatGotTheValueAfterTheStreamBeganIsAskedToo() throws Exception {
+    byte[] bytes = {1, 2, 3};
+    ValueDigest digest = new ValueDigest();
+    digest.add(ByteBuffer.wrap(bytes));
+    BlobRef value = digest.describe(new EntryId(1));
+    Map<NodeId, ActorRef<BlobHost.Command>> hosts =
+        Map.of(GONE, hostWith(new byte[0]), LATE, hostWith(bytes));
+    AtomicInteger looks = new AtomicInteger();
+    BlobNodes nodes =
+        new BlobNodes() {
+          @Override
+          public Optional<ActorRef<BlobHost.Command>> hostOn(NodeId node) {
+            return Optional.ofNullable(hosts.get(node));
+          }
+
+          @Override
+          public List<NodeId> nearest(ChunkId chunk) {
+            return looks.getAndIncrement() == 0 ? List.of(GONE) : List.of(LATE);
+          }
+        };
+    ByteString read =
+        new BlobReader(testKit.system(), nodes)
+            .stream(
+                    ChunkId.of(0, DomainName.of("d")),
+                    value,
+                    List.of(),
+                    any -> false,
+                    0,
+                    value.length())
+                .runWith(
+                    Sink.fold(ByteString.emptyByteString(), ByteString::concat), testKit.system())
+                .toCompletableFuture()
+                .get(20, TimeUnit.SECONDS);
+    assertThat(read.toArray()).isEqualTo(bytes);
+  }
+}

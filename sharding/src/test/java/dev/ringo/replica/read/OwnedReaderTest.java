@@ -1,0 +1,168 @@
+package dev.ringo.replica.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRefResolver;
+import com.typesafe.config.ConfigFactory;
+import dev.ringo.client.internal.LocalCluster;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
+import dev.ringo.format.file.Erasure;
+import dev.ringo.replica.read.OwnedReadRequest.OwnedEntries;
+import dev.ringo.replica.read.ReplicaReader.ReadReply;
+import dev.ringo.replica.store.LocalErasures;
+import dev.ringo.replica.store.OwnedLogs;
+import dev.ringo.replica.store.PublishedReplica;
+import dev.ringo.replication.Batch;
+import dev.ringo.replication.ChunkInfo;
+import dev.ringo.replication.Epoch;
+import dev.ringo.replication.EpochRuns;
+import dev.ringo.replication.OwnedLog;
+import dev.ringo.replication.ReplicaId;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import dev.ringo.storage.log.MemoryEntries;
+import dev.ringo.storage.log.StoredLog;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+final class OwnedReaderTest {
+
+  private static final ChunkInfo INFO = new ChunkInfo(DomainName.of("d"), 0, 2, false, false, 1);
+  private static final ReplicaId REPLICA = new ReplicaId(NodeId.random(), 1, 1);
+  private static final Epoch EPOCH = new Epoch(1, 7);
+  private static final List<ReplicaId> REPLICAS = List.of(REPLICA);
+
+  private final Map<ChunkId, PublishedReplica> published = new ConcurrentHashMap<>();
+  private final OwnedLogs owned = new OwnedLogs();
+  private final BlockingQueue<Runnable> disk = new LinkedBlockingQueue<>();
+  private final StoredLog log = new StoredLog(new MemoryEntries(), true, bytes -> {});
+
+  @AutoClose("shutdownTestKit")
+  private final ActorTestKit testKit =
+      ActorTestKit.create(LocalCluster.config(ConfigFactory.empty()));
+
+  private final TestProbe<OwnedReadReply> answers = testKit.createTestProbe();
+
+  private void commit(long last) {
+    publish(last, false);
+    owned.publish(INFO.id(), new OwnedLog(EPOCH, last, REPLICAS));
+  }
+
+  private void publish(long last, boolean isClosed) {
+    published.put(
+        INFO.id(),
+        new PublishedReplica(
+            REPLICA,
+            INFO,
+            EPOCH,
+            EpochRuns.EMPTY.plus(EPOCH, last),
+            last,
+            last,
+            isClosed ? last : 0,
+            isClosed,
+            0,
+            log));
+  }
+
+  /** Asks for values of key 1. Returns the task that reads them from the disk. */
+  private Runnable ask(int max) throws InterruptedException {
+    return ask(
+        new OwnedReadRequest(
+            INFO.id(), List.of(new byte[] {1}), 5, answers.getRef(), OptionalInt.of(max)));
+  }
+
+  private Runnable ask(OwnedReadRequest request) throws InterruptedException {
+    String path = testKit.system().address() + "/system/" + OwnedReader.nameFor(INFO.id());
+    ActorRefResolver.get(testKit.system()).<OwnedReadRequest>resolveActorRef(path).tell(request);
+    return disk.poll(60, TimeUnit.SECONDS);
+  }
+
+  @Test
+  void aReadThatWaitedForTheDiskIsAnsweredThoughMoreWasCommittedMeanwhile() throws Exception {
+    OwnedReader.start(testKit.system(), published::get, owned, disk::add);
+    commit(1);
+    Runnable read = ask(1);
+    commit(2);
+    read.run();
+    assertThat(answers.receiveMessage().basis()).isPresent();
+  }
+
+  @Test
+  void theFirstValuesComeInOneReplyUpToTheLimit() throws Exception {
+    for (int index = 1; index <= 40; index++) {
+      byte[] frame = Frame.encode(EntryId.at(1), 0, new byte[] {1}, new byte[] {(byte) index});
+      log.add(new Batch(EPOCH, index, 1, Batch.Kind.DATA, frame), index - 1);
+    }
+    commit(40);
+    OwnedReader.start(testKit.system(), published::get, owned, disk::add);
+    for (int max : List.of(Integer.MAX_VALUE, 1)) {
+      ask(max).run();
+      ReadReply found = ((OwnedEntries) answers.receiveMessage()).found().get(0);
+      assertThat(found.frames()).hasSize(Math.min(max, 32));
+      assertThat(found.next()).isEqualTo(found.frames().size() + 1);
+    }
+  }
+
+  private OwnedReadReply askClosedReplica(int bytes) throws InterruptedException {
+    List<byte[]> keys = List.of(new byte[] {1});
+    ask(OwnedReadRequest.ofClosedReplica(INFO.id(), keys, 100, bytes, 5, answers.getRef())).run();
+    return answers.receiveMessage();
+  }
+
+  @Test
+  void aClosedReplicaAnswersWithoutAnOwnerAndWithinTheBytesOfEachKey() throws Exception {
+    byte[] frame = Frame.encode(EntryId.at(1), 0, new byte[] {1}, new byte[10]);
+    for (int index = 1; index <= 40; index++) {
+      log.add(new Batch(EPOCH, index, 1, Batch.Kind.DATA, frame), index - 1);
+    }
+    publish(40, true);
+    OwnedReader.start(testKit.system(), published::get, owned, disk::add);
+
+    ReadReply all = ((OwnedEntries) askClosedReplica(40 * frame.length)).found().get(0);
+    assertThat(all.frames()).hasSize(40);
+    assertThat(all.next()).isZero();
+    assertThat(all.chunks()).isEqualTo(2);
+
+    ReadReply some = ((OwnedEntries) askClosedReplica(3 * frame.length)).found().get(0);
+    assertThat(some.frames()).hasSize(3);
+    assertThat(some.next()).isEqualTo(4);
+  }
+
+  /** The replica may be missing the last entries of a chunk that was sealed without it. */
+  @Test
+  void anOpenReplicaDoesNotAnswerForAClosedOne() throws Exception {
+    commit(1);
+    OwnedReader.start(testKit.system(), published::get, owned, disk::add);
+
+    assertThat(askClosedReplica(1024)).isInstanceOf(OwnedReadRequest.OwnedValues.class);
+    assertThat(owned.wasRead(INFO.id())).as("the owner is kept alive").isFalse();
+  }
+
+  /** Erased entries are in a replica until it is rewritten. */
+  @Test
+  void aValueIsFoundAfterErasedOnes() throws Exception {
+    for (int index = 1; index <= 3; index++) {
+      byte[] frame = Frame.encode(EntryId.at(index), 0, new byte[] {1}, new byte[0]);
+      log.add(new Batch(EPOCH, index, 1, Batch.Kind.DATA, frame), index - 1);
+    }
+    String key = Erasure.hash(INFO.creation(), new byte[] {1});
+    LocalErasures.add(testKit.system(), new Erasure(INFO.domain(), key, 2, 1));
+    commit(3);
+    OwnedReader.start(testKit.system(), published::get, owned, disk::add);
+    ask(1).run();
+    ReadReply found = ((OwnedEntries) answers.receiveMessage()).found().get(0);
+    assertThat(found.frames()).hasSize(1);
+    assertThat(Frame.at(found.frames().get(0), 0).id().seconds()).isEqualTo(3);
+  }
+}
