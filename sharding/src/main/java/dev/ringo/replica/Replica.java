@@ -4,7 +4,6 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.persistence.typed.PersistenceId;
@@ -39,6 +38,7 @@ import dev.ringo.storage.log.PersistedEvent;
 import dev.ringo.storage.log.ReplicaSnapshot;
 import dev.ringo.storage.log.SealedIndexStore;
 import dev.ringo.storage.log.StoredLog;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -190,6 +190,8 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   /** A replica has read its events; {@code exists} if there are any. If not, it stops. */
   public record Recovered(ChunkId chunk, boolean exists) {}
 
+  private static final Duration INDEX_RETRY_DELAY = Duration.ofSeconds(10);
+
   private final EntryStore entries;
   private final MissingBlobs missingBlobs;
   private boolean isOpen;
@@ -199,9 +201,6 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   private final Optional<SealedIndexStore> index;
 
   private final ErasedKeys erasedKeys;
-
-  /** Whether the index file that is being written has erased keys. */
-  private boolean hasIndexErasedKeys;
 
   /** Whether the replica is among the node's {@link PartialReplicas}. */
   private boolean isPartial;
@@ -215,9 +214,6 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   private Optional<PublishedReplica> passivated;
 
   private boolean isPassivating;
-
-  /** A rewrite that waits until the index of the old file has been written. */
-  private Optional<InstallRewrite> deferredRewrite = Optional.empty();
 
   /** Whether the file is being replaced, so that the replica acts as if it had stopped. */
   private boolean isInstallingRewrite;
@@ -244,7 +240,6 @@ public final class Replica extends ReplicaActor<ReplicaState> {
     ActorSystem<?> system = context.getSystem();
     return new SealedIndexStore(
         EntryFile.of(system, persistenceIdOf(chunk).id()),
-        system.dispatchers().lookup(DispatcherSelector.fromConfig("ringo.store.dispatcher")),
         () -> context.getSelf().tell(IndexDamaged.INSTANCE));
   }
 
@@ -344,7 +339,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
         .onCommand(RewriteSnapshot.class, (state, request) -> onRewriteSnapshot(state))
         .onCommand(BeginRewrite.class, this::onBeginRewrite)
         .onCommand(InstallRewrite.class, (state, request) -> onInstallRewrite(request))
-        .onCommand(RewriteInstalled.class, this::onRewriteInstalled)
+        .onCommand(RewriteInstalled.class, (state, result) -> onRewriteInstalled(result))
         .onCommand(AwaitAppends.class, (state, request) -> onAwaitAppends(request))
         .build();
   }
@@ -358,10 +353,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   }
 
   private Effect<PersistedEvent, ReplicaState> onInstallRewrite(InstallRewrite request) {
-    if (index.orElseThrow().isBuilding()) {
-      deferredRewrite = Optional.of(request);
-      return Effect().none();
-    }
+    index.orElseThrow().close();
     isInstallingRewrite = true;
     // A snapshot has offsets in the old file.
     context.pipeToSelf(
@@ -371,10 +363,9 @@ public final class Replica extends ReplicaActor<ReplicaState> {
     return Effect().none();
   }
 
-  private Effect<PersistedEvent, ReplicaState> onRewriteInstalled(
-      ReplicaState state, RewriteInstalled result) {
+  private Effect<PersistedEvent, ReplicaState> onRewriteInstalled(RewriteInstalled result) {
     result.request().replyTo().tell(result.isInstalled());
-    return readWithoutIndex(state);
+    return readWithoutIndex();
   }
 
   /** Akka takes a snapshot only after an event, so this repeats one that changes nothing. */
@@ -393,9 +384,9 @@ public final class Replica extends ReplicaActor<ReplicaState> {
     return Effect().stop();
   }
 
-  /** Does not reply while an index file with erased keys is being written; the sender retries. */
+  /** Does not reply while a tail is being saved; the sender retries. */
   private Effect<PersistedEvent, ReplicaState> onAwaitAppends(AwaitAppends request) {
-    return hasIndexErasedKeys || isSavingTail()
+    return isSavingTail()
         ? Effect().none()
         : Effect().none().thenRun(state -> receiver.cancelForErasure(request.replyTo()));
   }
@@ -412,20 +403,18 @@ public final class Replica extends ReplicaActor<ReplicaState> {
 
   /** Removes the keys of erased entries. If they are in an index file, the file is deleted. */
   private Effect<PersistedEvent, ReplicaState> onErased(ReplicaState state, Erased erased) {
-    hasIndexErasedKeys = index.filter(SealedIndexStore::isBuilding).isPresent();
+    boolean isBuilding = index.filter(SealedIndexStore::isBuilding).isPresent();
     // A replica that read its file during the erasure has counted only some of the entries.
     boolean areCounted = !erased.bytes().isEmpty() && erased.startNanos() - recoveredNanos > 0;
-    if (areCounted && state.entries().indexInMemory().isPresent()) {
+    if (areCounted && !isBuilding && state.entries().indexInMemory().isPresent()) {
       state.erased(erased.bytes());
       publish(state);
       return Effect().none();
     }
-    return hasIndexErasedKeys ? Effect().none() : readWithoutIndex(state);
+    return readWithoutIndex();
   }
 
-  private Effect<PersistedEvent, ReplicaState> readWithoutIndex(ReplicaState state) {
-    // Closed first, or the erased keys could be written to a file again.
-    state.entries().close();
+  private Effect<PersistedEvent, ReplicaState> readWithoutIndex() {
     index.orElseThrow().delete();
     return Effect().stop();
   }
@@ -522,10 +511,9 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   /** Writes the index from memory to a file, if the chunk is sealed. */
   private void buildIndex(ReplicaState state) {
     if (index.isPresent() && state.log().isClosed()) {
-      state
-          .entries()
-          .indexInMemory()
-          .flatMap(open -> index.get().build(open, state.log().end().seal()))
+      index
+          .get()
+          .build(state.entries(), state.log().end().seal())
           .ifPresent(
               building ->
                   context.pipeToSelf(building, (built, failure) -> new IndexBuilt(built, failure)));
@@ -534,18 +522,13 @@ public final class Replica extends ReplicaActor<ReplicaState> {
 
   private Effect<PersistedEvent, ReplicaState> onIndexBuilt(
       ReplicaState state, IndexBuilt message) {
-    deferredRewrite.ifPresent(context.getSelf()::tell);
-    deferredRewrite = Optional.empty();
-    if (hasIndexErasedKeys) {
-      return readWithoutIndex(state);
-    }
     if (message.failure() != null) {
       index.orElseThrow().onBuildFailed(message.failure());
+      context.scheduleOnce(INDEX_RETRY_DELAY, context.getSelf(), Close.INSTANCE);
     } else {
       index.orElseThrow().built(message.index());
       state.sealed(message.index());
-      // Started first, so that the published replica does not seem ready for passivation.
-      state.sortKeys();
+
       publish(state);
     }
     return Effect().none();
@@ -580,6 +563,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
   public void onStopped(ReplicaState state) {
     super.onStopped(state);
     receiver.onStopped();
+    index.ifPresent(SealedIndexStore::close);
     node.limit().partial().remove(chunk);
     state.entries().close();
     if (!isPassivating) {

@@ -97,7 +97,7 @@ final class RingoSourceIT {
     try (Stream<Path> files = Files.walk(damaged)) {
       Path full =
           files
-              .filter(file -> file.getFileName().toString().equals("keys"))
+              .filter(file -> file.getFileName().toString().equals("index"))
               .findFirst()
               .orElseThrow();
       Files.delete(full.resolveSibling("data"));

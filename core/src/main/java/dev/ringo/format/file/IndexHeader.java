@@ -2,6 +2,7 @@ package dev.ringo.format.file;
 
 import dev.ringo.format.TimeSpan;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
@@ -9,22 +10,30 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.zip.CRC32;
 
-/** The header of an {@link IndexFile}, which determines the offsets of the file's sections. */
+/**
+ * The header of a sealed replica's index file, which determines the offsets of the file's sections.
+ *
+ * @param keyed the number of entries that a get can find by their keys
+ * @param keyBlocks the number of blocks of sorted keys, which take {@code keyBytes} with their
+ *     offsets
+ * @param times contains the timestamps of all user entries
+ */
 public record IndexHeader(
-    int bodyCrc, long dataId, int entries, int keyed, int idempotent, int buckets) {
+    int bodyCrc,
+    long dataId,
+    int entries,
+    int keyed,
+    int idempotent,
+    int keyBlocks,
+    int keyBytes,
+    TimeSpan times) {
 
   /** The name of the index file in a replica's directory. */
   public static final String FILE = "index";
 
-  public static final int BYTES = 40;
+  public static final int BYTES = 56;
   private static final int MAGIC = 0x78646e69;
   private static final int BODY_CRC_OFFSET = 8;
-
-  /**
-   * Offset of the flag that marks a file with the oldest-seconds section. A file without it is
-   * rebuilt.
-   */
-  private static final int OLDEST_FLAG_OFFSET = 36;
 
   public int secondsOffset() {
     return BYTES + Long.BYTES * entries;
@@ -34,20 +43,20 @@ public record IndexHeader(
     return secondsOffset() + Long.BYTES * TimeIndex.blocksOf(entries);
   }
 
-  public int bucketsOffset() {
+  public int oldestOffset() {
     return idempotentOffset() + Long.BYTES * idempotent;
   }
 
-  public int keyedOffset() {
-    return bucketsOffset() + Integer.BYTES * buckets;
+  public int keyCrcsOffset() {
+    return oldestOffset() + Long.BYTES * TimeIndex.blocksOf(entries);
   }
 
-  public int oldestOffset() {
-    return Math.addExact(keyedOffset(), Math.multiplyExact(2 * Integer.BYTES, keyed));
+  public int keysOffset() {
+    return Math.addExact(keyCrcsOffset(), Integer.BYTES * entries);
   }
 
   public int length() {
-    return Math.addExact(oldestOffset(), Long.BYTES * TimeIndex.blocksOf(entries));
+    return Math.addExact(keysOffset(), keyBytes);
   }
 
   /**
@@ -58,33 +67,28 @@ public record IndexHeader(
     if (!Files.exists(file)) {
       return Optional.empty();
     }
-    ByteBuffer index = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.LITTLE_ENDIAN);
-    try (EventReader data = EventReader.open(replica)) {
+    try (InputStream index = Files.newInputStream(file);
+        EventReader data = EventReader.open(replica)) {
       long id = data.id();
-      return of(index)
-          .filter(header -> header.dataId == id && header.entries > 0)
-          .filter(header -> header.length() == index.capacity())
-          .filter(header -> crc(index, BYTES, index.capacity()) == header.bodyCrc)
-          .map(
-              header ->
-                  new TimeSpan(
-                      index.getLong(header.oldestOffset()),
-                      index.getLong(header.idempotentOffset() - Long.BYTES) + 1));
+      return of(ByteBuffer.wrap(index.readNBytes(BYTES)).order(ByteOrder.LITTLE_ENDIAN))
+          .filter(header -> header.dataId == id)
+          .map(IndexHeader::times);
     }
   }
 
+  /** Completes a file whose body is written: adds this header, with the CRC of that body. */
   public void writeTo(ByteBuffer out) {
-    out.putInt(0, MAGIC).putInt(BODY_CRC_OFFSET, bodyCrc).putLong(12, dataId);
-    out.putInt(20, entries).putInt(24, keyed).putInt(28, idempotent).putInt(32, buckets);
-    out.putInt(OLDEST_FLAG_OFFSET, 1);
+    out.putInt(0, MAGIC).putInt(BODY_CRC_OFFSET, crc(out, BYTES, length())).putLong(12, dataId);
+    out.putInt(20, entries).putInt(24, keyed).putInt(28, idempotent);
+    out.putInt(32, keyBlocks).putInt(36, keyBytes);
+    out.putLong(40, times.since()).putLong(48, times.until());
     out.putInt(4, crc(out, BODY_CRC_OFFSET, BYTES));
   }
 
   public static Optional<IndexHeader> of(ByteBuffer in) {
     if (in.remaining() < BYTES
         || in.getInt(0) != MAGIC
-        || in.getInt(4) != crc(in, BODY_CRC_OFFSET, BYTES)
-        || in.getInt(OLDEST_FLAG_OFFSET) != 1) {
+        || in.getInt(4) != crc(in, BODY_CRC_OFFSET, BYTES)) {
       return Optional.empty();
     }
     return Optional.of(
@@ -94,7 +98,9 @@ public record IndexHeader(
             in.getInt(20),
             in.getInt(24),
             in.getInt(28),
-            in.getInt(32)));
+            in.getInt(32),
+            in.getInt(36),
+            new TimeSpan(in.getLong(40), in.getLong(48))));
   }
 
   public static int crc(ByteBuffer bytes, int from, int to) {

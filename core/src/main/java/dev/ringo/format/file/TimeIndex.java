@@ -67,7 +67,7 @@ public final class TimeIndex {
   }
 
   /** Returns the span that includes two timestamps. Without entries, {@code newest} is 0. */
-  public static TimeSpan span(long oldest, long newest) {
+  private static TimeSpan span(long oldest, long newest) {
     return new TimeSpan(Math.min(oldest, newest), newest + 1);
   }
 

@@ -7,13 +7,20 @@ import dev.ringo.format.TimeSpan;
 import dev.ringo.format.file.BinarySearch;
 import dev.ringo.format.file.IndexHeader;
 import dev.ringo.format.file.TimeIndex;
+import dev.ringo.objects.search.IndexedEntry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /**
  * The index of a sealed chunk's entries, in an immutable file. A damaged file is rebuilt from the
@@ -23,8 +30,7 @@ import java.util.function.IntSupplier;
  *
  * <pre>
  *   header | offset of each entry | newest second up to each 16th entry | entries with an idempotency key
- *        | end of each bucket  | hash and slot of each entry with a key, bucket by bucket
- *        | oldest second from each 16th entry on
+ *        | oldest second from each 16th entry on | CRC of each key | {@link SortedKeys}
  * </pre>
  */
 public final class IndexFile implements LogIndex {
@@ -53,11 +59,7 @@ public final class IndexFile implements LogIndex {
               header ->
                   new IndexFile(
                       new MappedFile(
-                          file,
-                          IndexHeader.BYTES,
-                          (int) length,
-                          crc -> crc == header.bodyCrc(),
-                          onDamage),
+                          file, IndexHeader.BYTES, (int) length, header.bodyCrc(), onDamage),
                       header,
                       new long[0]));
     } catch (IOException e) {
@@ -147,67 +149,54 @@ public final class IndexFile implements LogIndex {
     int length = entry.end() - entry.start();
     boolean endsBeforeNext = isLast || offset(slot) + length <= offsetIn(body, slot + 1);
     boolean hasKey = header.keyed() > 0 && !entry.frame().has(Frame.SKIP);
-    if (!endsBeforeNext || (hasKey && !isKeyed(body, slot, entry.frame().keyCrc()))) {
+    if (!endsBeforeNext || (hasKey && hash(slot) != entry.frame().keyCrc())) {
       throw mismatch(slot);
     }
   }
 
-  private boolean isKeyed(ByteBuffer body, int slot, int hash) {
-    Bucket bucket = bucket(body, hash);
-    int at = BinarySearch.lowerBound(slot, bucket.from(), bucket.to(), i -> slotIn(body, i));
-    return at < bucket.to() && slotIn(body, at) == slot && hashIn(body, at) == hash;
-  }
-
-  private int hashIn(ByteBuffer body, int keyed) {
-    return body.getInt(header.keyedOffset() + 2 * Integer.BYTES * keyed);
-  }
-
-  private int slotIn(ByteBuffer body, int keyed) {
-    return body.getInt(header.keyedOffset() + 2 * Integer.BYTES * keyed + Integer.BYTES);
+  @Override
+  public int hash(int slot) {
+    return slot < header.entries()
+        ? body().getInt(header.keyCrcsOffset() + Integer.BYTES * slot)
+        : 0;
   }
 
   @Override
-  public IntSupplier walk(int hash, int from, int upTo) {
-    ByteBuffer body = body();
-    Bucket bucket = bucket(body, hash);
-    int[] next = {bucket.from()};
-    int[] before = {LogIndex.NONE};
-    return () -> {
-      while (next[0] < bucket.to()) {
-        int keyed = next[0]++;
-        int slot = slotIn(body, keyed);
-        int found = hashIn(body, keyed);
-        boolean isOfBucket = ((found ^ hash) & (header.buckets() - 1)) == 0;
-        if (!isOfBucket || slot <= before[0] || slot >= header.entries()) {
-          throw mismatch(slot);
-        }
-        before[0] = slot;
-        if (slot > upTo) {
-          break;
-        }
-        if (slot >= from && found == hash) {
-          return slot;
-        }
-      }
-      return LogIndex.NONE;
-    };
+  public Optional<SortedKeys> sortedKeys() {
+    return Optional.of(keys());
   }
 
-  /** One bucket's range in the file's list of hashes; {@code to} is exclusive. */
-  private record Bucket(int from, int to) {}
+  private SortedKeys keys() {
+    return new SortedKeys(
+        body().slice(header.keysOffset(), header.keyBytes()),
+        header.keyBlocks(),
+        header.entries(),
+        file::damaged);
+  }
 
-  private Bucket bucket(ByteBuffer body, int hash) {
-    int number = hash & (header.buckets() - 1);
-    Bucket bucket = new Bucket(number == 0 ? 0 : endOf(body, number - 1), endOf(body, number));
-    if (bucket.from() < 0 || bucket.to() < bucket.from() || bucket.to() > header.keyed()) {
-      check();
-      throw new DamagedEntryException(0, file + " does not match its entries");
+  @Override
+  public IntSupplier walk(byte[] key, int from, int upTo) {
+    if (header.keyed() == 0) {
+      return () -> NONE;
     }
-    return bucket;
-  }
-
-  private int endOf(ByteBuffer body, int bucket) {
-    return body.getInt(header.bucketsOffset() + Integer.BYTES * bucket);
+    SortedKeys keys = keys();
+    Stream<Long> ofKey =
+        StreamSupport.stream(
+                Spliterators.spliteratorUnknownSize(
+                    keys.from(0, key, from + 1L, true), Spliterator.ORDERED),
+                false)
+            .takeWhile(record -> Arrays.equals(record.key(), key))
+            .map(IndexedEntry::position);
+    // Of an entry that was damaged when the keys were sorted, only the hash is known.
+    Stream<Long> ofHash =
+        keys.withoutKey().stream()
+            .filter(index -> index > from && hash(index.intValue() - 1) == Frame.crcOf(key));
+    Iterator<Long> indexes =
+        new MergedKeys<>(List.of(ofKey.iterator(), ofHash.iterator()), Long::compare);
+    return () -> {
+      int slot = indexes.hasNext() ? indexes.next().intValue() - 1 : NONE;
+      return slot <= upTo ? slot : NONE;
+    };
   }
 
   @Override
@@ -218,8 +207,7 @@ public final class IndexFile implements LogIndex {
 
   @Override
   public TimeSpan times() {
-    return TimeIndex.span(
-        body().getLong(header.oldestOffset()), newestSecond(header.entries() - 1));
+    return header.times();
   }
 
   /** Returns the first slot of the first block whose timestamp is at least {@code second}. */

@@ -2,11 +2,12 @@ package dev.ringo.storage.index;
 
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.TimeSpan;
+import java.util.Optional;
 import java.util.function.IntSupplier;
 
 /**
- * The offsets of a log's entries, by slot (index minus 1) and by key hash. One thread writes. Any
- * thread may read, and sees every entry whose index it got from the log.
+ * The offsets of a log's entries, by slot (index minus 1) and by key. One thread writes. Any thread
+ * may read, and sees every entry whose index it got from the log.
  */
 public interface LogIndex {
 
@@ -35,11 +36,19 @@ public interface LogIndex {
 
   long offset(int slot);
 
+  /** Returns the hash of the key of the entry in a slot; 0 if it is not indexed. */
+  int hash(int slot);
+
   /**
-   * Returns the slots in a range that have the given hash, in ascending order, and then {@link
-   * #NONE}.
+   * Returns the slots in a range that have a key, in ascending order, and then {@link #NONE}. May
+   * include others with the same hash.
    */
-  IntSupplier walk(int hash, int from, int upTo);
+  IntSupplier walk(byte[] key, int from, int upTo);
+
+  /** Returns the keys of all entries, if this index is in a file. */
+  default Optional<SortedKeys> sortedKeys() {
+    return Optional.empty();
+  }
 
   /**
    * Returns the maximum timestamp of the entries up to a slot. A few later entries may be included.

@@ -14,7 +14,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.IntPredicate;
 import java.util.zip.CRC32;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +44,7 @@ public final class MappedFile implements OpenFiles.Reopenable {
   private final Path path;
   private final int header;
   private final int length;
-  private final IntPredicate check;
+  private final int bodyCrc;
   private final Runnable onDamage;
   private volatile ByteBuffer mapped;
 
@@ -54,14 +53,14 @@ public final class MappedFile implements OpenFiles.Reopenable {
 
   /**
    * @param header number of bytes that the CRC omits
-   * @param check whether the CRC of the other bytes is right; called when the file is mapped
+   * @param bodyCrc the CRC of the other bytes
    * @param onDamage called by any thread when the file turns out to be damaged
    */
-  public MappedFile(Path path, int header, int length, IntPredicate check, Runnable onDamage) {
+  public MappedFile(Path path, int header, int length, int bodyCrc, Runnable onDamage) {
     this.path = path;
     this.header = header;
     this.length = length;
-    this.check = check;
+    this.bodyCrc = bodyCrc;
     this.onDamage = onDamage;
   }
 
@@ -144,7 +143,7 @@ public final class MappedFile implements OpenFiles.Reopenable {
       LOG.warn("{} cannot be read: {}", path, e.toString());
       return false;
     }
-    return check.test((int) crc.getValue());
+    return (int) crc.getValue() == bodyCrc;
   }
 
   /** Reports the file as damaged, and returns the error for the caller to throw. */

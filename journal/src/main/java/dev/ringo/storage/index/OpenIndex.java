@@ -1,5 +1,6 @@
 package dev.ringo.storage.index;
 
+import dev.ringo.format.Frame;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.format.file.BinarySearch;
 import dev.ringo.format.file.TimeIndex;
@@ -157,8 +158,8 @@ public final class OpenIndex implements LogIndex {
     return keyed.get(slot);
   }
 
-  /** Returns the hash of the key of the entry in a slot; 0 if it is not indexed. */
-  int hash(int slot) {
+  @Override
+  public int hash(int slot) {
     return table.hashes[slot];
   }
 
@@ -197,7 +198,11 @@ public final class OpenIndex implements LogIndex {
   }
 
   @Override
-  public IntSupplier walk(int hash, int from, int upTo) {
+  public IntSupplier walk(byte[] key, int from, int upTo) {
+    return walk(Frame.crcOf(key), from, upTo);
+  }
+
+  IntSupplier walk(int hash, int from, int upTo) {
     return new Walk(table, hash, from, upTo);
   }
 

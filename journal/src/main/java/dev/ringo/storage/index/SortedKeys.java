@@ -26,44 +26,10 @@ import java.util.function.Supplier;
  * thread-safe. The format, as in {@code docs/disk-format.md}:
  *
  * <pre>
- *   header | blocks | offset of each block
+ *   blocks | offset of each block
  * </pre>
  */
 public final class SortedKeys {
-
-  /**
-   * The header.
-   *
-   * @param upTo index of the last entry whose key is included
-   * @param offsetsAt start of the trailing list of block offsets
-   */
-  public record Header(long dataId, long upTo, int blocks, int offsetsAt) {
-
-    public static final int BYTES = 32;
-    private static final int MAGIC = 0x3279656b;
-
-    public int length() {
-      return offsetsAt + Integer.BYTES * blocks;
-    }
-
-    void writeTo(ByteBuffer out) {
-      out.putInt(0, MAGIC).putLong(8, dataId).putLong(16, upTo);
-      out.putInt(24, blocks).putInt(28, offsetsAt);
-      out.putInt(4, IndexHeader.crc(out, 8, BYTES));
-    }
-
-    /** Whether a header is intact and belongs to a file of {@code length} bytes. */
-    public static boolean isValid(ByteBuffer in, long length) {
-      return in.capacity() >= BYTES
-          && in.getInt(0) == MAGIC
-          && in.getInt(4) == IndexHeader.crc(in, 8, BYTES)
-          && of(in).length() == length;
-    }
-
-    public static Header of(ByteBuffer in) {
-      return new Header(in.getLong(8), in.getLong(16), in.getInt(24), in.getInt(28));
-    }
-  }
 
   /** Size in bytes at which a block ends, after the key that reaches it. */
   private static final int BLOCK_BYTES = 2048;
@@ -71,38 +37,37 @@ public final class SortedKeys {
   private static final int MAX_BLOCK_BYTES =
       BLOCK_BYTES + Frame.MAX_KEY_BYTES + EntrySummary.MAX_BYTES + 16;
 
-  private final Supplier<ByteBuffer> bytes;
-  private final Header header;
+  private final ByteBuffer bytes;
+  private final int blocks;
+  private final long upTo;
   private final Supplier<DamagedEntryException> onDamage;
 
   /**
    * @param onDamage called by any thread when a block is damaged; returns the error to throw
    */
-  public SortedKeys(
-      Supplier<ByteBuffer> bytes, Header header, Supplier<DamagedEntryException> onDamage) {
-    this.bytes = bytes;
-    this.header = header;
+  SortedKeys(ByteBuffer bytes, int blocks, long upTo, Supplier<DamagedEntryException> onDamage) {
+    this.bytes = bytes.order(ByteOrder.LITTLE_ENDIAN);
+    this.blocks = blocks;
+    this.upTo = upTo;
     this.onDamage = onDamage;
-  }
-
-  /** Returns keys in memory. */
-  public static SortedKeys of(byte[] encode) {
-    ByteBuffer bytes = ByteBuffer.wrap(encode).order(ByteOrder.LITTLE_ENDIAN);
-    return new SortedKeys(
-        () -> bytes,
-        Header.of(bytes),
-        () -> new DamagedEntryException(0, "the keys in memory are corrupt"));
   }
 
   /** Returns the size in bytes. */
   public int length() {
-    return header.length();
+    return bytes.capacity();
   }
 
-  /** Encodes ascending records, whose positions are indexes. */
-  public static byte[] encode(long dataId, long upTo, Iterator<IndexedEntry> keys) {
+  int blocks() {
+    return blocks;
+  }
+
+  void writeTo(ByteBuffer out, int offset) {
+    out.put(offset, bytes, 0, length());
+  }
+
+  /** Encodes ascending records, whose positions are indexes, in memory. */
+  public static SortedKeys of(long upTo, Iterator<IndexedEntry> keys) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    out.writeBytes(new byte[Header.BYTES]);
     ByteArrayOutputStream offsets = new ByteArrayOutputStream();
     ByteBuffer block = ByteBuffer.allocate(MAX_BLOCK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     ByteBuffer offset = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
@@ -112,12 +77,12 @@ public final class SortedKeys {
       block.putInt(0, IndexHeader.crc(block, Integer.BYTES, block.position()));
       out.write(block.array(), 0, block.position());
     }
-    int offsetsAt = out.size();
     out.writeBytes(offsets.toByteArray());
-    byte[] all = out.toByteArray();
-    new Header(dataId, upTo, offsets.size() / Integer.BYTES, offsetsAt)
-        .writeTo(ByteBuffer.wrap(all).order(ByteOrder.LITTLE_ENDIAN));
-    return all;
+    return new SortedKeys(
+        ByteBuffer.wrap(out.toByteArray()),
+        offsets.size() / Integer.BYTES,
+        upTo,
+        () -> new DamagedEntryException(0, "the keys in memory are corrupt"));
   }
 
   private static void fill(ByteBuffer block, Iterator<IndexedEntry> keys) {
@@ -134,18 +99,15 @@ public final class SortedKeys {
     }
   }
 
-  public long dataId() {
-    return header.dataId();
-  }
-
+  /** Returns the index of the last entry whose key is included. */
   public long upTo() {
-    return header.upTo();
+    return upTo;
   }
 
   /** Returns the indexes of the records with the empty key. */
   public List<Long> withoutKey() {
     List<Long> indexes = new ArrayList<>();
-    for (int number = 0; number < header.blocks(); number++) {
+    for (int number = 0; number < blocks; number++) {
       for (ByteBuffer block = block(number); block.hasRemaining(); ) {
         IndexedEntry record = recordIn(block, new byte[0], 0);
         if (record.key().length > 0) {
@@ -171,10 +133,7 @@ public final class SortedKeys {
     // The first block that begins after the position. The block before it may contain it.
     int block =
         BinarySearch.lowerBound(
-            1,
-            0,
-            header.blocks(),
-            i -> recordIn(block(i), new byte[0], chunk).compare(key, position));
+            1, 0, blocks, i -> recordIn(block(i), new byte[0], chunk).compare(key, position));
     int step = isAscending ? 1 : -1;
     Walk walk = new Walk(chunk, Math.max(0, block - 1), step);
     while (walk.hasNext() && step * walk.rest.element().compare(key, position) < 0) {
@@ -196,21 +155,18 @@ public final class SortedKeys {
   }
 
   private ByteBuffer block(int number) {
-    ByteBuffer all = bytes.get();
-    int from = offsetOf(all, number);
-    int to = offsetOf(all, number + 1);
-    boolean isInBounds =
-        from >= Header.BYTES && from + Integer.BYTES < to && to <= header.offsetsAt();
-    if (!isInBounds || all.getInt(from) != IndexHeader.crc(all, from + Integer.BYTES, to)) {
+    int from = offsetOf(number);
+    int to = offsetOf(number + 1);
+    boolean isInBounds = from >= 0 && (long) from + Integer.BYTES < to && to <= offsetOf(blocks);
+    if (!isInBounds || bytes.getInt(from) != IndexHeader.crc(bytes, from + Integer.BYTES, to)) {
       throw onDamage.get();
     }
-    return all.slice(from, to - from).order(ByteOrder.LITTLE_ENDIAN).position(Integer.BYTES);
+    return bytes.slice(from, to - from).order(ByteOrder.LITTLE_ENDIAN).position(Integer.BYTES);
   }
 
-  private int offsetOf(ByteBuffer all, int number) {
-    return number == header.blocks()
-        ? header.offsetsAt()
-        : all.getInt(header.offsetsAt() + Integer.BYTES * number);
+  private int offsetOf(int block) {
+    int offsetsAt = length() - Integer.BYTES * blocks;
+    return block == blocks ? offsetsAt : bytes.getInt(offsetsAt + Integer.BYTES * block);
   }
 
   /** Reads the records one after the other, a block at a time. */
@@ -228,7 +184,7 @@ public final class SortedKeys {
 
     @Override
     public boolean hasNext() {
-      if (rest.isEmpty() && nextBlock >= 0 && nextBlock < header.blocks()) {
+      if (rest.isEmpty() && nextBlock >= 0 && nextBlock < blocks) {
         Consumer<IndexedEntry> add = step > 0 ? rest::addLast : rest::addFirst;
         byte[] key = {};
         for (ByteBuffer block = block(nextBlock); block.hasRemaining(); ) {

@@ -1,22 +1,14 @@
 package dev.ringo.storage.log;
 
 import dev.ringo.format.DamagedEntryException;
-import dev.ringo.format.file.Disk;
-import dev.ringo.journal.EntryFile;
 import dev.ringo.objects.search.IndexedEntry;
-import dev.ringo.storage.index.MappedFile;
 import dev.ringo.storage.index.MergedKeys;
 import dev.ringo.storage.index.SortedKeys;
-import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -31,8 +23,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The sorted keys of a replica's log. A background thread sorts the keys of the first entries in
  * runs, and merges runs of about the same size; searches sort the few other keys. On disk, the keys
- * of a sealed chunk go to a file. The replica rebuilds this file from the entries if it is missing
- * or damaged. Thread-safe.
+ * of a sealed chunk go to its index file. Thread-safe.
  *
  * <pre>
  *   1 ....................... sorted up to ....... last
@@ -40,8 +31,6 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 final class KeyOrder {
-
-  static final String FILE = "keys";
 
   /** Entries of the smallest run, unless a test sets another number. */
   private static final int RUN = 4096;
@@ -63,7 +52,7 @@ final class KeyOrder {
   private static final Logger LOG = LoggerFactory.getLogger(KeyOrder.class);
 
   /** A single thread for all replicas, so that sorting does not occupy every CPU. */
-  private static final Executor SORTER = sorter();
+  static final Executor SORTER = sorter();
 
   /**
    * The runs that are sorted.
@@ -90,13 +79,9 @@ final class KeyOrder {
       }
       List<SortedKeys> all = new ArrayList<>(runs.subList(0, first));
       List<Integer> allLevels = new ArrayList<>(levels.subList(0, first));
-      all.add(SortedKeys.of(encode(0, runs.subList(first, runs.size()))));
+      all.add(merge(runs.subList(first, runs.size()), upTo));
       allLevels.add(levels.get(first) + 1);
       return new Sorted(all, allLevels, upTo).mergeRuns();
-    }
-
-    byte[] encode(long dataId, List<SortedKeys> inputs) {
-      return SortedKeys.encode(dataId, upTo, merged(inputs.stream().map(SortedKeys::all).toList()));
     }
   }
 
@@ -105,8 +90,7 @@ final class KeyOrder {
    */
   private record Tail(long after, SortedKeys keys) {
     static Tail empty(long after) {
-      return new Tail(
-          after, SortedKeys.of(SortedKeys.encode(0, after, Collections.emptyIterator())));
+      return new Tail(after, SortedKeys.of(after, Collections.emptyIterator()));
     }
   }
 
@@ -114,24 +98,21 @@ final class KeyOrder {
 
   private final int run;
 
-  /** The file with the entries of a sealed chunk. */
-  private final Optional<EntryFile> data;
-
   private final AtomicBoolean isSorting = new AtomicBoolean();
   private volatile Sorted sorted;
   private volatile Tail tail = NO_TAIL;
-  private volatile boolean isInFile;
+
   private boolean isClosed;
 
   /** Notified of each change to {@link #accountedBytes}. */
   private final LongConsumer memory;
 
-  /** The memory used by long keys, in bytes, unless they will be written to a file. */
+  /** The memory used by long keys, in bytes. */
   private long accountedBytes;
 
-  private KeyOrder(int run, Optional<EntryFile> data, Sorted sorted, LongConsumer memory) {
+  private KeyOrder(int run, Sorted sorted, LongConsumer memory) {
     this.run = run;
-    this.data = data;
+
     this.sorted = sorted;
     this.memory = memory;
     updateMemoryUsage();
@@ -164,23 +145,17 @@ final class KeyOrder {
   }
 
   static KeyOrder create(int run, LongConsumer memory) {
-    return new KeyOrder(run, Optional.empty(), Sorted.NONE, memory);
-  }
-
-  /** Closes this order, and returns that of the same log after its seal, in a file. */
-  KeyOrder sealed(Optional<EntryFile> entries) {
-    close();
-    return new KeyOrder(run, entries, sorted, memory);
+    return new KeyOrder(run, Sorted.NONE, memory);
   }
 
   /** Closes this order, and returns that of the log without the entries after an index. */
   KeyOrder upTo(long last) {
     close();
-    return new KeyOrder(run, data, sorted.upTo() <= last ? sorted : Sorted.NONE, memory);
+    return new KeyOrder(run, sorted.upTo() <= last ? sorted : Sorted.NONE, memory);
   }
 
   /**
-   * Sorts the keys of new entries in the background, if there are many, or if the file is missing.
+   * Sorts the keys of new entries in the background, if there are many.
    *
    * @param upTo index of an entry that will not be truncated
    */
@@ -188,14 +163,13 @@ final class KeyOrder {
     sort(log, upTo, run);
   }
 
-  /** Sorts the keys of at least {@code min} new entries, or of fewer if the file is missing. */
+  /** Sorts the keys of at least {@code min} new entries. */
   private void sort(Supplier<LogScan> log, long upTo, int min) {
-    boolean shouldSort = upTo - sorted.upTo() >= min || (data.isPresent() && !isInFile);
-    if (shouldSort && isSorting.compareAndSet(false, true)) {
+    if (upTo - sorted.upTo() >= min && isSorting.compareAndSet(false, true)) {
       SORTER.execute(
           () -> {
             try {
-              sortNow(log.get(), upTo, data.isPresent() ? 1 : min);
+              sortNow(log.get(), upTo, min);
             } catch (DamagedEntryException | UncheckedIOException e) {
               LOG.debug("Keys cannot be sorted now: {}", e.toString());
             } finally {
@@ -206,27 +180,34 @@ final class KeyOrder {
   }
 
   private void sortNow(LogScan scan, long upTo, int min) {
-    if (data.isPresent() && !isInFile && open()) {
-      return;
-    }
+
     Sorted now = sorted;
     while (upTo - now.upTo() >= min) {
-      long last = Math.min(upTo, now.upTo() + run);
-      Iterator<IndexedEntry> keys = scan.records(now.upTo() + 1, last).iterator();
-      Sorted more = now.plus(SortedKeys.of(SortedKeys.encode(0, last, keys)));
-      if (!replace(now, more)) {
+      Sorted more = withNextRun(now, scan, upTo);
+      if (!replace(more)) {
         return;
       }
       now = more;
     }
-    if (data.isPresent()) {
-      write(data.get(), now);
-    }
   }
 
-  /** Returns false if the order is closed, or if a search has discarded the runs meanwhile. */
-  private synchronized boolean replace(Sorted before, Sorted after) {
-    if (isClosed || !sorted.equals(before)) {
+  private Sorted withNextRun(Sorted before, LogScan scan, long upTo) {
+    long last = Math.min(upTo, before.upTo() + run);
+    return before.plus(SortedKeys.of(last, scan.records(before.upTo() + 1, last).iterator()));
+  }
+
+  /** Returns all keys of a sealed log as one run. To be called by the {@link #SORTER}. */
+  SortedKeys sortAll(LogScan scan, long seal) {
+    Sorted all = sorted;
+    while (all.upTo() < seal) {
+      all = withNextRun(all, scan, seal);
+    }
+    return merge(all.runs(), seal);
+  }
+
+  /** Returns false if the order is closed. */
+  private synchronized boolean replace(Sorted after) {
+    if (isClosed) {
       return false;
     }
     sorted = after;
@@ -239,68 +220,13 @@ final class KeyOrder {
     return new MergedKeys<>(sources, IndexedEntry.ORDER);
   }
 
-  private void write(EntryFile entries, Sorted all) {
-    byte[] file = all.encode(entries.id(), all.runs());
-    synchronized (this) {
-      if (!isClosed) {
-        try {
-          Disk.replace(entries.sibling(FILE), file);
-          open();
-        } catch (IOException e) {
-          LOG.warn("{} cannot be written: {}", entries.sibling(FILE), e.toString());
-        }
-      }
-    }
-  }
-
-  /** Loads the keys from the file; false if there is no file that belongs to the entries. */
-  private synchronized boolean open() {
-    Optional<SortedKeys> keys =
-        data.flatMap(entries -> open(entries.sibling(FILE), entries.id(), this::discard));
-    keys.ifPresent(
-        all -> {
-          sorted = new Sorted(List.of(all), List.of(0), all.upTo());
-          isInFile = true;
-        });
-    return isInFile;
-  }
-
-  static Optional<SortedKeys> open(Path path, long dataId, Runnable onDamage) {
-    try {
-      long length = Files.size(path);
-      ByteBuffer head = MappedFile.header(path, SortedKeys.Header.BYTES);
-      if (SortedKeys.Header.isValid(head, length)) {
-        MappedFile file = new MappedFile(path, 0, (int) length, crc -> true, onDamage);
-        return Optional.of(new SortedKeys(file::bytes, SortedKeys.Header.of(head), file::damaged))
-            .filter(keys -> keys.dataId() == dataId);
-      }
-    } catch (IOException e) {
-      LOG.debug("{} is not used: {}", path, e.toString());
-    }
-    return Optional.empty();
-  }
-
-  private synchronized void discard() {
-    isInFile = false;
-    sorted = Sorted.NONE;
-    Path path = data.orElseThrow().sibling(FILE);
-    LOG.warn("{} is damaged and will be rebuilt", path);
-    try {
-      Files.deleteIfExists(path);
-    } catch (IOException e) {
-      LOG.warn("{} cannot be deleted: {}", path, e.toString());
-    }
-  }
-
-  boolean isSorting() {
-    return isSorting.get();
+  private static SortedKeys merge(List<SortedKeys> runs, long upTo) {
+    return SortedKeys.of(upTo, merged(runs.stream().map(SortedKeys::all).toList()));
   }
 
   /** Whether enough keys are sorted for a search. If not, sorting is in progress. */
   boolean isReady(Supplier<LogScan> log, long upTo) {
-    if (data.isPresent() && !isInFile && !isSorting.get()) {
-      open();
-    }
+
     // So the next search has fewer keys to sort itself.
     sort(log, upTo, Math.max(1, run / SEARCH_SORT_DIVISOR));
     return upTo - sorted.upTo() <= (long) MAX_UNSORTED * run;
@@ -316,7 +242,7 @@ final class KeyOrder {
     SortedKeys rest = (known.after() == now.upTo() ? known : Tail.empty(now.upTo())).keys();
     if (rest.upTo() < upTo) {
       Iterator<IndexedEntry> added = scan.records(rest.upTo() + 1, upTo).iterator();
-      rest = SortedKeys.of(SortedKeys.encode(0, upTo, merged(List.of(rest.all(), added))));
+      rest = SortedKeys.of(upTo, merged(List.of(rest.all(), added)));
       tail = new Tail(now.upTo(), rest);
     }
     return Stream.concat(now.runs().stream(), Stream.of(rest)).toList();
@@ -324,12 +250,12 @@ final class KeyOrder {
 
   private synchronized void updateMemoryUsage() {
     long all = sorted.runs().stream().mapToLong(SortedKeys::length).sum();
-    long bytes = isClosed || data.isPresent() ? 0 : Math.max(0, all - SHORT_KEY * sorted.upTo());
+    long bytes = isClosed ? 0 : Math.max(0, all - SHORT_KEY * sorted.upTo());
     memory.accept(bytes - accountedBytes);
     accountedBytes = bytes;
   }
 
-  /** Stops sorting and memory accounting, and prevents further file writes. */
+  /** Stops sorting and memory accounting. */
   synchronized void close() {
     isClosed = true;
     updateMemoryUsage();

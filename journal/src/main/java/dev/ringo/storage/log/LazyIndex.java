@@ -11,6 +11,7 @@ import dev.ringo.replication.Batch;
 import dev.ringo.replication.ReplicaLog;
 import dev.ringo.storage.index.IndexFile;
 import dev.ringo.storage.index.LogIndex;
+import dev.ringo.storage.index.SortedKeys;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -78,17 +79,10 @@ final class LazyIndex implements LogIndex, OpenFiles.Reopenable {
         return current;
       }
       current = read();
-      install(current);
+      loaded = current;
     }
     cache.register(this);
     return current;
-  }
-
-  private synchronized void install(Loaded fresh) {
-    if (isClosed) {
-      fresh.keys().close();
-    }
-    loaded = fresh;
   }
 
   private Loaded read() {
@@ -99,11 +93,10 @@ final class LazyIndex implements LogIndex, OpenFiles.Reopenable {
       if (data.id() != summary.dataFileId()) {
         throw new IOException("the data file is missing, damaged or replaced");
       }
-      KeyOrder keys = KeyOrder.create(bytes -> {});
       Loaded fresh =
-          summary.offsetsAfterSeal().isPresent()
-              ? new Loaded(openIndexFile(), keys.sealed(Optional.of(data)))
-              : new Loaded(replay(), keys);
+          new Loaded(
+              summary.offsetsAfterSeal().isPresent() ? openIndexFile() : replay(),
+              KeyOrder.create(bytes -> {}));
       if (fresh.index().size() != summary.last()) {
         throw new IOException("the log does not end at entry " + summary.last());
       }
@@ -180,7 +173,7 @@ final class LazyIndex implements LogIndex, OpenFiles.Reopenable {
     data.release();
   }
 
-  /** Releases the files and prevents further writes to them. Reads remain possible. */
+  /** Releases the files and keeps this index from deleting them. Reads remain possible. */
   synchronized void close() {
     isClosed = true;
     release();
@@ -227,8 +220,18 @@ final class LazyIndex implements LogIndex, OpenFiles.Reopenable {
   }
 
   @Override
-  public IntSupplier walk(int hash, int from, int upTo) {
-    return load().index().walk(hash, from, upTo);
+  public int hash(int slot) {
+    return load().index().hash(slot);
+  }
+
+  @Override
+  public IntSupplier walk(byte[] key, int from, int upTo) {
+    return load().index().walk(key, from, upTo);
+  }
+
+  @Override
+  public Optional<SortedKeys> sortedKeys() {
+    return load().index().sortedKeys();
   }
 
   @Override

@@ -45,7 +45,7 @@ record LogKeyIndex(
       return this;
     }
     repaired.sort(IndexedEntry.ORDER);
-    SortedKeys added = SortedKeys.of(SortedKeys.encode(0, upTo, repaired.iterator()));
+    SortedKeys added = SortedKeys.of(upTo, repaired.iterator());
     return new LogKeyIndex(
         Stream.concat(runs.stream(), Stream.of(added)).toList(), scan, chunk, upTo, erased);
   }

@@ -111,8 +111,8 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
     }
   }
 
-  private IntStream slotsOf(int hash, int upTo) {
-    IntSupplier walk = index.walk(hash, 0, upTo);
+  private IntStream slotsOf(byte[] key, int upTo) {
+    IntSupplier walk = index.walk(key, 0, upTo);
     return IntStream.iterate(
         walk.getAsInt(), slot -> slot != LogIndex.NONE, slot -> walk.getAsInt());
   }
@@ -132,14 +132,14 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
     int hash = Frame.crcOf(key);
     Stream<EntryScan> found =
         isIndexed
-            ? slotsOf(hash, entries - 1).mapToObj(slot -> entryOf(slot, hash))
+            ? slotsOf(key, entries - 1).mapToObj(slot -> entryOf(slot, hash))
             : IntStream.range(0, entries).mapToObj(this::entryAt);
     return found.map(EntryScan::frame);
   }
 
   IntStream indexesOf(byte[] key, int entries) {
     int hash = Frame.crcOf(key);
-    return slotsOf(hash, entries - 1)
+    return slotsOf(key, entries - 1)
         .filter(
             slot ->
                 Arrays.equals(
@@ -150,7 +150,7 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
   SortedMap<Long, byte[]> entriesOf(byte[] key, int entries, int max) {
     SortedMap<Long, byte[]> found = new TreeMap<>();
     int hash = Frame.crcOf(key);
-    PrimitiveIterator.OfInt slots = slotsOf(hash, entries - 1).iterator();
+    PrimitiveIterator.OfInt slots = slotsOf(key, entries - 1).iterator();
     while (slots.hasNext() && found.size() < max) {
       int slot = slots.next();
       EntryScan entry = entryOf(slot, hash);
@@ -166,7 +166,7 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
 
   Found ofKey(Selection selection, long from, long upTo, int maxEntries, int maxBytes) {
     int hash = Frame.crcOf(selection.key());
-    IntSupplier walk = index.walk(hash, (int) from - 1, (int) upTo - 1);
+    IntSupplier walk = index.walk(selection.key(), (int) from - 1, (int) upTo - 1);
     if (selection.kind() == Selection.Kind.KEY) {
       return collect(selection, hash, walk, maxEntries, maxBytes);
     }
@@ -290,8 +290,7 @@ record LogScan(EntryStore store, LogIndex index, Damage damage, EntryStore.Reade
   /** Whether an entry is lost or has the hash of a key. Does not read it. */
   boolean mayHaveKey(long entryIndex, byte[] key) {
     int slot = (int) entryIndex - 1;
-    return index.offset(slot) == LOST
-        || index.walk(Frame.crcOf(key), slot, slot).getAsInt() == slot;
+    return index.offset(slot) == LOST || index.hash(slot) == Frame.crcOf(key);
   }
 
   List<Batch> batches(LogRuns runs, long from, long upTo, int maxBytes) {

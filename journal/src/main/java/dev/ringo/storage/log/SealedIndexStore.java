@@ -1,18 +1,19 @@
 package dev.ringo.storage.log;
 
+import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.file.ChunkFile;
+import dev.ringo.format.file.Disk;
 import dev.ringo.journal.EntryFile;
 import dev.ringo.storage.index.IndexFile;
-import dev.ringo.storage.index.IndexWriter;
-import dev.ringo.storage.index.OpenIndex;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,22 +23,23 @@ public final class SealedIndexStore {
   private static final Logger LOG = LoggerFactory.getLogger(SealedIndexStore.class);
 
   /** Names of the files that are derived from the entries. */
-  public static final Set<String> FILES = Set.of(IndexFile.NAME, KeyOrder.FILE);
+  public static final Set<String> FILES = Set.of(IndexFile.NAME);
 
   private final EntryFile data;
   private final Path file;
-  private final Executor writers;
+
   private final Runnable onDamage;
   private Optional<IndexFile> index;
   private boolean isBuilding;
+  private volatile boolean isClosed;
 
   /**
    * @param onDamage called by any thread when the file turns out to be damaged
    */
-  public SealedIndexStore(EntryFile data, Executor writers, Runnable onDamage) {
+  public SealedIndexStore(EntryFile data, Runnable onDamage) {
     this.data = data;
     this.file = data.sibling(IndexFile.NAME);
-    this.writers = writers;
+
     this.onDamage = onDamage;
     this.index = open();
   }
@@ -56,9 +58,12 @@ public final class SealedIndexStore {
     return index;
   }
 
-  /** Writes the file for the entries up to a seal; empty if this is already in flight. */
-  public Optional<CompletionStage<IndexFile>> build(OpenIndex entries, long seal) {
-    if (isBuilding) {
+  /**
+   * Writes the file for the entries up to a seal; empty if this is in flight or done, or if entries
+   * are lost.
+   */
+  public Optional<CompletionStage<IndexFile>> build(StoredLog log, long seal) {
+    if (isBuilding || log.indexInMemory().isEmpty()) {
       return Optional.empty();
     }
     isBuilding = true;
@@ -67,14 +72,31 @@ public final class SealedIndexStore {
     return Optional.of(
         CompletableFuture.supplyAsync(
             () -> {
-              try {
-                IndexWriter.write(file, id, entries, (int) seal);
-                return IndexFile.open(file, id, onDamage).orElseThrow();
-              } catch (IOException e) {
-                throw new UncheckedIOException(e);
-              }
+              checkOpen();
+              return write(log.encodeIndex(id, seal), id);
             },
-            writers));
+            KeyOrder.SORTER));
+  }
+
+  private synchronized IndexFile write(byte[] contents, long dataId) {
+    checkOpen();
+    try {
+      Disk.replace(file, contents);
+      return IndexFile.open(file, dataId, onDamage).orElseThrow();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void checkOpen() {
+    if (isClosed) {
+      throw new CancellationException("the replica has stopped");
+    }
+  }
+
+  /** Prevents further writes, which could bring erased keys back. Waits for one in progress. */
+  public synchronized void close() {
+    isClosed = true;
   }
 
   public boolean isBuilding() {
@@ -86,33 +108,47 @@ public final class SealedIndexStore {
     isBuilding = false;
   }
 
-  /** Records that the file could not be written. The next start tries again. */
+  /** Records that the file could not be written. */
   public void onBuildFailed(Throwable cause) {
     isBuilding = false;
     LOG.warn("{} cannot be written: {}", file, cause.toString());
   }
 
-  /** Deletes all files that are derived from a replica's entries. */
-  public static void delete(EntryFile data) throws IOException {
-    for (String name : FILES) {
-      Files.deleteIfExists(data.sibling(name));
+  /** Returns a message if a replica's index file is damaged. A missing file is not. */
+  public static Optional<String> damage(ChunkFile chunk) throws IOException {
+    Path file = chunk.directory().resolve(IndexFile.NAME);
+    try {
+      if (Files.exists(file)) {
+        IndexFile.open(file, chunk.id(), () -> {})
+            .orElseThrow(() -> new DamagedEntryException(0, "invalid header"))
+            .check();
+      }
+      return Optional.empty();
+    } catch (DamagedEntryException e) {
+      return Optional.of(chunk.name() + ": the index is damaged: " + e.getMessage());
     }
   }
 
-  /** Deletes the damaged files. The replica rebuilds them when it starts again. */
+  /** Deletes the file of a replica that has no actor. */
+  public static void delete(EntryFile data) throws IOException {
+    Files.deleteIfExists(data.sibling(IndexFile.NAME));
+  }
+
+  /** Deletes the damaged file. The replica rebuilds it when it starts again. */
   public void discard() {
     index = Optional.empty();
     discard(data);
   }
 
-  /** Deletes the damaged files of a replica that has no actor. */
+  /** Deletes the damaged file of a replica that has no actor. */
   static void discard(EntryFile data) {
     LOG.warn("{} is damaged and will be rebuilt", data.sibling(IndexFile.NAME));
     deleteOrLog(data);
   }
 
-  /** Deletes the files, which the replica rebuilds when it starts again. */
+  /** Closes this store and deletes the file, which the replica rebuilds when it starts again. */
   public void delete() {
+    close();
     index = Optional.empty();
     deleteOrLog(data);
   }

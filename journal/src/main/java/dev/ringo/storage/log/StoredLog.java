@@ -15,8 +15,10 @@ import dev.ringo.objects.search.IndexedEntry;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ReplicaLog;
 import dev.ringo.storage.index.IndexFile;
+import dev.ringo.storage.index.IndexWriter;
 import dev.ringo.storage.index.LogIndex;
 import dev.ringo.storage.index.OpenIndex;
+import dev.ringo.storage.index.SortedKeys;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -67,9 +69,6 @@ public final class StoredLog implements LocalLog {
   private final Damage damage;
   private final ArrivalTimes arrivals;
 
-  /** The entries' timestamps, if the index is not in memory; null until they are known. */
-  private volatile TimeSpan knownTimes;
-
   /**
    * Creates an empty log.
    *
@@ -111,20 +110,16 @@ public final class StoredLog implements LocalLog {
 
   /** Returns the log of the chunk after its seal, with the index in a file. */
   public StoredLog sealed(IndexFile file, ReplicaSnapshot snapshot) {
-    StoredLog sealed =
-        new StoredLog(
-            store,
-            !snapshot.log().info().noindex(),
-            file.with(snapshot.offsetsAfterSeal()),
-            snapshot.runs(),
-            snapshot.entries(),
-            snapshot.bytes(),
-            keys.sealed(store.journalFile()),
-            damage,
-            arrivals);
-    // A log that is restored from a snapshot has not seen the entries.
-    sealed.knownTimes = index.size() == 0 ? null : times().orElse(null);
-    return sealed;
+    return new StoredLog(
+        store,
+        !snapshot.log().info().noindex(),
+        file.with(snapshot.offsetsAfterSeal()),
+        snapshot.runs(),
+        snapshot.entries(),
+        snapshot.bytes(),
+        keys.upTo(0),
+        damage,
+        arrivals);
   }
 
   /** Returns a snapshot, which omits the index of the entries up to the seal. */
@@ -146,44 +141,32 @@ public final class StoredLog implements LocalLog {
   public static StoredLog passivated(
       LogSummary summary, EntryFile data, OpenFiles cache, Runnable onFailure) {
     data.pin(summary.dataFileId());
-    StoredLog log =
-        new StoredLog(
-            new FileEntries(data),
-            summary.isIndexed(),
-            new LazyIndex(summary, data, cache, onFailure),
-            summary.runs(),
-            summary.entries(),
-            summary.entryBytes(),
-            null,
-            new Damage(),
-            new ArrivalTimes());
-    log.knownTimes = summary.times();
-    return log;
+    return new StoredLog(
+        new FileEntries(data),
+        summary.isIndexed(),
+        new LazyIndex(summary, data, cache, onFailure),
+        summary.runs(),
+        summary.entries(),
+        summary.entryBytes(),
+        null,
+        new Damage(),
+        new ArrivalTimes());
   }
 
-  /**
-   * Summarizes a log on disk that has no lost entries and whose replica has stopped. May block.
-   *
-   * @throws DamagedEntryException if the index file is damaged; it is then deleted
-   */
+  /** Summarizes a log on disk that has no lost entries and whose replica has stopped. */
   public LogSummary summarize(long dataBytes) {
-    try {
-      return new LogSummary(
-          dataFileId(),
-          dataBytes,
-          runs,
-          entries,
-          entryBytes,
-          loadTimes().orElseThrow(),
-          index.size(),
-          isIndexed,
-          index instanceof IndexFile file
-              ? Optional.of(offsetsAfter(file.entries()))
-              : Optional.empty());
-    } catch (DamagedEntryException e) {
-      store.journalFile().ifPresent(SealedIndexStore::discard);
-      throw e;
-    }
+    return new LogSummary(
+        dataFileId(),
+        dataBytes,
+        runs,
+        entries,
+        entryBytes,
+        times().orElseThrow(),
+        index.size(),
+        isIndexed,
+        index instanceof IndexFile file
+            ? Optional.of(offsetsAfter(file.entries()))
+            : Optional.empty());
   }
 
   /**
@@ -193,9 +176,7 @@ public final class StoredLog implements LocalLog {
   public void inherit(StoredLog earlier) {
     damage.inherit(earlier.damage);
     arrivals.inherit(earlier.arrivals);
-    if (index instanceof IndexFile) {
-      knownTimes = earlier.knownTimes;
-    }
+
     earlier.store.journalFile().ifPresent(EntryFile::release);
   }
 
@@ -213,9 +194,14 @@ public final class StoredLog implements LocalLog {
     return !(index instanceof LazyIndex lazy) || lazy.isLoaded();
   }
 
-  /** Whether the index is in its file, and the file of sorted keys is not being written. */
-  public boolean areDerivedFilesWritten() {
-    return index instanceof IndexFile && !keys.isSorting();
+  public boolean hasIndexFile() {
+    return index instanceof IndexFile;
+  }
+
+  /** Returns the index file of a sealed log whose index is in memory. Sorts the remaining keys. */
+  byte[] encodeIndex(long dataId, long seal) {
+    return IndexWriter.encode(
+        dataId, indexInMemory().orElseThrow(), keys.sortAll(scan(LogScan.ONE_ENTRY), seal));
   }
 
   /** Returns the index of all entries, if it is in memory and no entry is lost. */
@@ -387,8 +373,9 @@ public final class StoredLog implements LocalLog {
   public IndexSearch.Index keyIndex(
       Selection selection, long chunk, long upTo, Predicate<IndexedEntry> isErased) {
     LogScan scan = scan(LogScan.ONE_ENTRY);
-    return new LogKeyIndex(keys().runs(scan, upTo), scan, chunk, upTo, isErased)
-        .completedFor(selection);
+    List<SortedKeys> sorted =
+        index.sortedKeys().map(List::of).orElseGet(() -> keys().runs(scan, upTo));
+    return new LogKeyIndex(sorted, scan, chunk, upTo, isErased).completedFor(selection);
   }
 
   /** Returns the first {@code max} whole entries of a key up to an index, by their indexes. */
@@ -405,7 +392,7 @@ public final class StoredLog implements LocalLog {
 
   /** Whether the keys are sorted. If not, sorting is in progress. */
   public boolean hasSortedKeys(long upTo) {
-    return keys().isReady(() -> scan(LogScan.ONE_ENTRY), upTo);
+    return index.sortedKeys().isPresent() || keys().isReady(() -> scan(LogScan.ONE_ENTRY), upTo);
   }
 
   /**
@@ -414,12 +401,12 @@ public final class StoredLog implements LocalLog {
    * @param upTo index of an entry that is committed
    */
   public void sortKeys(long upTo) {
-    if (isIndexed && !isDamaged() && !isPassivated()) {
+    if (isIndexed && !isDamaged() && index instanceof OpenIndex) {
       keys.sort(() -> scan(LogScan.ONE_ENTRY), upTo);
     }
   }
 
-  /** Stops sorting keys and writing files in the background. */
+  /** Stops sorting keys in the background. */
   public void close() {
     if (index instanceof LazyIndex lazy) {
       lazy.close();
@@ -440,22 +427,10 @@ public final class StoredLog implements LocalLog {
 
   /**
    * Returns a span that contains the timestamps of all user entries, without I/O. It may include
-   * truncated and erased entries. Empty if entries are lost, or {@link #loadTimes} is needed first.
+   * truncated and erased entries. Empty if entries are lost.
    */
   public Optional<TimeSpan> times() {
-    return indexInMemory().map(OpenIndex::times).or(() -> Optional.ofNullable(knownTimes));
-  }
-
-  /**
-   * Like {@link #times}, but reads the index file if necessary.
-   *
-   * @throws DamagedEntryException if the index file is damaged
-   */
-  public Optional<TimeSpan> loadTimes() {
-    if (knownTimes == null && index instanceof IndexFile) {
-      knownTimes = index.times();
-    }
-    return times();
+    return damage.gaps().isEmpty() ? Optional.of(index.times()) : Optional.empty();
   }
 
   /** Returns the id of the data file, without I/O; 0 if the entries are in memory. */

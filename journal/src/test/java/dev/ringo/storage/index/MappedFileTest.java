@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ringo.format.DamagedEntryException;
+import dev.ringo.format.Frame;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ final class MappedFileTest {
     AtomicInteger reports = new AtomicInteger();
     // The system opens a directory, but does not read its bytes.
     int length = (int) Files.size(directory);
-    MappedFile file = new MappedFile(directory, 0, length, crc -> true, reports::incrementAndGet);
+    MappedFile file = new MappedFile(directory, 0, length, 0, reports::incrementAndGet);
     assertThatThrownBy(file::bytes).isInstanceOf(DamagedEntryException.class);
     assertThat(reports).hasValue(1);
     assertThatThrownBy(file::check).isInstanceOf(DamagedEntryException.class);
@@ -40,7 +41,7 @@ final class MappedFileTest {
   void releasedMappingsAreUnmappedWithoutHeapPressure() throws IOException {
     Path path = Files.write(directory.resolve("file"), new byte[1]);
     List<MappedFile> files =
-        Stream.generate(() -> new MappedFile(path, 0, 1, crc -> true, () -> {}))
+        Stream.generate(() -> new MappedFile(path, 0, 1, Frame.crcOf(new byte[1]), () -> {}))
             .limit(55_000)
             .toList();
     files.subList(0, 30_000).forEach(MappedFile::bytes);

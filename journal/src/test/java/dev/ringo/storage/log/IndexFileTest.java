@@ -9,6 +9,7 @@ import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
 import dev.ringo.format.IdempotencyKey;
 import dev.ringo.format.TimeSpan;
+import dev.ringo.format.file.IndexHeader;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkEnd;
 import dev.ringo.replication.ChunkInfo;
@@ -20,10 +21,10 @@ import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
 import dev.ringo.storage.index.IndexFile;
-import dev.ringo.storage.index.IndexWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class IndexFileTest {
 
   private static final int ENTRIES = 20;
-  private static final int HEAD = 40;
+  private static final int HEAD = IndexHeader.BYTES;
   private static final Epoch EPOCH = new Epoch(1, 1);
   private static final ReplicaId REPLICA = new ReplicaId(new NodeId(new RingPosition(1, 0)), 1, 1);
   private static final ChunkInfo CHUNK = new ChunkInfo(DomainName.of("d"), 0, 2, false, false, 1);
@@ -102,7 +103,7 @@ final class IndexFileTest {
     StoredLog open = new StoredLog(image, true, bytes -> {});
     open.add(new Batch(EPOCH, 1, ENTRIES, Batch.Kind.DATA, all.toByteArray()), 0);
     Path file = directory.resolve(IndexFile.NAME);
-    IndexWriter.write(file, 7, open.indexInMemory().orElseThrow(), ENTRIES);
+    Files.write(file, open.encodeIndex(7, ENTRIES));
     ReplicaLog.Snapshot snapshot =
         new ReplicaLog.Snapshot(
             REPLICA,
@@ -197,23 +198,20 @@ final class IndexFileTest {
   }
 
   @Test
-  void aCorruptHashIsNotMistakenForACollision() throws IOException {
-    AtomicInteger missed = new AtomicInteger();
+  void aDamagedIndexHidesNoEntryOfAKey() throws IOException {
+
     withEachByteChanged(
         () -> {
           for (int key = 0; key < 5; key++) {
             reports.set(0);
             try {
-              List<byte[]> found = found(key);
-              assertThat(found).allMatch(new IsOf(key)::test);
-              missed.addAndGet(found.size() < ENTRIES / 5 ? 1 : 0);
+              assertThat(found(key)).hasSize(ENTRIES / 5).allMatch(new IsOf(key)::test);
             } catch (DamagedEntryException e) {
               assertThat(reports).hasPositiveValue();
             }
           }
         });
-    // The bits of a hash that do not choose the bucket are checked only by the next scrub.
-    assertThat(missed.get()).isLessThanOrEqualTo(ENTRIES * Integer.SIZE);
+
     assertThat(log.isDamaged()).isFalse();
     reports.set(0);
     checkAll();

@@ -15,6 +15,9 @@ import dev.ringo.objects.search.Match;
 import dev.ringo.objects.search.Positions;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Epoch;
+import dev.ringo.storage.index.IndexFile;
+import dev.ringo.storage.index.IndexWriter;
+import dev.ringo.storage.index.LogIndex;
 import dev.ringo.storage.index.OpenIndex;
 import dev.ringo.storage.log.StoredLog.Found;
 import java.io.IOException;
@@ -32,6 +35,8 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.IntSupplier;
+import java.util.stream.IntStream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
@@ -56,7 +61,7 @@ final class KeyOrderTest {
     private final EntryFile file = new EntryFile(data, new OpenFiles(10));
     private final OpenIndex index = new OpenIndex();
     private KeyOrder order = KeyOrder.create(RUN, bytes -> {});
-    private boolean isSealed;
+    private Optional<IndexFile> sealed = Optional.empty();
 
     Log() throws IOException {
       byte[] id = ByteBuffer.allocate(8).order(ByteOrder.LITTLE_ENDIAN).putLong(7).array();
@@ -64,7 +69,7 @@ final class KeyOrderTest {
     }
 
     void put(byte[] key) throws IOException {
-      if (!isSealed) {
+      if (sealed.isEmpty()) {
         byte[] entry = Frame.encode(new EntryId(1L << 32), 0, key, new byte[key.length % 3]);
         index.add(Files.size(data), true, Frame.crcOf(key), 1, false);
         Files.write(data, entry, StandardOpenOption.APPEND);
@@ -80,19 +85,16 @@ final class KeyOrderTest {
       order.sort(this::scan, index.size());
     }
 
-    void seal() {
-      isSealed = true;
-      order = order.sealed(Optional.of(file));
-      sort();
+    void seal() throws IOException {
+      Path path = directory.resolve(IndexFile.NAME);
+      Files.write(path, IndexWriter.encode(7, index, order.sortAll(scan(), index.size())));
+      sealed = Optional.of(IndexFile.open(path, 7, () -> {}).orElseThrow());
     }
 
     /** Restarts the replica. An open log's keys are sorted again; a sealed one's are in a file. */
     void restart() {
       order.close();
       order = KeyOrder.create(RUN, bytes -> {});
-      if (isSealed) {
-        order = order.sealed(Optional.of(file));
-      }
     }
 
     Found find(byte[] prefix, byte[] after, int max) {
@@ -102,7 +104,15 @@ final class KeyOrderTest {
           .until(() -> order.isReady(this::scan, index.size()));
       Selection wanted = Selection.keys(prefix, after);
       return wanted.answer(
-          new LogKeyIndex(order.runs(scan(), index.size()), scan(), 0, index.size(), any -> false),
+          new LogKeyIndex(
+              sealed
+                  .flatMap(IndexFile::sortedKeys)
+                  .map(List::of)
+                  .orElseGet(() -> order.runs(scan(), index.size())),
+              scan(),
+              0,
+              index.size(),
+              any -> false),
           max,
           Integer.MAX_VALUE);
     }
@@ -131,7 +141,7 @@ final class KeyOrderTest {
     void delete() throws IOException {
       order.close();
       file.close();
-      Files.deleteIfExists(directory.resolve(KeyOrder.FILE));
+      Files.deleteIfExists(directory.resolve(IndexFile.NAME));
       Files.delete(data);
       Files.delete(directory);
     }
@@ -172,17 +182,20 @@ final class KeyOrderTest {
   }
 
   @Test
-  void manyKeysAreInTheFileOfASealedLogAndADamagedOneIsRebuilt() throws IOException {
+  void theFileOfASealedLogServesListingsAndGetsUnlessItIsDamaged() throws IOException {
     Log log = new Log();
     for (int i = 0; i < 3_000; i++) {
       log.put(
           ("user/" + i * 7 % 2_000 + "/" + "x".repeat(i % 50)).getBytes(StandardCharsets.UTF_8));
     }
     log.seal();
-    Path file = log.directory.resolve(KeyOrder.FILE);
-    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(file));
+    Path file = log.directory.resolve(IndexFile.NAME);
+
     byte[] whole = Files.readAllBytes(file);
-    assertThat(DerivedFiles.damage(log.directory, 7)).isEmpty();
+    for (byte[] key : log.keys) {
+      assertThat(slots(log.sealed.orElseThrow().walk(key, 100, 2_900)))
+          .isEqualTo(slots(log.index.walk(key, 100, 2_900)));
+    }
     log.restart();
     log.check("user/19".getBytes(StandardCharsets.UTF_8), 7);
     log.restart();
@@ -190,14 +203,31 @@ final class KeyOrderTest {
       changed.seek(whole.length / 2);
       changed.write(whole[whole.length / 2] ^ 1);
     }
-    assertThat(DerivedFiles.damage(log.directory, 7))
-        .singleElement()
-        .satisfies(why -> assertThat(why).contains("damaged"));
+
     assertThatThrownBy(() -> log.all(NOTHING, 100)).isInstanceOf(DamagedEntryException.class);
-    log.check(NOTHING, 1_000);
-    Awaitility.await()
-        .atMost(Duration.ofMinutes(1))
-        .untilAsserted(() -> assertThat(Files.readAllBytes(file)).isEqualTo(whole));
+    log.delete();
+  }
+
+  private static int[] slots(IntSupplier walk) {
+    return IntStream.generate(walk).takeWhile(slot -> slot != LogIndex.NONE).toArray();
+  }
+
+  @Test
+  void aGetFindsAnEntryWhoseKeyWasDamagedAtTheSeal() throws IOException {
+    Log log = new Log();
+    byte[] key = {1};
+    log.put(key);
+    log.put(key);
+    log.put(key);
+    byte[] data = Files.readAllBytes(log.data);
+    data[(int) log.index.offset(1) + Frame.BODY_OFFSET] ^= 4;
+    Files.write(log.data, data);
+    log.seal();
+
+    IndexFile file = log.sealed.orElseThrow();
+    assertThat(slots(file.walk(key, 0, 2))).containsExactly(0, 1, 2);
+    assertThat(slots(file.walk(key, 2, 2))).containsExactly(2);
+    assertThat(slots(file.walk(new byte[] {2}, 0, 2))).isEmpty();
     log.delete();
   }
 

@@ -59,7 +59,7 @@ public record InventoryRow(
     }
   }
 
-  /** Returns the row of a replica whose actor has stopped. May block. */
+  /** Returns the row of a replica whose actor has stopped. */
   public static InventoryRow of(PublishedReplica replica, Fingerprint fingerprint) {
     return new InventoryRow(
         fingerprint,

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /** Converts the replicas of a node on disk to inventory rows and back. Thread-safe. */
 public final class PassivatedReplicas {
 
-  /** Each loaded closed replica maps up to two files. */
+  /** Each loaded closed replica maps its index file. */
   private static final int MAX_LOADED_CLOSED = 4096;
 
   /** Each loaded open replica has its index in the heap. Most of its reads activate it instead. */

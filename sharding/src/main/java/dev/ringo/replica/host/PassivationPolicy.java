@@ -47,6 +47,6 @@ record PassivationPolicy(Duration closedAfter, Duration openAfter) {
     if (log.isDamaged() || replica.lag() > 0 || replica.log().last() == 0) {
       return false;
     }
-    return replica.isClosed() ? log.areDerivedFilesWritten() : log.entryBytes() <= MAX_OPEN_BYTES;
+    return replica.isClosed() ? log.hasIndexFile() : log.entryBytes() <= MAX_OPEN_BYTES;
   }
 }

@@ -149,7 +149,7 @@ final class DamagedDomainTest {
   /** The erasure cannot read the key, so it has the entry repaired and waits for that. */
   @Test
   void theKeyOfADamagedEntryIsErasedWhenTheEntryIsRepaired() throws Exception {
-    Path keys = data.resolveSibling("keys");
+    Path keys = data.resolveSibling("index");
     await(cluster.client(member).domain(NAME).keys().run(cluster.system(member)));
     Awaitility.await()
         .atMost(AWAIT_TIMEOUT)

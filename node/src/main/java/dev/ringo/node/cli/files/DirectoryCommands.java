@@ -12,7 +12,7 @@ import dev.ringo.node.cli.TextTable;
 import dev.ringo.node.server.TlsBootstrap;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.NodeId;
-import dev.ringo.storage.log.DerivedFiles;
+import dev.ringo.storage.log.SealedIndexStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,7 +112,7 @@ public final class DirectoryCommands {
     for (Path replica : ChunkFile.in(node.path())) {
       ChunkFile chunk = ChunkFile.read(replica, bytes -> {});
       long entries = 0;
-      long damaged = DerivedFiles.damage(chunk).size();
+      long damaged = SealedIndexStore.damage(chunk).isPresent() ? 1 : 0;
       try (EntryReader reader = EntryReader.of(chunk, message -> {})) {
         while (reader.next()) {
           entries++;

@@ -14,7 +14,7 @@ import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.JsonOption;
 import dev.ringo.node.cli.Progress;
-import dev.ringo.storage.log.DerivedFiles;
+import dev.ringo.storage.log.SealedIndexStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -106,7 +106,7 @@ public final class VerifyCommand implements Callable<Integer> {
     ChunkFile chunk = ChunkFile.read(events, part -> progress.update(bytes + part));
     List<StoredBlob> values = new ArrayList<>();
     try (EntryReader reader = EntryReader.of(chunk, damage::add)) {
-      damage.addAll(DerivedFiles.damage(chunk));
+      SealedIndexStore.damage(chunk).ifPresent(damage::add);
       while (reader.next()) {
         entries++;
         reader.entry().external().ifPresent(values::add);
