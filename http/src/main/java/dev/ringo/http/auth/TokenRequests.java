@@ -18,15 +18,16 @@ import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.Route;
 import dev.ringo.http.exchange.Timeouts;
 import dev.ringo.http.exchange.Uploads;
+import dev.ringo.http.reply.TokenLine;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.image.Token;
 import dev.ringo.metadata.image.TokensImage;
 import dev.ringo.metadata.log.ProposalOutcome;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +39,9 @@ public record TokenRequests(Tokens tokens, Uploads uploads) {
 
   /** The size limit of a token as JSON, which keeps its record below the limit of the log. */
   private static final int MAX_BYTES = 32 * 1024;
+
+  private static final ObjectMapper BACKUP_JSON =
+      new ObjectMapper().enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
 
   private static final Pattern HASH = Pattern.compile("[A-Za-z0-9+/]{43}=");
 
@@ -78,62 +82,63 @@ public record TokenRequests(Tokens tokens, Uploads uploads) {
         : () -> tokens.revoke(name, timeout).thenApply(result -> revoked(name, result));
   }
 
-  private static HttpResponse list(TokensImage all, boolean isBackup) {
+  private HttpResponse list(TokensImage all, boolean isBackup) {
     return Replies.list(
         all.byName().entrySet().stream()
             .map(
                 it ->
                     isBackup
                         ? tableEntry(it.getKey(), it.getValue())
-                        : fields(it.getKey(), it.getValue())),
+                        : line(it.getKey(), it.getValue(), Optional.empty())),
         "tokens");
   }
 
   /** A backup stores the tokens like a table. */
   private static Map<String, Object> tableEntry(String name, Token token) {
-    return Replies.object("path", name, "version", 1, "value", Replies.jsonOf(token).toArray());
+    return Replies.object("path", name, "version", 1, "value", backupOf(token));
   }
 
   private CompletionStage<HttpResponse> restore(String name, byte[] json, Duration timeout) {
     return parse(json)
-        .map(token -> store(name, token, fields(name, token), timeout))
+        .map(token -> store(name, token, line(name, token, Optional.empty()), timeout))
         .orElseGet(
             () ->
                 completedFuture(
                     ErrorCode.BAD_PARAMETER.reply("The body must be a token from a backup.")));
   }
 
+  private static byte[] backupOf(Token token) {
+    return BACKUP_JSON.valueToTree(token).toString().getBytes(StandardCharsets.UTF_8);
+  }
+
   private static Optional<Token> parse(byte[] json) {
     try {
-      return Optional.ofNullable(
-              new ObjectMapper()
-                  .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-                  .readValue(json, Token.class))
+      return Optional.ofNullable(BACKUP_JSON.readValue(json, Token.class))
           .filter(token -> HASH.matcher(token.hash()).matches());
     } catch (IOException e) {
       return Optional.empty();
     }
   }
 
-  private static Map<String, Object> fields(String name, Token token) {
-    Map<String, Object> fields = Replies.object("name", name);
-    for (Permission permission : Permission.values()) {
-      List<String> names = permission.namesIn(token.rights());
-      if (!names.isEmpty()) {
-        fields.put(permission.word(), names);
-      }
-    }
-    fields.put("created", Instant.ofEpochSecond(token.created()).toString());
-    if (token.expires() > 0) {
-      fields.put("expires", Instant.ofEpochSecond(token.expires()).toString());
-    }
-    if (token.requests() > 0) {
-      fields.put("requests", token.requests());
-    }
-    if (token.bytes() > 0) {
-      fields.put("bytes", token.bytes());
-    }
-    return fields;
+  private TokenLine line(String name, Token token, Optional<String> secret) {
+    Optional<String> key = secret.flatMap(any -> tokens.secretAccessKey(token));
+    return new TokenLine(
+        secret,
+        name,
+        token.rights().read(),
+        token.rights().append(),
+        token.rights().write(),
+        token.rights().admin(),
+        Instant.ofEpochSecond(token.created()).toString(),
+        ifSet(token.expires()).map(time -> Instant.ofEpochSecond(time).toString()),
+        ifSet(token.requests()),
+        ifSet(token.bytes()),
+        key.map(any -> name),
+        key);
+  }
+
+  private static Optional<Long> ifSet(long limit) {
+    return Optional.of(limit).filter(it -> it > 0);
   }
 
   private Operation create(
@@ -166,11 +171,11 @@ public record TokenRequests(Tokens tokens, Uploads uploads) {
             requests,
             bytes,
             chosenKey.map(key -> tokens.seal(Tokens.hash(secret), key)).orElse(""));
-    if (Replies.jsonOf(token).size() > MAX_BYTES) {
+    if (backupOf(token).length > MAX_BYTES) {
       return Operation.reply(
           ErrorCode.BAD_PARAMETER.reply("The token has too many names: use prefixes."));
     }
-    return () -> store(name, token, withSecrets(name, token, secret), timeout);
+    return () -> store(name, token, line(name, token, Optional.of(secret)), timeout);
   }
 
   private static List<String> granted(Parameters parameters, Permission permission) {
@@ -199,18 +204,8 @@ public record TokenRequests(Tokens tokens, Uploads uploads) {
         : Optional.empty();
   }
 
-  private Map<String, Object> withSecrets(String name, Token token, String secret) {
-    Map<String, Object> fields = new LinkedHashMap<>(Map.of("token", secret));
-    fields.putAll(fields(name, token));
-    tokens
-        .secretAccessKey(token)
-        .ifPresent(
-            key -> fields.putAll(Replies.object("access_key_id", name, "secret_access_key", key)));
-    return fields;
-  }
-
   private CompletionStage<HttpResponse> store(
-      String name, Token token, Map<String, Object> reply, Duration timeout) {
+      String name, Token token, TokenLine reply, Duration timeout) {
     return tokens
         .create(name, token, timeout)
         .thenApply(

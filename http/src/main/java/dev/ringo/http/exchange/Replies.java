@@ -14,8 +14,7 @@ import akka.http.javadsl.model.headers.Allow;
 import akka.http.javadsl.model.headers.Connection;
 import akka.http.javadsl.model.headers.RawHeader;
 import akka.util.ByteString;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ringo.http.reply.ReplyJson;
 import dev.ringo.model.PutResult.Stored;
 import java.io.IOException;
 import java.io.InputStream;
@@ -83,7 +82,7 @@ public final class Replies {
 
   public static HttpResponse json(StatusCode status, Object body) {
     ContentType type = MediaTypes.TEXT_PLAIN.toContentTypeWithMissingCharset();
-    return HttpResponse.create().withStatus(status).withEntity(type, Json.write(body));
+    return HttpResponse.create().withStatus(status).withEntity(type, ReplyJson.write(body));
   }
 
   public static HttpResponse ok(Object body) {
@@ -145,7 +144,7 @@ public final class Replies {
   }
 
   public static ByteString jsonOf(Object value) {
-    return ByteString.fromArrayUnsafe(Json.write(value));
+    return ByteString.fromArrayUnsafe(ReplyJson.write(value));
   }
 
   /** Keeps browsers from running a reply's contents, unless the reply has its own policy. */
@@ -198,19 +197,6 @@ public final class Replies {
       return in.readAllBytes();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    }
-  }
-
-  private static final class Json {
-
-    private static final ObjectMapper MAPPER = new ObjectMapper();
-
-    static byte[] write(Object body) {
-      try {
-        return MAPPER.writeValueAsBytes(body);
-      } catch (JsonProcessingException e) {
-        throw new IllegalArgumentException("not JSON: " + body, e);
-      }
     }
   }
 }

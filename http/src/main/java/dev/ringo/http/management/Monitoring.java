@@ -15,6 +15,7 @@ import dev.ringo.http.exchange.Permission;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.Route;
 import dev.ringo.http.exchange.Timeouts;
+import dev.ringo.http.reply.LeaveReply;
 import dev.ringo.model.LeaveStatus;
 import dev.ringo.model.ReadException;
 import dev.ringo.monitoring.LoadSpan;
@@ -185,10 +186,7 @@ public final class Monitoring {
             ? progress.waitingFor()
             : List.of();
     return CompletableFuture.completedFuture(
-        Replies.json(
-            code,
-            Replies.object(
-                "leaving", leaving, "replicas", progress.replicas(), "waiting_for", waitingFor)));
+        Replies.json(code, new LeaveReply(leaving, progress.replicas(), waitingFor)));
   }
 
   private CompletionStage<HttpResponse> forget(Optional<String> node, Duration timeout) {

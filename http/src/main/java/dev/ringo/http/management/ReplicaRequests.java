@@ -10,6 +10,7 @@ import dev.ringo.http.exchange.Operation;
 import dev.ringo.http.exchange.Parameters;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.exchange.Replies;
+import dev.ringo.http.reply.ReplicaRow;
 import dev.ringo.metadata.view.MissingNode;
 import dev.ringo.model.ChunkReplicas;
 import dev.ringo.model.ChunkStatus;
@@ -163,28 +164,28 @@ record ReplicaRequests(RingoClient client) {
         .toList();
   }
 
-  private static Map<String, Object> detailOf(ChunkStatus replica) {
+  private static ReplicaRow detailOf(ChunkStatus replica) {
     ReplicaList.ReplicaStatus state = replica.state();
-    return Replies.object(
-        "id", replica.chunk().toString(),
-        "domain", replica.domain().toString(),
-        "path", PercentEncoding.encode(replica.domain().baseName().bytes()),
-        "chunk", state.info().number(),
-        "node", replica.node().toString(),
-        "open", state.open(),
-        "replicas", replicasOf(state),
-        "target_replicas", replica.targetReplicas(),
-        "in_sync", state.counts(),
-        "assigned", replica.assigned(),
-        "owner", replica.owner(),
-        "preferred_owner", replica.preferredOwner(),
-        "epoch", state.epoch().number(),
-        "num_entries", replica.entries(),
-        "size", state.bytes(),
-        "last", state.last(),
-        "committed", state.committed(),
-        "behind", state.behind(),
-        "blocked_at", state.blockedAt());
+    return new ReplicaRow(
+        replica.chunk().toString(),
+        replica.domain().toString(),
+        PercentEncoding.encode(replica.domain().baseName().bytes()),
+        state.info().number(),
+        replica.node().toString(),
+        state.open(),
+        replicasOf(state),
+        replica.targetReplicas(),
+        state.counts(),
+        replica.assigned(),
+        replica.owner(),
+        replica.preferredOwner(),
+        state.epoch().number(),
+        replica.entries(),
+        state.bytes(),
+        state.last(),
+        state.committed(),
+        state.behind(),
+        state.blockedAt());
   }
 
   private static List<Object> chunk(ChunkReplicas chunk) {

@@ -6,16 +6,21 @@ import dev.ringo.client.RingoClient;
 import dev.ringo.http.exchange.Caller;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.exchange.Replies;
+import dev.ringo.http.reply.HealthReply;
+import dev.ringo.http.reply.ScrubRow;
 import dev.ringo.maintenance.repair.Scrubber;
+import dev.ringo.metadata.clock.ClockStatus;
 import dev.ringo.metadata.view.MissingNode;
 import dev.ringo.model.NodeReport;
 import dev.ringo.model.NodeStatus;
+import dev.ringo.model.RemovalStatus;
 import dev.ringo.monitoring.CertificateExpiry;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.ClusterHealth.Moving;
 import dev.ringo.monitoring.LoadReport;
 import dev.ringo.monitoring.LoadSpan;
 import dev.ringo.monitoring.MetadataHealth;
+import dev.ringo.monitoring.Outage;
 import dev.ringo.monitoring.RebuildProgress;
 import dev.ringo.replica.host.ReplicaHost.NodeStats;
 import dev.ringo.replica.store.DiskForecast;
@@ -25,7 +30,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -146,18 +150,18 @@ public record Status(RingoClient client, boolean isInsecure) {
         .thenApply(nodes -> Replies.json(code, nodes.stream().flatMap(Status::scrub).toList()));
   }
 
-  private static Stream<Map<String, Object>> scrub(NodeReport<Scrubber.Progress> node) {
+  private static Stream<ScrubRow> scrub(NodeReport<Scrubber.Progress> node) {
     return node.report().stream()
         .map(
             progress ->
-                Replies.object(
-                    "node", node.node().toString(),
-                    "replicas", progress.replicas(),
-                    "left", progress.left(),
-                    "bytes", progress.bytes(),
-                    "damaged", progress.disk().damaged(),
-                    "repaired", progress.disk().repaired(),
-                    "differing", progress.disk().differing()));
+                new ScrubRow(
+                    node.node().toString(),
+                    progress.replicas(),
+                    progress.left(),
+                    progress.bytes(),
+                    progress.disk().damaged(),
+                    progress.disk().repaired(),
+                    progress.disk().differing()));
   }
 
   public CompletionStage<HttpResponse> load(LoadSpan span, int spans, Duration timeout) {
@@ -202,206 +206,143 @@ public record Status(RingoClient client, boolean isInsecure) {
         .thenCombine(lastBackup, (found, backup) -> Replies.ok(health(found, backup, caller)));
   }
 
-  private Map<String, Object> health(
-      ClusterHealth health, Optional<Instant> lastBackup, Caller caller) {
-    Map<String, Object> reply = numbers(health);
-    reply.put(
-        "moving",
+  private HealthReply health(ClusterHealth health, Optional<Instant> lastBackup, Caller caller) {
+    RemovalStatus removal = client.removalStatus();
+    return new HealthReply(
+        health.state().label(),
+        health.summary(),
+        health.nodes(),
+        health.unreachable().stream().map(Object::toString).toList(),
+        health.missingNodes().stream().map(Status::missing).toList(),
+        health.outage().retired().stream().map(Status::retired).toList(),
+        counts(health),
+        health.readOnlyNodes().stream().map(Status::readOnlyNode).toList(),
         health.moving().stream()
             .filter(moving -> caller.mayRead(moving.replica().info().domain()))
             .map(Status::moving)
-            .toList());
-    reply.putAll(new RemovalReplies(client).healthFields());
-    reply.put("metadata", metadata(health.metadata()));
-    reply.put("index", health.index());
-    reply.put("rebuild", rebuild(health.rebuild(), caller));
-    health.certificate().ifPresent(first -> reply.put("certificate", certificate(first)));
-    lastBackup.ifPresent(time -> reply.put("backup", backup(time)));
-    if (isInsecure) {
-      reply.put("insecure", true);
-    }
-    reply.putAll(outage(health, caller));
-    List<String> open =
-        client.publicBuckets().stream().filter(caller::mayRead).map(DomainName::toString).toList();
-    if (!open.isEmpty()) {
-      reply.put("public_buckets", open);
-    }
-    health.since().ifPresent(since -> reply.put("since", seconds(since)));
-    health.advice().ifPresent(advice -> reply.put("advice", advice));
-    return reply;
+            .toList(),
+        removal.pause(),
+        removal.clock().flatMap(ClockStatus::delayReason),
+        metadata(health.metadata()),
+        health.index(),
+        rebuild(health.rebuild(), caller),
+        health.certificate().map(Status::certificate),
+        lastBackup.map(Status::backup),
+        isInsecure,
+        losses(health, caller),
+        readable(client.publicBuckets(), caller),
+        health.since().map(Status::seconds),
+        health.advice());
   }
 
-  private static Map<String, Object> metadata(MetadataHealth log) {
-    Map<String, Object> fields = Replies.object("offset", log.offset());
-    log.leader()
-        .ifPresent(
-            leader ->
-                fields.putAll(
-                    Replies.object(
-                        "leader",
-                        leader.toString(),
-                        "voters",
-                        log.voters(),
-                        "voters_up",
-                        log.votersUp())));
-    log.problem().ifPresent(problem -> fields.put("problem", problem));
-    fields.put("copies", log.copies().stream().map(Status::copy).toList());
-    return fields;
+  private static List<String> readable(List<DomainName> names, Caller caller) {
+    return names.stream().filter(caller::mayRead).map(DomainName::toString).toList();
   }
 
-  private static Map<String, Object> copy(MetadataHealth.Copy copy) {
-    Map<String, Object> fields =
-        Replies.object(
-            "node", copy.node().toString(), "role", copy.role().name().toLowerCase(Locale.ROOT));
-    copy.lag().ifPresent(lag -> fields.put("lag", lag));
-    return fields;
+  private static HealthReply.Log metadata(MetadataHealth log) {
+    return new HealthReply.Log(
+        log.offset(),
+        log.leader().map(Object::toString),
+        log.leader().map(any -> log.voters()),
+        log.leader().map(any -> log.votersUp()),
+        log.problem(),
+        log.copies().stream().map(Status::copy).toList());
   }
 
-  private static Map<String, Object> certificate(CertificateExpiry first) {
-    return Replies.object(
-        "node",
-        first.node(),
-        "expires",
-        seconds(first.time()),
-        "seconds_left",
-        first.secondsLeft());
+  private static HealthReply.LogCopy copy(MetadataHealth.Copy copy) {
+    return new HealthReply.LogCopy(
+        copy.node().toString(), copy.role().name().toLowerCase(Locale.ROOT), copy.lag());
   }
 
-  private static Map<String, Object> backup(Instant time) {
-    return Replies.object("time", seconds(time), "age_seconds", LastBackup.ageOf(time));
+  private static HealthReply.Certificate certificate(CertificateExpiry first) {
+    return new HealthReply.Certificate(first.node(), seconds(first.time()), first.secondsLeft());
   }
 
-  private static Map<String, Object> rebuild(RebuildProgress progress, Caller caller) {
-    Map<String, Object> fields =
-        Replies.object(
-            "replicas_left", progress.replicas(),
-            "bytes_left", progress.bytes(),
-            "bytes_per_second", progress.bytesPerSecond());
-    progress.timeLeft().ifPresent(time -> fields.put("seconds_left", time.toSeconds()));
-    List<Map<String, Object>> changes =
+  private static HealthReply.Backup backup(Instant time) {
+    return new HealthReply.Backup(seconds(time), LastBackup.ageOf(time));
+  }
+
+  private static HealthReply.Rebuild rebuild(RebuildProgress progress, Caller caller) {
+    List<HealthReply.CountChange> changes =
         progress.countChanges().stream()
             .filter(change -> caller.mayRead(change.domain().baseName()))
             .map(
                 change ->
-                    Replies.object(
-                        "domain",
+                    new HealthReply.CountChange(
                         change.domain().baseName().toString(),
-                        "replicas",
                         change.replicas(),
-                        "chunks_left",
                         change.chunksLeft()))
             .toList();
-    if (!changes.isEmpty()) {
-      fields.put("count_changes", changes);
-    }
-    return fields;
+    return new HealthReply.Rebuild(
+        progress.replicas(),
+        progress.bytes(),
+        progress.bytesPerSecond(),
+        progress.timeLeft().map(Duration::toSeconds),
+        changes);
   }
 
-  /** Returns the fields that are present only after nodes were lost, or if a zone is critical. */
-  private static Map<String, Object> outage(ClusterHealth health, Caller caller) {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    List<DomainName> tables = health.outage().tables().stream().filter(caller::mayRead).toList();
-    if (!tables.isEmpty()) {
-      fields.put("unavailable_tables", tables.stream().map(DomainName::toString).toList());
-    }
-    List<String> domains =
-        health.outage().domains().stream()
-            .filter(caller::mayRead)
-            .map(DomainName::toString)
-            .toList();
-    if (!domains.isEmpty()) {
-      fields.put("unavailable_domains", domains);
-    }
-    if (!health.outage().awaited().isEmpty()) {
-      fields.put("awaited_nodes", health.outage().awaitedNodes());
-    }
-    if (!health.outage().forgotten().isEmpty()) {
-      fields.put("forgotten_nodes", health.outage().forgotten());
-    }
-    if (!health.outage().criticalZones().isEmpty()) {
-      fields.put("critical_zones", health.outage().criticalZones());
-    }
-    if (health.outage().forgetVersion() != 0) {
-      fields.put("forget_version", Long.toString(health.outage().forgetVersion()));
-    }
-    if (!health.forgettable().isEmpty()) {
-      List<String> risks = RemovalSafety.risksOfForgetting(health, tables);
-      fields.put("forget", Replies.object("nodes", health.forgettable(), "risks", risks));
-    }
-    return fields;
+  private static HealthReply.Losses losses(ClusterHealth health, Caller caller) {
+    Outage outage = health.outage();
+    List<DomainName> tables = outage.tables().stream().filter(caller::mayRead).toList();
+    return new HealthReply.Losses(
+        readable(tables, caller),
+        readable(outage.domains(), caller),
+        outage.awaitedNodes(),
+        outage.forgotten(),
+        outage.criticalZones(),
+        Optional.of(outage.forgetVersion()).filter(it -> it != 0).map(Object::toString),
+        Optional.of(health.forgettable())
+            .filter(nodes -> !nodes.isEmpty())
+            .map(
+                nodes ->
+                    new HealthReply.Forecast(
+                        nodes, RemovalSafety.risksOfForgetting(health, tables))));
   }
 
   private static String seconds(Instant time) {
     return time.truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
-  private static Map<String, Object> numbers(ClusterHealth health) {
-    return Replies.object(
-        "state",
-        health.state().label(),
-        "summary",
-        health.summary(),
-        "nodes",
-        health.nodes(),
-        "unreachable",
-        health.unreachable().stream().map(Object::toString).toList(),
-        "missing_nodes",
-        health.missingNodes().stream().map(Status::missing).toList(),
-        "retired_stores",
-        health.outage().retired().stream()
-            .map(it -> Map.of("node", it.node().toString(), "reason", it.failure().description()))
-            .toList(),
-        "joining",
+  private static HealthReply.Counts counts(ClusterHealth health) {
+    return new HealthReply.Counts(
         health.joining(),
-        "leaving_nodes",
         health.leavingNodes(),
-        "chunks",
         health.chunks(),
-        "missing",
         health.missing(),
-        "incomplete",
         health.incomplete(),
-        "unavailable",
         health.unavailable(),
-        "single_copy",
         health.lone(),
-        "catching_up",
         health.catchingUp(),
-        "leaving",
         health.leaving(),
-        "misplaced_owners",
         health.misplacedOwners(),
-        "behind_entries",
         health.behind(),
-        "damaged",
         health.damaged(),
-        "repaired",
         health.repaired(),
-        "differing",
         health.differing(),
-        "quarantined",
-        health.quarantined(),
-        "read_only_nodes",
-        health.readOnlyNodes().stream().map(Status::readOnlyNode).toList());
+        health.quarantined());
   }
 
-  private static Map<String, String> missing(MissingNode node) {
-    return Map.of("node", node.name(), "since", node.since().toString());
+  private static HealthReply.Missing missing(MissingNode node) {
+    return new HealthReply.Missing(node.name(), node.since().toString());
   }
 
-  private static Map<String, String> readOnlyNode(ClusterHealth.ReadOnlyNode readOnlyNode) {
-    return Map.of("node", readOnlyNode.node().toString(), "reason", readOnlyNode.reason());
+  private static HealthReply.NodeProblem retired(Outage.RetiredStore store) {
+    return new HealthReply.NodeProblem(store.node().toString(), store.failure().description());
   }
 
-  private static Map<String, Object> moving(Moving moving) {
+  private static HealthReply.NodeProblem readOnlyNode(ClusterHealth.ReadOnlyNode node) {
+    return new HealthReply.NodeProblem(node.node().toString(), node.reason());
+  }
+
+  private static HealthReply.Move moving(Moving moving) {
     DomainName domain = moving.replica().info().domain();
-    return Replies.object(
-        "id", moving.replica().info().id().toString(),
-        "domain", domain.toString(),
-        "path", PercentEncoding.encode(domain.baseName().bytes()),
-        "chunk", moving.replica().info().number(),
-        "node", moving.node().toString(),
-        "entries", moving.replica().has(),
-        "behind", moving.replica().behind());
+    return new HealthReply.Move(
+        moving.replica().info().id().toString(),
+        domain.toString(),
+        PercentEncoding.encode(domain.baseName().bytes()),
+        moving.replica().info().number(),
+        moving.node().toString(),
+        moving.replica().has(),
+        moving.replica().behind());
   }
 }

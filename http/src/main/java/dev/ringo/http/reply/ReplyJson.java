@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -60,6 +61,11 @@ public final class ReplyJson {
       throw new IOException("the reply is null");
     }
     return value;
+  }
+
+  /** Returns the fields of a record by their names in JSON, for display. */
+  public static Map<String, Object> fields(Record reply) {
+    return MAPPER.convertValue(reply, new TypeReference<Map<String, Object>>() {});
   }
 
   public static byte[] write(Object reply) {

@@ -1,10 +1,10 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.http.reply.DomainLine;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.DomainCommands;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
-import java.util.Map;
 import java.util.Optional;
 
 /** The domain or table that an import writes to. */
@@ -13,8 +13,8 @@ record Destination(
 
   static Destination of(String name, GatewayClient gateway) {
     boolean isTable = TablePuts.isTable(name, gateway);
-    Optional<Map<?, ?>> listed = DomainCommands.describe(name, gateway);
-    boolean noindex = listed.filter(it -> Boolean.TRUE.equals(it.get("noindex"))).isPresent();
+    Optional<DomainLine> listed = DomainCommands.describe(name, gateway);
+    boolean noindex = listed.filter(DomainLine::noindex).isPresent();
     String creation = listed.map(DomainCommands::creationIn).orElse("");
     return new Destination(name, isTable, noindex, creation, gateway);
   }

@@ -8,13 +8,12 @@ import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.http.exchange.PercentEncoding;
-import dev.ringo.node.cli.remote.Reply;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.Map;
+import java.util.Optional;
 
 /**
  * An entry as a JSON line. The human-readable format has {@code key} and {@code value}, or {@code
@@ -31,6 +30,9 @@ public final class EntryLine {
   private interface Fields {
     void write(JsonGenerator json) throws IOException;
   }
+
+  /** An entry of a table as the gateway sends it, with its value in base64 unless it is deleted. */
+  public record TableEntry(String path, long version, Optional<String> value) {}
 
   private EntryLine() {}
 
@@ -84,14 +86,14 @@ public final class EntryLine {
   }
 
   /** Writes an entry of a table in the human-readable format. A deleted key has no value. */
-  public static void write(Map<?, ?> entry, OutputStream out) throws IOException {
+  public static void write(TableEntry entry, OutputStream out) throws IOException {
     write(
         out,
         json -> {
-          json.writeNumberField("version", Reply.number(entry, "version"));
-          write("key", PercentEncoding.decodeText(String.valueOf(entry.get("path"))), json);
-          if (entry.get("value") instanceof String value) {
-            write("value", Base64.getDecoder().decode(value), json);
+          json.writeNumberField("version", entry.version());
+          write("key", PercentEncoding.decodeText(entry.path()), json);
+          if (entry.value().isPresent()) {
+            write("value", Base64.getDecoder().decode(entry.value().get()), json);
           } else {
             json.writeBooleanField("deleted", true);
           }

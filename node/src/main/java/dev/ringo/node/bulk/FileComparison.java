@@ -7,7 +7,6 @@ import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.cli.FileMetadata;
 import dev.ringo.node.cli.remote.Paths;
-import dev.ringo.node.cli.remote.Reply;
 import dev.ringo.node.cli.remote.Versions;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,7 +19,6 @@ import java.security.MessageDigest;
 import java.util.ArrayDeque;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 
@@ -55,16 +53,16 @@ record FileComparison(Destination destination, boolean allVersions, boolean comp
     return List.copyOf(missing);
   }
 
-  private boolean isSame(Path file, Map<?, ?> version, String path) throws IOException {
+  private boolean isSame(Path file, Versions.Line version, String path) throws IOException {
     Optional<FileTime> modified = FileMetadata.modified(Versions.metadataIn(version));
     boolean isTouched =
         modified.isPresent() && !modified.get().equals(Files.getLastModifiedTime(file));
-    if (Files.size(file) != Reply.number(version, "size") || (comparesTimes && isTouched)) {
+    if (Files.size(file) != version.size() || (comparesTimes && isTouched)) {
       return false;
     }
-    return version.get("sha256") instanceof String digest
-        ? digest.equals(sha256(Files.newInputStream(file)))
-        : hasBytesOf(file, path + "?version=" + version.get("id"));
+    return version.sha256().isPresent()
+        ? version.sha256().get().equals(sha256(Files.newInputStream(file)))
+        : hasBytesOf(file, path + "?version=" + version.id());
   }
 
   private boolean hasBytesOf(Path file, String path) throws IOException {

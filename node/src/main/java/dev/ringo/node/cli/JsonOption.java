@@ -18,6 +18,20 @@ public final class JsonOption {
     System.out.println(json ? Json.text(object) : sentence);
   }
 
+  /** Prints a sentence, or else a reply as the gateway sent it. */
+  public void report(String sentence, String reply) {
+    System.out.println(json ? reply : sentence);
+  }
+
+  /** Prints a table, or else its rows as the gateway sent them. */
+  public void printReply(TextTable table, List<String> rows) {
+    if (json) {
+      rows.forEach(System.out::println);
+    } else {
+      System.out.print(table);
+    }
+  }
+
   public void print(TextTable table, List<? extends Map<?, ?>> rows) {
     if (json) {
       rows.forEach(row -> System.out.println(Json.text(row)));

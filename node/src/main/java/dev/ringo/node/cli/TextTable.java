@@ -2,6 +2,7 @@ package dev.ringo.node.cli;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A table of text with aligned columns. */
@@ -13,9 +14,13 @@ public final class TextTable {
     rows.add(List.of(titles));
   }
 
-  /** Adds a row. A null is shown as "-". */
+  /** Adds a row. A null or an empty {@code Optional} is shown as "-". */
   public void add(Object... cells) {
-    rows.add(Stream.of(cells).map(cell -> cell == null ? "-" : cell.toString()).toList());
+    rows.add(
+        Stream.of(cells)
+            .map(cell -> cell instanceof Optional<?> value ? value.orElse(null) : cell)
+            .map(cell -> cell == null ? "-" : cell.toString())
+            .toList());
   }
 
   @Override

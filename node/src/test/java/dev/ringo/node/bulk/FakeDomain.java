@@ -2,6 +2,7 @@ package dev.ringo.node.bulk;
 
 import com.sun.net.httpserver.HttpExchange;
 import dev.ringo.node.FakeGateway;
+import dev.ringo.node.FakeReplies;
 import dev.ringo.node.cli.Json;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -45,7 +46,7 @@ final class FakeDomain {
   /** Lists a domain or table with some fields, each with a comma before it. */
   static void list(FakeGateway gateway, String name, String fields) {
     String line = "{\"domain\":\"%1$s\",\"path\":\"%1$s\"%2$s}\n".formatted(name, fields);
-    gateway.on("GET /mon/data", 200, line + "{\"end\":true,\"domains\":1}\n");
+    gateway.on("GET /mon/data", 200, FakeReplies.domains(line) + "{\"end\":true,\"domains\":1}\n");
   }
 
   /** Returns the stored items as {@code key=value}, in order. */

@@ -149,7 +149,7 @@ final class ImportCommandTest {
 
   @Test
   void duplicatesCannotBeSkippedInANoindexDomain() throws IOException {
-    gateway.on("GET /mon/data", 200, "{\"path\":\"d\",\"noindex\":true}\n{\"end\":true}\n");
+    FakeDomain.list(gateway, "d", ",\"noindex\":true");
     Path source = file("in.jsonl", LINES);
     assertThat(run(source, "--duplicates=skip").err()).contains("cannot check whether", "noindex");
     assertThat(domain.stored()).isEmpty();

@@ -9,6 +9,8 @@ import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.Route;
 import dev.ringo.http.exchange.StreamedReply;
+import dev.ringo.http.reply.DomainLine;
+import dev.ringo.http.reply.ReplicaTotal;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.CatalogEntry;
 import dev.ringo.model.DomainEnd;
@@ -110,10 +112,11 @@ record DomainList(
     ByteStringBuilder lines = new ByteStringBuilder();
     List<CatalogEntry> shown = domains.stream().filter(this::isShown).toList();
     for (CatalogEntry domain : shown) {
-      Map<String, Object> line = fieldsOf(domain);
-      Optional.ofNullable(sizes.get(domain.domain())).ifPresent(size -> put(line, size));
-      Optional.ofNullable(ends.get(domain.domain())).ifPresent(end -> put(line, end));
-      confirmed.ifPresent(catalog -> put(line, catalog.policy(domain.domain())));
+      DomainLine line =
+          lineOf(
+              domain,
+              Optional.ofNullable(sizes.get(domain.domain())),
+              Optional.ofNullable(ends.get(domain.domain())));
       lines.append(Replies.line(line));
     }
     Optional<DomainName> last = Optional.of(domains.get(domains.size() - 1).domain());
@@ -126,39 +129,26 @@ record DomainList(
     return Route.systemTablePath(domain.domain()).isEmpty() && caller.mayRead(domain.visibleName());
   }
 
-  private static void put(Map<String, Object> line, DomainSize size) {
-    line.put("entries", size.entries());
-    line.put("size", size.bytes());
-  }
-
-  private static void put(Map<String, Object> line, DomainEnd end) {
-    line.put("next", end.next().toString());
-    line.put("retention", RetentionRequests.fieldsOf(end.retention()));
-  }
-
-  private static void put(Map<String, Object> line, RetentionPolicy policy) {
-    if (policy.first() > 0) {
-      line.put("expired", policy.first());
-      line.put("retained", policy.live(0, policy.first()).boxed().toList());
-    }
-  }
-
-  private static Map<String, Object> fieldsOf(CatalogEntry domain) {
-    Map<String, Object> line =
-        Replies.object(
-            "domain", domain.visibleName().toString(),
-            "path", PercentEncoding.encode(domain.visibleName().bytes()),
-            "id", ChunkId.of(0, domain.domain()).toString(),
-            "creation", Long.toHexString(domain.creation()));
-    line.putAll(TableReplies.replicas(domain.replicationFactor()));
-    line.put("keycache", domain.keycache());
-    line.put("noindex", domain.noindex());
-    line.put("chunks", domain.chunks());
-    if (domain.table()) {
-      line.put("table", true);
-    } else if (domain.bucket()) {
-      line.put("bucket", true);
-    }
-    return line;
+  private DomainLine lineOf(
+      CatalogEntry domain, Optional<DomainSize> size, Optional<DomainEnd> end) {
+    Optional<RetentionPolicy> expiring =
+        confirmed.map(catalog -> catalog.policy(domain.domain())).filter(it -> it.first() > 0);
+    return new DomainLine(
+        domain.visibleName().toString(),
+        PercentEncoding.encode(domain.visibleName().bytes()),
+        ChunkId.of(0, domain.domain()).toString(),
+        Long.toHexString(domain.creation()),
+        new ReplicaTotal(domain.replicationFactor()),
+        domain.keycache(),
+        domain.noindex(),
+        domain.chunks(),
+        domain.table(),
+        !domain.table() && domain.bucket(),
+        size.map(DomainSize::entries),
+        size.map(DomainSize::bytes),
+        end.map(it -> it.next().toString()),
+        end.map(it -> RetentionRequests.fieldsOf(it.retention())),
+        expiring.map(RetentionPolicy::first),
+        expiring.map(policy -> policy.live(0, policy.first()).boxed().toList()));
   }
 }

@@ -12,6 +12,7 @@ import dev.ringo.http.exchange.Parameters;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.exchange.Replies;
 import dev.ringo.http.exchange.Timeouts;
+import dev.ringo.http.reply.RetentionReply;
 import dev.ringo.model.Failure.Reason;
 import dev.ringo.model.PolicyResult;
 import dev.ringo.model.PolicyResult.NotFound;
@@ -29,7 +30,6 @@ import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -163,34 +163,28 @@ public record RetentionRequests(RingoClient client) {
     return Replies.ok(fieldsOf((PolicyResult.Found) result));
   }
 
-  static Map<String, Object> fieldsOf(PolicyResult.Found found) {
+  static RetentionReply fieldsOf(PolicyResult.Found found) {
     RetentionPolicy policy = found.policy();
-    Map<String, Object> fields =
-        Replies.object(
-            "keep", policy.retentionTime().map(Age::text).orElse(null),
-            "keep-size",
-                policy.retentionBytes().isPresent() ? policy.retentionBytes().getAsLong() : null,
-            "lock", ifInFuture(policy.lockEnd(), found),
-            "compliance", ifInFuture(policy.complianceEnd(), found));
-    fields.values().removeIf(Objects::isNull);
-    fields.put("holds", policy.holds().stream().map(PercentEncoding::encode).toList());
-    if (policy.marksBucket()) {
-      fields.put("bucket", Bucket.formatSettings(policy));
-    }
-    if (!policy.bucket().rules().equals(BucketRules.NONE)) {
-      fields.put("bucket-rules", policy.bucket().rules().format());
-    }
-    if (policy.hasObjectLock()) {
-      fields.put("object-lock", true);
-    }
-    fields.put("expired", policy.first());
-    policy
-        .reasonOf(policy.checkRemoval(Optional.empty(), found.now()), Optional.empty())
-        .ifPresent(reason -> fields.put("deletion", "refused: " + reason));
-    return fields;
+    return new RetentionReply(
+        policy.retentionTime().map(Age::text),
+        policy.retentionBytes(),
+        ifInFuture(policy.lockEnd(), found),
+        ifInFuture(policy.complianceEnd(), found),
+        policy.holds().stream().map(PercentEncoding::encode).toList(),
+        Optional.of(policy).filter(RetentionPolicy::marksBucket).map(Bucket::formatSettings),
+        Optional.of(policy.bucket().rules())
+            .filter(rules -> !rules.equals(BucketRules.NONE))
+            .map(BucketRules::format),
+        policy.hasObjectLock(),
+        policy.first(),
+        policy
+            .reasonOf(policy.checkRemoval(Optional.empty(), found.now()), Optional.empty())
+            .map(reason -> "refused: " + reason));
   }
 
-  private static String ifInFuture(Instant end, PolicyResult.Found found) {
-    return found.now().orElse(Instant.EPOCH).isBefore(end) ? end.toString() : null;
+  private static Optional<String> ifInFuture(Instant end, PolicyResult.Found found) {
+    return Optional.of(end)
+        .filter(found.now().orElse(Instant.EPOCH)::isBefore)
+        .map(Instant::toString);
   }
 }

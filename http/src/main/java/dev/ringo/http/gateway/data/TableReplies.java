@@ -7,6 +7,7 @@ import dev.ringo.http.exchange.EntityTag;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.Replies;
+import dev.ringo.http.reply.ReplicaTotal;
 import dev.ringo.model.CreateTableResult;
 import dev.ringo.model.CreateTableResult.TableCreated;
 import dev.ringo.model.CreateTableResult.TableExists;
@@ -17,7 +18,6 @@ import dev.ringo.model.SizeResult;
 import dev.ringo.model.SizeResult.NotCounted;
 import dev.ringo.model.SizeResult.Size;
 import dev.ringo.model.TableItem;
-import dev.ringo.model.TableOptions;
 import dev.ringo.model.WriteResult;
 import dev.ringo.model.WriteResult.Conflict;
 import dev.ringo.model.WriteResult.NotWritten;
@@ -88,7 +88,7 @@ final class TableReplies {
   }
 
   static Map<String, Object> replicas(int replicas) {
-    return Map.of("replicas", replicas == TableOptions.ALL_NODES ? "all" : replicas);
+    return Map.of("replicas", new ReplicaTotal(replicas));
   }
 
   static Map<String, Object> entry(TableItem<byte[], byte[]> item) {

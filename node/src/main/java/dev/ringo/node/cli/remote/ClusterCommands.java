@@ -1,7 +1,12 @@
 package dev.ringo.node.cli.remote;
 
 import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.http.reply.HealthReply;
+import dev.ringo.http.reply.LeaveReply;
+import dev.ringo.http.reply.ReplyJson;
+import dev.ringo.http.reply.ScrubRow;
 import dev.ringo.metadata.host.MetadataLog;
+import dev.ringo.monitoring.Advice;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.cli.Json;
@@ -9,7 +14,6 @@ import dev.ringo.node.cli.JsonOption;
 import dev.ringo.node.cli.TextTable;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -28,6 +32,8 @@ public final class ClusterCommands {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   private static final Duration LEAVE_TIMEOUT = Duration.ofMinutes(4);
 
+  private record AcceptedLoss(int chunks) {}
+
   private ClusterCommands() {}
 
   @Command(
@@ -40,88 +46,64 @@ public final class ClusterCommands {
         "  ringo status > /dev/null || mail -s 'Ringo is not ok' root < /dev/null"
       })
   static int status(@Mixin GatewayClient gateway, @Mixin JsonOption json) {
-    Map<?, ?> health = gateway.get(Paths.HEALTH).map();
-    Object state = health.get("state");
+    String reply = gateway.get(Paths.HEALTH).text();
+    HealthReply health = Reply.as(reply, HealthReply.class);
     if (json.isEnabled()) {
-      System.out.println(Json.text(health));
+      System.out.println(reply);
     } else {
-      System.out.println(state + ": " + health.get("summary"));
-      printNames("unavailable domains", health.get("unavailable_domains"));
-      printNames("unavailable tables", health.get("unavailable_tables"));
-      printNames("bring back", health.get("awaited_nodes"));
-      printAdvice(health);
-      printNames("public buckets", health.get("public_buckets"));
-      printRemoval(health);
-      printNodes(gateway.get(Paths.NODES).rows(), missing(health));
-      if (health.get("metadata") instanceof Map<?, ?> log) {
-        printMetadata(log);
-      }
-      if (health.get("rebuild") instanceof Map<?, ?> rebuild) {
-        ProgressLines.countChanges(rebuild).forEach(System.out::println);
-        ProgressLines.rebuild(rebuild).ifPresent(System.out::println);
-      }
-      if (health.get("index") instanceof Map<?, ?> index) {
-        ProgressLines.index(index).ifPresent(System.out::println);
-      }
-      if (health.get("certificate") instanceof Map<?, ?> first) {
-        System.out.println(
-            "certificate: valid until " + first.get("expires") + " on " + first.get("node"));
-      }
-      if (health.get("backup") instanceof Map<?, ?> backup) {
-        System.out.println(ProgressLines.backup(backup));
-      }
+      System.out.println(health.state() + ": " + health.summary());
+      printNames("unavailable domains", health.losses().unavailableDomains());
+      printNames("unavailable tables", health.losses().unavailableTables());
+      printNames("bring back", health.losses().awaitedNodes());
+      health.since().ifPresent(since -> System.out.println("since: " + since));
+      health.advice().ifPresent(ClusterCommands::printAdvice);
+      printNames("public buckets", health.publicBuckets());
+      health.removalPaused().ifPresent(why -> System.out.println("removal paused: " + why));
+      health.removalDelayed().ifPresent(why -> System.out.println("removal delayed: " + why));
+      printNodes(gateway.get(Paths.NODES).rows(NodeRow[].class), missing(health));
+      printMetadata(health.metadata());
+      ProgressLines.countChanges(health.rebuild()).forEach(System.out::println);
+      ProgressLines.rebuild(health.rebuild()).ifPresent(System.out::println);
+      ProgressLines.index(health.index()).ifPresent(System.out::println);
+      health
+          .certificate()
+          .map(first -> "certificate: valid until " + first.expires() + " on " + first.node())
+          .ifPresent(System.out::println);
+      health.backup().map(ProgressLines::backup).ifPresent(System.out::println);
       printStats(health);
     }
-    return "ok".equals(state) ? ExitCode.OK : ExitCode.FAILED;
+    return health.state().equals("ok") ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  private static void printNames(String label, Object field) {
-    if (field instanceof List<?> names) {
-      System.out.println(
-          names.stream().map(String::valueOf).collect(Collectors.joining(", ", label + ": ", "")));
+  private static void printNames(String label, List<String> names) {
+    if (!names.isEmpty()) {
+      System.out.println(label + ": " + String.join(", ", names));
     }
   }
 
-  private static void printAdvice(Map<?, ?> health) {
-    if (health.get("since") != null) {
-      System.out.println("since: " + health.get("since"));
-    }
-    if (health.get("advice") instanceof Map<?, ?> advice) {
-      System.out.println("impact: " + advice.get("works"));
-      System.out.println("action: " + advice.get("todo"));
-      System.out.println("    " + advice.get("command"));
-    }
+  private static void printAdvice(Advice advice) {
+    System.out.println("impact: " + advice.works());
+    System.out.println("action: " + advice.todo());
+    System.out.println("    " + advice.command());
   }
 
-  private static void printMetadata(Map<?, ?> log) {
+  private static void printMetadata(HealthReply.Log log) {
     System.out.println(
-        log.containsKey("leader")
+        log.leader().isPresent()
             ? "metadata log: %s of %s voters up, offset %s"
-                .formatted(log.get("voters_up"), log.get("voters"), log.get("offset"))
-            : "metadata log: no leader; " + log.get("problem"));
-    for (Object listed : Reply.list(log.get("copies"))) {
-      Map<?, ?> copy = Reply.map(listed);
-      String lag = copy.containsKey("lag") ? "lag " + copy.get("lag") : "unreachable";
-      System.out.printf("    %-8s  %s  %s%n", copy.get("role"), copy.get("node"), lag);
+                .formatted(log.votersUp().orElseThrow(), log.voters().orElseThrow(), log.offset())
+            : "metadata log: no leader" + log.problem().map(it -> "; " + it).orElse(""));
+    for (HealthReply.LogCopy copy : log.copies()) {
+      String lag = copy.lag().isPresent() ? "lag " + copy.lag().getAsLong() : "unreachable";
+      System.out.printf("    %-8s  %s  %s%n", copy.role(), copy.node(), lag);
     }
   }
 
-  private static void printRemoval(Map<?, ?> health) {
-    for (String field : List.of("removal_paused", "removal_delayed")) {
-      if (health.get(field) != null) {
-        System.out.println(field.replace('_', ' ') + ": " + health.get(field));
-      }
-    }
-  }
-
-  private static void printNodes(List<Map<?, ?>> nodes, List<String> missing) {
-    long responding = nodes.stream().filter(node -> Reply.is(node, "ok")).count();
+  private static void printNodes(List<NodeRow> nodes, List<String> missing) {
+    long responding = nodes.stream().filter(NodeRow::ok).count();
     List<String> unresponsive =
         Stream.concat(
-                nodes.stream()
-                    .filter(node -> !Reply.is(node, "ok"))
-                    .map(node -> String.valueOf(node.get("node"))),
-                missing.stream())
+                nodes.stream().filter(node -> !node.ok()).map(NodeRow::node), missing.stream())
             .distinct()
             .toList();
     System.out.printf(
@@ -132,26 +114,19 @@ public final class ClusterCommands {
   }
 
   /** Returns the nodes that stopped or vanished without leaving, whether still members or not. */
-  private static List<String> missing(Map<?, ?> health) {
-    return health.get("missing_nodes") instanceof List<?> nodes
-        ? nodes.stream().map(node -> String.valueOf(Reply.map(node).get("node"))).toList()
-        : List.of();
+  private static List<String> missing(HealthReply health) {
+    return health.missingNodes().stream().map(HealthReply.Missing::node).toList();
   }
 
-  private static void printStats(Map<?, ?> health) {
-    health.forEach(
-        (name, value) -> {
-          if (value instanceof Number number && number.longValue() != 0 && !name.equals("nodes")) {
-            System.out.println(String.valueOf(name).replace('_', ' ') + ": " + number);
-          }
-        });
-    if (health.get("moving") instanceof List<?> moving) {
-      moving.forEach(item -> System.out.println("moving: " + formatFields(Reply.map(item))));
-    }
+  private static void printStats(HealthReply health) {
+    ReplyJson.fields(health.counts()).entrySet().stream()
+        .filter(count -> !count.getValue().toString().equals("0"))
+        .forEach(it -> System.out.println(it.getKey().replace('_', ' ') + ": " + it.getValue()));
+    health.moving().forEach(move -> System.out.println("moving: " + formatFields(move)));
   }
 
-  private static String formatFields(Map<?, ?> fields) {
-    return fields.entrySet().stream()
+  private static String formatFields(HealthReply.Move move) {
+    return ReplyJson.fields(move).entrySet().stream()
         .map(field -> field.getKey() + " " + field.getValue())
         .collect(Collectors.joining(", "));
   }
@@ -170,24 +145,25 @@ public final class ClusterCommands {
     TextTable table =
         new TextTable(
             "node ok shards owners replicas used size memory damaged zone error".split(" ", -1));
-    List<Map<?, ?>> nodes = gateway.get(Paths.NODES).rows();
-    for (Map<?, ?> node : nodes) {
-      List<?> disk = Reply.list(node.get("disk"));
+    List<String> rows = Reply.elements(gateway.get(Paths.NODES).text());
+    for (String row : rows) {
+      NodeRow node = Reply.as(row, NodeRow.class);
+      List<String> disk = node.disk();
       boolean known = disk.size() > 3;
       table.add(
-          node.get("node"),
-          Reply.is(node, "ok") ? "yes" : "no",
-          Reply.is(node, "on_ring") ? node.get("shards") : null,
-          node.get("owners"),
-          node.get("replicas"),
+          node.node(),
+          node.ok() ? "yes" : "no",
+          node.onRing() ? node.shards() : null,
+          node.owners(),
+          node.replicas(),
           known ? disk.get(0) : null,
           known ? disk.get(2) : null,
           known ? disk.get(3) : null,
-          node.get("damaged"),
-          node.get("zone"),
-          node.get("disk_error"));
+          node.damaged(),
+          node.zone(),
+          node.diskError());
     }
-    json.print(table, nodes);
+    json.printReply(table, rows);
   }
 
   @Command(
@@ -203,16 +179,21 @@ public final class ClusterCommands {
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json) {
     Request request = status ? gateway.get(SCRUB) : gateway.post(SCRUB).with(COMMAND, "scrub");
-    List<Map<?, ?>> nodes = request.rows();
+    List<String> rows = Reply.elements(request.text());
+    List<ScrubRow> nodes = rows.stream().map(row -> Reply.as(row, ScrubRow.class)).toList();
     TextTable table =
         new TextTable("node", "replicas", "left", "bytes read", "damaged", "repaired", "differing");
-    for (Map<?, ?> node : nodes) {
+    for (ScrubRow node : nodes) {
       table.add(
-          Stream.of("node", "replicas", "left", "bytes", "damaged", "repaired", "differing")
-              .map(node::get)
-              .toArray());
+          node.node(),
+          node.replicas(),
+          node.left(),
+          node.bytes(),
+          node.damaged(),
+          node.repaired(),
+          node.differing());
     }
-    json.print(table, nodes);
+    json.printReply(table, rows);
     try {
       printUnresponsive(nodes, gateway);
     } catch (CommandFailure e) {
@@ -220,13 +201,11 @@ public final class ClusterCommands {
     }
   }
 
-  private static void printUnresponsive(List<Map<?, ?>> nodes, GatewayClient gateway) {
-    Set<String> unresponsive = new TreeSet<>(missing(gateway.get(Paths.HEALTH).map()));
-    gateway
-        .get(Paths.NODES)
-        .rows()
-        .forEach(node -> unresponsive.add(String.valueOf(node.get("node"))));
-    nodes.forEach(node -> unresponsive.remove(String.valueOf(node.get("node"))));
+  private static void printUnresponsive(List<ScrubRow> nodes, GatewayClient gateway) {
+    Set<String> unresponsive =
+        new TreeSet<>(missing(gateway.get(Paths.HEALTH).as(HealthReply.class)));
+    gateway.get(Paths.NODES).rows(NodeRow[].class).forEach(node -> unresponsive.add(node.node()));
+    nodes.forEach(node -> unresponsive.remove(node.node()));
     if (!unresponsive.isEmpty()) {
       System.err.println(
           "ringo scrub: these nodes do not answer, or have no disk: "
@@ -243,7 +222,7 @@ public final class ClusterCommands {
   static void leave(@Mixin GatewayClient gateway, @Mixin JsonOption json)
       throws InterruptedException {
     gateway.requireOne();
-    long replicas = reportLeaving(gateway.post(LEAVE).with(COMMAND, "leave").map(), json);
+    long replicas = reportLeaving(gateway.post(LEAVE).with(COMMAND, "leave"), json);
     long deadline = System.nanoTime() + LEAVE_TIMEOUT.toNanos();
     String lastError = "";
     while (System.nanoTime() - deadline < 0) {
@@ -251,7 +230,7 @@ public final class ClusterCommands {
       Request status = gateway.get(LEAVE);
       try {
         long before = replicas;
-        replicas = reportLeaving(status.map(), json);
+        replicas = reportLeaving(status, json);
         if (replicas < before) {
           deadline = System.nanoTime() + LEAVE_TIMEOUT.toNanos();
         }
@@ -284,9 +263,10 @@ public final class ClusterCommands {
   }
 
   /** Prints the progress, and returns the number of replicas that the node still has. */
-  private static long reportLeaving(Map<?, ?> status, JsonOption json) {
-    long replicas = Reply.number(status, "replicas");
-    List<?> waitsFor = Reply.list(status.get("waiting_for"));
+  private static long reportLeaving(Request request, JsonOption json) {
+    LeaveReply status = request.as(LeaveReply.class);
+    long replicas = status.replicas();
+    List<String> waitsFor = status.waitingFor();
     json.report(
         "leaving: " + replicas + " replicas to be handed over " + waitsFor,
         Json.object("left", false, "replicas", replicas, "waiting_for", waitsFor));
@@ -300,7 +280,7 @@ public final class ClusterCommands {
               + " recent locks, legal holds and token revocations, which may have been lost.",
       footer = "  ringo confirm-recovery")
   static void confirmRecovery(@Mixin GatewayClient gateway, @Mixin JsonOption json) {
-    json.report("confirmed", gateway.post("/mon/ring/recovery").with(COMMAND, "confirm").map());
+    json.report("confirmed", gateway.post("/mon/ring/recovery").with(COMMAND, "confirm").text());
   }
 
   @Command(
@@ -316,26 +296,23 @@ public final class ClusterCommands {
           String name,
       @Option(names = "--yes", description = "Confirms the operation.") boolean confirmed) {
     if (confirmed) {
-      Map<?, ?> reply =
+      AcceptedLoss reply =
           gateway
               .post("/mon/ring/accept-loss?name=" + PercentEncoding.encode(name))
               .with(COMMAND, "accept-loss")
-              .map();
+              .as(AcceptedLoss.class);
       System.out.println(
-          "Chunks of "
-              + name
-              + " that continue from their remaining replicas: "
-              + reply.get("chunks"));
+          "Chunks of " + name + " that continue from their remaining replicas: " + reply.chunks());
       return;
     }
-    Map<?, ?> health = gateway.get(Paths.HEALTH).map();
-    if (Stream.of("unavailable_domains", "unavailable_tables")
-        .noneMatch(field -> health.get(field) instanceof List<?> names && names.contains(name))) {
+    HealthReply health = gateway.get(Paths.HEALTH).as(HealthReply.class);
+    if (!health.losses().unavailableDomains().contains(name)
+        && !health.losses().unavailableTables().contains(name)) {
       throw CommandFailure.failed("'ringo status' does not list " + name + " as unavailable");
     }
     System.out.println(
         name + " would lose the writes that its remaining replicas have missed. This is final.");
-    printNames("To lose nothing, bring back", health.get("awaited_nodes"));
+    printNames("To lose nothing, bring back", health.losses().awaitedNodes());
     System.out.println("Nothing has been changed. Add --yes to accept the loss.");
   }
 
@@ -356,16 +333,14 @@ public final class ClusterCommands {
                   "A lost node, as listed by 'ringo status'. Without a majority, name all missing nodes.")
           List<String> names,
       @Option(names = "--yes", description = "Confirms the operation.") boolean confirmed) {
-    Map<?, ?> health = gateway.get(Paths.HEALTH).map();
+    HealthReply health = gateway.get(Paths.HEALTH).as(HealthReply.class);
     List<String> nodes = names == null ? List.of() : names;
-    if (nodes.isEmpty() && !"unavailable".equals(health.get("state"))) {
+    if (nodes.isEmpty() && !"unavailable".equals(health.state())) {
       throw CommandFailure.usage("name the lost nodes, as 'ringo status' lists them");
     }
-    Map<?, ?> forecast =
-        health.get("forget") instanceof Map<?, ?> given
-            ? given
-            : Map.of("nodes", List.of(), "risks", List.of());
-    List<?> missingNodes = Reply.list(forecast.get("nodes"));
+    HealthReply.Forecast forecast =
+        health.losses().forget().orElse(new HealthReply.Forecast(List.of(), List.of()));
+    List<String> missingNodes = forecast.nodes();
     for (String node : nodes) {
       if (!missingNodes.contains(node)) {
         throw CommandFailure.failed(
@@ -376,7 +351,7 @@ public final class ClusterCommands {
     }
     System.out.println(
         "Without " + (nodes.isEmpty() ? "the lost votes" : String.join(", ", nodes)) + ":");
-    List<?> risks = Reply.list(forecast.get("risks"));
+    List<String> risks = forecast.risks();
     (risks.isEmpty() ? List.of("nothing is lost") : risks)
         .forEach(risk -> System.out.println("  " + risk));
 
@@ -391,11 +366,11 @@ public final class ClusterCommands {
         .with(COMMAND, "forget")
         .text();
     System.out.println("The cluster continues without them.");
-    if (health.get("metadata") instanceof Map<?, ?> log && !log.containsKey("leader")) {
+    if (health.metadata().leader().isEmpty()) {
       System.out.println("Removal is paused: " + MetadataLog.UNCONFIRMED_RECOVERY + ".");
     }
     missingNodes.stream()
-        .filter(node -> !nodes.contains(String.valueOf(node)))
+        .filter(node -> !nodes.contains(node))
         .forEach(node -> System.out.println("Still missing: " + node));
   }
 }

@@ -1,6 +1,9 @@
 package dev.ringo.node.cli.remote;
 
 import dev.ringo.format.Metadata;
+import dev.ringo.http.reply.DomainLine;
+import dev.ringo.http.reply.ReplyJson;
+import dev.ringo.http.reply.RetentionReply;
 import dev.ringo.httpclient.GatewayRequest;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
@@ -12,6 +15,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +31,8 @@ import picocli.CommandLine.Parameters;
 public final class DomainCommands {
 
   private static final String A_DOMAIN = "An existing domain.";
+
+  private record KeyLine(String key, String path) {}
 
   private DomainCommands() {}
 
@@ -62,7 +68,7 @@ public final class DomainCommands {
                 + (keycache ? "&keycache" : "")
                 + (noindex ? "&noindex" : "")
                 + retention.query());
-    List<?> created = Reply.list(Reply.ok(request.text()).get(0));
+    List<String> created = Reply.ok(request.text());
     String replicaHeader = request.header("Ringo-Replicas");
     json.report(
         "created: chunk %s, owner %s%s"
@@ -91,36 +97,39 @@ public final class DomainCommands {
   public static void deletePath(
       String path, boolean confirmed, GatewayClient gateway, JsonOption json) throws IOException {
     if (confirmed) {
-      json.report("deleted", gateway.request("DELETE", path).map());
+      json.report("deleted", gateway.request("DELETE", path).text());
       return;
     }
     String name = path.substring(path.lastIndexOf('/') + 1);
-    Map<?, ?> found =
+    DomainLine found =
         find(name, "?size", gateway)
             .orElseThrow(
                 () -> CommandFailure.notFound("no domain or table has this name; see 'ringo ls'"));
-    boolean isTable = found.containsKey("table");
+    boolean isTable = found.table();
     if (isTable != path.startsWith(Paths.TABLES)) {
       String kind = isTable ? "table: 'ringo table drop'" : "domain: 'ringo delete'";
       throw CommandFailure.notFound(name + " is a " + kind + " deletes it");
     }
     if (!isTable) {
-      Object refusal = gateway.get(Paths.RETENTION + name).map().get("deletion");
-      if (refusal != null) {
-        throw CommandFailure.failed("the deletion would be " + refusal);
+      Optional<String> refusal =
+          gateway.get(Paths.RETENTION + name).as(RetentionReply.class).deletion();
+      if (refusal.isPresent()) {
+        throw CommandFailure.failed("the deletion would be " + refusal.get());
       }
     }
     json.report(
         ("%s entries of %s bytes would be lost. Nothing has been changed: --yes deletes"
                 + " them permanently.")
-            .formatted(found.get("entries"), found.get("size")),
-        found);
+            .formatted(
+                found.entries().map(String::valueOf).orElse("?"),
+                found.size().map(String::valueOf).orElse("?")),
+        ReplyJson.fields(found));
   }
 
-  private static Optional<Map<?, ?>> find(String path, String query, GatewayClient gateway) {
+  private static Optional<DomainLine> find(String path, String query, GatewayClient gateway) {
     Request request = gateway.get(Paths.DOMAINS + query);
-    for (Map<?, ?> domain : request.list("domains")) {
-      if (path.equals(domain.get("path"))) {
+    for (DomainLine domain : request.list("domains", DomainLine.class)) {
+      if (path.equals(domain.path())) {
         return Optional.of(domain);
       }
     }
@@ -140,14 +149,14 @@ public final class DomainCommands {
   }
 
   /** Returns the listed fields of a domain or table; empty if the caller may not read it. */
-  public static Optional<Map<?, ?>> describe(String name, GatewayClient gateway) {
+  public static Optional<DomainLine> describe(String name, GatewayClient gateway) {
     return new Retries().retry(() -> find(Paths.encode("name", name), "", gateway));
   }
 
   /** Like {@link #creationOf}, given the result of {@link #describe}. */
-  public static String creationIn(Map<?, ?> listed) {
+  public static String creationIn(DomainLine listed) {
     // A table's creation is derived from its options, but its id changes with each deletion.
-    return String.valueOf(listed.get(listed.containsKey("table") ? "id" : "creation"));
+    return listed.table() ? listed.id() : listed.creation();
   }
 
   /** Whether two known creations are not the same. */
@@ -193,7 +202,7 @@ public final class DomainCommands {
             .with(GatewayRequest.UNUSED_KEY, String.valueOf(givenKey == null));
     try {
       source.send(value, ifAbsent ? request.with("If-None-Match", "*") : request);
-      List<?> stored = Reply.ok(request.text());
+      List<String> stored = Reply.ok(request.text());
       json.report(
           "stored: chunk %s, entry %s, owner %s"
               .formatted(stored.get(1), stored.get(2), stored.get(0)),
@@ -353,20 +362,17 @@ public final class DomainCommands {
 
   public static void print(GatewayClient gateway, boolean tables, JsonOption json)
       throws IOException {
-    List<Map<?, ?>> found = gateway.get(Paths.DOMAINS).list("domains");
-    found.removeIf(domain -> domain.containsKey("table") != tables);
+    List<String> lines = new ArrayList<>();
+    gateway.get(Paths.DOMAINS).jsonLines("domains", lines::add);
     try (OutputStream out = StandardOutput.open()) {
-      for (Map<?, ?> domain : found) {
-        out.write(StandardOutput.line(display(domain, "domain", json)));
+      for (String line : lines) {
+        DomainLine it = Reply.as(line, DomainLine.class);
+        if (it.table() == tables) {
+          out.write(
+              StandardOutput.line(json.isEnabled() ? line : Paths.display(it.domain(), it.path())));
+        }
       }
     }
-  }
-
-  /** Formats a list item as JSON, or as just its name. */
-  private static String display(Map<?, ?> line, String name, JsonOption json) {
-    return json.isEnabled()
-        ? Json.text(line)
-        : Paths.display(String.valueOf(line.get(name)), String.valueOf(line.get("path")));
   }
 
   @Command(
@@ -399,15 +405,21 @@ public final class DomainCommands {
 
   public static void printKeys(Request request, JsonOption json) throws IOException {
     try (OutputStream out = StandardOutput.open()) {
-      request.list("keys", key -> out.write(StandardOutput.line(display(key, "key", json))));
+      request.jsonLines(
+          "keys", line -> out.write(StandardOutput.line(json.isEnabled() ? line : keyIn(line))));
     }
+  }
+
+  private static String keyIn(String line) {
+    KeyLine key = Reply.as(line, KeyLine.class);
+    return Paths.display(key.key(), key.path());
   }
 
   private static boolean isBucket(String domain, GatewayClient gateway) {
     return gateway
         .get(Paths.DOMAINS + "?name=" + Paths.encode("domain", domain))
-        .list("domains")
+        .list("domains", DomainLine.class)
         .stream()
-        .anyMatch(it -> Reply.is(it, "bucket"));
+        .anyMatch(DomainLine::bucket);
   }
 }

@@ -1,6 +1,10 @@
 package dev.ringo.node.cli.remote;
 
 import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.http.reply.DomainLine;
+import dev.ringo.http.reply.HealthReply;
+import dev.ringo.http.reply.ReplicaRow;
+import dev.ringo.http.reply.ReplyJson;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.JsonOption;
@@ -15,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,52 +33,50 @@ public final class DomainsCommand {
 
   /** A chunk, with the fields that the nodes report for its replicas. */
   private record Chunk(
-      String domain, long number, String id, boolean isOpen, List<Map<?, ?>> replicas) {
+      String domain, long number, String id, boolean isOpen, List<ReplicaRow> replicas) {
 
-    /** Returns the chunk of a replica, or the first chunk of a domain in the list of domains. */
-    static Chunk of(Map<?, ?> fields) {
-      boolean isReplica = fields.containsKey("chunk");
+    static Chunk of(ReplicaRow replica) {
       return new Chunk(
-          String.valueOf(fields.get("domain")),
-          isReplica ? Reply.number(fields, "chunk") : 0,
-          String.valueOf(fields.get("id")),
-          !isReplica || Reply.is(fields, "open"),
-          new ArrayList<>());
+          replica.domain(), replica.chunk(), replica.id(), replica.open(), new ArrayList<>());
     }
 
-    private long max(String field) {
-      return replicas.stream().mapToLong(replica -> Reply.number(replica, field)).max().orElse(0);
+    static Chunk firstOf(DomainLine line) {
+      return new Chunk(line.domain(), 0, line.id(), true, new ArrayList<>());
+    }
+
+    private long max(ToLongFunction<ReplicaRow> field) {
+      return replicas.stream().mapToLong(field).max().orElse(0);
     }
 
     boolean isOwned() {
-      return replicas.stream().anyMatch(replica -> Reply.is(replica, "owner"));
+      return replicas.stream().anyMatch(ReplicaRow::owner);
     }
 
     boolean isHealthy() {
       return !replicas.isEmpty()
-          && replicas.size() == max("target_replicas")
+          && replicas.size() == max(ReplicaRow::targetReplicas)
           && replicas.stream().allMatch(Chunk::isHealthy);
     }
 
-    private static boolean isHealthy(Map<?, ?> replica) {
-      return Reply.is(replica, "in_sync")
-          && Reply.number(replica, "replicas") == Reply.number(replica, "target_replicas")
-          && Reply.is(replica, "assigned")
-          && (!Reply.is(replica, "owner") || Reply.is(replica, "preferred_owner"))
-          && Reply.number(replica, "behind") == 0;
+    private static boolean isHealthy(ReplicaRow replica) {
+      return replica.inSync()
+          && replica.replicas() == replica.targetReplicas()
+          && replica.assigned()
+          && (!replica.owner() || replica.preferredOwner())
+          && replica.behind() == 0;
     }
 
     /** Returns the node of a replica, with the marks that {@code ringo domains --help} explains. */
-    private static String location(Map<?, ?> replica) {
-      long last = Reply.number(replica, "last");
-      long percent = 100 * last / Math.max(1, last + Reply.number(replica, "behind"));
-      return shortName(String.valueOf(replica.get("node")))
-          + (Reply.is(replica, "owner") ? "*" : "")
-          + (Reply.is(replica, "in_sync") ? "" : "(" + percent + "%)")
-          + (Reply.is(replica, "assigned") ? "" : "-");
+    private static String location(ReplicaRow replica) {
+      long last = replica.last();
+      long percent = 100 * last / Math.max(1, last + replica.behind());
+      return shortName(replica.node())
+          + (replica.owner() ? "*" : "")
+          + (replica.inSync() ? "" : "(" + percent + "%)")
+          + (replica.assigned() ? "" : "-");
     }
 
-    String state(Set<Object> tables) {
+    String state(Set<String> tables) {
       String state = tables.contains(domain) ? "table" : isOpen ? "open" : "sealed";
       return replicas.isEmpty() ? "unavailable" : state;
     }
@@ -119,7 +122,7 @@ public final class DomainsCommand {
     } else if (before.isPresent()) {
       throw CommandFailure.usage("--before requires a DOMAIN");
     }
-    List<Map<?, ?>> domains = gateway.get(Paths.DOMAINS).list("domains");
+    List<DomainLine> domains = gateway.get(Paths.DOMAINS).list("domains", DomainLine.class);
     if (chunksOf(domains) > maxRows) {
       printSummary(maxRows, gateway, json);
     } else {
@@ -127,32 +130,33 @@ public final class DomainsCommand {
     }
   }
 
-  private static long chunksOf(List<Map<?, ?>> domains) {
-    return domains.stream().mapToLong(line -> Reply.number(line, "chunks")).sum();
+  private static long chunksOf(List<DomainLine> domains) {
+    return domains.stream().mapToLong(DomainLine::chunks).sum();
   }
 
   /** Prints a row for each of the largest domains, without listing any replica. */
   private static void printSummary(long maxRows, GatewayClient gateway, JsonOption json)
       throws IOException {
-    List<Map<?, ?>> domains = gateway.get(Paths.DOMAINS + "?size").list("domains");
-    List<Map<?, ?>> largest =
+    List<DomainLine> domains =
+        gateway.get(Paths.DOMAINS + "?size").list("domains", DomainLine.class);
+    List<DomainLine> largest =
         domains.stream()
             .sorted(Comparator.comparingLong(DomainsCommand::sizeOf).reversed())
             .limit(maxRows)
             .toList();
     TextTable table = new TextTable("domain", "chunks", "entries", "size", "replicas");
-    for (Map<?, ?> line : largest) {
+    for (DomainLine line : largest) {
       table.add(
-          Paths.display(String.valueOf(line.get("domain")), String.valueOf(line.get("path"))),
-          line.get("chunks"),
-          line.get("entries"),
-          line.containsKey("size") ? ProgressLines.bytes(sizeOf(line)) : null,
-          line.get("replicas"));
+          Paths.display(line.domain(), line.path()),
+          line.chunks(),
+          line.entries(),
+          line.size().map(ProgressLines::bytes),
+          line.replicas());
     }
-    json.print(table, largest);
+    json.print(table, largest.stream().map(ReplyJson::fields).toList());
     if (!json.isEnabled()) {
-      Map<?, ?> health = gateway.get(Paths.HEALTH).map();
-      System.out.println(health.get("state") + ": " + health.get("summary"));
+      HealthReply health = gateway.get(Paths.HEALTH).as(HealthReply.class);
+      System.out.println(health.state() + ": " + health.summary());
       System.out.printf(
           "%s of %s domains and tables shown; list chunks with 'ringo domains DOMAIN'%n",
           largest.size(), domains.size());
@@ -160,19 +164,19 @@ public final class DomainsCommand {
   }
 
   /** A domain without a reachable replica has no size, and is listed first. */
-  private static long sizeOf(Map<?, ?> domain) {
-    return domain.containsKey("size") ? Reply.number(domain, "size") : Long.MAX_VALUE;
+  private static long sizeOf(DomainLine domain) {
+    return domain.size().orElse(Long.MAX_VALUE);
   }
 
   private static void printPage(
       String domain, long before, long maxRows, GatewayClient gateway, JsonOption json)
       throws IOException {
-    Map<?, ?> line =
-        gateway.get(Paths.listingOf(domain)).list("domains").stream()
+    DomainLine line =
+        gateway.get(Paths.listingOf(domain)).list("domains", DomainLine.class).stream()
             .findAny()
             .orElseThrow(
                 () -> CommandFailure.notFound("no such domain: list domains with 'ringo ls'"));
-    long end = Math.min(before, Reply.number(line, "chunks"));
+    long end = Math.min(before, line.chunks());
     long first = Math.max(0, end - maxRows);
     Map<String, Chunk> chunks = new LinkedHashMap<>();
     addReplicas(gateway.get(Paths.replicasOf(domain, first, end - 1)), chunks);
@@ -187,28 +191,26 @@ public final class DomainsCommand {
 
   /** Adds nothing if the node has left, or the chunks have expired. */
   private static void addReplicas(Request replicas, Map<String, Chunk> chunks) {
-    for (Map<?, ?> replica : replicas.isFound() ? replicas.rows() : List.<Map<?, ?>>of()) {
-      chunks
-          .computeIfAbsent(String.valueOf(replica.get("id")), id -> Chunk.of(replica))
-          .replicas()
-          .add(replica);
+    for (ReplicaRow replica :
+        replicas.isFound() ? replicas.rows(ReplicaRow[].class) : List.<ReplicaRow>of()) {
+      chunks.computeIfAbsent(replica.id(), id -> Chunk.of(replica)).replicas().add(replica);
     }
   }
 
-  private static void printAll(List<Map<?, ?>> domains, GatewayClient gateway, JsonOption json) {
+  private static void printAll(List<DomainLine> domains, GatewayClient gateway, JsonOption json) {
     Map<String, Chunk> chunks = new LinkedHashMap<>();
     long owners = 0;
-    for (Map<?, ?> node : gateway.get(Paths.NODES).rows()) {
-      if (node.get("owners") == null) {
+    for (NodeRow node : gateway.get(Paths.NODES).rows(NodeRow[].class)) {
+      if (node.owners().isEmpty()) {
         // The node is unresponsive, so its replicas cannot be listed.
         continue;
       }
-      owners += Reply.number(node, "owners");
-      Request replicas = gateway.get(Paths.domainsOn(String.valueOf(node.get("node"))) + "&detail");
+      owners += node.owners().get();
+      Request replicas = gateway.get(Paths.domainsOn(node.node()) + "&detail");
       addReplicas(replicas, chunks);
     }
-    for (Map<?, ?> line : domains) {
-      chunks.computeIfAbsent(String.valueOf(line.get("id")), id -> Chunk.of(line));
+    for (DomainLine line : domains) {
+      chunks.computeIfAbsent(line.id(), id -> Chunk.firstOf(line));
     }
     printChunks(chunks.values(), domains, json);
     long ownersWithoutReplica = owners - chunks.values().stream().filter(Chunk::isOwned).count();
@@ -219,18 +221,18 @@ public final class DomainsCommand {
   }
 
   private static void printChunks(
-      Collection<Chunk> chunks, List<Map<?, ?>> domains, JsonOption json) {
-    Set<Object> tables = new HashSet<>();
-    for (Map<?, ?> line : domains) {
-      if (line.containsKey("table")) {
-        tables.add(line.get("domain"));
+      Collection<Chunk> chunks, List<DomainLine> domains, JsonOption json) {
+    Set<String> tables = new HashSet<>();
+    for (DomainLine line : domains) {
+      if (line.table()) {
+        tables.add(line.domain());
       }
     }
     TextTable table = new TextTable("domain", "chunk", "id", "state", "entries", "replicas on");
     List<Map<String, Object>> rows = new ArrayList<>();
     for (Chunk chunk : sorted(chunks)) {
       String state = chunk.state(tables);
-      long entries = chunk.max("num_entries");
+      long entries = chunk.max(ReplicaRow::numEntries);
       List<String> locations = chunk.replicas().stream().map(Chunk::location).toList();
       table.add(
           Paths.display(chunk.domain(), PercentEncoding.encode(chunk.domain())),
@@ -241,7 +243,12 @@ public final class DomainsCommand {
           locations.isEmpty() ? null : String.join(" ", locations));
       Map<String, Object> row = Json.object("domain", chunk.domain(), "chunk", chunk.number());
       row.putAll(Json.object("id", chunk.id(), "state", state, "entries", entries));
-      row.putAll(Json.object("healthy", chunk.isHealthy(), "replicas", chunk.replicas()));
+      row.putAll(
+          Json.object(
+              "healthy",
+              chunk.isHealthy(),
+              "replicas",
+              chunk.replicas().stream().map(ReplyJson::fields).toList()));
       rows.add(row);
     }
     json.print(table, rows);

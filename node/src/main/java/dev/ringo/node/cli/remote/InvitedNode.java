@@ -10,7 +10,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.security.GeneralSecurityException;
-import java.util.Map;
 import java.util.Optional;
 
 /** The first requests of a node that joins a cluster with an invitation. */
@@ -25,12 +24,9 @@ public final class InvitedNode {
     try {
       GatewayTransport transport =
           Request.transport(Optional.of(Trust.inFingerprint(invitation.fingerprint())));
-      Map<?, ?> reply =
-          new Request(transport, "GET", gateway(invitation), "/mon/ring/invitation")
-              .with(Invitation.HEADER, invitation.joinToken())
-              .map();
-      return new CertificateAuthority(
-          String.valueOf(reply.get("certificates")), String.valueOf(reply.get("key")));
+      return new Request(transport, "GET", gateway(invitation), "/mon/ring/invitation")
+          .with(Invitation.HEADER, invitation.joinToken())
+          .as(CertificateAuthority.class);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("failed to initialize TLS", e);
     }

@@ -1,10 +1,11 @@
 package dev.ringo.node.cli.remote;
 
 import dev.ringo.http.management.Status;
+import dev.ringo.http.reply.HealthReply;
+import dev.ringo.monitoring.IndexProgress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 
 /** Formats the background work in a health reply. There is no line if there is nothing to say. */
@@ -12,17 +13,17 @@ final class ProgressLines {
 
   private ProgressLines() {}
 
-  static Optional<String> rebuild(Map<?, ?> rebuild) {
-    long replicas = Reply.number(rebuild, "replicas_left");
+  static Optional<String> rebuild(HealthReply.Rebuild rebuild) {
+    long replicas = rebuild.replicasLeft();
     if (replicas == 0) {
       return Optional.empty();
     }
     String pace =
-        rebuild.containsKey("seconds_left")
+        rebuild.secondsLeft().isPresent()
             ? "%s/s, about %s to go"
                 .formatted(
-                    bytes(Reply.number(rebuild, "bytes_per_second")),
-                    time(Duration.ofSeconds(Reply.number(rebuild, "seconds_left"))))
+                    bytes(rebuild.bytesPerSecond()),
+                    time(Duration.ofSeconds(rebuild.secondsLeft().get())))
             : "time unknown";
     return Optional.of(
         String.format(
@@ -30,30 +31,28 @@ final class ProgressLines {
             "rebuild: %,d %s (%s) left, %s",
             replicas,
             replicas == 1 ? "replica" : "replicas",
-            bytes(Reply.number(rebuild, "bytes_left")),
+            bytes(rebuild.bytesLeft()),
             pace));
   }
 
-  static List<String> countChanges(Map<?, ?> rebuild) {
-    return rebuild.get("count_changes") instanceof List<?> changes
-        ? changes.stream().map(change -> countChange(Reply.map(change))).toList()
-        : List.of();
+  static List<String> countChanges(HealthReply.Rebuild rebuild) {
+    return rebuild.countChanges().stream().map(ProgressLines::countChange).toList();
   }
 
-  private static String countChange(Map<?, ?> change) {
-    long chunks = Reply.number(change, "chunks_left");
+  private static String countChange(HealthReply.CountChange change) {
+    long chunks = change.chunksLeft();
     return String.format(
         Locale.ROOT,
         "replica count: %s to %d, %,d %s left",
-        change.get("domain"),
-        Reply.number(change, "replicas"),
+        change.domain(),
+        change.replicas(),
         chunks,
         chunks == 1 ? "chunk" : "chunks");
   }
 
-  static Optional<String> index(Map<?, ?> index) {
-    long indexed = Reply.number(index, "indexed");
-    long total = indexed + Reply.number(index, "pending");
+  static Optional<String> index(IndexProgress index) {
+    long indexed = index.indexed();
+    long total = indexed + index.pending();
     if (total == 0) {
       return Optional.empty();
     }
@@ -64,14 +63,14 @@ final class ProgressLines {
             indexed,
             total,
             100 * indexed / total,
-            Reply.number(index, "entries"),
-            bytes(Reply.number(index, "bytes"))));
+            index.entries(),
+            bytes(index.bytes())));
   }
 
-  static String backup(Map<?, ?> backup) {
-    Duration age = Duration.ofSeconds(Reply.number(backup, "age_seconds"));
+  static String backup(HealthReply.Backup backup) {
+    Duration age = Duration.ofSeconds(backup.ageSeconds());
     return "last good backup: %s, %s %s"
-        .formatted(backup.get("time"), time(age.abs()), age.isNegative() ? "in the future" : "ago");
+        .formatted(backup.time(), time(age.abs()), age.isNegative() ? "in the future" : "ago");
   }
 
   /** Formats a size such as {@code 1.5 GiB}. */

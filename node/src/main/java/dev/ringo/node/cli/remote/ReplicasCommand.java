@@ -1,13 +1,15 @@
 package dev.ringo.node.cli.remote;
 
+import dev.ringo.http.reply.ReplicaTotal;
 import dev.ringo.node.cli.JsonOption;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** The command that reads and changes replica counts. */
 public final class ReplicasCommand {
+
+  private record Count(ReplicaTotal replicas) {}
 
   private ReplicasCommand() {}
 
@@ -31,14 +33,14 @@ public final class ReplicasCommand {
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json) {
     String path = Paths.replicaCount(name);
-    Map<?, ?> reply =
+    String reply =
         (count == null
                 ? gateway.get(path)
                 : gateway.post(path + "?replicas=" + Paths.encode("count", count)))
-            .map();
+            .text();
     json.report(
         "replicas "
-            + reply.get("replicas")
+            + Reply.as(reply, Count.class).replicas()
             + (count == null ? "" : "; 'ringo status' shows the progress"),
         reply);
   }

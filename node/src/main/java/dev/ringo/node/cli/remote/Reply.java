@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A reader of the gateway's JSON. Fails if a reply has an unexpected shape. */
 public final class Reply {
@@ -34,17 +35,37 @@ public final class Reply {
     }
   }
 
-  /** Returns the elements after "ok" in the reply to a create or a put. */
-  public static List<?> ok(String json) {
-    List<?> reply = list(parse(json));
+  /** An error, or the event that ends a watch. */
+  public record Problem(Optional<String> code, Optional<String> message) {}
+
+  private record Trailer(
+      boolean end, Optional<String> message, Optional<String> next, Optional<String> incomplete) {}
+
+  /** Returns the elements of a JSON array, each as JSON. */
+  public static List<String> elements(String json) {
+    if (parse(json) instanceof List<?> elements) {
+      return elements.stream().map(Json::text).toList();
+    }
+    throw unexpected(json);
+  }
+
+  /** Returns the strings after "ok" in the reply to a create or a put, which is a nested array. */
+  public static List<String> ok(String json) {
+    List<String> reply = strings(json);
     if (!reply.isEmpty() && "ok".equals(reply.get(0))) {
       return reply.subList(1, reply.size());
     }
-    String error =
-        reply.size() > 1 && "error".equals(reply.get(0)) ? String.valueOf(reply.get(1)) : json;
+    String error = reply.size() > 1 && "error".equals(reply.get(0)) ? reply.get(1) : json;
     throw error.equals("Domain doesn't exist")
         ? failure(NO_SUCH + "domain", error, false)
         : CommandFailure.failed(error);
+  }
+
+  private static List<String> strings(String array) {
+    return elements(array).stream()
+        .flatMap(
+            it -> it.startsWith("[") ? strings(it).stream() : Stream.of(String.valueOf(parse(it))))
+        .toList();
   }
 
   /** Returns the message of an error, which is plain text, a JSON string or a JSON object. */
@@ -52,7 +73,7 @@ public final class Reply {
     if (error.startsWith("\"")) {
       return String.valueOf(parse(error));
     }
-    return error.startsWith("{") ? String.valueOf(map(error).get("message")) : error;
+    return error.startsWith("{") ? as(error, Problem.class).message().orElse(error) : error;
   }
 
   /** Returns the code of an error, or an empty text. */
@@ -60,7 +81,7 @@ public final class Reply {
     if (error.equals("\"Unknown domain\"")) {
       return NO_SUCH + "domain";
     }
-    return error.startsWith("{") ? String.valueOf(map(error).get("code")) : "";
+    return error.startsWith("{") ? as(error, Problem.class).code().orElse("") : "";
   }
 
   /**
@@ -96,18 +117,17 @@ public final class Reply {
     };
   }
 
-  /** Returns the fields of a list's last line. Fails unless they mark the list as complete. */
-  public static Map<?, ?> requireEnd(String label, String line) {
-    Map<?, ?> end = line.isEmpty() ? Map.of() : map(line);
-    if (!is(end, "end")) {
-      Object next = end.get("next");
-      String reason = end.isEmpty() ? "" : end.get("message") + (next == null ? ": " : " ");
-      String hint = next == null ? "try again" : "Resume with --from " + next;
+  /** Fails unless the last line of a list marks it as complete. */
+  public static void requireEnd(String label, String line) {
+    Trailer trailer = as(line.isEmpty() ? "{}" : line, Trailer.class);
+    if (!trailer.end()) {
+      String reason =
+          trailer.message().map(it -> it + (trailer.next().isEmpty() ? ": " : " ")).orElse("");
+      String hint = trailer.next().map(next -> "Resume with --from " + next).orElse("try again");
       throw CommandFailure.temporary("the " + label + " ended prematurely: " + reason + hint);
-    } else if (end.get("incomplete") instanceof String reason) {
-      throw failure("incomplete", reason, false);
+    } else if (trailer.incomplete().isPresent()) {
+      throw failure("incomplete", trailer.incomplete().get(), false);
     }
-    return end;
   }
 
   public static List<?> list(Object value) {
@@ -160,10 +180,6 @@ public final class Reply {
     List<Map<?, ?>> rows = new ArrayList<>();
     list(parse(json)).forEach(row -> rows.add(map(row)));
     return rows;
-  }
-
-  static boolean is(Map<?, ?> fields, String name) {
-    return Boolean.TRUE.equals(fields.get(name));
   }
 
   public static Object parse(String json) {

@@ -235,17 +235,7 @@ public final class Request {
    * complete.
    */
   public Map<?, ?> list(String label, Line each) throws IOException {
-    try (BufferedReader lines = lines()) {
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        Map<?, ?> fields = Reply.map(line);
-        if (!fields.containsKey("end")) {
-          each.read(fields);
-        } else {
-          return Reply.requireEnd("list of " + label, line);
-        }
-      }
-    }
-    return Reply.requireEnd("list of " + label, "");
+    return Reply.map(jsonLines(label, line -> each.read(Reply.map(line))));
   }
 
   public List<Map<?, ?>> list(String label) {
@@ -278,10 +268,15 @@ public final class Request {
    * trailer marks the list as complete.
    */
   public <T> String list(String label, Class<T> type, LineReader<T> each) throws IOException {
+    return jsonLines(label, line -> each.read(Reply.as(line, type)));
+  }
+
+  /** Like {@link #list(String, Class, LineReader)}, but passes the lines on unchanged. */
+  String jsonLines(String label, LineReader<String> each) throws IOException {
     try (BufferedReader lines = lines()) {
       String line = lines.readLine();
       while (line != null && Reply.as(line, Reply.End.class).end().isEmpty()) {
-        each.read(Reply.as(line, type));
+        each.read(line);
         line = lines.readLine();
       }
       Reply.requireEnd("list of " + label, line == null ? "" : line);

@@ -1,8 +1,10 @@
 package dev.ringo.node.cli.remote;
 
+import dev.ringo.http.reply.ClockReply;
+import dev.ringo.http.reply.ReplyJson;
+import dev.ringo.http.reply.RetentionReply;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.cli.JsonOption;
-import java.util.Map;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -77,9 +79,9 @@ public final class RetentionCommands {
       @Mixin JsonOption json) {
     String path = path(domain, keep.query() + parameter("release", release));
     String hold = keep.hold;
-    Map<?, ?> policy = (path.endsWith("?") ? gateway.get(path) : gateway.post(path)).map();
+    String policy = (path.endsWith("?") ? gateway.get(path) : gateway.post(path)).text();
     json.report(
-        policy.entrySet().stream()
+        ReplyJson.fields(Reply.as(policy, RetentionReply.class)).entrySet().stream()
             .filter(rule -> !rule.getKey().equals("bucket-rules"))
             .map(rule -> "%-10s %s".formatted(rule.getKey(), rule.getValue()))
             .collect(Collectors.joining("\n")),
@@ -105,20 +107,21 @@ public final class RetentionCommands {
       @Mixin GatewayClient gateway,
       @Mixin JsonOption json) {
     String path = "/mon/ring/clock";
-    Map<?, ?> clock =
-        (confirm ? gateway.post(path).with("Ringo-Command", "confirm") : gateway.get(path)).map();
-    boolean isTrusted = Reply.is(clock, "trusted");
+    String reply =
+        (confirm ? gateway.post(path).with("Ringo-Command", "confirm") : gateway.get(path)).text();
+    ClockReply clock = Reply.as(reply, ClockReply.class);
+    boolean isTrusted = clock.trusted();
     String delay =
-        clock.get("delay_seconds") instanceof Number seconds && seconds.longValue() > 0
+        clock.delaySeconds() > 0
             ? ". Removal is up to %s s late after downtime; add --confirm if the time is right."
-                .formatted(seconds)
+                .formatted(clock.delaySeconds())
             : "";
     json.report(
         isTrusted
-            ? "trusted: " + clock.get("time") + delay
+            ? "trusted: " + clock.time() + delay
             : "not trusted: %s, expected %s. Correct the clocks, or add --confirm if they are right."
-                .formatted(clock.get("time"), clock.get("expected")),
-        clock);
+                .formatted(clock.time(), clock.expected()),
+        reply);
     return isTrusted ? ExitCode.OK : ExitCode.FAILED;
   }
 

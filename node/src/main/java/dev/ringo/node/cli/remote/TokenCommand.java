@@ -3,16 +3,17 @@ package dev.ringo.node.cli.remote;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.http.reply.TokenLine;
 import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.JsonOption;
 import dev.ringo.node.cli.TextTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -146,16 +147,17 @@ public final class TokenCommand {
       }
       request = request.with("Ringo-Secret-Key", key);
     }
-    Map<?, ?> created = request.map();
-    json.report(s3 ? exports(created) : String.valueOf(created.get("token")), created);
+    String reply = request.text();
+    TokenLine created = Reply.as(reply, TokenLine.class);
+    json.report(s3 ? exports(created) : created.token().orElseThrow(), reply);
   }
 
-  private static String exports(Map<?, ?> created) {
+  private static String exports(TokenLine created) {
     return "export RINGO_TOKEN=%s%nexport AWS_ACCESS_KEY_ID=%s%nexport AWS_SECRET_ACCESS_KEY=%s"
         .formatted(
-            created.get("token"),
-            created.get("access_key_id"),
-            quoted(created.get("secret_access_key").toString()));
+            created.token().orElseThrow(),
+            created.accessKeyId().orElseThrow(),
+            quoted(created.secretAccessKey().orElseThrow()));
   }
 
   private static String quoted(String word) {
@@ -175,31 +177,21 @@ public final class TokenCommand {
       description = "Prints all tokens, without their secrets.",
       footer = {"  ringo token list", "  ringo token list --json | jq -r .name"})
   static void list(@Mixin GatewayClient gateway, @Mixin JsonOption json) throws IOException {
-    List<Map<?, ?>> tokens = gateway.get(PATH).list("tokens");
+    List<String> lines = new ArrayList<>();
+    gateway.get(PATH).jsonLines("tokens", lines::add);
     TextTable table = new TextTable("name", "permissions", "expires", "requests/s", "bytes/s");
-    for (Map<?, ?> token : tokens) {
+    for (String line : lines) {
+      TokenLine token = Reply.as(line, TokenLine.class);
+      List<List<String>> names =
+          List.of(token.read(), token.append(), token.write(), token.admin());
       String permissions =
-          PERMISSIONS.stream()
-              .map(permission -> names(permission, token.get(permission)))
-              .filter(Objects::nonNull)
+          IntStream.range(0, PERMISSIONS.size())
+              .filter(i -> !names.get(i).isEmpty())
+              .mapToObj(i -> PERMISSIONS.get(i) + ":" + String.join(",", names.get(i)))
               .collect(Collectors.joining(" "));
-      table.add(
-          token.get("name"),
-          permissions,
-          token.get("expires"),
-          token.get("requests"),
-          token.get("bytes"));
+      table.add(token.name(), permissions, token.expires(), token.requests(), token.bytes());
     }
-    json.print(table, tokens);
-  }
-
-  /** Returns a permission with its names, or null if the token does not have it. */
-  private static String names(String permission, Object names) {
-    return names == null
-        ? null
-        : permission
-            + ":"
-            + Reply.list(names).stream().map(String::valueOf).collect(Collectors.joining(","));
+    json.printReply(table, lines);
   }
 
   @Command(

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -17,6 +18,12 @@ import picocli.CommandLine.Parameters;
 
 /** Lists the versions of a key. */
 public final class Versions {
+
+  /** A version of a key, with its time in epoch seconds. See {@link #metadataIn}. */
+  public record Line(
+      String id, long time, long size, Optional<String> sha256, Map<String, Object> metadata) {}
+
+  private record Trailer(long versions) {}
 
   private Versions() {}
 
@@ -40,21 +47,25 @@ public final class Versions {
       throws IOException {
     String query = (latest ? "&latest" : "") + times.query() + partial.query();
     try (OutputStream out = StandardOutput.open()) {
-      Request.Line print =
-          line -> out.write(StandardOutput.line(json.isEnabled() ? Json.text(line) : text(line)));
-      if (list(gateway, Paths.item(domain, key), query, print) == 0) {
+      Request request = gateway.get(Paths.item(domain, key) + "?versions" + query);
+      String trailer =
+          request.jsonLines(
+              "versions",
+              line -> out.write(StandardOutput.line(json.isEnabled() ? line : text(line))));
+      if (Reply.as(trailer, Trailer.class).versions() == 0) {
         throw CommandFailure.notFound("the key has no values");
       }
     }
   }
 
-  private static String text(Map<?, ?> version) {
+  private static String text(String line) {
+    Line version = Reply.as(line, Line.class);
     Metadata metadata = metadataIn(version);
     return "%s  %s  %s bytes%s"
         .formatted(
-            version.get("id"),
-            Instant.ofEpochSecond(Reply.number(version, "time")),
-            version.get("size"),
+            version.id(),
+            Instant.ofEpochSecond(version.time()),
+            version.size(),
             metadata.isEmpty() ? "" : "  " + MetadataCodec.toJson(metadata));
   }
 
@@ -63,14 +74,14 @@ public final class Versions {
    *
    * @param query further parameters, each with an ampersand before it
    */
-  public static long list(GatewayClient gateway, String path, String query, Request.Line each)
+  public static long list(
+      GatewayClient gateway, String path, String query, Request.LineReader<Line> each)
       throws IOException {
     Request request = gateway.get(path + "?versions" + query);
-    return Reply.number(request.list("versions", each), "versions");
+    return Reply.as(request.list("versions", Line.class, each), Trailer.class).versions();
   }
 
-  public static Metadata metadataIn(Map<?, ?> version) {
-    Object fields = version.get("metadata");
-    return fields == null ? Metadata.NONE : MetadataCodec.fromJson(Json.text(fields));
+  public static Metadata metadataIn(Line version) {
+    return MetadataCodec.fromJson(Json.text(version.metadata()));
   }
 }

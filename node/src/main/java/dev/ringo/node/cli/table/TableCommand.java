@@ -1,5 +1,6 @@
 package dev.ringo.node.cli.table;
 
+import dev.ringo.http.reply.ReplicaTotal;
 import dev.ringo.node.bulk.EntryLine;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.JsonOption;
@@ -15,7 +16,6 @@ import dev.ringo.node.cli.remote.ValueOption;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.Map;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,6 +41,10 @@ public final class TableCommand {
 
   private static final String IF_VERSION =
       "Only if the key has this version, as printed by get --json or the last put.";
+
+  private record Created(int partitions, ReplicaTotal replicas) {}
+
+  private record Written(long version) {}
 
   private static final class ReplicaOptions {
 
@@ -80,13 +84,14 @@ public final class TableCommand {
             ? ""
             : replication.allNodes ? "&replicas=all" : "&replicas=" + replication.replicas;
     String partitionsQuery = partitions == null ? "" : "&partitions=" + partitions;
-    Map<?, ?> created =
-        gateway.post(Paths.table(table) + "?create" + partitionsQuery + replicasQuery).map();
+    String reply =
+        gateway.post(Paths.table(table) + "?create" + partitionsQuery + replicasQuery).text();
+    Created created = Reply.as(reply, Created.class);
     String replicasText =
-        "all".equals(created.get("replicas"))
+        created.replicas().isAllNodes()
             ? "a replica on every node"
-            : "replicas " + Reply.number(created, "replicas");
-    json.report("created: partitions " + created.get("partitions") + ", " + replicasText, created);
+            : "replicas " + created.replicas();
+    json.report("created: partitions " + created.partitions() + ", " + replicasText, reply);
   }
 
   @Command(
@@ -206,8 +211,8 @@ public final class TableCommand {
     }
     try {
       send.run();
-      Map<?, ?> written = request.map();
-      json.report(done + ": version " + written.get("version"), written);
+      String reply = request.text();
+      json.report(done + ": version " + Reply.as(reply, Written.class).version(), reply);
     } catch (CommandFailure failure) {
       throw request.isUnknown()
           ? failure.withHint("; it may have been applied: read the key before retrying")
@@ -251,7 +256,7 @@ public final class TableCommand {
     try (OutputStream out = StandardOutput.open()) {
       gateway
           .get(Paths.table(table) + partial.onlyQuery())
-          .list("entries", entry -> EntryLine.write(entry, out));
+          .list("entries", EntryLine.TableEntry.class, entry -> EntryLine.write(entry, out));
     }
   }
 }

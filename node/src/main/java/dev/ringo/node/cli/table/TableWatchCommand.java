@@ -3,7 +3,6 @@ package dev.ringo.node.cli.table;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.node.bulk.EntryLine;
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.node.cli.Json;
 import dev.ringo.node.cli.StandardOutput;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
@@ -98,13 +97,14 @@ final class TableWatchCommand implements Callable<Integer> {
   }
 
   private void print(Map<String, String> event, OutputStream out) throws IOException {
-    Map<?, ?> data = Reply.map(event.get("data"));
+    String data = event.get("data");
     switch (event.getOrDefault("event", "")) {
-      case "put", "delete" -> EntryLine.write(data, out);
-      case "reset" -> out.write(StandardOutput.line(Json.text(Map.of("reset", data))));
+      case "put", "delete" -> EntryLine.write(Reply.as(data, EntryLine.TableEntry.class), out);
+      case "reset" -> out.write(StandardOutput.line("{\"reset\":" + data + "}"));
       case "failed" -> {
-        String code = String.valueOf(data.get("code"));
-        throw Reply.failure(code, String.valueOf(data.get("message")), !code.equals("invalid"));
+        Reply.Problem problem = Reply.as(data, Reply.Problem.class);
+        String code = problem.code().orElse("");
+        throw Reply.failure(code, problem.message().orElse(data), !code.equals("invalid"));
       }
       default -> {
         // The event is "caught-up".

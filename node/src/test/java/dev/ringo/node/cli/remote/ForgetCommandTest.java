@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
+import dev.ringo.node.FakeReplies;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +24,7 @@ final class ForgetCommandTest {
       },
       quoteCharacter = '"')
   void nothingIsLostOnlyIfThatIsKnown(String health, String forecast) {
-    gateway.on("GET /mon/ring/health", 200, health.replace('\'', '"'));
+    gateway.on("GET /mon/ring/health", 200, FakeReplies.health(health.replace('\'', '"')));
     CommandRun run = CommandRun.of("forget", "lost@h", "--url", gateway.url());
     assertThat(run.err()).isEmpty();
 
@@ -39,7 +40,7 @@ final class ForgetCommandTest {
     gateway.on(
         "GET /mon/ring/health",
         200,
-        "{\"unavailable_domains\":[\"d\"],\"awaited_nodes\":[\"lost@h\"]}");
+        FakeReplies.health("{\"unavailable_domains\":[\"d\"],\"awaited_nodes\":[\"lost@h\"]}"));
     assertThat(CommandRun.of("accept-loss", "d", "--url", gateway.url()).out())
         .contains("bring back: lost@h", "Nothing has been changed");
     assertThat(CommandRun.of("accept-loss", "other", "--url", gateway.url()).err())

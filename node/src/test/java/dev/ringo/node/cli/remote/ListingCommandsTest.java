@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
+import dev.ringo.node.FakeReplies;
 import dev.ringo.node.cli.ExitCode;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -17,10 +18,11 @@ final class ListingCommandsTest {
           + "\"on_ring\":true,\"shards\":9,\"zone\":\"east\",\"owners\":1,\"replicas\":2},"
           + "{\"node\":\"ringo-bb@h\",\"ok\":false,\"disk\":[],\"neighbors\":[],\"on_ring\":true,\"shards\":3}]";
   private static final String DOMAINS =
-      """
+      FakeReplies.domains(
+          """
         {"domain":"a\\u001b[2J","path":"a%1B%5B2J","id":"AA","replicas":3,"chunks":1}
         {"domain":"ä","path":"%C3%A4","id":"BB","replicas":3,"chunks":1}
-        """;
+        """);
 
   @AutoClose private final FakeGateway gateway = new FakeGateway();
 
@@ -244,8 +246,10 @@ final class ListingCommandsTest {
     gateway.on(
         "GET /mon/ring/health",
         200,
-        "{\"state\":\"ok\",\"summary\":\"One copy is being filled.\","
-            + "\"moving\":[{\"domain\":\"d\",\"chunk\":0}],\"behind_entries\":7,\"damaged\":0}");
+        FakeReplies.health(
+            "{\"state\":\"ok\",\"summary\":\"One copy is being filled.\","
+                + "\"moving\":[{\"domain\":\"d\",\"chunk\":0,\"id\":\"AA\",\"path\":\"d\","
+                + "\"node\":\"n\",\"entries\":1,\"behind\":7}],\"behind_entries\":7,\"damaged\":0}"));
     CommandRun moving = run("status");
     assertThat(moving.code()).isZero();
     assertThat(moving.out())
@@ -253,11 +257,14 @@ final class ListingCommandsTest {
             """
         ok: One copy is being filled.
         nodes: 1 of 2 answer, not ringo-bb@h
+        metadata log: 1 of 1 voters up, offset 5
         behind entries: 7
-        moving: domain d, chunk 0
+        moving: id AA, domain d, path d, chunk 0, node n, entries 1, behind 7
         """);
     gateway.on(
-        "GET /mon/ring/health", 200, "{\"state\":\"read-only\",\"summary\":\"s\",\"moving\":[]}");
+        "GET /mon/ring/health",
+        200,
+        FakeReplies.health("{\"state\":\"read-only\",\"summary\":\"s\",\"moving\":[]}"));
     CommandRun full = run("status --json");
     assertThat(full.code()).isEqualTo(ExitCode.FAILED);
     assertThat(full.out()).hasLineCount(1).contains("\"state\":\"read-only\"");
@@ -269,10 +276,11 @@ final class ListingCommandsTest {
     gateway.on(
         "GET /mon/ring/health",
         200,
-        """
+        FakeReplies.health(
+            """
         {"state":"ok","index":{"indexed":1500,"pending":500,"entries":9000,"bytes":2048},
          "rebuild":{"replicas_left":40,"bytes_left":4294967296,"bytes_per_second":1048576,"seconds_left":4096}}
-        """);
+        """));
     assertThat(run("status").out())
         .contains(
             "rebuild: 40 replicas (4.0 GiB) left, 1.0 MiB/s, about 1 h 8 min to go\n",
@@ -282,21 +290,26 @@ final class ListingCommandsTest {
   @Test
   void manyChunksAreSummarizedAndPaged() {
     String list =
-        """
+        FakeReplies.domains(
+            """
         {"domain":"d","path":"d","id":"AA","replicas":3,"chunks":10000,"entries":7,"size":2048}
         {"end":true,"domains":1}
-        """;
+        """);
     gateway
         .on("GET /mon/data", 200, list)
         .on("GET /mon/data?size", 200, list)
         .on("GET /mon/data?name=d", 200, list)
-        .on("GET /mon/ring/health", 200, "{\"state\":\"ok\",\"summary\":\"Fine.\"}")
+        .on(
+            "GET /mon/ring/health",
+            200,
+            FakeReplies.health("{\"state\":\"ok\",\"summary\":\"Fine.\"}"))
         .on(
             "GET /mon/domains/domain?name=d&detail&chunks=498-499",
             200,
             """
             [{"id":"BB","domain":"d","chunk":499,"node":"n","in_sync":true,"assigned":true,
-              "replicas":1,"target_replicas":1,"num_entries":4,"last":5,"behind":0}]
+              "replicas":1,"target_replicas":1,"num_entries":4,"last":5,"behind":0,
+              "path":"d","epoch":1,"size":9,"committed":5,"blocked_at":0}]
             """);
     assertThat(run("domains").out()).containsPattern("d +10000 +7 +2.0 KiB +3\nok: Fine.");
     assertThat(gateway.requests()).hasSize(3);

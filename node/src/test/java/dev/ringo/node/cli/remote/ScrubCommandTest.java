@@ -1,9 +1,14 @@
 package dev.ringo.node.cli.remote;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.http.reply.ReplyJson;
+import dev.ringo.http.reply.ScrubRow;
 import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
+import dev.ringo.node.FakeReplies;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -13,9 +18,15 @@ final class ScrubCommandTest {
 
   @Test
   void nodesWithoutALineAreNamed() {
-    gateway.on("GET /mon/ring/scrub", 200, "[{\"node\":\"a@h\",\"left\":0}]");
-    gateway.on("GET " + Paths.NODES, 200, "[{\"node\":\"a@h\"},{\"node\":\"slow@h\"}]");
-    gateway.on("GET " + Paths.HEALTH, 200, "{\"missing_nodes\":[{\"node\":\"lost@h\"}]}");
+    gateway.on("GET /mon/ring/scrub", 200, rows(0));
+    gateway.on(
+        "GET " + Paths.NODES,
+        200,
+        "[{\"node\":\"a@h\",\"shards\":1},{\"node\":\"slow@h\",\"shards\":1}]");
+    gateway.on(
+        "GET " + Paths.HEALTH,
+        200,
+        FakeReplies.health("{\"missing_nodes\":[{\"node\":\"lost@h\",\"since\":\"now\"}]}"));
     CommandRun scrub = CommandRun.of("scrub", "--status", "--url", gateway.url());
     assertThat(scrub.out()).contains("a@h");
     assertThat(scrub.warnings()).contains("do not answer, or have no disk: lost@h, slow@h");
@@ -23,10 +34,14 @@ final class ScrubCommandTest {
 
   @Test
   void aScrubThatHasBegunDoesNotFailWithALaterRequest() {
-    gateway.on("POST /mon/ring/scrub", 200, "[{\"node\":\"a@h\",\"left\":3}]");
+    gateway.on("POST /mon/ring/scrub", 200, rows(3));
     gateway.on("GET " + Paths.HEALTH, 500, "broken");
     CommandRun scrub = CommandRun.of("scrub", "--url", gateway.url());
     assertThat(scrub.code()).isZero();
     assertThat(scrub.warnings()).contains("not known whether all nodes answered");
+  }
+
+  private static String rows(int left) {
+    return new String(ReplyJson.write(List.of(new ScrubRow("a@h", 3, left, 0, 0, 0, 0))), UTF_8);
   }
 }

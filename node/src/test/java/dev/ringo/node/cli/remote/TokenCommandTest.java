@@ -72,7 +72,7 @@ final class TokenCommandTest {
   void aCreatePrintsTheTokenAlone() {
     on(
         "POST /mon/tokens/new?read=a%20b*,*&admin=c&expires=90d&requests=5",
-        "{\"token\":\"new.secret\",\"name\":\"new\"}");
+        "{\"token\":\"new.secret\",\"name\":\"new\",\"created\":\"now\"}");
     String[] create = {
       "token",
       "create",
@@ -96,7 +96,7 @@ final class TokenCommandTest {
     on(
         "GET /mon/tokens",
         """
-        {"name":"one","read":["a","b*"],"append":["c"],"expires":"2027-01-01T00:00:00Z","bytes":9}
+        {"name":"one","created":"now","read":["a","b*"],"append":["c"],"expires":"2027-01-01T00:00:00Z","bytes":9}
         {"end":true,"tokens":1}
         """);
     assertThat(run("token", "list").out())

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.Headers;
 import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
+import dev.ringo.node.FakeReplies;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.node.cli.remote.Retries;
 import java.nio.charset.StandardCharsets;
@@ -218,11 +219,12 @@ final class TableCommandsTest {
     gateway.on(
         "GET /mon/data",
         200,
-        """
+        FakeReplies.domains(
+            """
         {"domain":"d","path":"d","id":"AA","replicas":3,"chunks":1}
         {"domain":"t","path":"t","id":"BB","replicas":3,"chunks":16,"table":true}
         {"end":true,"domains":2}
-        """);
+        """));
     assertThat(run("ls").out()).isEqualTo("t\n");
     assertThat(CommandRun.of("ls", "--url", gateway.url()).out()).isEqualTo("d\n");
   }
@@ -232,11 +234,12 @@ final class TableCommandsTest {
     gateway.on(
         "GET /mon/data?size",
         200,
-        """
+        FakeReplies.domains(
+            """
         {"path":"d","entries":1,"size":1}
         {"path":"t","entries":2,"size":2,"table":true}
         {"end":true}
-        """);
+        """));
     assertThat(run("drop", "t").out()).startsWith("2 entries");
     CommandRun drop = run("drop", "d");
     assertThat(drop.code()).as(drop.out()).isEqualTo(ExitCode.NOT_FOUND);
