@@ -4,11 +4,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import akka.NotUsed;
-import akka.actor.typed.ActorSystem;
 import akka.stream.javadsl.Source;
-import dev.ringo.client.RingoClient;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.CatalogEntry;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.clock.ClusterClock;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.CreateResult;
@@ -19,7 +18,9 @@ import dev.ringo.objects.Bucket;
 import dev.ringo.objects.ObjectException;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.request.Paged;
+import dev.ringo.request.admin.DomainChanges;
 import dev.ringo.request.object.ObjectLog;
+import dev.ringo.request.read.DomainInfos;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
@@ -37,17 +38,19 @@ public final class Buckets {
   private static final Failure LIST_TIMEOUT =
       new Failure(Failure.Reason.UNAVAILABLE, "timed out reading the list of domains: try again");
 
-  private final RingoClient client;
+  private final DomainChanges domains;
+  private final DomainInfos infos;
   private final Catalog catalog;
   private final ClusterClock clock;
 
   private final ObjectLog log;
   private final Duration timeout;
 
-  Buckets(ActorSystem<?> system, ObjectLog log) {
-    this.client = RingoClient.get(system);
-    this.catalog = Catalog.get(system);
-    this.clock = ClusterClock.get(system);
+  Buckets(MemberServices member, DomainChanges domains, DomainInfos infos, ObjectLog log) {
+    this.domains = domains;
+    this.infos = infos;
+    this.catalog = member.catalog();
+    this.clock = member.clock();
 
     this.log = log;
     this.timeout = log.options().timeout();
@@ -65,7 +68,7 @@ public final class Buckets {
         Stream.of(Bucket.creation(clock.now()), rules)
             .flatMap(List::stream)
             .toArray(PolicyChange[]::new);
-    return client
+    return domains
         .create(name, CreateOptions.within(timeout).withPolicy(policy))
         .thenApply(FailedResult::orThrow)
         .thenApply(CreateResult.Created.class::isInstance);
@@ -83,7 +86,8 @@ public final class Buckets {
         isCurrent || log.options().allowsPartial()
             ? completedFuture(known)
             : catalog.resolveName(name, timeout).thenApply(ReadException::nameOrThrow);
-    return read.thenCompose(any -> log.info(catalog.current(name))).thenApply(this::bucketOf);
+    return read.thenCompose(any -> infos.infoOf(catalog.current(name), timeout))
+        .thenApply(this::bucketOf);
   }
 
   private Bucket bucketOf(ChunkInfo info) {
@@ -140,7 +144,10 @@ public final class Buckets {
   public CompletionStage<Bucket> change(Bucket bucket, List<PolicyChange> changes) {
     List<PolicyChange> all =
         Stream.concat(Stream.of(PolicyChange.MARK_BUCKET), changes.stream()).distinct().toList();
-    return log.changePolicy(bucket.name(), all).thenCompose(any -> refresh(bucket));
+    return domains
+        .changePolicy(bucket.name(), all, timeout)
+        .thenApply(FailedResult::orThrow)
+        .thenCompose(any -> refresh(bucket));
   }
 
   /** Enables or suspends versioning. */

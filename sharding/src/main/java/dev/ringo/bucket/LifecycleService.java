@@ -1,12 +1,10 @@
 package dev.ringo.bucket;
 
-import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import dev.ringo.journal.ConfigSection;
 import dev.ringo.metadata.Catalog;
-import dev.ringo.metadata.clock.ClusterClock;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.clock.TrustedTime;
-import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.Lifecycle;
 import dev.ringo.replica.store.BackgroundTask;
@@ -36,7 +34,8 @@ public final class LifecycleService {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
   private static final int MIN_CHECKS_PER_DAY = 20;
 
-  private final ActorSystem<?> system;
+  private final MemberServices member;
+  private final ObjectStore objects;
   private final Catalog catalog;
   private final LocalBuckets buckets;
   private final ObjectStore store;
@@ -46,23 +45,27 @@ public final class LifecycleService {
   private final Map<DomainName, Long> pausedUntilNanos = new HashMap<>();
 
   private LifecycleService(
-      ActorSystem<?> system, Supplier<Optional<TrustedTime>> clock, Duration day) {
-    this.system = system;
-    this.catalog = Catalog.get(system);
-    this.buckets = new LocalBuckets(catalog, ClusterView.get(system));
-    this.store = new ObjectStore(system, REQUEST_TIMEOUT);
+      MemberServices member,
+      ObjectStore objects,
+      Supplier<Optional<TrustedTime>> clock,
+      Duration day) {
+    this.member = member;
+    this.objects = objects;
+    this.catalog = member.catalog();
+    this.buckets = new LocalBuckets(catalog, member.view());
+    this.store = objects.within(REQUEST_TIMEOUT);
     this.clock = clock;
     this.day = day;
   }
 
   /** Starts the service on a storage node. */
-  public static void start(ActorSystem<?> system) {
-    Config ringo = system.settings().config().getConfig("ringo");
+  public static void start(MemberServices member, ObjectStore objects) {
+    Config ringo = member.config().getConfig("ringo");
     Duration day = ringo.getDuration(SETTING);
     new ConfigSection(ringo, "ringo").require(day.toSeconds() >= 1, SETTING, "at least 1 s");
-    LifecycleService service = new LifecycleService(system, ClusterClock.get(system)::trusted, day);
+    LifecycleService service = new LifecycleService(member, objects, member.clock()::trusted, day);
     BackgroundTask.repeatWhenDue(
-        system,
+        member.system(),
         "ringo-lifecycle",
         service.interval(),
         new Semaphore(0),
@@ -109,10 +112,10 @@ public final class LifecycleService {
       // Leaves a moment to take a wrong rule back.
       pausedUntilNanos.put(
           bucket.name(), System.nanoTime() + Math.min(MAX_INTERVAL.toNanos(), day.toNanos() / 5));
-      passes.put(bucket.name(), new LifecyclePass(system, store, rules, now.reached()));
+      passes.put(bucket.name(), new LifecyclePass(member.system(), store, rules, now.reached()));
       return false;
     } else if (pass.isOutdated(now.reached())) {
-      pass = new LifecyclePass(system, store, rules, now.reached());
+      pass = new LifecyclePass(member.system(), store, rules, now.reached());
       passes.put(bucket.name(), pass);
     }
     if (pass.isDone()

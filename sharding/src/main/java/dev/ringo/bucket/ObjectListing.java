@@ -16,6 +16,7 @@ import dev.ringo.objects.search.Positions;
 import dev.ringo.replica.read.KeyPage;
 import dev.ringo.request.object.ObjectLog;
 import dev.ringo.request.read.FolderListing;
+import dev.ringo.request.read.Gets;
 import dev.ringo.ring.DomainName;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -180,8 +181,8 @@ final class ObjectListing {
     if (passed.isEmpty() && System.nanoTime() - startNanos > log.options().timeout().toNanos()) {
       throw new ReadException(ObjectLog.TOO_MANY_DELETED_KEYS);
     }
-    int used = areAllDeleted ? ObjectLog.MAX_KEYS : keys.keys().size() - skippedInFolders;
-    return addKeys(Math.min(ObjectLog.MAX_KEYS, Math.max(MIN_KEYS, PAGE_GROWTH * used)));
+    int used = areAllDeleted ? Gets.MAX_KEYS : keys.keys().size() - skippedInFolders;
+    return addKeys(Math.min(Gets.MAX_KEYS, Math.max(MIN_KEYS, PAGE_GROWTH * used)));
   }
 
   private CompletionStage<Void> addAll(List<ObjectLog.LiveKey> keys) {

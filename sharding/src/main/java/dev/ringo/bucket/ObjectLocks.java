@@ -2,7 +2,7 @@ package dev.ringo.bucket;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import akka.actor.typed.ActorSystem;
+import dev.ringo.metadata.clock.ClusterClock;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.DefaultRetention;
@@ -23,11 +23,11 @@ import java.util.function.UnaryOperator;
 
 /** Configures object lock, and locks versions. Stages fail as those of {@link ObjectStore} do. */
 public final class ObjectLocks {
-  private final ActorSystem<?> system;
+  private final ClusterClock clock;
   private final ObjectStore store;
 
-  ObjectLocks(ActorSystem<?> system, ObjectStore store) {
-    this.system = system;
+  ObjectLocks(ClusterClock clock, ObjectStore store) {
+    this.clock = clock;
     this.store = store;
   }
 
@@ -58,7 +58,7 @@ public final class ObjectLocks {
       Optional<VersionId> version,
       Optional<Retention> retention,
       boolean bypassesGovernance) {
-    return LockTime.read(system, store.log().options().timeout())
+    return LockTime.read(clock, store.log().options().timeout())
         .thenCompose(
             now ->
                 change(

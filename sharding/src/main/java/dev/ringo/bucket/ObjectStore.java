@@ -3,9 +3,8 @@ package dev.ringo.bucket;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import akka.actor.typed.ActorSystem;
 import dev.ringo.format.Metadata;
-import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.model.Failure;
 import dev.ringo.model.GetOptions;
 import dev.ringo.model.ReadException;
@@ -17,6 +16,7 @@ import dev.ringo.objects.ObjectVersion;
 import dev.ringo.objects.VersionId;
 import dev.ringo.objects.Versioning;
 import dev.ringo.objects.WriteOptions;
+import dev.ringo.request.admin.DomainChanges;
 import dev.ringo.request.admin.Fences;
 import dev.ringo.request.object.Content;
 import dev.ringo.request.object.LockTime;
@@ -53,20 +53,29 @@ public final class ObjectStore {
   /** A request to remove a version for good. */
   public record Removal(VersionId version, WriteOptions options) {}
 
-  private final ActorSystem<?> system;
+  private final MemberServices member;
+  private final DomainChanges domains;
+  private final Fences fences;
   private final ObjectLog log;
   private final Buckets buckets;
 
-  /** Creates a store with a timeout for each read and append that an operation needs. */
-  public ObjectStore(ActorSystem<?> system, Duration timeout) {
-    this(system, GetOptions.within(timeout));
+  /** Creates a store with options for its reads. If they allow stale results, it must not write. */
+  public ObjectStore(MemberServices member, DomainChanges domains, Fences fences, ObjectLog log) {
+    this.domains = domains;
+    this.fences = fences;
+    this.member = member;
+    this.log = log;
+    this.buckets = new Buckets(member, domains, fences.domains(), log);
   }
 
-  /** Creates a store with options for its reads. If they allow stale results, it must not write. */
-  public ObjectStore(ActorSystem<?> system, GetOptions options) {
-    this.system = system;
-    this.log = ObjectLog.of(system, options);
-    this.buckets = new Buckets(system, log);
+  /** Returns a store with a timeout for each of the reads and appends of an operation. */
+  public ObjectStore within(Duration timeout) {
+    return with(GetOptions.within(timeout));
+  }
+
+  /** Returns a store whose reads have other options. */
+  public ObjectStore with(GetOptions options) {
+    return new ObjectStore(member, domains, fences, log.with(options));
   }
 
   public Buckets buckets() {
@@ -74,11 +83,11 @@ public final class ObjectStore {
   }
 
   public MultipartUploads uploads(Bucket bucket) {
-    return new MultipartUploads(system, this, bucket);
+    return new MultipartUploads(member.system(), this, bucket);
   }
 
   public ObjectLocks locks() {
-    return new ObjectLocks(system, this);
+    return new ObjectLocks(member.clock(), this);
   }
 
   /**
@@ -105,11 +114,10 @@ public final class ObjectStore {
 
   private CompletionStage<Boolean> deleteIfEmpty(Bucket bucket) {
     // The versioning state may have changed before the fence closed.
-    return Fences.of(system)
-        .deleteIfEmpty(
-            bucket.name(),
-            log.options().timeout(),
-            () -> buckets.forWrite(bucket).thenCompose(this::hasVersions).thenApply(has -> !has));
+    return fences.deleteIfEmpty(
+        bucket.name(),
+        log.options().timeout(),
+        () -> buckets.forWrite(bucket).thenCompose(this::hasVersions).thenApply(has -> !has));
   }
 
   public ObjectLog log() {
@@ -233,7 +241,7 @@ public final class ObjectStore {
   }
 
   private void refuseWhileUnconfirmed() {
-    if (Catalog.get(system).isRecoveryUnconfirmed()) {
+    if (member.catalog().isRecoveryUnconfirmed()) {
       throw new ReadException(Failure.REMOVAL_PAUSED);
     }
   }
@@ -252,7 +260,7 @@ public final class ObjectStore {
   private CompletionStage<ObjectWriter> withLockTime(ObjectWriter writer) {
     Duration wait =
         writer.bucket().policy().hasObjectLock() ? log.options().timeout() : Duration.ZERO;
-    return LockTime.read(system, wait)
+    return LockTime.read(member.clock(), wait)
         .thenApply(
             now ->
                 new ObjectWriter(
@@ -267,7 +275,7 @@ public final class ObjectStore {
   private CompletionStage<Optional<Instant>> timeFor(Bucket bucket) {
     return bucket.policy().lockEnd().equals(Instant.EPOCH)
         ? completedFuture(Optional.empty())
-        : Catalog.get(system).timeFor(bucket.name(), log.options().timeout());
+        : member.catalog().timeFor(bucket.name(), log.options().timeout());
   }
 
   /** Replaces all tags of a version, by default the current one. */

@@ -3,14 +3,13 @@ package dev.ringo.bucket;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import akka.actor.typed.ActorSystem;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.format.file.MetadataCodec;
-import dev.ringo.maintenance.retention.ExpiryHook;
-import dev.ringo.metadata.Catalog;
+import dev.ringo.maintenance.retention.Dependents;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.EntryKind;
 import dev.ringo.objects.ObjectEntry;
@@ -41,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * aborted. An object whose manifest is in a later chunk delays the expiry until it is due too, and
  * is then removed. So an object neither expires early nor outlives a part. Not thread-safe; blocks.
  */
-public final class PartExpiry implements ExpiryHook.Dependents {
+public final class PartExpiry implements Dependents {
 
   private record Reference(String key, EntryId upload) {}
 
@@ -63,12 +62,16 @@ public final class PartExpiry implements ExpiryHook.Dependents {
   private final Set<Reference> pending = new LinkedHashSet<>();
 
   /** Reads a closed replica's entries, without their blobs. */
-  public PartExpiry(ActorSystem<?> system, PublishedReplica replica) {
+  public PartExpiry(
+      MemberServices member,
+      LocalReplicaInventory local,
+      ObjectStore objects,
+      PublishedReplica replica) {
     DomainName domain = replica.info().domain();
-    store = new ObjectStore(system, REQUEST_TIMEOUT);
-    bucket = new Bucket(domain, Catalog.get(system).policy(domain));
+    store = objects.within(REQUEST_TIMEOUT);
+    bucket = new Bucket(domain, member.catalog().policy(domain));
     chunk = replica.info().number();
-    local = LocalReplicaInventory.get(system);
+    this.local = local;
     if (!readOn(replica)) {
       LOG.warn("Chunk {} of {} cannot expire until entry {} is repaired", chunk, domain, next);
     }

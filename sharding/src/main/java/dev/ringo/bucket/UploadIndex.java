@@ -7,8 +7,6 @@ import akka.NotUsed;
 import akka.actor.typed.ActorSystem;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
-import dev.ringo.client.Domain;
-import dev.ringo.client.RingoClient;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
 import dev.ringo.model.Failure;
@@ -23,8 +21,10 @@ import dev.ringo.objects.Upload;
 import dev.ringo.objects.VersionId;
 import dev.ringo.objects.search.EntryFilter;
 import dev.ringo.objects.search.KeyHistory;
+import dev.ringo.request.Paged;
 import dev.ringo.request.object.Content;
 import dev.ringo.request.object.ObjectLog;
+import dev.ringo.request.read.FolderListing;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +46,7 @@ public record UploadIndex(ActorSystem<?> system, ObjectLog log, Bucket bucket) {
   private static final int MAX_UPLOADS_PER_KEY = 1000;
 
   private static final int PARALLELISM = 8;
+  private static final int PAGE_SIZE = 1000;
 
   CompletionStage<EntryId> add(String key, Metadata metadata) {
     Metadata start = Attributes.of(metadata).withKind(EntryKind.UPLOAD).applyTo(metadata);
@@ -95,21 +96,25 @@ public record UploadIndex(ActorSystem<?> system, ObjectLog log, Bucket bucket) {
 
   private Source<Upload, NotUsed> uploads(
       String prefix, Function<String, CompletionStage<NavigableMap<EntryId, Upload>>> ofKey) {
-    return domain()
-        .keys(Upload.indexKey(prefix))
+    return Paged.keys(
+            new byte[0],
+            PAGE_SIZE,
+            (last, max) -> log.keys(bucket.name(), Upload.indexKey(prefix), last, max))
         .mapAsync(PARALLELISM, key -> ofKey.apply(Upload.objectKey(key)))
         .mapConcat(Map::values);
   }
 
   /** Returns the first rows of a query. The version of its marker is an upload's id. */
   public CompletionStage<List<Row>> list(ListQuery query) {
+    byte[] prefix = Upload.indexKey(query.prefix());
+    FolderListing listing =
+        new FolderListing(
+            prefix,
+            query.delimiter().getBytes(UTF_8),
+            (last, max) -> log.keys(bucket.name(), prefix, last, max));
     Source<List<Row>, NotUsed> laterKeys =
-        domain()
-            .list(
-                Upload.indexKey(query.prefix()),
-                query.delimiter().getBytes(UTF_8),
-                Optional.of(Upload.indexKey(query.after().key())),
-                Long.MAX_VALUE)
+        Paged.all(() -> listing.after(Upload.indexKey(query.after().key())))
+            .mapConcat(items -> items)
             .mapAsync(PARALLELISM, this::rowsOf);
     return first(
         query.max(),
@@ -178,9 +183,5 @@ public record UploadIndex(ActorSystem<?> system, ObjectLog log, Bucket bucket) {
                           end -> open.remove(new EntryId(end.upload())))
                       .thenApply(done -> open);
             });
-  }
-
-  private Domain<byte[], byte[]> domain() {
-    return RingoClient.get(system).domain(bucket.name()).withGets(log.options());
   }
 }

@@ -10,6 +10,7 @@ import dev.ringo.format.Metadata;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.CreateResult;
 import dev.ringo.model.DeleteResult;
+import dev.ringo.model.DomainEntry;
 import dev.ringo.model.GetOptions;
 import dev.ringo.model.KeyOrFolder;
 import dev.ringo.model.PutOptions;

@@ -9,6 +9,7 @@ import dev.ringo.maintenance.repair.Scrubber;
 import dev.ringo.metadata.CatalogEntry;
 import dev.ringo.model.ChunkReplicas;
 import dev.ringo.model.ChunkStatus;
+import dev.ringo.model.Codec;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.CreateResult;
 import dev.ringo.model.DeleteResult;

@@ -3,6 +3,8 @@ package dev.ringo.client;
 import akka.NotUsed;
 import akka.stream.javadsl.FlowWithContext;
 import akka.stream.javadsl.Source;
+import dev.ringo.model.Codec;
+import dev.ringo.model.DomainEntry;
 import dev.ringo.model.ScanCursor;
 import java.util.function.BiFunction;
 

@@ -4,6 +4,7 @@ import akka.actor.Address;
 import akka.cluster.Cluster;
 import akka.cluster.Member;
 import dev.ringo.ring.StoreId;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -41,5 +42,11 @@ public final class Members {
         self.system(),
         hostPort.substring(0, colon),
         Integer.parseInt(hostPort.substring(colon + 1)));
+  }
+
+  public static Set<Long> uids(akka.cluster.typed.Cluster cluster) {
+    Set<Long> uids = new HashSet<>();
+    cluster.state().getMembers().forEach(member -> uids.add(uidOf(member)));
+    return uids;
   }
 }

@@ -1,11 +1,11 @@
 package dev.ringo.embedded;
 
-import akka.actor.typed.ActorSystem;
-import dev.ringo.client.RingoClient;
 import dev.ringo.cluster.Membership;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.ClusterHealth.State;
+import dev.ringo.request.admin.ClusterStatus;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
 import java.util.Comparator;
@@ -23,23 +23,26 @@ final class HealthLog {
   private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(5);
   private static final Logger LOG = LoggerFactory.getLogger(HealthLog.class);
 
-  private final ActorSystem<?> system;
+  private final MemberServices member;
+  private final ClusterStatus status;
   private final ClusterView view;
 
   /** The last state in the log. */
   private State logged = State.OK;
 
-  private HealthLog(ActorSystem<?> system) {
-    this.system = system;
-    this.view = ClusterView.get(system);
+  private HealthLog(MemberServices member, ClusterStatus status) {
+    this.member = member;
+    this.status = status;
+    this.view = member.view();
   }
 
   /** Logs until the actor system terminates. */
-  static void start(ActorSystem<?> system) {
-    HealthLog log = new HealthLog(system);
-    system
+  static void start(MemberServices member, ClusterStatus status) {
+    HealthLog log = new HealthLog(member, status);
+    member
+        .system()
         .scheduler()
-        .scheduleWithFixedDelay(PERIOD, PERIOD, log::check, system.executionContext());
+        .scheduleWithFixedDelay(PERIOD, PERIOD, log::check, member.system().executionContext());
   }
 
   private synchronized void check() {
@@ -49,7 +52,7 @@ final class HealthLog {
             .filter(membership.reachable()::contains)
             .min(Comparator.naturalOrder());
     if (logged != State.OK || first.equals(view.self().map(self -> self.id()))) {
-      RingoClient.get(system).health(HEALTH_TIMEOUT).thenAccept(this::log);
+      status.health(HEALTH_TIMEOUT).thenAccept(this::log);
     }
   }
 

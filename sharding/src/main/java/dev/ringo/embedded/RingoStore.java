@@ -2,39 +2,16 @@ package dev.ringo.embedded;
 
 import static dev.ringo.format.BlobRef.BLOCK_BYTES;
 
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.DispatcherSelector;
-import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.sharding.ClusterShardingHealthCheck;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
-import dev.ringo.bucket.LifecycleService;
-import dev.ringo.bucket.PartExpiry;
-import dev.ringo.bucket.UploadCleaner;
-import dev.ringo.entity.HandOver;
-import dev.ringo.entity.Owners;
-import dev.ringo.extension.PermanentActor;
-import dev.ringo.journal.ConfigSection;
-import dev.ringo.maintenance.compaction.Compactor;
-import dev.ringo.maintenance.erasure.Eraser;
-import dev.ringo.maintenance.proof.RootRecorder;
-import dev.ringo.maintenance.repair.RepairService;
-import dev.ringo.maintenance.retention.CatalogExport;
-import dev.ringo.maintenance.retention.ExpiryHook;
-import dev.ringo.metadata.host.MetadataLog;
-import dev.ringo.metadata.view.ClusterView;
-import dev.ringo.metadata.view.Connectivity;
-import dev.ringo.metadata.view.DiskMonitor;
-import dev.ringo.metadata.view.LeaveRequests;
+import dev.ringo.cluster.Membership;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.model.ValueLimits;
-import dev.ringo.monitoring.HealthHost;
-import dev.ringo.replica.LocalReplicaInventory;
-import dev.ringo.replica.ReplicaBounds;
-import dev.ringo.replica.host.ReplicaHost;
-import dev.ringo.replica.store.ErasedKeys;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import scala.jdk.javaapi.FutureConverters;
@@ -57,47 +34,13 @@ public final class RingoStore {
    * @throws ConfigException if a setting under {@code ringo} is invalid
    */
   public static void start(ActorSystem<?> system) {
-    Config ringo = system.settings().config().getConfig("ringo");
-    checkFrameSize(system.settings().config());
-    ErasedKeys.start(system);
-    if (isRetired(system)) {
-      LocalReplicaInventory.get(system)
-          .startBlobs(system, ClusterView.get(system).ownNode().orElseThrow());
-      Owners.get(system);
-    } else {
-      startStore(system, new ConfigSection(ringo, "ringo").bytesOrShare("memory.max-bytes"));
+    Config config = system.settings().config();
+    if (Membership.anyNodeOf(Set.copyOf(config.getStringList("akka.cluster.roles"))).isEmpty()) {
+      throw new IllegalStateException(
+          "to store replicas, akka.cluster.roles must include the roles from Membership.roles");
     }
-    HandOver.install(system);
-    LeaveRequests.start(system, () -> HandOver.get(system).leave());
-    DiskMonitor.get(system).start();
-  }
-
-  private static boolean isRetired(ActorSystem<?> system) {
-    ClusterView view = ClusterView.get(system);
-    return view.self().isEmpty() && view.ownNode().isPresent();
-  }
-
-  private static void startStore(ActorSystem<?> system, long maxBytes) {
-    ActorRef<ReplicaHost.Command> host = LocalReplicaInventory.get(system).start(system, maxBytes);
-    ExpiryHook.get(system).install(replica -> new PartExpiry(system, replica));
-    RepairService.start(system, host);
-    PermanentActor.start(
-        system,
-        ReplicaBounds.create(LocalReplicaInventory.get(system)),
-        ReplicaBounds.NAME,
-        Props.empty());
-    Connectivity.get(system);
-    Owners.get(system);
-    Eraser.start(system, host);
-    Compactor.start(system, host);
-    RootRecorder.start(system);
-    UploadCleaner.start(system);
-    LifecycleService.start(system);
-    CatalogExport.start(system);
-    // It visits all replicas when a node fails, which must not delay requests.
-    PermanentActor.start(
-        system, HealthHost.create(), HealthHost.NAME, DispatcherSelector.blocking());
-    HealthLog.start(system);
+    checkFrameSize(config);
+    Services.of(system);
   }
 
   /**
@@ -105,9 +48,10 @@ public final class RingoStore {
    * responds. Completes within seconds.
    */
   public static CompletionStage<Boolean> isReady(ActorSystem<?> system) {
-    if (!MetadataLog.get(system).hasJoined()) {
+    MemberServices member = Services.of(system).member();
+    if (!member.log().hasJoined()) {
       return CompletableFuture.completedFuture(false);
-    } else if (isRetired(system)) {
+    } else if (member.view().self().isEmpty()) {
       return CompletableFuture.completedFuture(true);
     }
     ClusterShardingHealthCheck shards = new ClusterShardingHealthCheck(Adapter.toClassic(system));
@@ -116,7 +60,7 @@ public final class RingoStore {
         .thenCompose(
             isRegistered ->
                 (Boolean) isRegistered
-                    ? Connectivity.get(system).awaitMajority(READY_TIMEOUT)
+                    ? member.connectivity().awaitMajority(READY_TIMEOUT)
                     : CompletableFuture.completedFuture(false));
   }
 

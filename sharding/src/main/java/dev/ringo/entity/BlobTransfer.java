@@ -73,6 +73,7 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
   private final Consumer<GetReplicaNodes> owners;
   private final TimerScheduler<Command> timers;
   private final BlobNodes hosts;
+  private final DataTransport transport;
   private final Task task;
   private final Consumer<Optional<PutStatus>> onComplete;
   private final ActorRef<ReplicaNodes> onLocated;
@@ -103,12 +104,14 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
 
   private BlobTransfer(
       ActorContext<Command> context,
+      DataTransport transport,
       TimerScheduler<Command> timers,
       Consumer<GetReplicaNodes> owners,
       BlobNodes hosts,
       Task task,
       Consumer<Optional<PutStatus>> onComplete) {
     super(context);
+    this.transport = transport;
     this.owners = owners;
     this.timers = timers;
     this.hosts = hosts;
@@ -128,6 +131,7 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
    *     value, otherwise with the reason, or with nothing if this actor failed or was stopped
    */
   public static Behavior<Command> create(
+      DataTransport transport,
       Consumer<GetReplicaNodes> owners,
       BlobNodes hosts,
       Task task,
@@ -135,7 +139,8 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new BlobTransfer(context, timers, owners, hosts, task, onComplete)));
+                timers ->
+                    new BlobTransfer(context, transport, timers, owners, hosts, task, onComplete)));
   }
 
   @Override
@@ -182,9 +187,7 @@ public final class BlobTransfer extends AbstractBehavior<BlobTransfer.Command> {
     BlobHost.Pull pull =
         new BlobHost.Pull(chunk(), List.copyOf(alsoIn), task.value(), sources, true, onPulled);
     // On the connection of the pushed blocks, so that it does not overtake them.
-    hosts
-        .hostOn(node)
-        .ifPresent(host -> DataTransport.get(getContext().getSystem()).tellBulk(host, pull));
+    hosts.hostOn(node).ifPresent(host -> transport.tellBulk(host, pull));
   }
 
   private Behavior<Command> onLocated(Located message) {

@@ -20,7 +20,7 @@ final class CatalogCheck {
 
   CatalogCheck(ChunkContext chunk) {
     this.chunk = chunk;
-    this.catalog = Catalog.get(chunk.actor().getSystem());
+    this.catalog = chunk.member().catalog();
   }
 
   boolean hasPassed() {

@@ -2,6 +2,7 @@ package dev.ringo.entity;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.read.OwnerMessage;
@@ -29,12 +30,11 @@ record ChunkContext(
     DeduplicationWindowLoader deduplication,
     OwnerSettings settings,
     NodeLimits limits,
-    ClusterView view,
-    LocalReplicaInventory local,
-    DataTransport transport,
+    OwnerServices services,
     NodeName self) {
 
   ChunkContext(
+      OwnerServices services,
       ActorContext<OwnerMessage> actor,
       ChunkInfo info,
       Ownership ownership,
@@ -45,18 +45,33 @@ record ChunkContext(
         info,
         info.id(),
         ownership,
-        new DeduplicationWindowLoader(actor, info.id(), settings.deduplicationOf(info)),
+        new DeduplicationWindowLoader(
+            services.member(), actor, info.id(), settings.deduplicationOf(info)),
         settings,
         limits,
-        ClusterView.get(actor.getSystem()),
-        LocalReplicaInventory.get(actor.getSystem()),
-        DataTransport.get(actor.getSystem()),
-        ClusterView.get(actor.getSystem()).self().orElseThrow());
+        services,
+        services.member().view().self().orElseThrow());
+  }
+
+  MemberServices member() {
+    return services.member();
+  }
+
+  ClusterView view() {
+    return member().view();
+  }
+
+  DataTransport transport() {
+    return member().transport();
+  }
+
+  LocalReplicaInventory local() {
+    return services.local();
   }
 
   /** Returns the reachable replicas that hold the log up to an index. */
   List<ReplicaId> holders(long index) {
-    Set<NodeId> reachable = view.membership().reachable();
+    Set<NodeId> reachable = view().membership().reachable();
     return ownership.holding(index).stream()
         .filter(replica -> reachable.contains(replica.node()))
         .toList();
@@ -71,7 +86,7 @@ record ChunkContext(
 
   /** Returns this node's replica of a table, with its values in memory, if it reaches an index. */
   Optional<PublishedReplica> localTable(long index) {
-    return local
+    return local()
         .ofTable(id)
         .filter(replica -> replica.table().last() >= index && replica.table().isComplete())
         .filter(replica -> holders(index).contains(replica.replica()));
@@ -85,7 +100,7 @@ record ChunkContext(
 
   /** Sends a request to a replica; returns false if the replica's node is unknown now. */
   boolean ask(ReplicaId replica, ReplicaReader.Command request) {
-    return view.tell(replica.node(), ReplicaReader.NAME, request);
+    return member().rpc().tell(replica.node(), ReplicaReader.NAME, request);
   }
 
   void loadWindow() {

@@ -12,7 +12,6 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.sharding.typed.javadsl.ClusterSharding;
 import akka.cluster.sharding.typed.javadsl.EntityTypeKey;
 import dev.ringo.metadata.Catalog;
-import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.replica.read.OwnerMessage;
 import dev.ringo.replica.read.OwnerMessage.Request;
 import dev.ringo.replica.read.ReplicaReader.ReadStatus;
@@ -91,6 +90,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     INSTANCE
   }
 
+  private final OwnerServices services;
   private final OwnerSettings settings;
   private final ActorRef<ClusterSharding.ShardCommand> shard;
   private final Catalog catalog;
@@ -118,6 +118,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
   private Duration tickInterval = Duration.ZERO;
 
   private ChunkOwner(
+      OwnerServices services,
       ActorContext<OwnerMessage> context,
       TimerScheduler<OwnerMessage> timers,
       ChunkId chunk,
@@ -125,20 +126,21 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
       OwnerSettings settings,
       NodeLimits limits) {
     super(context);
+    this.services = services;
     context.setLoggerName(ChunkOwner.class);
     this.timers = timers;
     this.limits = limits;
     this.settings = settings;
     this.shard = shard;
-    this.catalog = Catalog.get(context.getSystem());
-    this.proposer = new ChunkProposer(context, chunk);
+    this.catalog = services.member().catalog();
+    this.proposer = new ChunkProposer(services.member(), context, chunk);
     this.takeover = new Takeover(proposer, CLAIM_BACKOFF.toNanos());
-    this.waiting =
-        new WaitingRequests(chunk, ClusterView.get(context.getSystem()), catalog, settings);
+    this.waiting = new WaitingRequests(chunk, services.member().view(), catalog, settings);
     passivateAfter(settings.idleAfter());
   }
 
   static Behavior<OwnerMessage> create(
+      OwnerServices services,
       ChunkId chunk,
       ActorRef<ClusterSharding.ShardCommand> shard,
       OwnerSettings settings,
@@ -146,7 +148,8 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new ChunkOwner(context, timers, chunk, shard, settings, limits)));
+                timers ->
+                    new ChunkOwner(services, context, timers, chunk, shard, settings, limits)));
   }
 
   @Override
@@ -248,6 +251,7 @@ public final class ChunkOwner extends AbstractBehavior<OwnerMessage> {
     } else if (takeover.claim(state.get())) {
       owned =
           new OwnedChunk(
+              services,
               getContext(),
               state.get(),
               proposer,

@@ -6,6 +6,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import dev.ringo.cluster.Membership;
 import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.image.ChunkRecord;
 import dev.ringo.metadata.log.ProposalOutcome;
@@ -42,12 +43,12 @@ final class ChunkProposer implements Takeover.Effects {
   private CompletableFuture<ProposalOutcome> inFlight =
       completedFuture(ProposalOutcome.UNAVAILABLE);
 
-  ChunkProposer(ActorContext<OwnerMessage> context, ChunkId chunk) {
+  ChunkProposer(MemberServices member, ActorContext<OwnerMessage> context, ChunkId chunk) {
     this.chunk = chunk;
     this.owner = context.getSelf();
-    this.log = MetadataLog.get(context.getSystem());
-    this.view = ClusterView.get(context.getSystem());
-    this.catalog = Catalog.get(context.getSystem());
+    this.log = member.log();
+    this.view = member.view();
+    this.catalog = member.catalog();
   }
 
   Optional<ChunkState> state() {

@@ -2,8 +2,9 @@ package dev.ringo.entity;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.clock.ClusterClock;
-import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.replica.read.IdentitiesRequest;
 import dev.ringo.replica.read.OwnerMessage;
 import dev.ringo.replica.read.ReplicaReader;
@@ -39,7 +40,7 @@ final class DeduplicationWindowLoader {
   /** Maximum backoff before a request is resent: about half of the takeover timeout. */
   private static final int MAX_TICKS = 10;
 
-  private final ClusterView view;
+  private final NodeRpc rpc;
   private final ClusterClock clock;
   private final ChunkId chunk;
   private final DeduplicationWindow.Limits limits;
@@ -79,9 +80,12 @@ final class DeduplicationWindowLoader {
   private volatile boolean isOld;
 
   DeduplicationWindowLoader(
-      ActorContext<OwnerMessage> context, ChunkId chunk, DeduplicationWindow.Limits limits) {
-    this.view = ClusterView.get(context.getSystem());
-    this.clock = ClusterClock.get(context.getSystem());
+      MemberServices member,
+      ActorContext<OwnerMessage> context,
+      ChunkId chunk,
+      DeduplicationWindow.Limits limits) {
+    this.rpc = member.rpc();
+    this.clock = member.clock();
     this.chunk = chunk;
     this.limits = limits;
     this.onPage =
@@ -181,7 +185,7 @@ final class DeduplicationWindowLoader {
       waitingSinceNanos = System.nanoTime();
     }
     long allFrom = Math.max(1, last - limits.entries() + 1);
-    view.tell(
+    rpc.tell(
         source.node(),
         ReplicaReader.NAME,
         new IdentitiesRequest(

@@ -17,7 +17,7 @@ final class FenceGate {
   private OptionalLong closedSinceNanos = OptionalLong.empty();
 
   FenceGate(ChunkContext chunk) {
-    this.catalog = Catalog.get(chunk.actor().getSystem());
+    this.catalog = chunk.member().catalog();
     this.domain = chunk.info().domain();
   }
 

@@ -2,20 +2,16 @@ package dev.ringo.entity;
 
 import akka.Done;
 import akka.actor.CoordinatedShutdown;
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Extension;
-import akka.actor.typed.ExtensionId;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
-import dev.ringo.extension.OnePerSystem;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.PublishedReplica;
-import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.ring.ChunkId;
 import java.time.Duration;
 import java.util.List;
@@ -35,12 +31,11 @@ import org.slf4j.LoggerFactory;
  * replicas, and only then leaves the cluster. A requested {@link #leave} stops the node only when
  * that is complete. Any other shutdown cannot be refused, so its hand-over has a timeout.
  */
-public final class HandOver implements Extension {
+public final class HandOver {
 
   private static final Logger LOG = LoggerFactory.getLogger(HandOver.class);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(5);
-  private static final ExtensionId<HandOver> ID = new OnePerSystem<>(HandOver::new);
 
   /**
    * Time for a watcher to see that no replica is left. A closed gateway alone could also mean a
@@ -52,7 +47,7 @@ public final class HandOver implements Extension {
   private static final int MAX_NAMED = 5;
   private static final String PHASE = CoordinatedShutdown.PhaseBeforeServiceUnbind();
 
-  private final ActorSystem<?> system;
+  private final MemberServices member;
   private final ClusterView view;
   private final LocalReplicaInventory local;
   private final Duration timeout;
@@ -62,15 +57,11 @@ public final class HandOver implements Extension {
 
   private final AtomicBoolean isRequested = new AtomicBoolean();
 
-  private HandOver(ActorSystem<?> system) {
-    this.system = system;
-    this.view = ClusterView.get(system);
-    this.local = LocalReplicaInventory.get(system);
-    this.timeout = system.settings().config().getDuration("ringo.leave.timeout");
-  }
-
-  public static HandOver get(ActorSystem<?> system) {
-    return ID.apply(system);
+  public HandOver(MemberServices member, LocalReplicaInventory local) {
+    this.member = member;
+    this.view = member.view();
+    this.local = local;
+    this.timeout = member.config().getDuration("ringo.leave.timeout");
   }
 
   /**
@@ -78,8 +69,8 @@ public final class HandOver implements Extension {
    *
    * @throws ConfigException if {@code ringo.leave.timeout} does not fit into the shutdown's phase
    */
-  public static void install(ActorSystem<?> system) {
-    Config config = system.settings().config();
+  public void install() {
+    Config config = member.config();
     String phase = "akka.coordinated-shutdown.phases." + PHASE + ".timeout";
     Duration timeout = config.getDuration("ringo.leave.timeout");
     if (config.getDuration(phase).compareTo(timeout) <= 0) {
@@ -88,7 +79,7 @@ public final class HandOver implements Extension {
           phase,
           "must be longer than ringo.leave.timeout, which is " + timeout.toSeconds() + " s");
     }
-    CoordinatedShutdown.get(system).addTask(PHASE, "hand-over-replicas", () -> get(system).begin());
+    CoordinatedShutdown.get(member.system()).addTask(PHASE, "hand-over-replicas", this::begin);
   }
 
   /**
@@ -97,19 +88,19 @@ public final class HandOver implements Extension {
    */
   public void leave() {
     if (isRequested.compareAndSet(false, true)) {
-      view.leave();
+      member.announcements().leave();
       BackgroundTask.start("ringo-leave", this::stopWhenHandedOver);
     }
   }
 
   private void stopWhenHandedOver() {
-    CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
+    CoordinatedShutdown shutdown = CoordinatedShutdown.get(member.system());
     awaitHandOver(
         () ->
             shutdown.getShutdownReason().isPresent()
-                || system.whenTerminated().isCompleted()
+                || member.system().whenTerminated().isCompleted()
                 || (isLastNode() && !view.isInMemory()));
-    if (!system.whenTerminated().isCompleted()) {
+    if (!member.system().whenTerminated().isCompleted()) {
       shutdown.runAll(CoordinatedShutdown.clusterLeavingReason());
     }
   }
@@ -138,7 +129,7 @@ public final class HandOver implements Extension {
 
   /** Hands the vote over too. If that fails, the others report this node as missing. */
   private void unregister() {
-    MetadataLog log = MetadataLog.get(system);
+    MetadataLog log = member.log();
     long started = System.nanoTime();
     while (!isLastNode()
         && !log.isInMinority()
@@ -153,19 +144,22 @@ public final class HandOver implements Extension {
     boolean isDowned = isReason(CoordinatedShutdown.clusterDowningReason());
     boolean willRejoin =
         !isReason(CoordinatedShutdown.clusterLeavingReason())
-            && !system.settings().config().getBoolean("ringo.leave.hand-over-on-shutdown");
+            && !member.config().getBoolean("ringo.leave.hand-over-on-shutdown");
     if (isDowned
         || willRejoin
-        || !Cluster.get(system).selfMember().status().equals(MemberStatus.up())) {
+        || !Cluster.get(member.system()).selfMember().status().equals(MemberStatus.up())) {
       return CompletableFuture.completedFuture(Done.done());
     }
-    view.leave();
+    member.announcements().leave();
     return CompletableFuture.supplyAsync(
         this::handOver, work -> BackgroundTask.start("ringo-hand-over", work));
   }
 
   private boolean isReason(CoordinatedShutdown.Reason reason) {
-    return CoordinatedShutdown.get(system).getShutdownReason().filter(reason::equals).isPresent();
+    return CoordinatedShutdown.get(member.system())
+        .getShutdownReason()
+        .filter(reason::equals)
+        .isPresent();
   }
 
   /** Waits until other nodes have all replicas, or the timeout expires. */
@@ -205,7 +199,7 @@ public final class HandOver implements Extension {
   private Set<ChunkId> chunks() {
     Set<ChunkId> chunks = new TreeSet<>(local.owned().chunks());
     local.after(Optional.empty()).forEach(replica -> chunks.add(replica.info().id()));
-    chunks.addAll(StoreHealth.get(system).unread(chunk -> local.replicaOf(chunk).isPresent()));
+    chunks.addAll(local.health().unread(chunk -> local.replicaOf(chunk).isPresent()));
     return chunks;
   }
 

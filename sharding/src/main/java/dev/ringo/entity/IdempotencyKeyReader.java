@@ -2,12 +2,12 @@ package dev.ringo.entity;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
 
-import akka.actor.typed.ActorSystem;
 import dev.ringo.entity.EarlierIdempotencyKeys.Handover;
 import dev.ringo.entity.EarlierIdempotencyKeys.Sealed;
-import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.clock.ClusterClock;
 import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.read.IdentitiesRequest;
 import dev.ringo.replica.read.IdentitiesRequest.Identified;
@@ -39,20 +39,24 @@ final class IdempotencyKeyReader implements EarlierIdempotencyKeys.Source {
   /** A node, and either one replica up to an index, or any closed replica. */
   private record Target(NodeId node, Optional<ReplicaId> replica, long upTo) {}
 
-  private final ActorSystem<?> system;
+  private final MemberServices member;
+  private final LocalReplicaInventory local;
   private final ClusterView view;
+  private final NodeRpc rpc;
   private final long retentionSeconds;
   private volatile NodeId lastUnresponsive;
 
-  IdempotencyKeyReader(ActorSystem<?> system, long retentionSeconds) {
-    this.system = system;
-    this.view = ClusterView.get(system);
+  IdempotencyKeyReader(MemberServices member, LocalReplicaInventory local, long retentionSeconds) {
+    this.member = member;
+    this.local = local;
+    this.view = member.view();
+    this.rpc = member.rpc();
     this.retentionSeconds = retentionSeconds;
   }
 
   @Override
   public CompletionStage<Optional<Sealed>> read(ChunkInfo chunk, Handover handover, int failures) {
-    if (Catalog.get(system).isRemoved(chunk)) {
+    if (member.catalog().isRemoved(chunk)) {
       return completedStage(Optional.of(new Sealed(new IdempotencyKeyIndex(), false)));
     }
     List<Target> targets = targets(chunk, handover);
@@ -64,7 +68,7 @@ final class IdempotencyKeyReader implements EarlierIdempotencyKeys.Source {
         failures > 0
             ? targets.get(failures % targets.size())
             : targets.stream()
-                .limit(Catalog.get(system).replicaCount(chunk))
+                .limit(member.catalog().replicaCount(chunk))
                 .filter(candidate -> !candidate.node().equals(lastUnresponsive))
                 .findFirst()
                 .orElse(targets.get(0));
@@ -73,10 +77,9 @@ final class IdempotencyKeyReader implements EarlierIdempotencyKeys.Source {
   }
 
   private List<Target> targets(ChunkInfo chunk, Handover handover) {
-    Optional<NodeId> local =
-        LocalReplicaInventory.get(system).replicaOf(chunk.id()).map(own -> own.replica().node());
+    Optional<NodeId> here = local.replicaOf(chunk.id()).map(own -> own.replica().node());
     Comparator<Target> localFirst =
-        Comparator.comparing(target -> !local.equals(Optional.of(target.node())));
+        Comparator.comparing(target -> !here.equals(Optional.of(target.node())));
     return Stream.concat(
             handover.holders().stream()
                 .map(holder -> new Target(holder.node(), Optional.of(holder), handover.upTo()))
@@ -88,12 +91,12 @@ final class IdempotencyKeyReader implements EarlierIdempotencyKeys.Source {
   }
 
   private CompletionStage<Optional<Sealed>> backOff() {
-    return view.after(RETRY_BACKOFF, () -> completedStage(Optional.empty()));
+    return rpc.after(RETRY_BACKOFF, () -> completedStage(Optional.empty()));
   }
 
   private CompletionStage<Optional<Sealed>> readFrom(
       long from, ChunkInfo chunk, Target target, Duration timeout, IdempotencyKeyIndex found) {
-    return view.<ReplicaReader.Command, Identified>ask(
+    return rpc.<ReplicaReader.Command, Identified>ask(
             target.node(),
             ReplicaReader.NAME,
             replyTo ->
@@ -128,7 +131,7 @@ final class IdempotencyKeyReader implements EarlierIdempotencyKeys.Source {
   }
 
   private void add(Identified page, ChunkInfo chunk, IdempotencyKeyIndex found) {
-    ClusterClock clock = ClusterClock.get(system);
+    ClusterClock clock = member.clock();
     for (Identity identity : page.identities()) {
       if (identity.index() >= page.keysFrom() && identity.key().isPresent()) {
         found.add(

@@ -1,8 +1,9 @@
 package dev.ringo.entity;
 
-import akka.actor.typed.ActorSystem;
 import dev.ringo.cluster.Membership;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.monitoring.RateLimit;
+import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.store.CatchUpPermits;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
@@ -36,7 +37,7 @@ record NodeLimits(
   /** Longer than the interval between an owner's ticks, and the gap between two repairs. */
   private static final Duration URGENCY_TIMEOUT = Duration.ofSeconds(5);
 
-  static NodeLimits of(ActorSystem<?> system, OwnerSettings settings) {
+  static NodeLimits of(MemberServices member, LocalReplicaInventory local, OwnerSettings settings) {
     long retention = DeduplicationWindowLoader.retentionSeconds(settings.deduplication());
     return new NodeLimits(
         settings.maxUncommittedBytesOfNode(),
@@ -48,7 +49,9 @@ record NodeLimits(
         new ConcurrentHashMap<>(),
         new AtomicLong(),
         new EarlierIdempotencyKeys(
-            new IdempotencyKeyReader(system, retention), retention, system.executionContext()));
+            new IdempotencyKeyReader(member, local, retention),
+            retention,
+            member.system().executionContext()));
   }
 
   /** Records that an owner has a replica to repair. */

@@ -3,7 +3,6 @@ package dev.ringo.entity;
 import akka.actor.typed.javadsl.ActorContext;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
-import dev.ringo.monitoring.LoadMeter;
 import dev.ringo.replica.host.ReplicaHost;
 import dev.ringo.replica.read.OwnerMessage;
 import dev.ringo.replica.read.OwnerMessage.Request;
@@ -95,6 +94,7 @@ final class OwnedChunk extends Replicators {
    * @param childIncarnations numbers the replica children across all ownerships of the entity
    */
   OwnedChunk(
+      OwnerServices services,
       ActorContext<OwnerMessage> context,
       ChunkState claimed,
       ChunkProposer proposer,
@@ -107,7 +107,7 @@ final class OwnedChunk extends Replicators {
     this.info = claimed.info();
     this.id = info.id();
     this.ownership = new Ownership(claimed, this);
-    this.chunk = new ChunkContext(context, info, ownership, settings, limits);
+    this.chunk = new ChunkContext(services, context, info, ownership, settings, limits);
 
     this.catalogCheck = new CatalogCheck(chunk);
     this.placement = new ReplicaPlacement(chunk);
@@ -404,7 +404,8 @@ final class OwnedChunk extends Replicators {
         new ReplicaHost.DropReplica.Remaining(
             ownership.log(), ownership.holding(ownership.committed()));
     chunk
-        .view()
+        .member()
+        .rpc()
         .tell(
             replica.node(),
             ReplicaHost.NAME,
@@ -413,7 +414,7 @@ final class OwnedChunk extends Replicators {
 
   @Override
   public void onServing() {
-    LoadMeter.get(chunk.actor().getSystem()).totals().takeovers().increment();
+    chunk.services().totals().takeovers().increment();
     if (!ownership.isSealed()) {
       chunk.loadWindow();
     }

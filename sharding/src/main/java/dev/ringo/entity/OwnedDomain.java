@@ -6,7 +6,6 @@ import dev.ringo.entity.GetReplicaNodes.ReplicaNodes;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
-import dev.ringo.metadata.Catalog;
 import dev.ringo.replica.ReserveRule;
 import dev.ringo.replica.read.OwnerMessage;
 import dev.ringo.replica.read.OwnerMessage.Request;
@@ -71,7 +70,7 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
     this.sealing = new Sealing(chunk, appender);
     this.gate = new FenceGate(chunk);
 
-    this.erasedKeys = ErasedKeys.get(chunk.actor().getSystem());
+    this.erasedKeys = chunk.local().erased();
   }
 
   @Override
@@ -208,7 +207,9 @@ final class OwnedDomain implements ChunkService, Appender.Chunk {
       return;
     }
     ActorRef<OwnerMessage> self = chunk.actor().getSelf();
-    Catalog.get(chunk.actor().getSystem())
+    chunk
+        .member()
+        .catalog()
         .sync()
         .thenAccept(
             hasQuorum -> self.tell(new ChunkOwner.Callback(() -> readSealed(get, hasQuorum))));

@@ -1,18 +1,16 @@
 package dev.ringo.entity;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Extension;
-import akka.actor.typed.ExtensionId;
 import akka.cluster.sharding.typed.ShardingMessageExtractor;
 import akka.cluster.sharding.typed.javadsl.ClusterSharding;
 import akka.cluster.sharding.typed.javadsl.Entity;
 import akka.cluster.typed.Cluster;
 import dev.ringo.cluster.Membership;
-import dev.ringo.extension.OnePerSystem;
-import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.view.ClusterView;
-import dev.ringo.metadata.view.Connectivity;
+import dev.ringo.metadata.view.NodeRpc;
+import dev.ringo.monitoring.LoadTotals;
+import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.read.OwnerMessage;
 import dev.ringo.replica.read.OwnerMessage.ForChunk;
 import dev.ringo.replica.read.OwnerMessage.Request;
@@ -20,51 +18,47 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.Ring;
 import dev.ringo.rpc.DataMessage;
 import dev.ringo.rpc.DataTransport;
-import java.util.Optional;
 
 /**
  * Entry point to the sharded owners of the cluster. A node that stores replicas also runs owners;
  * any other member only sends requests to them.
  */
-public final class Owners implements Extension {
-
-  private static final ExtensionId<Owners> ID = new OnePerSystem<>(Owners::new);
+public final class Owners {
 
   static final String REGION = "sharding/" + ChunkOwner.TYPE_KEY.name();
 
   private final ClusterView view;
+  private final NodeRpc rpc;
   private final DataTransport transport;
   private final ActorRef<OwnerMessage> region;
-  private final Optional<ReconcileScheduler> scheduler;
 
-  private Owners(ActorSystem<?> system) {
-    view = ClusterView.get(system);
-    Catalog.get(system);
-    OwnerSettings settings = OwnerSettings.from(system.settings().config());
-    NodeLimits limits = NodeLimits.of(system, settings);
+  public Owners(MemberServices member, LocalReplicaInventory local, LoadTotals totals) {
+    view = member.view();
+    rpc = member.rpc();
+    OwnerServices services = new OwnerServices(member, local, totals, this::route);
+    OwnerSettings settings = OwnerSettings.from(member.config());
+    NodeLimits limits = NodeLimits.of(member, local, settings);
     Entity<OwnerMessage, OwnerMessage> entity =
         Entity.of(
                 ChunkOwner.TYPE_KEY,
                 context ->
                     ChunkOwner.create(
-                        ChunkId.parse(context.getEntityId()), context.getShard(), settings, limits))
+                        services,
+                        ChunkId.parse(context.getEntityId()),
+                        context.getShard(),
+                        settings,
+                        limits))
             .withRole(Membership.STORE_ROLE)
             .withMessageExtractor(new ByChunk())
             .withStopMessage(ChunkOwner.Stop.INSTANCE)
             .withAllocationStrategy(
                 new RingAllocation(
                     view,
-                    Connectivity.get(system),
-                    Cluster.get(system).selfMember().address(),
+                    member.connectivity(),
+                    Cluster.get(member.system()).selfMember().address(),
                     settings.maxConcurrentRebalances()));
-    region = ClusterSharding.get(system).init(entity);
-    transport = DataTransport.get(system);
-    scheduler = view.self().map(node -> ReconcileScheduler.start(system, settings, region::tell));
-    view.self().ifPresent(node -> StartCheck.start(system));
-  }
-
-  public static Owners get(ActorSystem<?> system) {
-    return ID.apply(system);
+    region = ClusterSharding.get(member.system()).init(entity);
+    transport = member.transport();
   }
 
   /**
@@ -72,7 +66,7 @@ public final class Owners implements Extension {
    * there is a connection. The region of any node forwards it to the right one.
    */
   public void tell(Request request) {
-    if (view.membership().stores().isEmpty() && scheduler.isPresent()) {
+    if (view.membership().stores().isEmpty() && view.self().isPresent()) {
       // Until this node has joined, the region would keep logging warnings. The sender retries.
       return;
     }
@@ -81,20 +75,15 @@ public final class Owners implements Extension {
     }
   }
 
-  /** Sends a message from one owner to another. */
-  void route(ForChunk message) {
+  /** Sends a message that needs no reply to the owner of its chunk. */
+  public void route(ForChunk message) {
     region.tell(message);
-  }
-
-  /** Returns this node's reconciliation work; empty on a member that stores no replicas. */
-  public Optional<ReconcileStats> reconcileStats() {
-    return scheduler.map(ReconcileScheduler::stats);
   }
 
   private boolean tellDirectly(Request request) {
     Ring ring = view.membership().ring();
     return !ring.isEmpty()
-        && view.<OwnerMessage>actorOn(ring.ownerOf(request.chunk().shard()), REGION)
+        && rpc.<OwnerMessage>actorOn(ring.ownerOf(request.chunk().shard()), REGION)
             .filter(owners -> transport.tellDirectly(owners, request))
             .isPresent();
   }

@@ -1,10 +1,11 @@
 package dev.ringo.entity;
 
-import akka.actor.typed.ActorSystem;
 import dev.ringo.cluster.Membership;
 import dev.ringo.entity.ChunkOwner.Reconcile;
+import dev.ringo.maintenance.retention.Dependents;
 import dev.ringo.maintenance.retention.Expiry;
 import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.replica.LocalReplicaInventory;
@@ -43,7 +44,7 @@ import java.util.stream.Collectors;
  *
  * <p>Runs on its own thread, and does no I/O.
  */
-final class ReconcileScheduler {
+public final class ReconcileScheduler {
 
   /**
    * Interval at which events are handled. Most states that need an owner pass within it, because
@@ -108,15 +109,19 @@ final class ReconcileScheduler {
   private long woken;
 
   private ReconcileScheduler(
-      ActorSystem<?> system, OwnerSettings settings, Consumer<Reconcile> owners) {
-    this.local = LocalReplicaInventory.get(system);
-    this.view = ClusterView.get(system);
+      MemberServices member,
+      LocalReplicaInventory local,
+      Dependents.Search search,
+      OwnerSettings settings,
+      Consumer<Reconcile> owners) {
+    this.local = local;
+    this.view = member.view();
     this.self = view.self().orElseThrow().id();
-    this.catalog = Catalog.get(system);
-    this.expiry = Expiry.start(system, changedChunks::add);
+    this.catalog = member.catalog();
+    this.expiry = Expiry.start(member, local, search, changedChunks::add);
     this.settings = settings;
     this.owners = owners;
-    this.store = StoreHealth.get(system);
+    this.store = local.health();
     this.queue =
         new ReconcileQueue(
             new ReconcileQueue.Limits(
@@ -126,19 +131,27 @@ final class ReconcileScheduler {
   }
 
   /** Starts the scheduler of a node; {@code owners} receives its reports. */
-  static ReconcileScheduler start(
-      ActorSystem<?> system, OwnerSettings settings, Consumer<Reconcile> owners) {
-    ReconcileScheduler scheduler = new ReconcileScheduler(system, settings, owners);
+  public static ReconcileScheduler start(
+      MemberServices member,
+      LocalReplicaInventory local,
+      Dependents.Search search,
+      OwnerSettings settings,
+      Consumer<Reconcile> owners) {
+    ReconcileScheduler scheduler = new ReconcileScheduler(member, local, search, settings, owners);
     scheduler.local.subscribe(scheduler::onChange);
     scheduler.catalog.states().subscribe(scheduler::onChange);
     scheduler.catalog.subscribe(scheduler.changedDomains::add);
     BackgroundTask.repeatWhenDue(
-        system, "ringo-reconcile", Duration.ofNanos(BATCH_NANOS), scheduler.wakeUp, scheduler::run);
+        member.system(),
+        "ringo-reconcile",
+        Duration.ofNanos(BATCH_NANOS),
+        scheduler.wakeUp,
+        scheduler::run);
     return scheduler;
   }
 
   /** Thread-safe. */
-  ReconcileStats stats() {
+  public ReconcileStats stats() {
     return stats;
   }
 

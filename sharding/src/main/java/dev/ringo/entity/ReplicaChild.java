@@ -9,10 +9,13 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ringo.entity.ChunkOwner.ChildReport;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.host.ReplicaHost;
 import dev.ringo.replica.read.ReplicaReader;
+import dev.ringo.replica.transfer.Source;
 import dev.ringo.replication.ChildProtocol;
 import dev.ringo.replication.ChildProtocol.ChildId;
 import dev.ringo.replication.Protocol;
@@ -69,6 +72,7 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
   private final TimerScheduler<Message> timers;
   private final Duration retryInterval;
   private final ClusterView view;
+  private final NodeRpc rpc;
   private final DataTransport transport;
   private final ActorRef<Replica.ClaimReply> claimAdapter;
   private final ActorRef<Replica.AppendReply> appendAdapter;
@@ -82,6 +86,7 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
   private long transferStepBytes;
 
   private ReplicaChild(
+      MemberServices member,
       ActorContext<Message> context,
       TimerScheduler<Message> timers,
       ChildId id,
@@ -94,8 +99,9 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
     this.timers = timers;
     chunk = claim.info().id();
     retryInterval = settings.resendAfter();
-    view = ClusterView.get(context.getSystem());
-    transport = DataTransport.get(context.getSystem());
+    view = member.view();
+    rpc = member.rpc();
+    transport = member.transport();
     claimAdapter = context.messageAdapter(Replica.ClaimReply.class, ClaimReplied::new);
     appendAdapter = context.messageAdapter(Replica.AppendReply.class, AppendReplied::new);
     confirmAdapter =
@@ -105,13 +111,18 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
   }
 
   static Behavior<Message> create(
-      ChildId id, Protocol.Claim claim, OwnerSettings settings, ActorRef<ChildReport> owner) {
+      MemberServices member,
+      ChildId id,
+      Protocol.Claim claim,
+      OwnerSettings settings,
+      ActorRef<ChildReport> owner) {
     Behavior<Message> child =
         Behaviors.setup(
             context ->
                 Behaviors.withTimers(
                     timers ->
-                        new ReplicaChild(context, timers, id, claim, settings, owner).start()));
+                        new ReplicaChild(member, context, timers, id, claim, settings, owner)
+                            .start()));
     return Behaviors.supervise(child).onFailure(SupervisorStrategy.stop());
   }
 
@@ -243,7 +254,7 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
 
   @Override
   public void claim(Protocol.Claim claim) {
-    view.tell(
+    rpc.tell(
         id.replica().node(), ReplicaHost.NAME, new ReplicaHost.ClaimReplica(claim, claimAdapter));
   }
 
@@ -256,7 +267,7 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
   public void confirm(Protocol.Confirm confirm) {
     ReplicaReader.Command request =
         new ReplicaReader.ConfirmEpoch(id.replica(), chunk, confirm, confirmAdapter);
-    view.<ReplicaReader.Command>actorOn(id.replica().node(), ReplicaReader.NAME)
+    rpc.<ReplicaReader.Command>actorOn(id.replica().node(), ReplicaReader.NAME)
         .ifPresent(reader -> transport.tell(reader, request));
   }
 
@@ -264,7 +275,7 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
   public void sendFetch(ChildProtocol.FetchEntries fetch) {
     ReplicaId source = fetch.source().replica();
     long from = fetch.from();
-    view.tell(
+    rpc.tell(
         source.node(),
         ReplicaReader.NAME,
         new ReplicaReader.Fetch(
@@ -273,10 +284,10 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
 
   @Override
   public void sendTransfer(ChildProtocol.TransferChunk command) {
-    List<Replica.Transfer.Source> sources = new ArrayList<>();
+    List<Source> sources = new ArrayList<>();
     for (ReplicaId source : command.sources()) {
-      view.<ReplicaReader.Fetch>actorOn(source.node(), ReplicaReader.NAME)
-          .ifPresent(reader -> sources.add(new Replica.Transfer.Source(source, reader)));
+      rpc.<ReplicaReader.Fetch>actorOn(source.node(), ReplicaReader.NAME)
+          .ifPresent(reader -> sources.add(new Source(source, reader)));
     }
     ActorRef<Replica.TransferReply> replyTo =
         getContext().messageAdapter(Replica.TransferReply.class, TransferReplied::new);

@@ -64,7 +64,8 @@ final class ReplicaLink extends Replicators.Link {
     this.actor = chunk.actor();
     this.child =
         actor.spawn(
-            ReplicaChild.create(childId, claim, chunk.settings(), actor.getSelf().narrow()),
+            ReplicaChild.create(
+                chunk.member(), childId, claim, chunk.settings(), actor.getSelf().narrow()),
             ReplicaChild.actorName(childId));
     actor.watchWith(child, new ChunkOwner.ChildTerminated(childId));
   }

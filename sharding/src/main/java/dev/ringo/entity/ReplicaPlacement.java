@@ -56,13 +56,13 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
     this.ownership = chunk.ownership();
     this.info = chunk.info();
     this.view = chunk.view();
-    this.connectivity = Connectivity.get(chunk.actor().getSystem());
+    this.connectivity = chunk.member().connectivity();
     this.settings = chunk.settings().reconciliation();
     this.limits = chunk.limits();
     ActorRef<OwnerMessage> owner = chunk.actor().getSelf();
     this.wakeOwner = () -> owner.tell(ChunkOwner.Tick.INSTANCE);
-    this.catalog = Catalog.get(chunk.actor().getSystem());
-    this.log = MetadataLog.get(chunk.actor().getSystem());
+    this.catalog = chunk.member().catalog();
+    this.log = chunk.member().log();
     this.reconciler = new ReplicaReconciler(ownership, settings.stragglerAfter().toNanos(), this);
   }
 

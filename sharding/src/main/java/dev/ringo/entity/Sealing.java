@@ -38,7 +38,7 @@ final class Sealing implements Rollover.Successor {
     this.info = chunk.info();
     this.ownership = chunk.ownership();
     this.appender = appender;
-    this.catalog = Catalog.get(chunk.actor().getSystem());
+    this.catalog = chunk.member().catalog();
     long timeout = chunk.settings().rolloverTimeout().toNanos();
     this.rollover =
         new Rollover(ownership, new Rollover.Timeouts(timeout, RETRY_BACKOFF.toNanos()), this);
@@ -87,7 +87,7 @@ final class Sealing implements Rollover.Successor {
 
   @Override
   public void prepare() {
-    owners().route(new PrepareChunk(request, next().id(), onPrepared));
+    chunk.services().otherOwners().accept(new PrepareChunk(request, next().id(), onPrepared));
   }
 
   @Override
@@ -97,17 +97,13 @@ final class Sealing implements Rollover.Successor {
         .getLog()
         .debug("{} of {} is full: chunk {} follows", info.id(), info.domain(), next().number());
     CreateChunk create = new CreateChunk(request, next(), onCreated);
-    owners().route(new PrepareChunk.CreateNext(create, keys()));
+    chunk.services().otherOwners().accept(new PrepareChunk.CreateNext(create, keys()));
   }
 
   private EarlierIdempotencyKeys.Handover keys() {
     long committed = ownership.committed();
     return new EarlierIdempotencyKeys.Handover(
         appender.mayHaveKeys(), chunk.holders(committed), committed);
-  }
-
-  private Owners owners() {
-    return Owners.get(chunk.actor().getSystem());
   }
 
   /** Returns the next chunk. It has the same creation id, which makes the request idempotent. */

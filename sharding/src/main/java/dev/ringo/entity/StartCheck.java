@@ -1,14 +1,15 @@
 package dev.ringo.entity;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Behaviors;
 import dev.ringo.cluster.Membership;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.host.ReplicaHost;
 import dev.ringo.replica.store.BackgroundTask;
@@ -36,7 +37,7 @@ import java.util.stream.Stream;
  *
  * <p>Runs on its own thread, which blocks until the other nodes have replied.
  */
-final class StartCheck {
+public final class StartCheck {
 
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
@@ -52,6 +53,7 @@ final class StartCheck {
   record LaterEnds(List<LogEnd> ends) implements ControlMessage {}
 
   private final ClusterView view;
+  private final NodeRpc rpc;
   private final LocalReplicaInventory local;
   private final Catalog catalog;
   private final NodeId self;
@@ -62,22 +64,23 @@ final class StartCheck {
   /** Whether all replicas that this node had at startup are published. */
   private volatile boolean isLoaded;
 
-  private StartCheck(ActorSystem<?> system) {
-    view = ClusterView.get(system);
-    local = LocalReplicaInventory.get(system);
-    catalog = Catalog.get(system);
+  private StartCheck(MemberServices member, LocalReplicaInventory local) {
+    view = member.view();
+    rpc = member.rpc();
+    this.local = local;
+    catalog = member.catalog();
     self = view.self().orElseThrow().id();
   }
 
   /** Starts the check of a node, and the actor that replies to the checks of the others. */
-  static void start(ActorSystem<?> system) {
-    StartCheck check = new StartCheck(system);
+  public static void start(MemberServices member, LocalReplicaInventory local) {
+    StartCheck check = new StartCheck(member, local);
     PermanentActor.start(
-        system,
+        member.system(),
         Behaviors.<Compare>receiveMessage(check::reply),
         NAME,
         DispatcherSelector.fromConfig("ringo.store.dispatcher"));
-    BackgroundTask.repeat(system, NAME, INTERVAL, check::check);
+    BackgroundTask.repeat(member.system(), NAME, INTERVAL, check::check);
   }
 
   /** Does not reply before the inventory is complete, which would hide differences. */
@@ -106,7 +109,7 @@ final class StartCheck {
   private CompletionStage<Boolean> areAllLoaded() {
     return isLoaded
         ? CompletableFuture.completedFuture(true)
-        : view.<ReplicaHost.Command, Boolean>ask(
+        : rpc.<ReplicaHost.Command, Boolean>ask(
                 self, ReplicaHost.NAME, ReplicaHost.AreAllLoaded::new, REPLY_TIMEOUT)
             .thenApply(reply -> reply.orElse(false));
   }
@@ -145,7 +148,7 @@ final class StartCheck {
       List<ChunkId> page = chunks.subList(0, Math.min(PAGE_SIZE, chunks.size()));
       List<LogEnd> ends = page.stream().flatMap(this::endOf).toList();
       Optional<LaterEnds> reply =
-          view.await(node, NAME, replyTo -> new Compare(ends, replyTo), REPLY_TIMEOUT);
+          rpc.await(node, NAME, replyTo -> new Compare(ends, replyTo), REPLY_TIMEOUT);
       if (reply.isEmpty()) {
         return false;
       }

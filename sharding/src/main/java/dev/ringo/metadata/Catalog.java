@@ -3,9 +3,6 @@ package dev.ringo.metadata;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Extension;
-import akka.actor.typed.ExtensionId;
-import dev.ringo.extension.OnePerSystem;
 import dev.ringo.metadata.clock.ClockStatus;
 import dev.ringo.metadata.clock.ClusterClock;
 import dev.ringo.metadata.host.MetadataLog;
@@ -18,6 +15,7 @@ import dev.ringo.metadata.image.DomainRecord.DeleteDomain;
 import dev.ringo.metadata.image.DomainRecord.SetReplicaCount;
 import dev.ringo.metadata.log.ProposalOutcome;
 import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.PolicyChange;
@@ -40,9 +38,8 @@ import org.slf4j.LoggerFactory;
  * Reads and changes the domains and tables in the metadata log, on nodes and client members. Unless
  * stated otherwise, stages never fail. Thread-safe.
  */
-public final class Catalog extends CatalogView implements Extension {
+public final class Catalog extends CatalogView {
   private static final Logger LOG = LoggerFactory.getLogger(Catalog.class);
-  private static final ExtensionId<Catalog> ID = new OnePerSystem<>(Catalog::new);
 
   /** The timeout of requests that their callers repeat. */
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(5);
@@ -54,22 +51,21 @@ public final class Catalog extends CatalogView implements Extension {
 
   private final MetadataLog log;
   private final ClusterView nodes;
+  private final NodeRpc rpc;
   private final ClusterClock clock;
   private final ChunkPublisher publisher;
 
   /** Domains with a chunk expiration in progress. */
   private final Set<DomainName> expiring = ConcurrentHashMap.newKeySet();
 
-  private Catalog(ActorSystem<?> system) {
-    this.log = MetadataLog.get(system);
-    this.nodes = ClusterView.get(system);
-    this.clock = ClusterClock.get(system);
-    this.publisher = new ChunkPublisher(system, log);
+  public Catalog(
+      ActorSystem<?> system, MetadataLog log, ClusterView nodes, NodeRpc rpc, ClusterClock clock) {
+    this.log = log;
+    this.nodes = nodes;
+    this.rpc = rpc;
+    this.clock = clock;
+    this.publisher = new ChunkPublisher(system, log, rpc);
     log.subscribe(this::apply);
-  }
-
-  public static Catalog get(ActorSystem<?> system) {
-    return ID.apply(system);
   }
 
   /** See {@link MetadataLog#isInMinority}. */
@@ -169,7 +165,7 @@ public final class Catalog extends CatalogView implements Extension {
       return completedFuture(true);
     }
     return System.nanoTime() - abortAtNanos < 0
-        ? nodes.after(
+        ? rpc.after(
             POLL_INTERVAL,
             () -> awaitOrAbortCreation(internalName, isAcceptable, abortAtNanos, timeout))
         : log.propose(new DomainRecord.AbortCreation(internalName), timeout)

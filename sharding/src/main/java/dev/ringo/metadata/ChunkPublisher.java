@@ -6,7 +6,7 @@ import akka.actor.typed.ActorSystem;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.image.DomainRecord.AddChunk;
 import dev.ringo.metadata.log.ProposalOutcome;
-import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.retention.Decision;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
@@ -26,11 +26,13 @@ final class ChunkPublisher {
   private static final int MAX_IN_FLIGHT = 64;
 
   private final ActorSystem<?> system;
+  private final NodeRpc rpc;
   private final MetadataLog log;
   private final Map<DomainName, AddChunk> pending = new ConcurrentHashMap<>();
   private final AtomicBoolean isBusy = new AtomicBoolean();
 
-  ChunkPublisher(ActorSystem<?> system, MetadataLog log) {
+  ChunkPublisher(ActorSystem<?> system, MetadataLog log, NodeRpc rpc) {
+    this.rpc = rpc;
     this.system = system;
     this.log = log;
   }
@@ -57,8 +59,7 @@ final class ChunkPublisher {
     if (!pending.isEmpty()
         && !system.whenTerminated().isCompleted()
         && isBusy.compareAndSet(false, true)) {
-      ClusterView.get(system)
-          .after(BACKOFF, this::proposeSome)
+      rpc.after(BACKOFF, this::proposeSome)
           .thenRun(
               () -> {
                 isBusy.set(false);

@@ -1,13 +1,13 @@
 package dev.ringo.monitoring;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.typed.Cluster;
 import dev.ringo.cluster.Membership;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.CatalogEntry;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.store.PublishedReplica;
@@ -110,13 +110,14 @@ public final class HealthHost {
   private final HealthAggregator totals;
   private final Map<NodeId, Long> ownStore;
 
-  private HealthHost(ActorSystem<?> system) {
-    view = ClusterView.get(system);
-    local = LocalReplicaInventory.get(system);
-    catalog = Catalog.get(system);
-    certificates = Certificates.of(system.settings().config());
-    store = StoreHealth.get(system);
-    long storeId = Membership.storeOf(Cluster.get(system).selfMember().getRoles()).orElse(0L);
+  private HealthHost(MemberServices member, LocalReplicaInventory local) {
+    view = member.view();
+    this.local = local;
+    catalog = member.catalog();
+    certificates = Certificates.of(member.config());
+    store = local.health();
+    long storeId =
+        Membership.storeOf(Cluster.get(member.system()).selfMember().getRoles()).orElse(0L);
     ownStore = Map.of(view.self().orElseThrow().id(), storeId);
     totals =
         new HealthAggregator(
@@ -126,10 +127,10 @@ public final class HealthHost {
     catalog.states().subscribe(totals::changed);
   }
 
-  public static Behavior<HealthRequest> create() {
+  public static Behavior<HealthRequest> create(MemberServices member, LocalReplicaInventory local) {
     return Behaviors.setup(
         context -> {
-          HealthHost host = new HealthHost(context.getSystem());
+          HealthHost host = new HealthHost(member, local);
           return Behaviors.withTimers(
               timers -> {
                 timers.startTimerWithFixedDelay(Refresh.INSTANCE, REFRESH_INTERVAL);

@@ -1,10 +1,7 @@
 package dev.ringo.monitoring;
 
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Extension;
-import akka.actor.typed.ExtensionId;
 import akka.actor.typed.Props;
-import dev.ringo.extension.OnePerSystem;
 import dev.ringo.extension.PermanentActor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -13,9 +10,7 @@ import java.util.function.LongSupplier;
  * Counts the puts and gets that this node received from clients in the last hour, at both
  * resolutions of {@link LoadSpan}. Never blocks; the counts take 1.1 MiB at most.
  */
-public final class LoadMeter implements Extension {
-
-  private static final ExtensionId<LoadMeter> ID = new OnePerSystem<>(LoadMeter::start);
+public final class LoadMeter {
 
   private final LongSupplier millis;
   private final LoadHistory recent = new LoadHistory(LoadSpan.SHORT);
@@ -31,14 +26,10 @@ public final class LoadMeter implements Extension {
     this.millis = millis;
   }
 
-  private static LoadMeter start(ActorSystem<?> system) {
+  public static LoadMeter start(ActorSystem<?> system) {
     LoadMeter meter = new LoadMeter(System::currentTimeMillis);
     PermanentActor.start(system, LoadHost.create(meter), LoadHost.NAME, Props.empty());
     return meter;
-  }
-
-  public static LoadMeter get(ActorSystem<?> system) {
-    return ID.apply(system);
   }
 
   public LoadTotals totals() {

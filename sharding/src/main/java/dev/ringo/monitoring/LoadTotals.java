@@ -20,7 +20,7 @@ public record LoadTotals(
     LongAdder bytesOut,
     LongAdder takeovers) {
 
-  LoadTotals() {
+  public LoadTotals() {
     this(
         new LongAdder(),
         new LongAdder(),

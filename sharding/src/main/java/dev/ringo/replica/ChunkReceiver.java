@@ -111,7 +111,14 @@ public final class ChunkReceiver {
 
   private void startStep(ChunkInfo info, Replica.Transfer command) {
     if (state == State.NONE) {
-      pull = new ChunkPull(context.getSystem(), node, info, command.transfer());
+      pull =
+          new ChunkPull(
+              node.member().transport(),
+              node.erased(),
+              node.limit(),
+              node.blobs().orElseThrow(),
+              info,
+              command.transfer());
     }
     state = State.PULLING;
     request = command;

@@ -1,36 +1,25 @@
 package dev.ringo.replica;
 
-import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.DispatcherSelector;
-import akka.actor.typed.Extension;
-import akka.actor.typed.ExtensionId;
-import akka.actor.typed.Props;
 import akka.cluster.typed.Cluster;
 import dev.ringo.cluster.Membership;
-import dev.ringo.extension.OnePerSystem;
 import dev.ringo.format.file.EntryReader;
 import dev.ringo.format.file.EventReader;
 import dev.ringo.journal.FileJournal;
-import dev.ringo.metadata.Catalog;
-import dev.ringo.metadata.ChunkStates;
-import dev.ringo.metadata.host.MetadataLog;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.replica.blob.LocalBlobs;
-import dev.ringo.replica.host.ReplicaHost;
 import dev.ringo.replica.index.NodeKeyIndex;
 import dev.ringo.replica.index.SealedKeyIndex;
-import dev.ringo.replica.read.OwnedReader;
-import dev.ringo.replica.read.ReplicaReader;
+import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replica.store.HostMetadata;
 import dev.ringo.replica.store.NodeReplicas;
 import dev.ringo.replica.store.NodeStore;
 import dev.ringo.replica.store.OwnedLogs;
 import dev.ringo.replica.store.PeerLogs;
-import dev.ringo.replica.store.ProfileReporter;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replica.store.PublishedReplicas;
 import dev.ringo.replica.store.ReplicaListener;
 import dev.ringo.replica.store.StorageLimit;
+import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -44,17 +33,9 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
-import java.util.function.Predicate;
 
 /** The replicas that this actor system stores; none if its member does not have the role for it. */
-public final class LocalReplicaInventory implements Extension, PublishedReplicas {
-
-  /** Equals the thread count of {@code ringo.store.dispatcher}. */
-  private static final int DISK_READERS = 8;
-
-  private static final ExtensionId<LocalReplicaInventory> ID =
-      new OnePerSystem<>(LocalReplicaInventory::new);
+public final class LocalReplicaInventory implements PublishedReplicas {
 
   private final NodeReplicas published = new NodeReplicas();
   private final NodeKeyIndex keyIndex = new NodeKeyIndex();
@@ -71,79 +52,59 @@ public final class LocalReplicaInventory implements Extension, PublishedReplicas
   /** Null before the start. */
   private volatile StorageLimit limit;
 
-  private LocalReplicaInventory(ActorSystem<?> system) {
-    Set<String> roles = Cluster.get(system).selfMember().getRoles();
-    boolean onDisk = system.settings().config().getBoolean("ringo.store.on-disk");
+  private final ErasedKeys erased;
+  private final StoreHealth health;
+
+  public LocalReplicaInventory(MemberServices member) {
+    erased = new ErasedKeys(member.system());
+    erased.follow(member.log(), member.view().self().isPresent());
+    health = new StoreHealth(member.system(), published::containsKey);
+    Set<String> roles = Cluster.get(member.system()).selfMember().getRoles();
+    boolean onDisk = member.config().getBoolean("ringo.store.on-disk");
     self =
         Membership.nodeOf(roles)
             .flatMap(node -> Membership.storeOf(roles).map(id -> new NodeStore(node, id, onDisk)));
   }
 
-  public static LocalReplicaInventory get(ActorSystem<?> system) {
-    return ID.apply(system);
-  }
-
-  /** Starts to store replicas, and returns the actor that hosts them. */
-  public ActorRef<ReplicaHost.Command> start(ActorSystem<?> system, long maxBytes) {
-    NodeStore store =
-        self.orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "to store replicas, akka.cluster.roles must include the roles from"
-                        + " Membership.roles"));
+  /** Opens the store of a node, and returns what its replicas share. */
+  public NodeResources open(MemberServices member, long maxBytes) {
+    NodeStore store = self.orElseThrow();
     if (store.onDisk()) {
       // Fails here if the directory cannot be used.
-      FileJournal.open(system);
-      startBlobs(system, store.node());
+      FileJournal.open(member.system());
+      startBlobs(member, store.node());
     }
-    limit = limit(system, store, maxBytes);
-    keyIndex.start(system, published, store, limit);
+    limit = limit(member, store, maxBytes);
+    keyIndex.start(member, erased, published, store, limit);
     HostMetadata metadata =
         HostMetadata.of(
-            MetadataLog.get(system)::image,
-            Catalog.get(system).states(),
-            Cluster.get(system).selfMember().uniqueAddress().longUid());
-    ActorRef<ReplicaHost.Command> host =
-        system.systemActorOf(
-            ReplicaHost.create(
-                new NodeResources(store, published, limit, blobs, active, metadata),
-                owned.chunks(),
-                suspect),
-            ReplicaHost.NAME,
-            Props.empty());
-    Predicate<DomainName> isDeleted = Catalog.get(system)::isDeleted;
-    Function<ChunkId, PublishedReplica> readable = chunk -> published.readable(chunk, isDeleted);
-    system.systemActorOf(
-        ReplicaReader.create(readable, metadata::find, store.onDisk() ? DISK_READERS : 0),
-        ReplicaReader.NAME,
-        Props.empty());
-    ChunkStates states = Catalog.get(system).states();
-    OwnedReader.start(
-        system,
-        chunk ->
-            Optional.ofNullable(readable.apply(chunk))
-                .filter(it -> !it.mayHaveDiverged(chunk, states))
-                .orElse(null),
-        owned,
-        store.onDisk()
-            ? system.dispatchers().lookup(DispatcherSelector.fromConfig("ringo.store.dispatcher"))
-            : Runnable::run);
-    ProfileReporter.start(system, limit, store.onDisk());
-    return host;
+            member.log()::image,
+            member.catalog().states(),
+            Cluster.get(member.system()).selfMember().uniqueAddress().longUid());
+    return new NodeResources(
+        member, erased, health, store, published, limit, blobs, active, metadata);
+  }
+
+  public ErasedKeys erased() {
+    return erased;
+  }
+
+  public StoreHealth health() {
+    return health;
   }
 
   /** Starts to receive and serve large values. A node whose store is retired starts only this. */
-  public void startBlobs(ActorSystem<?> system, NodeId node) {
-    blobs = Optional.of(LocalBlobs.start(system, node, LocalReplicaInventory::blobNamesIn));
+  public void startBlobs(MemberServices member, NodeId node) {
+    blobs = Optional.of(LocalBlobs.start(member, node, LocalReplicaInventory::blobNamesIn));
   }
 
-  private static StorageLimit limit(ActorSystem<?> system, NodeStore store, long maxBytes) {
+  private static StorageLimit limit(MemberServices member, NodeStore store, long maxBytes) {
     if (!store.onDisk()) {
       return new StorageLimit(maxBytes, false);
     }
-    long reservedBytes = system.settings().config().getBytes("ringo.store.min-free-space");
+    long reservedBytes = member.config().getBytes("ringo.store.min-free-space");
     return new StorageLimit(
-        maxBytes, true, Optional.of(FileJournal.directory(system)), reservedBytes);
+        maxBytes, true, Optional.of(FileJournal.directory(member.system())), reservedBytes);
   }
 
   /** Returns the names of the blobs that the entries in a replica's directory need. */

@@ -29,9 +29,6 @@ public final class MissingBlobs {
 
   private static final Logger LOG = LoggerFactory.getLogger(MissingBlobs.class);
 
-  /** Maximum number of concurrent pulls per replica. */
-  public static final int PARALLELISM = 16;
-
   /** Time after which an unfinished pull is requested again, as the request may be lost. */
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
 
@@ -103,7 +100,7 @@ public final class MissingBlobs {
     if (event instanceof Appended appended) {
       for (Batch batch : appended.batches()) {
         EntryScan scan = new EntryScan(batch.bytes(), 0);
-        while (missing.size() < PARALLELISM && scan.next()) {
+        while (missing.size() < BlobHost.PULLS_PER_REPLICA && scan.next()) {
           scan.blobRef().filter(value -> !isLocal(value)).ifPresent(missing::add);
         }
       }

@@ -1,12 +1,14 @@
 package dev.ringo.replica;
 
 import akka.actor.typed.ActorSystem;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.replica.blob.LocalBlobs;
+import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replica.store.HostMetadata;
 import dev.ringo.replica.store.NodeReplicas;
 import dev.ringo.replica.store.NodeStore;
 import dev.ringo.replica.store.StorageLimit;
-import dev.ringo.replica.table.TableReplica;
+import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.ring.ChunkId;
 import java.util.Optional;
 import java.util.Set;
@@ -23,6 +25,9 @@ import java.util.concurrent.CompletionStage;
  * @param active the chunks whose replica has an actor; thread-safe
  */
 public record NodeResources(
+    MemberServices member,
+    ErasedKeys erased,
+    StoreHealth health,
     NodeStore store,
     NodeReplicas published,
     StorageLimit limit,
@@ -32,7 +37,7 @@ public record NodeResources(
 
   /** Deletes the leftovers of a replica that was deleted before startup. */
   public CompletionStage<Void> deleteLeftovers(ActorSystem<?> system, ChunkId chunk, String id) {
-    return deleteBlobs(system, chunk, TableReplica.chunkOf(id).isPresent())
+    return deleteBlobs(system, chunk, id.startsWith(ChunkId.TABLE_PREFIX))
         .thenCompose(done -> store.deleteEmpty(system, id));
   }
 

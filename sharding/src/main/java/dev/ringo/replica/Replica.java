@@ -17,15 +17,14 @@ import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.FileSnapshots;
 import dev.ringo.journal.StagedEvents;
 import dev.ringo.replica.blob.BlobHost;
-import dev.ringo.replica.read.ReplicaReader;
 import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replica.store.PartialReplicas;
 import dev.ringo.replica.store.PublishedReplica;
+import dev.ringo.replica.transfer.Source;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
 import dev.ringo.replication.Protocol;
-import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaLog;
 import dev.ringo.replication.ReplicaLog.Appended;
 import dev.ringo.replication.ReplicaLog.Event;
@@ -96,9 +95,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
       List<Source> sources,
       long stepBytes,
       ActorRef<TransferReply> replyTo)
-      implements Command, DataMessage {
-    public record Source(ReplicaId replica, ActorRef<ReplicaReader.Fetch> reader) {}
-  }
+      implements Command, DataMessage {}
 
   public record TransferReply(Protocol.Transferred reply) implements DataMessage {}
 
@@ -229,7 +226,7 @@ public final class Replica extends ReplicaActor<ReplicaState> {
     passivated.ifPresent(replica -> replica.stored().close());
     this.entries = node.store().entries(context.getSystem(), persistenceIdOf(chunk).id());
     this.index = node.store().onDisk() ? Optional.of(createIndexStore()) : Optional.empty();
-    this.erasedKeys = ErasedKeys.get(context.getSystem());
+    this.erasedKeys = node.erased();
     this.receiver = new ChunkReceiver(context, node, chunk);
     this.missingBlobs =
         new MissingBlobs(

@@ -73,8 +73,8 @@ public abstract class ReplicaActor<S extends StoredReplicaState>
         id,
         SupervisorStrategy.restartWithBackoff(Duration.ofMillis(200), Duration.ofSeconds(10), 0.2));
     this.context = context;
-    this.transport = DataTransport.get(context.getSystem());
-    this.tails = new TailQuarantine(context.getSystem());
+    this.transport = node.member().transport();
+    this.tails = new TailQuarantine(context.getSystem(), node.erased(), node.health());
     this.node = node;
     this.chunk = chunk;
     this.onUnreadable = onUnreadable;

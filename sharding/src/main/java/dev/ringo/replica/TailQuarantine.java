@@ -53,10 +53,14 @@ public final class TailQuarantine {
   private record Tail(long keep, LogPosition last) {}
 
   private final ActorSystem<?> system;
+  private final ErasedKeys erased;
+  private final StoreHealth health;
   private Optional<Tail> current = Optional.empty();
   private CompletableFuture<Boolean> saved = CompletableFuture.completedFuture(false);
 
-  TailQuarantine(ActorSystem<?> system) {
+  TailQuarantine(ActorSystem<?> system, ErasedKeys erased, StoreHealth health) {
+    this.erased = erased;
+    this.health = health;
     this.system = system;
   }
 
@@ -112,7 +116,7 @@ public final class TailQuarantine {
       delete(directory);
       throw e;
     }
-    StoreHealth.get(system).quarantined();
+    health.quarantined();
     LOG.warn(
         "Saved {} entries of {} that the other replicas lack as {}. They were not acknowledged,"
             + " unless another node has lost data: see docs/run/damaged-data.md",
@@ -150,7 +154,7 @@ public final class TailQuarantine {
         next = batch.last() + 1;
       }
     }
-    return replica.info().isTable() ? tail : ErasedKeys.get(system).without(replica.info(), tail);
+    return replica.info().isTable() ? tail : erased.without(replica.info(), tail);
   }
 
   private static boolean hasBlob(Batch batch) {

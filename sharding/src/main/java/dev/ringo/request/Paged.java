@@ -3,6 +3,8 @@ package dev.ringo.request;
 import akka.NotUsed;
 import akka.japi.Pair;
 import akka.stream.javadsl.Source;
+import dev.ringo.model.Failure;
+import dev.ringo.model.ReadException;
 import dev.ringo.replica.read.KeyPage;
 import java.util.List;
 import java.util.Optional;
@@ -57,5 +59,9 @@ public record Paged<T>(T page, Optional<PageRequest<T>> nextPage) {
                       : Optional.empty();
               return new Paged<>(keys, nextPage);
             });
+  }
+
+  public static <T> PageRequest<T> failing(Failure failure) {
+    return () -> CompletableFuture.failedFuture(new ReadException(failure));
   }
 }

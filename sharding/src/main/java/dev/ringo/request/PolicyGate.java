@@ -3,12 +3,11 @@ package dev.ringo.request;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.ringo.metadata.Catalog;
-import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.model.Failure;
 import dev.ringo.model.GetOptions;
 import dev.ringo.model.PutOptions;
 import dev.ringo.model.PutResult;
-import dev.ringo.request.admin.Erasures;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.util.Optional;
@@ -32,15 +31,15 @@ public final class PolicyGate {
       new Failure(Failure.Reason.UNAVAILABLE, RequestSender.TERMINATED);
 
   private final Catalog catalog;
-  private final ClusterView view;
+  private final NodeRpc rpc;
   private final RequestSender requests;
   private final LeaseQueue puts = new LeaseQueue(this::sync);
   private final LeaseQueue reads = new LeaseQueue(this::sync);
   private volatile boolean isTerminated;
 
-  public PolicyGate(Catalog catalog, ClusterView view, RequestSender requests) {
+  public PolicyGate(Catalog catalog, NodeRpc rpc, RequestSender requests) {
     this.catalog = catalog;
-    this.view = view;
+    this.rpc = rpc;
     this.requests = requests;
   }
 
@@ -65,7 +64,7 @@ public final class PolicyGate {
               } else if (catalog.isInMinority()) {
                 refuseAll();
               }
-              return view.after(RETRY_BACKOFF, () -> completedFuture(false));
+              return rpc.after(RETRY_BACKOFF, () -> completedFuture(false));
             });
   }
 
@@ -91,7 +90,7 @@ public final class PolicyGate {
         refusal ->
             refusal.isPresent()
                 ? completedFuture(new PutResult.NotStored(refusal.get()))
-                : put.apply(options.withTimeout(Erasures.remaining(deadline))));
+                : put.apply(options.withTimeout(Deadlines.remaining(deadline))));
   }
 
   /** Sends a write to a table, in order. The request gets the reason to fail, if there is one. */

@@ -14,8 +14,10 @@ import akka.cluster.typed.Subscribe;
 import dev.ringo.cluster.Membership;
 import dev.ringo.entity.Owners;
 import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.model.Failure;
 import dev.ringo.replica.read.OwnedReadRequest;
 import dev.ringo.replica.read.OwnedReader;
@@ -102,6 +104,7 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
   private final Inbox inbox;
   private final Owners owners;
   private final ClusterView view;
+  private final NodeRpc rpc;
   private final MetadataLog metadata;
   private final Catalog catalog;
   private final DataTransport transport;
@@ -121,6 +124,7 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
   private long failoverUntilNanos = System.nanoTime();
 
   private RequestActor(
+      MemberServices member,
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       Inbox inbox,
@@ -131,10 +135,11 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
     this.timers = timers;
     this.settings = settings;
     this.owners = owners;
-    this.view = ClusterView.get(context.getSystem());
-    this.metadata = MetadataLog.get(context.getSystem());
-    this.catalog = Catalog.get(context.getSystem());
-    this.transport = DataTransport.get(context.getSystem());
+    this.view = member.view();
+    this.rpc = member.rpc();
+    this.metadata = member.log();
+    this.catalog = member.catalog();
+    this.transport = member.transport();
     this.callbacks = context.getExecutionContext();
     this.replies = context.messageAdapter(Reply.class, ReplyReceived::new);
     Cluster.get(context.getSystem())
@@ -144,12 +149,13 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
                 context.messageAdapter(MemberRemoved.class, MemberLost::new), MemberRemoved.class));
   }
 
-  static Behavior<Command> create(Inbox inbox, Owners owners, RequestSettings settings) {
+  static Behavior<Command> create(
+      MemberServices member, Inbox inbox, Owners owners, RequestSettings settings) {
     Behavior<Command> behavior =
         Behaviors.setup(
             context ->
                 Behaviors.withTimers(
-                    timers -> new RequestActor(context, timers, inbox, owners, settings)));
+                    timers -> new RequestActor(member, context, timers, inbox, owners, settings)));
     // A request that throws must not abort the others.
     return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume());
   }
@@ -172,7 +178,7 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
 
   @Override
   public void toReplicas(NodeId node, ReplicaReader.Command command) {
-    view.<ReplicaReader.Command>actorOn(node, ReplicaReader.NAME)
+    rpc.<ReplicaReader.Command>actorOn(node, ReplicaReader.NAME)
         .ifPresent(reader -> transport.tell(reader, command));
   }
 
@@ -180,7 +186,7 @@ final class RequestActor extends AbstractBehavior<RequestActor.Command> implemen
   public void toOwnersNode(OwnedReadRequest read) {
     Ring ring = membership().ring();
     if (!ring.isEmpty()) {
-      view.<OwnedReadRequest>actorOn(read.target(ring), OwnedReader.nameFor(read.chunk()))
+      rpc.<OwnedReadRequest>actorOn(read.target(ring), OwnedReader.nameFor(read.chunk()))
           .ifPresent(reader -> transport.tell(reader, read));
     }
   }

@@ -1,28 +1,24 @@
 package dev.ringo.request;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Extension;
-import akka.actor.typed.ExtensionId;
 import akka.actor.typed.Props;
-import dev.ringo.client.CodecException;
 import dev.ringo.entity.CreateChunk;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
 import dev.ringo.entity.Owners;
-import dev.ringo.extension.OnePerSystem;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.clock.ClusterClock;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.model.CodecException;
 import dev.ringo.model.FailedResult;
 import dev.ringo.model.Failure;
 import dev.ringo.model.Failure.Reason;
 import dev.ringo.monitoring.LoadMeter;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.request.admin.Erasures;
 import dev.ringo.ring.DomainName;
 import dev.ringo.rpc.Reply;
 import java.util.ArrayList;
@@ -44,14 +40,12 @@ import java.util.function.ToLongFunction;
  * Sends the requests of all clients of one actor system. Limits how many are in flight.
  * Thread-safe.
  */
-public final class RequestSender implements Extension {
+public final class RequestSender {
 
   /** The message of requests that end because the actor system has terminated. */
   public static final String TERMINATED =
       "this program's actor system has terminated, possibly because the cluster removed"
           + " it (see its log): restart the program";
-
-  private static final ExtensionId<RequestSender> ID = new OnePerSystem<>(RequestSender::new);
 
   /** Number of request actors, each with its own batchers. */
   private static final int ACTORS = 4;
@@ -78,24 +72,26 @@ public final class RequestSender implements Extension {
 
   private volatile boolean isTerminated;
 
-  private RequestSender(ActorSystem<?> system) {
-    view = ClusterView.get(system);
-    metadata = MetadataLog.get(system);
-    clock = ClusterClock.get(system);
-    meter = LoadMeter.get(system);
-    settings = RequestSettings.from(system.settings().config());
-    // This may throw, so it comes before the first actor starts.
-    Owners owners = Owners.get(system);
-    catalog = Catalog.get(system);
+  public RequestSender(MemberServices member, Owners owners, LoadMeter meter) {
+    view = member.view();
+    metadata = member.log();
+    clock = member.clock();
+    this.meter = meter;
+    settings = RequestSettings.from(member.config());
+
+    catalog = member.catalog();
     for (int i = 0; i < ACTORS; i++) {
       inboxes.add(new RequestActor.Inbox());
       actors.add(
-          system.systemActorOf(
-              RequestActor.create(inboxes.get(i), owners, settings),
-              "ringo-requests-" + i,
-              Props.empty()));
+          member
+              .system()
+              .systemActorOf(
+                  RequestActor.create(member, inboxes.get(i), owners, settings),
+                  "ringo-requests-" + i,
+                  Props.empty()));
     }
-    system
+    member
+        .system()
         .getWhenTerminated()
         .thenRun(
             () -> {
@@ -120,10 +116,6 @@ public final class RequestSender implements Extension {
   private void abort(PendingRequest<?> request) {
     unfinished.remove(request);
     request.abort(TERMINATED);
-  }
-
-  public static RequestSender get(ActorSystem<?> system) {
-    return ID.apply(system);
   }
 
   /**
@@ -194,7 +186,7 @@ public final class RequestSender implements Extension {
     return response.thenCompose(
         reply ->
             reply.isPresent() && info.number() == 0 && catalog.find(info.domain()).isEmpty()
-                ? catalog.sync(Erasures.remaining(deadlineNanos)).thenApply(any -> reply)
+                ? catalog.sync(Deadlines.remaining(deadlineNanos)).thenApply(any -> reply)
                 : response);
   }
 

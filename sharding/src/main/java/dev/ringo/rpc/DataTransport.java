@@ -162,4 +162,8 @@ public final class DataTransport implements Extension {
     connection.send(frame);
     return true;
   }
+
+  public ActorSystem<?> system() {
+    return system;
+  }
 }

@@ -4,6 +4,7 @@ import static dev.ringo.client.internal.LocalCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.internal.LocalCluster;
+import dev.ringo.embedded.Services;
 import dev.ringo.format.Metadata;
 import dev.ringo.metadata.clock.TrustedTime;
 import dev.ringo.objects.Attributes;
@@ -52,7 +53,7 @@ final class LifecycleTest {
   @BeforeAll
   static void start() {
     cluster = LocalCluster.shared();
-    store = new ObjectStore(cluster.system(0), LocalCluster.AWAIT_TIMEOUT);
+    store = Services.of(cluster.system(0)).objects().within(LocalCluster.AWAIT_TIMEOUT);
   }
 
   @AfterAll

@@ -19,6 +19,7 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
+import dev.ringo.rpc.DataTransport;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -93,6 +94,7 @@ final class BlobTransferTest {
     long deadline = System.nanoTime() + patience.toNanos();
     return testKit.spawn(
         BlobTransfer.create(
+            DataTransport.get(testKit.system()),
             ask -> owners.ref().tell(ask),
             nodes,
             new BlobTransfer.Task(DOMAIN, 0, value, SELF, deadline),

@@ -10,7 +10,8 @@ import akka.cluster.typed.Join;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.client.internal.LocalCluster;
 import dev.ringo.cluster.Membership;
-import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.embedded.Services;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.replica.read.IdentitiesRequest;
 import dev.ringo.replica.read.IdentitiesRequest.Identified;
 import dev.ringo.replica.read.OwnerMessage;
@@ -48,6 +49,8 @@ final class DeduplicationWindowLoaderTest {
                   Map.of(
                       "akka.cluster.roles", List.copyOf(Membership.roles(NODE, 1, "localhost"))))));
 
+  private final MemberServices member = Services.startMember(testKit.system());
+
   /** The replica has compacted its log between the pages, or another replica answers. */
   @Test
   void idsEvictedBetweenPagesAreNotTreatedAsNew() throws Exception {
@@ -74,10 +77,10 @@ final class DeduplicationWindowLoaderTest {
             Props.empty());
     Cluster cluster = Cluster.get(testKit.system());
     cluster.manager().tell(Join.create(cluster.selfMember().address()));
-    ClusterView view = ClusterView.get(testKit.system());
+
     Awaitility.await()
         .atMost(AWAIT_TIMEOUT)
-        .until(() -> view.actorOn(NODE, ReplicaReader.NAME).isPresent());
+        .until(() -> member.rpc().actorOn(NODE, ReplicaReader.NAME).isPresent());
 
     List<ReplicaId> holders = List.of(new ReplicaId(NODE, 1, 1), new ReplicaId(NODE, 1, 2));
     DeduplicationWindowLoader loader = loader();
@@ -105,7 +108,8 @@ final class DeduplicationWindowLoaderTest {
     testKit.spawn(
         Behaviors.<OwnerMessage>setup(
             context -> {
-              loader.complete(new DeduplicationWindowLoader(context, PARTITION.id(), limits));
+              loader.complete(
+                  new DeduplicationWindowLoader(member, context, PARTITION.id(), limits));
               return Behaviors.empty();
             }));
     return loader.get(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);

@@ -16,15 +16,19 @@ import akka.cluster.typed.Join;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.client.internal.LocalCluster;
 import dev.ringo.cluster.Membership;
+import dev.ringo.embedded.Services;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.image.ChunkRecord;
 import dev.ringo.metadata.image.DomainRecord;
 import dev.ringo.metadata.image.MetadataRecord;
 import dev.ringo.metadata.log.ProposalOutcome;
 import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.monitoring.LoadTotals;
+import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.host.ReplicaHost;
 import dev.ringo.replica.read.IdentitiesRequest;
@@ -142,7 +146,8 @@ abstract class OwnerWithFakeReplicas {
                         "20 ms"))));
     Cluster cluster = Cluster.get(kit.system());
     cluster.manager().tell(Join.create(cluster.selfMember().address()));
-    ClusterView view = ClusterView.get(kit.system());
+    MemberServices member = Services.startMember(kit.system());
+    ClusterView view = member.view();
     Awaitility.await()
         .atMost(AWAIT_TIMEOUT)
         .until(() -> view.membership().addresses().containsKey(NODE));
@@ -151,10 +156,16 @@ abstract class OwnerWithFakeReplicas {
     kit.system().systemActorOf(reader(), ReplicaReader.NAME, Props.empty());
     OwnerSettings settings = OwnerSettings.from(kit.system().settings().config());
     shard = kit.createTestProbe();
+    LocalReplicaInventory local = new LocalReplicaInventory(member);
+    OwnerServices services = new OwnerServices(member, local, new LoadTotals(), toOther -> {});
     owner =
         kit.spawn(
             ChunkOwner.create(
-                chunk.id(), shard.ref(), settings, NodeLimits.of(kit.system(), settings)));
+                services,
+                chunk.id(),
+                shard.ref(),
+                settings,
+                NodeLimits.of(member, local, settings)));
   }
 
   private void record(ChunkInfo chunk) {

@@ -8,8 +8,8 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.typed.Cluster;
 import dev.ringo.client.internal.LocalCluster;
+import dev.ringo.embedded.Services;
 import dev.ringo.metadata.view.ClusterView;
-import dev.ringo.metadata.view.Connectivity;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import java.time.Duration;
@@ -45,10 +45,13 @@ final class RingAllocationTest {
 
   private final ActorSystem<Void> here = cluster.system(0);
   private final ActorSystem<Void> there = cluster.system(1);
-  private final ClusterView view = ClusterView.get(here);
+  private final ClusterView view = Services.of(here).member().view();
   private final RingAllocation allocation =
       new RingAllocation(
-          view, Connectivity.get(here), Cluster.get(here).selfMember().address(), MAX_MOVES);
+          view,
+          Services.of(here).member().connectivity(),
+          Cluster.get(here).selfMember().address(),
+          MAX_MOVES);
   private final ActorRef regionHere = regionAt(Cluster.get(here).selfMember().address() + "");
   private final ActorRef regionThere = regionAt(Cluster.get(there).selfMember().address() + "");
 
@@ -90,7 +93,7 @@ final class RingAllocationTest {
 
   @Test
   void aShardIsAllocatedByTheRing() throws Exception {
-    NodeId node = ClusterView.get(there).self().orElseThrow().id();
+    NodeId node = Services.of(there).member().view().self().orElseThrow().id();
     for (String shard : SHARDS.subList(0, 50)) {
       ActorRef region = await(allocation.allocateShard(regionHere, shard, allHere()));
       assertThat(region).isEqualTo(assignedTo(shard).equals(node) ? regionThere : regionHere);
@@ -99,7 +102,7 @@ final class RingAllocationTest {
 
   @Test
   void movesAreLimitedAndCountUntilReallocation() throws Exception {
-    NodeId node = ClusterView.get(there).self().orElseThrow().id();
+    NodeId node = Services.of(there).member().view().self().orElseThrow().id();
     Set<String> moves = firstMovesFrom(allHere());
     assertThat(moves).hasSize(MAX_MOVES).allMatch(shard -> assignedTo(shard).equals(node));
     assertThat(await(allocation.rebalance(allHere(), moves))).isEmpty();
@@ -117,7 +120,7 @@ final class RingAllocationTest {
   @Order(Integer.MAX_VALUE)
   void shardsOfALeavingNodeMoveInLargerBatches() throws Exception {
     NodeId leaving = view.self().orElseThrow().id();
-    view.leave();
+    Services.of(here).member().announcements().leave();
     Awaitility.await("the node to leave the ring")
         .atMost(LIMIT)
         .until(() -> !view.membership().ring().hosts().containsKey(leaving));

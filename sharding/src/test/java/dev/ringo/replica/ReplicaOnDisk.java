@@ -19,12 +19,10 @@ import dev.ringo.replica.host.ReplicaHost.FindReplica;
 import dev.ringo.replica.read.ReplicaReader;
 import dev.ringo.replica.read.ReplicaReader.ReadReply;
 import dev.ringo.replica.read.ReplicaReader.ReadStatus;
-import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replica.store.NodeReplicas;
 import dev.ringo.replica.store.NodeStore;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replica.store.StorageLimit;
-import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ChunkState;
@@ -85,7 +83,8 @@ public abstract class ReplicaOnDisk {
   @BeforeEach
   public void start() {
     testKit = systemOn(directory, settings());
-    NodeReplicas replicas = new NodeReplicas();
+    Standalone node = Standalone.of(testKit.system());
+    NodeReplicas replicas = node.published();
     published = replicas;
     Set<ChunkId> doubted = ConcurrentHashMap.newKeySet();
     active = ConcurrentHashMap.newKeySet();
@@ -96,7 +95,16 @@ public abstract class ReplicaOnDisk {
     host =
         testKit.spawn(
             ReplicaHost.create(
-                new NodeResources(STORE, replicas, limit, values, active, metadata),
+                new NodeResources(
+                    node.member(),
+                    node.erased(),
+                    node.health(),
+                    STORE,
+                    replicas,
+                    limit,
+                    values,
+                    active,
+                    metadata),
                 Set.of(),
                 doubted));
   }
@@ -230,7 +238,7 @@ public abstract class ReplicaOnDisk {
             0,
             1,
             null),
-        ErasedKeys.get(testKit.system()));
+        Standalone.of(testKit.system()).erased());
   }
 
   public List<String> valuesOf(String key) {
@@ -283,6 +291,6 @@ public abstract class ReplicaOnDisk {
             () ->
                 awaitReply(answers, () -> host.tell(new ReplicaHost.AreAllLoaded(answers.ref()))));
     assertThat(published).isEmpty();
-    assertThat(StoreHealth.get(testKit.system()).unread(published::containsKey)).hasSize(1);
+    assertThat(Standalone.of(testKit.system()).health().unread(published::containsKey)).hasSize(1);
   }
 }

@@ -329,7 +329,7 @@ final class ReplicaOnDiskTest extends ReplicaOnDisk {
     append(EPOCH, 0, entry("a", "1"));
     restart();
     find();
-    StoreHealth health = StoreHealth.get(testKit.system());
+    StoreHealth health = Standalone.of(testKit.system()).health();
     assertThat(health.unread(published::containsKey)).isEmpty();
     Path away = Files.move(data(), directory.resolve("away"));
     host.tell(new ClaimReplica(claimOf(CHUNK, REPLICA, new Epoch(4, 7)), nobody()));

@@ -10,6 +10,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.ringo.client.RingoClient;
 import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.embedded.RingoStore;
+import dev.ringo.embedded.Services;
 import dev.ringo.http.gateway.Gateway;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.node.cli.ExitCode;
@@ -61,7 +62,7 @@ public final class LocalNode {
    */
   void join(List<Address> addresses) {
     RingoStore.start(system);
-    MetadataLog log = MetadataLog.get(system);
+    MetadataLog log = Services.of(system).member().log();
     boolean isNew = log.isNew();
     log.addSeeds(addresses);
     if (isNew) {

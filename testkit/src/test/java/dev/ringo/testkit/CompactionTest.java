@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ringo.bucket.ObjectStore;
 import dev.ringo.client.RingoClient;
+import dev.ringo.embedded.Services;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.file.EntryReader;
 import dev.ringo.journal.FileJournal;
@@ -67,7 +68,7 @@ final class CompactionTest {
             NODES, "ringo.compaction.delay=300ms", "ringo.compaction.seal-garbage=250000");
 
     cluster.awaitHealthy();
-    store = new ObjectStore(cluster.system(0), TIMEOUT);
+    store = Services.of(cluster.system(0)).objects().within(TIMEOUT);
     client = cluster.client(0);
   }
 
@@ -131,7 +132,7 @@ final class CompactionTest {
       delete(bucket, "gone-" + i);
     }
     put(bucket, "large", BLOB_BYTES);
-    Proofs proofs = Proofs.get(cluster.system(0));
+    Proofs proofs = Services.of(cluster.system(0)).proofs();
     ChunkRoot before = join(proofs.since(bucket.name(), 0, 1, TIMEOUT)).signed().state().log();
     put(bucket, "large", BLOB_BYTES + 1);
 
@@ -209,7 +210,7 @@ final class CompactionTest {
     for (Bucket each : List.of(bucket, control)) {
       put(each, "evidence", 20_000);
       put(each, "gone", 1);
-      LocalReplicaInventory local = LocalReplicaInventory.get(cluster.system(0));
+      LocalReplicaInventory local = Services.of(cluster.system(0)).local();
       local.requestSeal(ChunkId.of(0, each.name()));
       eventually(() -> assertThat(local.ofDomain(each.name())).containsKey(1L));
       delete(each, "gone");
@@ -217,7 +218,7 @@ final class CompactionTest {
           client.changePolicy(
               each.name(), List.of(PolicyChange.retentionTime(Duration.ofSeconds(1))), TIMEOUT));
     }
-    Catalog catalog = Catalog.get(cluster.system(0));
+    Catalog catalog = Services.of(cluster.system(0)).member().catalog();
     eventually(() -> assertThat(catalog.policy(control.name()).first()).isEqualTo(2));
     assertThat(catalog.policy(bucket.name()).first()).isZero();
     assertThat(get(bucket, "gone")).isEmpty();

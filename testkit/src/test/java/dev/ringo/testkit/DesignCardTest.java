@@ -14,10 +14,10 @@ import akka.serialization.SerializationExtension;
 import akka.serialization.jackson.JacksonCborSerializer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.ringo.client.Codec;
 import dev.ringo.client.Domain;
-import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.embedded.Services;
 import dev.ringo.model.ChunkStatus;
+import dev.ringo.model.Codec;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.CreateResult.Created;
 import dev.ringo.model.PutOptions;
@@ -219,7 +219,7 @@ final class DesignCardTest {
   }
 
   private static boolean isAssigned(String domain, LocalNode node) {
-    var ring = ClusterView.get(cluster.system(0)).membership().ring();
+    var ring = Services.of(cluster.system(0)).member().view().membership().ring();
     return ring.ownerOf(chunk(domain, 0).shard()).equals(node.id());
   }
 

@@ -8,6 +8,7 @@ import dev.ringo.bucket.MultipartUploads;
 import dev.ringo.bucket.ObjectStore;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Table;
+import dev.ringo.embedded.Services;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
 import dev.ringo.journal.EntryFile;
@@ -138,7 +139,7 @@ final class FreeingSpaceIT {
   }
 
   private ObjectStore store() {
-    return new ObjectStore(cluster.system(0), TIMEOUT);
+    return Services.of(cluster.system(0)).objects().within(TIMEOUT);
   }
 
   private Bucket create(String name) {

@@ -13,10 +13,10 @@ import dev.ringo.bucket.PartExpiry;
 import dev.ringo.bucket.UploadCleaner;
 import dev.ringo.bucket.UploadIndex;
 import dev.ringo.client.RingoClient;
+import dev.ringo.embedded.Services;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
 import dev.ringo.journal.FileJournal;
-import dev.ringo.maintenance.proof.Proofs;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.clock.TrustedTime;
 import dev.ringo.model.CreateOptions;
@@ -38,7 +38,6 @@ import dev.ringo.proof.ChunkRoot;
 import dev.ringo.proof.ProvenEntry;
 import dev.ringo.proof.ValuesProof;
 import dev.ringo.reader.DomainReader;
-import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.request.object.Content;
 import dev.ringo.request.object.ObjectLog;
@@ -106,7 +105,7 @@ final class MultipartUploadsTest {
   }
 
   private static ObjectStore store(int node) {
-    return new ObjectStore(cluster.system(node), TIMEOUT);
+    return Services.of(cluster.system(node)).objects().within(TIMEOUT);
   }
 
   private MultipartUploads uploads(int node) {
@@ -222,7 +221,8 @@ final class MultipartUploadsTest {
         .containsExactly(KEY_BYTES);
 
     List<ValuesProof> proofs =
-        await(Proofs.get(cluster.system(0)).ofKey(bucket.name(), KEY_BYTES, TIMEOUT)).proofs();
+        await(Services.of(cluster.system(0)).proofs().ofKey(bucket.name(), KEY_BYTES, TIMEOUT))
+            .proofs();
     assertThat(proofs).flatMap(ValuesProof::values).hasSize(1);
     ProvenEntry proven = proofs.get(0).values().get(0);
     ChunkRoot root = proofs.get(0).signed().state().log();
@@ -317,7 +317,8 @@ final class MultipartUploadsTest {
 
     Duration age = Duration.ofDays(7);
     for (int node = 0; node < 3; node++) {
-      new UploadCleaner(cluster.system(node), age)
+      Services services = Services.of(cluster.system(node));
+      new UploadCleaner(services.member(), services.objects(), age)
           .clean(new TrustedTime(later.plus(age), Duration.ZERO, Instant.EPOCH));
     }
     assertThat(openKeys()).containsExactly("active");
@@ -356,13 +357,19 @@ final class MultipartUploadsTest {
                 Metadata.NONE,
                 WriteOptions.DEFAULT));
     PublishedReplica replica = awaitClosed(0, first);
-    assertThat(new PartExpiry(cluster.system(0), replica).remove(second -> false)).isFalse();
+    assertThat(expiryOf(replica).remove(second -> false)).isFalse();
     assertThat(readCurrent()).isEqualTo(WHOLE);
 
     await(store(0).buckets().change(bucket, List.of(PolicyChange.retentionBytes(1 << 20))));
     Awaitility.await()
         .atMost(TIMEOUT)
-        .until(() -> Catalog.get(cluster.system(0)).policy(bucket.name()).isExpired(first));
+        .until(
+            () ->
+                Services.of(cluster.system(0))
+                    .member()
+                    .catalog()
+                    .policy(bucket.name())
+                    .isExpired(first));
     assertThat(current(KEY)).isEmpty();
     assertThat(kinds(KEY_BYTES)).endsWith(EntryKind.MANIFEST, EntryKind.REMOVAL);
     assertThat(kinds("unfinished".getBytes(UTF_8))).containsExactly(EntryKind.ABORT);
@@ -373,7 +380,7 @@ final class MultipartUploadsTest {
   void anErasureAbortsOpenUploadsBeforeItIsCommitted() {
     Upload upload = begin(KEY);
     SortedMap<Integer, String> etags = putParts(upload, new byte[1]);
-    Catalog catalog = Catalog.get(cluster.system(0));
+    Catalog catalog = Services.of(cluster.system(0)).member().catalog();
 
     CompletionStage<EraseResult> erasure =
         cluster.client(0).erase(bucket.name(), KEY_BYTES, TIMEOUT);
@@ -392,7 +399,7 @@ final class MultipartUploadsTest {
     String key = "the key of a part";
     putParts(begin(key), new byte[1]);
     ChunkId chunk = ChunkId.of(0, bucket.name());
-    LocalReplicaInventory.get(cluster.system(0)).requestSeal(chunk);
+    Services.of(cluster.system(0)).local().requestSeal(chunk);
     List<PublishedReplica> replicas =
         IntStream.range(0, 3).mapToObj(node -> awaitClosed(node, 0)).toList();
     for (int node = 0; node < 3; node++) {
@@ -406,7 +413,7 @@ final class MultipartUploadsTest {
       }
     }
 
-    boolean mayExpire = new PartExpiry(cluster.system(0), replicas.get(0)).remove(second -> true);
+    boolean mayExpire = expiryOf(replicas.get(0)).remove(second -> true);
 
     await(cluster.client(0).delete(bucket.name(), TIMEOUT));
     assertThat(mayExpire).isFalse();
@@ -416,8 +423,7 @@ final class MultipartUploadsTest {
     return Awaitility.await()
         .atMost(TIMEOUT)
         .until(
-            () ->
-                LocalReplicaInventory.get(cluster.system(node)).ofDomain(bucket.name()).get(chunk),
+            () -> Services.of(cluster.system(node)).local().ofDomain(bucket.name()).get(chunk),
             found -> found != null && found.isClosed());
   }
 
@@ -452,5 +458,10 @@ final class MultipartUploadsTest {
     bucket = await(store(0).buckets().find(erased));
     upload(KEY_BYTES);
     assertThat(readCurrent()).isEqualTo(KEY_BYTES);
+  }
+
+  private static PartExpiry expiryOf(PublishedReplica replica) {
+    Services node = Services.of(cluster.system(0));
+    return new PartExpiry(node.member(), node.local(), node.objects(), replica);
   }
 }

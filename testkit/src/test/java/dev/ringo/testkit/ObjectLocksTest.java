@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 
 import dev.ringo.bucket.ObjectStore;
 import dev.ringo.client.RingoClient;
+import dev.ringo.embedded.Services;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
 import dev.ringo.model.ChunkStatus;
@@ -27,7 +28,6 @@ import dev.ringo.objects.ObjectLock;
 import dev.ringo.objects.Retention;
 import dev.ringo.objects.VersionId;
 import dev.ringo.objects.WriteOptions;
-import dev.ringo.request.admin.Fences;
 import dev.ringo.request.object.Content;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.WriteFence;
@@ -78,7 +78,7 @@ final class ObjectLocksTest {
   }
 
   private static ObjectStore store(int node) {
-    return new ObjectStore(cluster.system(node), TIMEOUT);
+    return Services.of(cluster.system(node)).objects().within(TIMEOUT);
   }
 
   private static RingoClient client() {
@@ -269,7 +269,8 @@ final class ObjectLocksTest {
                         WriteOptions.DEFAULT))));
 
     CompletionStage<Boolean> deletion =
-        Fences.of(cluster.system(0))
+        Services.of(cluster.system(0))
+            .fences()
             .deleteIfEmpty(
                 name,
                 TIMEOUT,
@@ -288,7 +289,8 @@ final class ObjectLocksTest {
 
     boolean isDeleted =
         await(
-            Fences.of(cluster.system(0))
+            Services.of(cluster.system(0))
+                .fences()
                 .deleteIfEmpty(name, TIMEOUT, () -> completedFuture(fenced.complete(true)))
                 .exceptionally(revoked -> false));
 
@@ -335,7 +337,8 @@ final class ObjectLocksTest {
     CompletableFuture<Void> fenced = new CompletableFuture<>();
     CompletableFuture<Boolean> isEmpty = new CompletableFuture<>();
     CompletionStage<Boolean> deletion =
-        Fences.of(cluster.system(other))
+        Services.of(cluster.system(other))
+            .fences()
             .deleteIfEmpty(
                 name,
                 TIMEOUT,

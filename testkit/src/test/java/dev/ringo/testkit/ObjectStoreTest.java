@@ -9,13 +9,14 @@ import akka.stream.javadsl.Source;
 import dev.ringo.bucket.ListQuery;
 import dev.ringo.bucket.ObjectPage;
 import dev.ringo.bucket.ObjectStore;
-import dev.ringo.client.Codec;
 import dev.ringo.client.Domain;
-import dev.ringo.client.DomainEntry;
 import dev.ringo.client.RingoClient;
+import dev.ringo.embedded.Services;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
+import dev.ringo.model.Codec;
 import dev.ringo.model.CreateOptions;
+import dev.ringo.model.DomainEntry;
 import dev.ringo.model.EraseResult;
 import dev.ringo.model.Failure;
 import dev.ringo.model.GetOptions;
@@ -89,7 +90,7 @@ final class ObjectStoreTest {
   }
 
   private static ObjectStore store(int node) {
-    return new ObjectStore(cluster.system(node), TIMEOUT);
+    return Services.of(cluster.system(node)).objects().within(TIMEOUT);
   }
 
   private static <T> T await(CompletionStage<T> stage) {

@@ -3,11 +3,15 @@ package dev.ringo.testkit;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import akka.actor.typed.ActorSystem;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.ringo.cluster.ProcessExits;
+import dev.ringo.metadata.host.MetadataLog;
+import dev.ringo.rpc.DataTransport;
 import java.io.PrintStream;
 
 /** The dependencies between the packages of all modules. */
@@ -18,6 +22,40 @@ final class PackagesTest {
   @ArchTest
   static final ArchRule packagesHaveNoCycles =
       slices().matching("dev.ringo.(**)").should().beFreeOfCycles();
+
+  @ArchTest
+  static final ArchRule nothingBelowThePublicApiDependsOnIt =
+      noClasses()
+          .that()
+          .resideInAnyPackage(
+              "dev.ringo.bucket..",
+              "dev.ringo.maintenance..",
+              "dev.ringo.monitoring..",
+              "dev.ringo.request..",
+              "dev.ringo.model..",
+              "dev.ringo.entity..",
+              "dev.ringo.replica..",
+              "dev.ringo.metadata..",
+              "dev.ringo.cluster..",
+              "dev.ringo.rpc..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("dev.ringo.client..", "dev.ringo.embedded..");
+
+  /**
+   * Akka starts the metadata log by a class name, so only that log and the wiring look services up.
+   */
+  @ArchTest
+  static final ArchRule servicesGetTheirCollaboratorsThroughConstructors =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages("dev.ringo.embedded", "dev.ringo.metadata.host")
+          .should()
+          .callMethod(MetadataLog.class, "get", ActorSystem.class)
+          .orShould()
+          .callMethod(DataTransport.class, "get", ActorSystem.class)
+          .orShould()
+          .callMethod(ProcessExits.class, "get", ActorSystem.class);
 
   /** Several processes share the output of {@code start-nodes}, and printf writes word by word. */
   @ArchTest

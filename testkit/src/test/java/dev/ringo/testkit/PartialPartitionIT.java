@@ -2,8 +2,8 @@ package dev.ringo.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.client.Codec;
 import dev.ringo.client.Domain;
+import dev.ringo.model.Codec;
 import dev.ringo.model.CreateResult.Created;
 import dev.ringo.model.GetOptions;
 import dev.ringo.model.PutOptions;

@@ -2,8 +2,7 @@ package dev.ringo.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.metadata.Catalog;
-import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.embedded.Services;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.ring.BuiltInTables;
@@ -71,7 +70,8 @@ final class PlacementIT {
           .atMost(TIMEOUT)
           .untilAsserted(
               () ->
-                  assertThat(Catalog.get(cluster.system(2)).states().all().values())
+                  assertThat(
+                          Services.of(cluster.system(2)).member().catalog().states().all().values())
                       .isNotEmpty()
                       .allSatisfy(
                           chunk ->
@@ -158,7 +158,7 @@ final class PlacementIT {
   }
 
   private static List<Set<Long>> chunksOn(RingoCluster cluster, int node) {
-    LocalReplicaInventory replicas = LocalReplicaInventory.get(cluster.system(node));
+    LocalReplicaInventory replicas = Services.of(cluster.system(node)).local();
     return IntStream.range(0, DOMAINS)
         .mapToObj(i -> Set.copyOf(replicas.ofDomain(DomainName.of("domain" + i)).keySet()))
         .toList();
@@ -166,7 +166,7 @@ final class PlacementIT {
 
   private static long entriesOf(RingoCluster cluster, int domain) {
     return IntStream.range(0, cluster.size())
-        .mapToObj(node -> LocalReplicaInventory.get(cluster.system(node)))
+        .mapToObj(node -> Services.of(cluster.system(node)).local())
         .flatMap(node -> node.ofDomain(DomainName.of("domain" + domain)).values().stream())
         .mapToLong(replica -> replica.entries().entries())
         .sum();
@@ -186,7 +186,8 @@ final class PlacementIT {
         .until(
             () ->
                 IntStream.range(0, cluster.size())
-                    .mapToObj(i -> ClusterView.get(cluster.system(i)).membership().ring())
+                    .mapToObj(
+                        i -> Services.of(cluster.system(i)).member().view().membership().ring())
                     .allMatch(condition));
   }
 

@@ -4,14 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.InternalActorRef;
 import dev.ringo.client.RingoClient;
+import dev.ringo.embedded.Services;
 import dev.ringo.httpclient.Ringo;
-import dev.ringo.metadata.Catalog;
-import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.model.ChunkStatus;
 import dev.ringo.model.Failure;
 import dev.ringo.model.ReplicaCountResult;
 import dev.ringo.node.Main;
-import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.testkit.harness.ApplicationMember;
@@ -122,8 +120,7 @@ final class ReplicaCountIT {
         () ->
             assertThat(IntStream.range(0, cluster.size()))
                 .noneMatch(
-                    node ->
-                        LocalReplicaInventory.get(cluster.system(node)).active().contains(chunk)));
+                    node -> Services.of(cluster.system(node)).local().active().contains(chunk)));
   }
 
   @Test
@@ -211,7 +208,8 @@ final class ReplicaCountIT {
     owners.forEach(it -> it.resume(null));
 
     cluster.crash(1);
-    eventually(() -> assertThat(ClusterView.get(cluster.system(0)).isInMinority()).isTrue());
+    eventually(
+        () -> assertThat(Services.of(cluster.system(0)).member().view().isInMinority()).isTrue());
     assertThat(
             join(cluster.client(0).setReplicaCount(DomainName.of("up"), 1, Duration.ofSeconds(1))))
         .isInstanceOfSatisfying(
@@ -219,8 +217,10 @@ final class ReplicaCountIT {
             failed -> assertThat(failed.failure().reason()).isEqualTo(Failure.Reason.UNAVAILABLE));
 
     eventually(
-        () -> assertThat(ClusterView.get(cluster.system(0)).membership().reachable()).hasSize(1));
-    assertThat(join(Catalog.get(cluster.system(0)).sync()))
+        () ->
+            assertThat(Services.of(cluster.system(0)).member().view().membership().reachable())
+                .hasSize(1));
+    assertThat(join(Services.of(cluster.system(0)).member().catalog().sync()))
         .as("a minority may have missed an increase and a lock")
         .isFalse();
     cluster.restart(2);

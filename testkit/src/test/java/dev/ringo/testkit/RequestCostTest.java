@@ -8,10 +8,11 @@ import dev.ringo.bucket.ListQuery;
 import dev.ringo.bucket.MultipartUploads;
 import dev.ringo.bucket.ObjectPage;
 import dev.ringo.bucket.ObjectStore;
-import dev.ringo.client.Codec;
 import dev.ringo.client.Domain;
+import dev.ringo.embedded.Services;
 import dev.ringo.format.Digests;
 import dev.ringo.format.Metadata;
+import dev.ringo.model.Codec;
 import dev.ringo.model.GetOptions;
 import dev.ringo.model.Scan;
 import dev.ringo.model.ScanCursor;
@@ -94,7 +95,7 @@ final class RequestCostTest {
             "ringo.domain.chunk-size=2MiB",
             "ringo.compaction.delay=1d",
             "ringo.compaction.delay-when-full=1d");
-    store = new ObjectStore(cluster.system(0), TIMEOUT);
+    store = Services.of(cluster.system(0)).objects().within(TIMEOUT);
   }
 
   @AfterEach

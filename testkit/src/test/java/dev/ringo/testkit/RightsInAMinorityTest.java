@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ringo.bucket.ObjectStore;
+import dev.ringo.embedded.Services;
 import dev.ringo.http.auth.Tokens;
 import dev.ringo.node.Main;
 import dev.ringo.objects.Bucket;
@@ -108,7 +109,7 @@ final class RightsInAMinorityTest {
           .as(request)
           .contains("ringo confirm-recovery");
     }
-    ObjectStore objects = new ObjectStore(cluster.system(1), Duration.ofMinutes(1));
+    ObjectStore objects = Services.of(cluster.system(1)).objects().within(Duration.ofMinutes(1));
     DomainName name = DomainName.of("unversioned");
     objects.buckets().create(name, List.of()).toCompletableFuture().get();
     Bucket bucket = objects.buckets().find(name).toCompletableFuture().get();

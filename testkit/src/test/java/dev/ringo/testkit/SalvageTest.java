@@ -7,13 +7,13 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ringo.bucket.MultipartUploads;
 import dev.ringo.bucket.ObjectStore;
-import dev.ringo.client.Codec;
 import dev.ringo.client.Domain;
 import dev.ringo.client.Table;
 import dev.ringo.embedded.RingoStore;
+import dev.ringo.embedded.Services;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.file.ChunkFile;
-import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.model.Codec;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.EraseResult;
 import dev.ringo.model.GetOptions;
@@ -118,7 +118,7 @@ final class SalvageTest {
   }
 
   private ObjectStore store() {
-    return new ObjectStore(cluster.system(via), TIMEOUT);
+    return Services.of(cluster.system(via)).objects().within(TIMEOUT);
   }
 
   private Bucket bucket() {
@@ -239,7 +239,7 @@ final class SalvageTest {
     List<String> missing =
         Awaitility.await()
             .atMost(TIMEOUT)
-            .until(ClusterView.get(cluster.system(via))::missing, it -> it.size() == 2);
+            .until(Services.of(cluster.system(via)).member().view()::missing, it -> it.size() == 2);
     assertThat(await(cluster.client(via).forget(missing, TIMEOUT))).isTrue();
     Awaitility.await().atMost(TIMEOUT).until(() -> await(RingoStore.isReady(cluster.system(via))));
     await(cluster.client(via).confirmRecovery(TIMEOUT));

@@ -2,9 +2,9 @@ package dev.ringo.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.client.Codec;
 import dev.ringo.client.Table;
 import dev.ringo.model.ChunkStatus;
+import dev.ringo.model.Codec;
 import dev.ringo.model.CreateTableResult.TableCreated;
 import dev.ringo.model.FetchResult.Present;
 import dev.ringo.model.GetOptions;

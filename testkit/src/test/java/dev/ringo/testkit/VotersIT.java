@@ -3,11 +3,10 @@ package dev.ringo.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.embedded.RingoStore;
-import dev.ringo.metadata.Catalog;
+import dev.ringo.embedded.Services;
 import dev.ringo.metadata.host.LogFiles;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.image.VoterId;
-import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.replication.ChunkState;
 import dev.ringo.testkit.harness.Directories;
 import java.io.IOException;
@@ -43,7 +42,7 @@ final class VotersIT {
         awaitVoters(last, voters);
         writeAndRead(last);
       }
-      assertThat(ClusterView.get(last.system()).missing()).isEmpty();
+      assertThat(Services.of(last.system()).member().view().missing()).isEmpty();
     }
   }
 
@@ -110,7 +109,7 @@ final class VotersIT {
       cluster.restart(0);
 
       writeAndRead(cluster.node(0));
-      assertThat(Catalog.get(cluster.node(0).system()).states().all().values())
+      assertThat(Services.of(cluster.node(0).system()).member().catalog().states().all().values())
           .anyMatch(ChunkState::mayHaveLostEntries);
       Awaitility.await()
           .atMost(LIMIT)

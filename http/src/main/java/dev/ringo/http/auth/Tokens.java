@@ -6,6 +6,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
+import dev.ringo.embedded.Services;
 import dev.ringo.extension.OnePerSystem;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.image.Token;
@@ -36,7 +37,8 @@ public final class Tokens implements Extension {
   static final String UNKNOWN =
       "This node does not know the token, and cannot reach a majority to look it up. See 'ringo status'.";
 
-  private static final ExtensionId<Tokens> ID = new OnePerSystem<>(Tokens::new);
+  private static final ExtensionId<Tokens> ID =
+      new OnePerSystem<>(system -> new Tokens(system, Services.of(system).member().log()));
 
   private static final Logger LOG = LoggerFactory.getLogger(Tokens.class);
   private static final Pattern NAME = Pattern.compile("[\\w-][\\w.@+-]{0,63}");
@@ -61,8 +63,8 @@ public final class Tokens implements Extension {
 
   private volatile boolean hasCaughtUp;
 
-  private Tokens(ActorSystem<?> system) {
-    log = MetadataLog.get(system);
+  private Tokens(ActorSystem<?> system, MetadataLog log) {
+    this.log = log;
     settings = TokenSettings.of(system.settings().config());
     administrator =
         settings

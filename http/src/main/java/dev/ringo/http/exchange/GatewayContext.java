@@ -2,7 +2,10 @@ package dev.ringo.http.exchange;
 
 import akka.Done;
 import akka.stream.Materializer;
+import dev.ringo.bucket.ObjectStore;
 import dev.ringo.client.RingoClient;
+import dev.ringo.maintenance.proof.Proofs;
+import dev.ringo.metadata.MemberServices;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -15,6 +18,9 @@ import java.util.concurrent.CompletableFuture;
  */
 public record GatewayContext(
     RingoClient client,
+    MemberServices member,
+    ObjectStore objects,
+    Proofs proofs,
     HostNames names,
     Budgets budgets,
     Timeouts timeouts,

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.ringo.client.Codec;
+import dev.ringo.model.Codec;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.Optional;

@@ -8,11 +8,11 @@ import akka.stream.javadsl.Flow;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.ringo.client.RingoClient;
+import dev.ringo.embedded.Services;
 import dev.ringo.http.auth.Tokens;
 import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.HostNames;
 import dev.ringo.http.management.Metrics;
-import dev.ringo.monitoring.LoadMeter;
 import dev.ringo.rpc.tls.Certificates;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -64,7 +64,13 @@ public final class Gateway {
         ConfigFactory.parseMap(Map.of("ringo.http.host", host, "ringo.http.port", port))
             .withFallback(system.settings().config());
     Optional<Supplier<SSLEngine>> tls = Certificates.of(config).map(own -> own::forClients);
-    return bind(system, client, Tokens.get(system), GatewaySettings.of(config), tls)
+    return bind(
+            system,
+            client,
+            Services.of(system),
+            Tokens.get(system),
+            GatewaySettings.of(config),
+            tls)
         .thenApply(Gateway::address);
   }
 
@@ -76,6 +82,7 @@ public final class Gateway {
   static CompletionStage<Gateway> bind(
       ActorSystem<?> system,
       RingoClient client,
+      Services services,
       Tokens tokens,
       GatewaySettings settings,
       Optional<Supplier<SSLEngine>> tls) {
@@ -85,6 +92,7 @@ public final class Gateway {
         handler(
             system,
             client,
+            services,
             tokens,
             settings,
             settings.hostNames(Certificates.of(system.settings().config())),
@@ -134,6 +142,7 @@ public final class Gateway {
   static RequestHandler handler(
       ActorSystem<?> system,
       RingoClient client,
+      Services services,
       Tokens tokens,
       GatewaySettings settings,
       HostNames names,
@@ -142,6 +151,9 @@ public final class Gateway {
     return new RequestHandler(
         new GatewayContext(
             client,
+            services.member(),
+            services.objects(),
+            services.proofs(),
             names,
             settings.budgets(),
             settings.timeouts(),
@@ -149,7 +161,7 @@ public final class Gateway {
             settings.heartbeatInterval(),
             SystemMaterializer.get(system).materializer(),
             stopping),
-        new Metrics(client, settings.budgets(), LoadMeter.get(system).totals(), connections),
+        new Metrics(client, settings.budgets(), services.meter().totals(), connections),
         tokens,
         settings.s3());
   }

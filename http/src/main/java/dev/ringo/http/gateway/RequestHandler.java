@@ -32,7 +32,6 @@ import dev.ringo.http.management.Metrics;
 import dev.ringo.http.management.Monitoring;
 import dev.ringo.http.s3.api.MinorityGate;
 import dev.ringo.http.s3.exchange.S3Handler;
-import dev.ringo.metadata.clock.ClusterClock;
 import dev.ringo.model.Failure;
 import dev.ringo.rpc.tls.Certificates;
 import io.opentelemetry.api.trace.Span;
@@ -81,7 +80,7 @@ final class RequestHandler {
     this.retention = new RetentionRequests(context.client());
     this.replicaCounts = new ReplicaCountRequests(context.client());
     this.erasures = new ErasureRequests(context.client());
-    this.proofs = new ProofRequests(system, context.budgets().replies());
+    this.proofs = new ProofRequests(context.proofs(), context.budgets().replies());
 
     this.access = new Access(known);
     this.tokens = new TokenRequests(known, uploads);
@@ -197,7 +196,7 @@ final class RequestHandler {
       case RETENTION -> retention.of(call);
       case REPLICA_COUNT -> replicaCounts.of(call);
       case STATE, PROOF -> proofs.of(call);
-      case ERASURES -> erasures.list(call, () -> ClusterClock.get(system).now());
+      case ERASURES -> erasures.list(call, context.member().clock()::now);
       case TOKENS, TOKEN -> tokens.of(call);
       case MEMBERS, MEMBER, SHARDS, CLUSTER_EVENTS -> management.of(call);
       default -> monitoring.of(call);

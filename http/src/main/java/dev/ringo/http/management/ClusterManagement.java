@@ -76,7 +76,7 @@ public final class ClusterManagement {
     Duration timeout = call.timeout(Timeouts::monitoring);
     String encoded = call.path().substring(Route.MEMBERS.path().length() + 1);
     String address = PercentEncoding.decodeLatin1(encoded).orElse(encoded);
-    MemberRemoval removal = new MemberRemoval(system, context.client(), address, timeout);
+    MemberRemoval removal = new MemberRemoval(context.member(), context.client(), address, timeout);
     if (call.is(HttpMethods.DELETE)) {
       return () -> audited("leave", removal.leave());
     }

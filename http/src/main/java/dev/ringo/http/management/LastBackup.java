@@ -2,8 +2,8 @@ package dev.ringo.http.management;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import dev.ringo.client.Codec;
 import dev.ringo.client.RingoClient;
+import dev.ringo.model.Codec;
 import dev.ringo.model.FetchResult;
 import dev.ringo.model.GetOptions;
 import dev.ringo.ring.BuiltInTables;

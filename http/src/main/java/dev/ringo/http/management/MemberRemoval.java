@@ -1,6 +1,5 @@
 package dev.ringo.http.management;
 
-import akka.actor.typed.ActorSystem;
 import akka.cluster.Cluster;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
@@ -11,8 +10,10 @@ import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.Failures;
 import dev.ringo.http.exchange.Operation;
 import dev.ringo.http.exchange.Replies;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.metadata.view.LeaveRequests;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.model.ReadException;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.ring.NodeId;
@@ -33,14 +34,16 @@ final class MemberRemoval {
 
   private final Cluster cluster;
   private final ClusterView view;
+  private final NodeRpc rpc;
   private final RingoClient client;
   private final String address;
   private final Duration timeout;
 
   /** Takes the address as {@code akka://system@host:port} or {@code system@host:port}. */
-  MemberRemoval(ActorSystem<?> system, RingoClient client, String address, Duration timeout) {
-    this.cluster = Cluster.get(system);
-    this.view = ClusterView.get(system);
+  MemberRemoval(MemberServices services, RingoClient client, String address, Duration timeout) {
+    this.cluster = Cluster.get(services.system());
+    this.view = services.view();
+    this.rpc = services.rpc();
     this.client = client;
     this.address = address;
     this.timeout = timeout;
@@ -71,7 +74,7 @@ final class MemberRemoval {
   }
 
   private CompletionStage<HttpResponse> handOver(NodeId node, Member member) {
-    return LeaveRequests.send(view, node, member.uniqueAddress(), timeout)
+    return LeaveRequests.send(rpc, node, member.uniqueAddress(), timeout)
         .thenCompose(
             accepted ->
                 accepted

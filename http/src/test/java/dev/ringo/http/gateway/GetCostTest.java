@@ -3,12 +3,11 @@ package dev.ringo.http.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.RingoClient;
+import dev.ringo.embedded.Services;
 import dev.ringo.model.GetOptions;
 import dev.ringo.model.Value;
 import dev.ringo.model.ValuesResult;
-import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.index.SealedKeyIndex;
-import dev.ringo.request.read.KeyLookups;
 import dev.ringo.ring.DomainName;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -38,7 +37,7 @@ final class GetCostTest {
         "include \"ringo-disk.conf\"\nringo.journal.directory = \"" + directory + "\"\n";
     try (RealNode node =
         RealNode.with((isOnDisk ? onDisk : "") + "ringo.domain.chunk-size = 1024")) {
-      assertThat(LocalReplicaInventory.get(node.system).areInMemory()).isEqualTo(!isOnDisk);
+      assertThat(Services.of(node.system).local().areInMemory()).isEqualTo(!isOnDisk);
       for (int chunks : List.of(4, 40)) {
         String path = "/mon/data/d" + chunks;
         node.send("POST", path + "?create&replicas=1", "");
@@ -68,17 +67,19 @@ final class GetCostTest {
 
   /** Retries until the last chunk is indexed. */
   private static void assertCost(RealNode node, Object expected, Supplier<Object> get) {
-    SealedKeyIndex index = LocalReplicaInventory.get(node.system).keyIndex();
+    SealedKeyIndex index = Services.of(node.system).local().keyIndex();
     assertThat(get.get()).isEqualTo(expected);
     node.eventually(
         () -> {
           long probes = index.stats().probes();
-          long reads = KeyLookups.stats(node.system).chunkReads();
+          long reads = Services.of(node.system).reads().stats().chunkReads();
           assertThat(get.get()).isEqualTo(expected);
           assertThat(index.stats().probes() - probes).as("index probes").isEqualTo(1);
-          assertThat(KeyLookups.stats(node.system).chunkReads() - reads).as("chunks").isEqualTo(1);
+          assertThat(Services.of(node.system).reads().stats().chunkReads() - reads)
+              .as("chunks")
+              .isEqualTo(1);
         });
-    assertThat(KeyLookups.stats(node.system).remoteLookups()).isZero();
+    assertThat(Services.of(node.system).reads().stats().remoteLookups()).isZero();
   }
 
   private static String text(RealNode node, String target) {

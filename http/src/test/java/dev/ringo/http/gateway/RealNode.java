@@ -11,6 +11,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.ringo.client.RingoClient;
 import dev.ringo.cluster.Membership;
 import dev.ringo.embedded.RingoStore;
+import dev.ringo.embedded.Services;
 import dev.ringo.http.auth.Tokens;
 import dev.ringo.http.exchange.Budgets;
 import dev.ringo.http.exchange.Route;
@@ -92,7 +93,8 @@ final class RealNode implements AutoCloseable {
     GatewaySettings settings = GatewaySettings.of(system.settings().config());
     budgets = settings.budgets();
     gateway =
-        Gateway.bind(system, client, Tokens.get(system), settings, Optional.empty())
+        Gateway.bind(
+                system, client, Services.of(system), Tokens.get(system), settings, Optional.empty())
             .toCompletableFuture()
             .join();
   }

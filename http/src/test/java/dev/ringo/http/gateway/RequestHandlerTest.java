@@ -6,6 +6,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.headers.RawRequestURI;
 import com.typesafe.config.ConfigFactory;
+import dev.ringo.embedded.Services;
 import dev.ringo.http.auth.Tokens;
 import dev.ringo.http.exchange.HostNames;
 import dev.ringo.http.exchange.PercentEncoding;
@@ -41,6 +42,7 @@ final class RequestHandlerTest {
     return Gateway.handler(
         TEST_KIT.system(),
         ringo,
+        Services.of(RealNode.shared().system),
         Tokens.get(RealNode.shared().system),
         settings,
         HostNames.ANY,

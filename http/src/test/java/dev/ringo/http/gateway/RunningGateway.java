@@ -7,6 +7,7 @@ import akka.actor.CoordinatedShutdown;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.ringo.embedded.Services;
 import dev.ringo.http.auth.Tokens;
 import dev.ringo.http.exchange.Budgets;
 import java.net.InetSocketAddress;
@@ -35,7 +36,13 @@ final class RunningGateway implements AutoCloseable {
     ringo.limits = settings.values();
     this.budgets = settings.budgets();
     this.gateway =
-        Gateway.bind(testKit.system(), ringo, Tokens.get(RealNode.shared().system), settings, tls)
+        Gateway.bind(
+                testKit.system(),
+                ringo,
+                Services.of(RealNode.shared().system),
+                Tokens.get(RealNode.shared().system),
+                settings,
+                tls)
             .toCompletableFuture()
             .join();
   }

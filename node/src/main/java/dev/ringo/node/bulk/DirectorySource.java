@@ -1,7 +1,7 @@
 package dev.ringo.node.bulk;
 
-import dev.ringo.client.Codec;
-import dev.ringo.client.CodecException;
+import dev.ringo.model.Codec;
+import dev.ringo.model.CodecException;
 import dev.ringo.node.cli.CommandFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;

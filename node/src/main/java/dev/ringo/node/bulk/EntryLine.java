@@ -2,8 +2,8 @@ package dev.ringo.node.bulk;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import dev.ringo.client.Codec;
-import dev.ringo.client.CodecException;
+import dev.ringo.model.Codec;
+import dev.ringo.model.CodecException;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.file.MetadataCodec;

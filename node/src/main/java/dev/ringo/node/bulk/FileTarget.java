@@ -2,11 +2,11 @@ package dev.ringo.node.bulk;
 
 import de.siegmar.fastcsv.writer.CsvWriter;
 import de.siegmar.fastcsv.writer.LineDelimiter;
-import dev.ringo.client.Codec;
-import dev.ringo.client.CodecException;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.http.exchange.PercentEncoding;
+import dev.ringo.model.Codec;
+import dev.ringo.model.CodecException;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.Reply;
 import java.io.BufferedOutputStream;

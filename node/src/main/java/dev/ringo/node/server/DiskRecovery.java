@@ -61,17 +61,16 @@ final class DiskRecovery {
   }
 
   /** Downs a member whose store is retired as soon as it has a working data disk. */
-  void watch(ActorSystem<?> system) {
+  void watch(ActorSystem<?> system, ClusterView view) {
     LOG.warn(
         "The store is retired, and this node serves as a gateway. Repair its data disk, or mount an empty one");
     watch =
         CompletableFuture.supplyAsync(
-            () -> downWhenDiskWorks(system),
+            () -> downWhenDiskWorks(system, view),
             task -> BackgroundTask.start("ringo-disk-recovery", task));
   }
 
-  private boolean downWhenDiskWorks(ActorSystem<?> system) {
-    ClusterView view = ClusterView.get(system);
+  private boolean downWhenDiskWorks(ActorSystem<?> system, ClusterView view) {
     NodeId self = view.ownNode().orElseThrow();
     boolean works =
         awaitWorking(
@@ -93,10 +92,10 @@ final class DiskRecovery {
    * Returns the directory for the successor of a downed actor system. Blocks while the metadata log
    * has no working disk.
    */
-  NodeDirectory next(ActorSystem<?> downed, NodeDirectory current) throws IOException {
+  NodeDirectory next(ActorSystem<?> downed, DiskMonitor monitor, NodeDirectory current)
+      throws IOException {
     boolean isUsable = watch.join();
     watch = completedFuture(false);
-    DiskMonitor monitor = DiskMonitor.get(downed);
     if (current.failure().isEmpty()) {
       storeClosed = downed.getWhenTerminated().toCompletableFuture();
     }

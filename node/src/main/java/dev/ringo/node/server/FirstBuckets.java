@@ -1,7 +1,6 @@
 package dev.ringo.node.server;
 
 import akka.Done;
-import akka.actor.typed.ActorSystem;
 import dev.ringo.bucket.ObjectStore;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.objects.Bucket;
@@ -34,12 +33,13 @@ record FirstBuckets(List<DomainName> names) {
   }
 
   /** Never fails: a cluster that cannot create a bucket needs this node all the more. */
-  CompletableFuture<Done> create(ActorSystem<?> system) {
+  CompletableFuture<Done> create(ObjectStore objects) {
     return CompletableFuture.allOf(
             names.stream()
                 .map(
                     name ->
-                        new ObjectStore(system, TIMEOUT)
+                        objects
+                            .within(TIMEOUT)
                             .buckets()
                             .create(name, List.of())
                             .exceptionally(

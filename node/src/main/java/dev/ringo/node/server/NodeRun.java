@@ -9,10 +9,10 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
 import akka.cluster.MemberStatus;
 import com.typesafe.config.Config;
-import dev.ringo.client.RingoClient;
 import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.embedded.NodeDisks;
 import dev.ringo.embedded.RingoStore;
+import dev.ringo.embedded.Services;
 import dev.ringo.http.auth.Tokens;
 import dev.ringo.http.gateway.Gateway;
 import dev.ringo.http.gateway.GatewaySettings;
@@ -21,7 +21,6 @@ import dev.ringo.metadata.host.LogFiles;
 import dev.ringo.metadata.host.LogMemory;
 import dev.ringo.metadata.host.MetadataDirectory;
 import dev.ringo.metadata.host.MetadataLog;
-import dev.ringo.metadata.view.DiskMonitor;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.replica.memory.NodeMemory;
@@ -96,6 +95,9 @@ final class NodeRun {
   private final ActorSystem<Void> system;
   private final StartWaits waiting;
 
+  /** Null until the store has started. */
+  private Services services;
+
   /** The address of the gateway if it was opened before the node joined. */
   private Optional<InetSocketAddress> boundGateway = Optional.empty();
 
@@ -103,7 +105,7 @@ final class NodeRun {
     this.options = options;
     this.processState = processState;
     this.system = system;
-    this.waiting = new StartWaits(system, options, TERMINATION_TIMEOUT);
+    this.waiting = new StartWaits(system, this::hasDiskFailed, options, TERMINATION_TIMEOUT);
     RemotingShutdownTimeout.install(system);
   }
 
@@ -166,13 +168,16 @@ final class NodeRun {
 
   /** Returns the options for the next actor system, once that can start. */
   private NodeOptions prepareRejoin() {
-    if (!DiskMonitor.get(system).hasFailed() && !isRetired()) {
+    if (!hasDiskFailed() && !isRetired()) {
       LOG.warn("The cluster removed this node as unreachable; rejoining");
       return options;
     }
     try {
       NodeDirectory directory =
-          processState.disks.orElseThrow().next(system, options.directory().orElseThrow());
+          processState
+              .disks
+              .orElseThrow()
+              .next(system, services.disks(), options.directory().orElseThrow());
       awaitRelease();
       // On a new disk, the node may have neither a log nor certificates.
       NodeOptions next = options.with(directory, otherNodes());
@@ -186,6 +191,10 @@ final class NodeRun {
     }
   }
 
+  private boolean hasDiskFailed() {
+    return services != null && services.disks().hasFailed();
+  }
+
   private boolean isRetired() {
     return options.directory().flatMap(NodeDirectory::failure).isPresent();
   }
@@ -193,7 +202,7 @@ final class NodeRun {
   private List<Endpoint> otherNodes() {
     return Stream.concat(
             options.join().stream(),
-            MetadataLog.get(system).image().cluster().stores().stream()
+            services.member().log().image().cluster().stores().stream()
                 .filter(it -> !it.store().node().equals(options.id()))
                 .map(it -> Endpoint.parse(it.location().address())))
         .filter(it -> !SeedNodes.isSame(it, options.cluster()))
@@ -255,7 +264,7 @@ final class NodeRun {
     stop.register(system);
     join(cluster);
     if (isRetired()) {
-      processState.disks.orElseThrow().watch(system);
+      processState.disks.orElseThrow().watch(system, services.member().view());
     }
 
     processState.encryption.ifPresent(encryption -> encryption.scheduleRenewal(system));
@@ -263,7 +272,7 @@ final class NodeRun {
 
     Endpoint address = SeedNodes.endpointOf(cluster.selfMember().address());
     if (!processState.isReady) {
-      waiting.await("creating buckets", processState.buckets.create(system));
+      waiting.await("creating buckets", processState.buckets.create(services.objects()));
       printReady(out, address, gateway);
     } else {
       LOG.info("Rejoined the cluster as {}", address);
@@ -326,6 +335,7 @@ final class NodeRun {
   private void startStore() {
     try {
       RingoStore.start(system);
+      services = Services.of(system);
     } catch (Exception e) { // Scala throws undeclared checked exceptions.
       throw StartFailures.explain(e, "--port", options.cluster());
     }
@@ -334,7 +344,7 @@ final class NodeRun {
   private void join(Cluster cluster) {
     CompletableFuture<Done> up = new CompletableFuture<>();
     cluster.registerOnMemberUp(() -> up.complete(Done.done()));
-    MetadataLog log = MetadataLog.get(system);
+    MetadataLog log = services.member().log();
     List<Address> seeds = SeedNodes.of(cluster.selfAddress(), options.join());
     log.addSeeds(seeds);
     warnIfMoved();
@@ -447,7 +457,7 @@ final class NodeRun {
     return waiting.awaitBound(
         "--http-port",
         endpoint,
-        Gateway.bind(system, RingoClient.get(system), endpoint.host(), endpoint.port()));
+        Gateway.bind(system, services.client(), endpoint.host(), endpoint.port()));
   }
 
   private Duration setting(String name) {

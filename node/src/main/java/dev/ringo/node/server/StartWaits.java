@@ -5,7 +5,6 @@ import akka.actor.CoordinatedShutdown;
 import akka.actor.CoordinatedShutdown.Reason;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.metadata.host.MetadataLog;
-import dev.ringo.metadata.view.DiskMonitor;
 import dev.ringo.node.cli.CommandFailure;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
@@ -15,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 
 /**
  * Bounded waits during startup. If the actor system terminates meanwhile, they fail with the
@@ -30,6 +30,7 @@ final class StartWaits {
   }
 
   private final ActorSystem<?> system;
+  private final BooleanSupplier hasDiskFailed;
   private final NodeOptions options;
 
   /** Completes when the termination of the actor system is overdue. */
@@ -43,8 +44,13 @@ final class StartWaits {
    *
    * @param terminationTimeout time allowed for the actors to terminate in the last shutdown phase
    */
-  StartWaits(ActorSystem<?> system, NodeOptions options, Duration terminationTimeout) {
+  StartWaits(
+      ActorSystem<?> system,
+      BooleanSupplier hasDiskFailed,
+      NodeOptions options,
+      Duration terminationTimeout) {
     this.system = system;
+    this.hasDiskFailed = hasDiskFailed;
     this.options = options;
     CoordinatedShutdown.get(system)
         .addTask(
@@ -52,7 +58,7 @@ final class StartWaits {
             "ringo-end-limit",
             () -> {
               Duration timeout =
-                  DiskMonitor.get(system).hasFailed() ? BROKEN_DISK_TIMEOUT : terminationTimeout;
+                  hasDiskFailed.getAsBoolean() ? BROKEN_DISK_TIMEOUT : terminationTimeout;
               overdue.completeOnTimeout(Done.done(), timeout.toMillis(), TimeUnit.MILLISECONDS);
               return CompletableFuture.completedFuture(Done.done());
             });
@@ -126,7 +132,7 @@ final class StartWaits {
   /** Waits for the actor system to terminate. Fails unless the shutdown was requested. */
   void awaitTermination() {
     CompletableFuture.anyOf(terminated(), overdue).join();
-    if (!terminated().isDone() && !DiskMonitor.get(system).hasFailed()) {
+    if (!terminated().isDone() && !hasDiskFailed.getAsBoolean()) {
       throw CommandFailure.failed("the node was stopped, but its actor system did not terminate");
     }
     Reason reason =

@@ -40,6 +40,7 @@ final class StartWaitsTest {
   private final StartWaits waiting =
       new StartWaits(
           system,
+          () -> false,
           new NodeOptions(
               NodeId.random(),
               Optional.empty(),

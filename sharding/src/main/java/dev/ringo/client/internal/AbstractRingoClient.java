@@ -2,10 +2,10 @@ package dev.ringo.client.internal;
 
 import akka.NotUsed;
 import akka.stream.javadsl.Source;
-import dev.ringo.client.Codec;
 import dev.ringo.client.Domain;
 import dev.ringo.client.RingoClient;
 import dev.ringo.format.EntryId;
+import dev.ringo.model.Codec;
 import dev.ringo.model.DeleteResult;
 import dev.ringo.model.GetOptions;
 import dev.ringo.model.PutOptions;
@@ -47,14 +47,13 @@ public abstract class AbstractRingoClient implements RingoClient {
   @Override
   public CompletionStage<ValuesResult<Value>> getVersion(
       DomainName domain, byte[] key, EntryId id, GetOptions options) {
-    return new KeyVersions(this, domain, key, options).find(id);
+    return new KeyVersions(within -> get(domain, key, within), options).find(id);
   }
 
   @Override
   public Source<Version, NotUsed> versions(
       DomainName domain, byte[] key, Optional<EntryId> after, GetOptions options) {
-    KeyVersions versions = new KeyVersions(this, domain, key, options);
-    return after.map(versions::after).orElseGet(versions::all).map(Value::version);
+    return new KeyVersions(within -> get(domain, key, within), options).versions(after);
   }
 
   protected abstract CompletionStage<DeleteResult> delete(
@@ -64,7 +63,7 @@ public abstract class AbstractRingoClient implements RingoClient {
    * Returns the parameters of a domain's newest chunk, with its internal name. Fails with a {@link
    * dev.ringo.model.ReadException}.
    */
-  public abstract CompletionStage<ChunkInfo> newestChunk(DomainName domain, Duration timeout);
+  protected abstract CompletionStage<ChunkInfo> newestChunk(DomainName domain, Duration timeout);
 
   /**
    * Returns the position after the first entry of a scan if that entry is permanently unreadable;

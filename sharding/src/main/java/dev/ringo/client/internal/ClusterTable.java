@@ -6,11 +6,11 @@ import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.FlowWithContext;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
-import dev.ringo.client.Codec;
-import dev.ringo.client.CodecException;
 import dev.ringo.client.Table;
 import dev.ringo.entity.TableWrite;
 import dev.ringo.format.Frame;
+import dev.ringo.model.Codec;
+import dev.ringo.model.CodecException;
 import dev.ringo.model.CreateTableResult;
 import dev.ringo.model.Failure;
 import dev.ringo.model.Failure.Reason;
@@ -60,7 +60,7 @@ public final class ClusterTable<K, V> implements Table<K, V> {
   private final Duration writeTimeout;
   private final GetOptions gets;
 
-  public ClusterTable(
+  ClusterTable(
       DomainName name,
       TableClient client,
       Codec<K> keys,

@@ -5,10 +5,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import akka.NotUsed;
 import akka.japi.Pair;
 import akka.stream.javadsl.Source;
-import dev.ringo.client.Codec;
-import dev.ringo.client.CodecException;
-import dev.ringo.client.DomainEntry;
 import dev.ringo.format.EntryId;
+import dev.ringo.model.Codec;
+import dev.ringo.model.CodecException;
+import dev.ringo.model.DomainEntry;
 import dev.ringo.model.FailedResult;
 import dev.ringo.model.Failure;
 import dev.ringo.model.Failure.Reason;
@@ -27,6 +27,7 @@ import dev.ringo.model.ValuesResult.Cursor;
 import dev.ringo.model.ValuesResult.Failed;
 import dev.ringo.model.ValuesResult.Found;
 import dev.ringo.replica.read.KeyPage;
+import dev.ringo.request.Deadlines;
 import dev.ringo.request.Paged;
 import dev.ringo.request.Paged.PageRequest;
 import dev.ringo.request.RequestSender;
@@ -36,13 +37,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * Typed reads of a domain: fetches blobs and decodes keys and values.
@@ -61,8 +58,6 @@ public record DomainReader<K, V>(
 
   private static final byte[] EMPTY = {};
 
-  private static final Duration BUSY_BACKOFF = Duration.ofMillis(50);
-
   /** Backoff when no node has a blob, and the minimum timeout of the next attempt. */
   private static final Duration UNAVAILABLE_BACKOFF = Duration.ofMillis(500);
 
@@ -77,7 +72,7 @@ public record DomainReader<K, V>(
     return new DomainReader<>(client, name, keys, values, options, Optional.of(report));
   }
 
-  public CompletionStage<ValuesResult<V>> get(K key, Duration timeout) {
+  CompletionStage<ValuesResult<V>> get(K key, Duration timeout) {
     return RequestSender.ask(
         () -> keys.encode(key),
         Failed::new,
@@ -91,21 +86,21 @@ public record DomainReader<K, V>(
         bytes -> client.getOne(name, bytes, options.withTimeout(timeout)).thenCompose(this::first));
   }
 
-  public CompletionStage<ValueResult<V>> getLatest(K key) {
+  CompletionStage<ValueResult<V>> getLatest(K key) {
     return RequestSender.ask(
         () -> keys.encode(key),
         ValueResult.Failed::new,
         bytes -> client.getLatest(name, bytes, options).thenCompose(this::first));
   }
 
-  public CompletionStage<ValueResult<V>> getVersion(K key, EntryId id) {
+  CompletionStage<ValueResult<V>> getVersion(K key, EntryId id) {
     return RequestSender.ask(
         () -> keys.encode(key),
         ValueResult.Failed::new,
         bytes -> client.getVersion(name, bytes, id, options).thenCompose(this::first));
   }
 
-  public CompletionStage<ValuesResult<V>> next(Cursor cursor) {
+  CompletionStage<ValuesResult<V>> next(Cursor cursor) {
     return client.next(cursor).thenCompose(this::values);
   }
 
@@ -184,7 +179,7 @@ public record DomainReader<K, V>(
                   timeout.minusNanos(System.nanoTime() - startNanos).minus(UNAVAILABLE_BACKOFF);
               return failedWith(Reason.UNAVAILABLE, result)
                       && remaining.compareTo(UNAVAILABLE_BACKOFF) > 0
-                  ? after(UNAVAILABLE_BACKOFF, () -> bytes(value, remaining))
+                  ? Deadlines.after(UNAVAILABLE_BACKOFF, () -> bytes(value, remaining))
                       .thenApply(later -> failedWith(Reason.TIMEOUT, later) ? result : later)
                   : completedFuture(result);
             });
@@ -209,10 +204,6 @@ public record DomainReader<K, V>(
     return Paged.all(() -> valuePage(remaining -> get(key, remaining))).mapConcat(page -> page);
   }
 
-  public static <T> PageRequest<T> failing(Failure failure) {
-    return () -> CompletableFuture.failedFuture(new ReadException(failure));
-  }
-
   private CompletionStage<Paged<List<V>>> valuePage(
       Function<Duration, CompletionStage<ValuesResult<V>>> request) {
     return retry(request)
@@ -222,8 +213,7 @@ public record DomainReader<K, V>(
               Optional<PageRequest<List<V>>> continuation =
                   found.more().map(more -> () -> valuePage(remaining -> next(more)));
               return new Paged<>(
-                  found.values(),
-                  continuation.or(() -> found.incomplete().map(DomainReader::failing)));
+                  found.values(), continuation.or(() -> found.incomplete().map(Paged::failing)));
             });
   }
 
@@ -310,7 +300,9 @@ public record DomainReader<K, V>(
       return new Paged<>(page, Optional.empty());
     }
     CompletionStage<ScanResult> next =
-        page.more().map(this::page).orElseGet(() -> after(POLL_INTERVAL, () -> page(page.later())));
+        page.more()
+            .map(this::page)
+            .orElseGet(() -> Deadlines.after(POLL_INTERVAL, () -> page(page.later())));
     return new Paged<>(
         page, Optional.of(() -> next.thenApply(later -> withPrefetch(later, follow))));
   }
@@ -343,24 +335,7 @@ public record DomainReader<K, V>(
    * @param request receives the remaining time
    */
   private <R> CompletionStage<R> retry(Function<Duration, CompletionStage<R>> request) {
-    return retry(request, System.nanoTime() + options.timeout().toNanos());
-  }
-
-  public static <R> CompletionStage<R> retry(
-      Function<Duration, CompletionStage<R>> request, long deadlineNanos) {
-    return request
-        .apply(Duration.ofNanos(deadlineNanos - System.nanoTime()))
-        .thenCompose(
-            result ->
-                FailedResult.isRetryable(result) && deadlineNanos - System.nanoTime() > 0
-                    ? after(BUSY_BACKOFF, () -> retry(request, deadlineNanos))
-                    : completedFuture(result));
-  }
-
-  private static <R> CompletionStage<R> after(
-      Duration delay, Supplier<CompletionStage<R>> request) {
-    Executor later = CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS);
-    return CompletableFuture.supplyAsync(request, later).thenCompose(stage -> stage);
+    return Deadlines.retry(request, System.nanoTime() + options.timeout().toNanos());
   }
 
   private K key(byte[] key) {

@@ -1,12 +1,10 @@
 package dev.ringo.maintenance.compaction;
 
-import dev.ringo.client.RingoClient;
 import dev.ringo.format.file.EventReader;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.maintenance.erasure.ReplicaActors;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.CatalogEntry;
-import dev.ringo.metadata.clock.ClusterClock;
 import dev.ringo.metadata.clock.TrustedTime;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.model.Failure;
@@ -18,7 +16,7 @@ import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.DueQueue;
 import dev.ringo.replication.ReplicaId;
-import dev.ringo.request.scan.RecentScans;
+import dev.ringo.request.scan.ScanRequests;
 import dev.ringo.retention.RetentionPolicy;
 import dev.ringo.ring.DomainName;
 import java.io.IOException;
@@ -82,17 +80,21 @@ final class BucketCompaction {
   private GarbageGrowth growth = GarbageGrowth.NONE;
 
   BucketCompaction(
-      ReplicaActors actors, CompactionRule rule, DomainName bucket, Optional<Path> file) {
+      ReplicaActors actors,
+      ScanRequests scans,
+      CompactionRule rule,
+      DomainName bucket,
+      Optional<Path> file) {
     this.actors = actors;
-    this.view = ClusterView.get(actors.system());
-    this.catalog = Catalog.get(actors.system());
-    this.local = LocalReplicaInventory.get(actors.system());
+    this.view = actors.member().view();
+    this.catalog = actors.member().catalog();
+    this.local = actors.local();
     this.rule = rule;
     this.normalDelay = rule.delay();
     this.bucket = bucket;
     this.ledger = new GarbageLedger(file, newestChunk());
-    this.histories = new KeyHistories(RingoClient.get(actors.system()), bucket);
-    this.tracker = new GarbageTracker(RecentScans.get(actors.system()), histories, local, ledger);
+    this.histories = new KeyHistories(scans.reads(), bucket);
+    this.tracker = new GarbageTracker(scans, histories, local, ledger);
     this.openChunk = newestChunk().chunk();
     this.openedAt = -rule.delay().toNanos();
     local.ofDomain(bucket).keySet().forEach(ledger::track);
@@ -187,7 +189,7 @@ final class BucketCompaction {
 
   private boolean mayRemove() {
     Instant reached =
-        ClusterClock.get(actors.system()).trusted().map(TrustedTime::reached).orElse(Instant.EPOCH);
+        actors.member().clock().trusted().map(TrustedTime::reached).orElse(Instant.EPOCH);
     return catalog.removalPause().isEmpty()
         && !catalog.isDeleted(bucket)
         && !reached.isBefore(catalog.policy(bucket).lockEnd());
@@ -214,7 +216,7 @@ final class BucketCompaction {
   private long logBytes(PublishedReplica replica) {
     return local.areInMemory()
         ? replica.entries().entryBytes()
-        : FileJournal.directory(actors.system())
+        : FileJournal.directory(actors.member().system())
             .resolve(replica.info().id().directoryName())
             .resolve(EventReader.DATA_FILE)
             .toFile()
@@ -261,7 +263,7 @@ final class BucketCompaction {
 
   /** A put with an idempotency key may be repeated after its timeout, and a stub lacks that key. */
   private boolean mayBeRepeated(PublishedReplica replica, BitSet indexes) {
-    long since = ClusterClock.get(actors.system()).now().minus(normalDelay).getEpochSecond();
+    long since = actors.member().clock().now().minus(normalDelay).getEpochSecond();
     return indexes.stream()
         .mapToObj(replica.stored()::entryAt)
         .anyMatch(entry -> entry.hasIdempotencyKey() && entry.frame().id().seconds() >= since);
@@ -314,7 +316,7 @@ final class BucketCompaction {
 
   /** Whether all running nodes agree, and the current policy allows it. */
   private boolean isApproved(long chunk, Plan plan) {
-    return Compactor.propose(view, bucket, chunk, plan.end())
+    return Compactor.propose(actors.member(), bucket, chunk, plan.end())
         && ReplicaActors.await(catalog.sync())
         && mayRemove();
   }

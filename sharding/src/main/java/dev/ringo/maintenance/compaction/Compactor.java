@@ -1,19 +1,19 @@
 package dev.ringo.maintenance.compaction;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
-import dev.ringo.client.RingoClient;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.journal.ConfigSection;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.maintenance.erasure.ReplicaActors;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.CatalogEntry;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.model.DomainEnd;
 import dev.ringo.model.ReadException;
 import dev.ringo.model.ScanCursor;
@@ -23,7 +23,8 @@ import dev.ringo.replica.host.ReplicaHost;
 import dev.ringo.replica.store.BackgroundTask;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
-import dev.ringo.request.scan.RecentScans;
+import dev.ringo.request.scan.DomainEnds;
+import dev.ringo.request.scan.ScanRequests;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeProfile;
@@ -65,9 +66,11 @@ public final class Compactor {
   /** The reply to {@link Propose}. */
   public record Vote(boolean approved) implements ControlMessage {}
 
-  private final ActorSystem<?> system;
+  private final MemberServices member;
+  private final ScanRequests scans;
   private final ReplicaActors actors;
   private final ClusterView view;
+  private final NodeRpc rpc;
   private final Catalog catalog;
   private final LocalReplicaInventory local;
   private final CompactionRule rule;
@@ -78,13 +81,19 @@ public final class Compactor {
   private final Set<ChunkInfo> requested = ConcurrentHashMap.newKeySet();
   private long polledNanos = System.nanoTime();
 
-  private Compactor(ActorSystem<?> system, ActorRef<ReplicaHost.Command> host) {
-    this.system = system;
-    this.actors = new ReplicaActors(system, host);
-    this.view = ClusterView.get(system);
-    this.catalog = Catalog.get(system);
-    this.local = LocalReplicaInventory.get(system);
-    Config config = system.settings().config().getConfig("ringo.compaction");
+  private Compactor(
+      MemberServices member,
+      LocalReplicaInventory local,
+      ScanRequests scans,
+      ActorRef<ReplicaHost.Command> host) {
+    this.member = member;
+    this.scans = scans;
+    this.actors = new ReplicaActors(member, local, host);
+    this.view = member.view();
+    this.rpc = member.rpc();
+    this.catalog = member.catalog();
+    this.local = local;
+    Config config = member.config().getConfig("ringo.compaction");
     ConfigSection settings = new ConfigSection(config, "ringo.compaction");
     this.rule =
         new CompactionRule(settings.positive("delay"), config.getBytes("seal-garbage"), false);
@@ -93,32 +102,38 @@ public final class Compactor {
   }
 
   /** Starts the compactor of a node that stores replicas. */
-  public static void start(ActorSystem<?> system, ActorRef<ReplicaHost.Command> host) {
-    Compactor compactor = new Compactor(system, host);
+  public static void start(
+      MemberServices member,
+      LocalReplicaInventory local,
+      ScanRequests scans,
+      ActorRef<ReplicaHost.Command> host) {
+    Compactor compactor = new Compactor(member, local, scans, host);
     PermanentActor.start(
-        system,
+        member.system(),
         Behaviors.receive(Propose.class).onAnyMessage(compactor::onPropose).build(),
         NAME,
         Props.empty());
     compactor.catalog.subscribe(compactor.changedDomains::add);
     compactor.local.subscribe(compactor.changedChunks::add);
     Semaphore wakeUps = new Semaphore(0);
-    system.getWhenTerminated().thenRun(wakeUps::release);
+    member.system().getWhenTerminated().thenRun(wakeUps::release);
     BackgroundTask.repeatWhenDue(
-        system, NAME, compactor.urgentRule.pollInterval(), wakeUps, compactor::run);
+        member.system(), NAME, compactor.urgentRule.pollInterval(), wakeUps, compactor::run);
   }
 
   /** Sends a {@link Propose} to all nodes, and returns whether all approve. Blocks. */
-  static boolean propose(ClusterView view, DomainName bucket, long chunk, ScanCursor end) {
+  static boolean propose(MemberServices member, DomainName bucket, long chunk, ScanCursor end) {
     List<CompletionStage<Optional<Vote>>> votes =
-        view.membership().addresses().keySet().stream()
+        member.view().membership().addresses().keySet().stream()
             .map(
                 node ->
-                    view.<Propose, Vote>ask(
-                        node,
-                        NAME,
-                        replyTo -> new Propose(bucket, chunk, end, replyTo),
-                        REPLY_TIMEOUT))
+                    member
+                        .rpc()
+                        .<Propose, Vote>ask(
+                            node,
+                            NAME,
+                            replyTo -> new Propose(bucket, chunk, end, replyTo),
+                            REPLY_TIMEOUT))
             .toList();
     return !votes.isEmpty()
         && votes.stream()
@@ -141,7 +156,7 @@ public final class Compactor {
         local.replicaOf(ChunkId.of(request.chunk(), request.bucket()));
     boolean isApproved =
         (replica.map(PublishedReplica::isClosed).orElse(true) || isNearlyFull())
-            && !RecentScans.get(system).anyEndsBefore(request.bucket(), request.end());
+            && !scans.recent().anyEndsBefore(request.bucket(), request.end());
     if (isApproved && request.replyTo().path().address().hasGlobalScope()) {
       replica.ifPresent(it -> requested.add(it.info()));
     }
@@ -171,7 +186,7 @@ public final class Compactor {
                   busy.add(name);
                 }
               });
-          if (!system.whenTerminated().isCompleted()) {
+          if (!member.system().whenTerminated().isCompleted()) {
             bucket.ledger().save();
           }
         });
@@ -204,7 +219,7 @@ public final class Compactor {
       return Optional.of(
           buckets
               .computeIfAbsent(
-                  domain, name -> new BucketCompaction(actors, rule, name, fileOf(name)))
+                  domain, name -> new BucketCompaction(actors, scans, rule, name, fileOf(name)))
               .ledger());
     } else if (buckets.remove(domain) != null) {
       fileOf(domain).map(Path::toFile).ifPresent(File::delete);
@@ -216,7 +231,7 @@ public final class Compactor {
     return local.areInMemory()
         ? Optional.empty()
         : Optional.of(
-            FileJournal.directory(system)
+            FileJournal.directory(member.system())
                 .resolve(DIRECTORY)
                 .resolve(ChunkId.of(0, bucket).toString()));
   }
@@ -228,7 +243,7 @@ public final class Compactor {
     for (int from = 0; from < all.size(); from += BUCKETS_PER_REQUEST) {
       List<CatalogEntry> page = all.subList(from, Math.min(all.size(), from + BUCKETS_PER_REQUEST));
       Map<DomainName, DomainEnd> ends =
-          ReplicaActors.await(RingoClient.get(system).ends(page, REPLY_TIMEOUT));
+          ReplicaActors.await(new DomainEnds(view, rpc, catalog, REPLY_TIMEOUT).of(page));
       for (CatalogEntry entry : page) {
         Optional<ScanCursor> end =
             Optional.ofNullable(ends.get(entry.domain())).map(DomainEnd::next);
@@ -240,12 +255,12 @@ public final class Compactor {
         .filter(PublishedReplica::isClosed)
         .map(PublishedReplica::info)
         .filter(info -> buckets.containsKey(info.domain()))
-        .forEach(info -> propose(view, info.domain(), info.number(), ScanCursor.START));
+        .forEach(info -> propose(member, info.domain(), info.number(), ScanCursor.START));
   }
 
   private void attempt(DomainName bucket, Runnable step) {
     try {
-      if (!system.whenTerminated().isCompleted()) {
+      if (!member.system().whenTerminated().isCompleted()) {
         step.run();
       }
     } catch (ReadException e) {

@@ -15,7 +15,7 @@ import dev.ringo.objects.search.IndexSearch;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.index.SealedKeyIndex;
 import dev.ringo.replica.store.PublishedReplica;
-import dev.ringo.request.scan.RecentScans;
+import dev.ringo.request.scan.ScanRequests;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * GarbageLedger}. Its work depends on the writes, not on the size of the bucket. Blocks.
  */
 record GarbageTracker(
-    RecentScans scans, KeyHistories histories, LocalReplicaInventory local, GarbageLedger ledger) {
+    ScanRequests scans, KeyHistories histories, LocalReplicaInventory local, GarbageLedger ledger) {
   private static final int PAGE_SIZE = 1_000;
   private static final int MAX_PAGES = 1_000;
   private static final int MAX_KEYS = 10_000;

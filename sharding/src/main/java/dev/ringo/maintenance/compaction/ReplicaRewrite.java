@@ -50,9 +50,9 @@ final class ReplicaRewrite {
 
   /** Prepares to remove the entries whose log indexes are set in {@code dead}. */
   ReplicaRewrite(ReplicaActors actors, PublishedReplica replica, BitSet dead) {
-    this.system = actors.system();
+    this.system = actors.member().system();
     this.actors = actors;
-    this.local = LocalReplicaInventory.get(system);
+    this.local = actors.local();
     this.replica = replica;
     this.chunk = replica.info().id();
     this.dead = dead;

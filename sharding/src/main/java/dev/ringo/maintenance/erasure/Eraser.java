@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.Done;
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.AskPattern;
@@ -12,8 +11,8 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.stream.javadsl.Source;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.format.file.Erasure;
-import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.CatalogEntry;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.image.ErasureRecord;
 import dev.ringo.metadata.log.ProposalOutcome;
@@ -91,7 +90,8 @@ public final class Eraser {
     }
   }
 
-  private final ActorSystem<?> system;
+  private final MemberServices member;
+  private final LocalReplicaInventory local;
   private final ErasedKeys erased;
   private final ActorRef<ReplicaHost.Command> host;
   private final long startNanos = System.nanoTime();
@@ -109,24 +109,28 @@ public final class Eraser {
 
   private CompletableFuture<Done> reinstating = completedFuture(Done.done());
 
-  private Eraser(ActorSystem<?> system, ActorRef<ReplicaHost.Command> host) {
-    this.system = system;
+  private Eraser(
+      MemberServices member, LocalReplicaInventory local, ActorRef<ReplicaHost.Command> host) {
+    this.member = member;
+    this.local = local;
     this.host = host;
-    this.erased = ErasedKeys.get(system);
+    this.erased = local.erased();
   }
 
   /** Starts the eraser of a node that stores replicas. */
-  public static void start(ActorSystem<?> system, ActorRef<ReplicaHost.Command> host) {
-    Eraser eraser = new Eraser(system, host);
+  public static void start(
+      MemberServices member, LocalReplicaInventory local, ActorRef<ReplicaHost.Command> host) {
+    Eraser eraser = new Eraser(member, local, host);
     PermanentActor.start(
-        system,
+        member.system(),
         Behaviors.receive(Command.class)
             .onMessage(GetProgress.class, eraser::onGetProgress)
             .onMessage(Prepare.class, eraser::onPrepare)
             .build(),
         NAME,
         Props.empty());
-    MetadataLog.get(system)
+    member
+        .log()
         .subscribe(
             delta -> {
               if (eraser.erased.generation() != eraser.tried) {
@@ -134,20 +138,21 @@ public final class Eraser {
               }
             });
     BackgroundTask.repeat(
-        system,
+        member.system(),
         NAME,
         CHECK_INTERVAL,
         eraser.wakeUps,
         () -> {
           eraser.reinstate();
-          synchronized (LocalReplicaInventory.get(system).rewriteLock()) {
+          synchronized (local.rewriteLock()) {
             eraser.check();
           }
         });
   }
 
   private Behavior<Command> onGetProgress(GetProgress request) {
-    MetadataLog.get(system)
+    member
+        .log()
         .sync(LOG_TIMEOUT)
         .thenAccept(
             isCurrent -> {
@@ -175,18 +180,18 @@ public final class Eraser {
   }
 
   /** Returns the creation ids of a domain in this node's replicas and catalog. */
-  static Set<Long> creationsOf(ActorSystem<?> system, DomainName domain) {
+  static Set<Long> creationsOf(
+      MemberServices member, LocalReplicaInventory local, DomainName domain) {
     return Stream.concat(
-            LocalReplicaInventory.get(system).ofDomain(domain).values().stream()
-                .map(PublishedReplica::info),
-            Catalog.get(system).find(domain).map(CatalogEntry::firstChunk).stream())
+            local.ofDomain(domain).values().stream().map(PublishedReplica::info),
+            member.catalog().find(domain).map(CatalogEntry::firstChunk).stream())
         .map(ChunkInfo::creation)
         .collect(Collectors.toSet());
   }
 
   /** Returns erasures to a log that has lost them, for other nodes and for backups. */
   private void reinstate() {
-    MetadataLog log = MetadataLog.get(system);
+    MetadataLog log = member.log();
     if (reinstating.isDone() && log.status().isPresent()) {
       List<Erasure> lost = erased.unlogged();
       if (!lost.isEmpty()) {
@@ -195,7 +200,7 @@ public final class Eraser {
                 .grouped(ErasureRecord.MAX_ERASURES)
                 .mapAsync(1, some -> log.propose(new ErasureRecord.Reinstate(some), LOG_TIMEOUT))
                 .takeWhile(ProposalOutcome.APPLIED::equals)
-                .run(system)
+                .run(member.system())
                 .toCompletableFuture();
       }
     }
@@ -213,7 +218,7 @@ public final class Eraser {
       backoff = isNew ? MIN_BACKOFF : backoff.multipliedBy(2);
       tried = learned;
       try {
-        new ErasurePass(system, host, erased, hints, searched).run();
+        new ErasurePass(member, local, host, erased, hints, searched).run();
       } catch (IOException | RuntimeException e) {
         backoff = backoff.compareTo(MAX_BACKOFF) < 0 ? backoff : MAX_BACKOFF;
         backoffUntil = System.nanoTime() + backoff.toNanos();
@@ -226,11 +231,9 @@ public final class Eraser {
   private boolean hasNodeStarted() {
     return System.nanoTime() - startNanos > START_TIMEOUT.toNanos()
         || AskPattern.<ReplicaHost.Command, Boolean>ask(
-                host, ReplicaHost.AreAllLoaded::new, CHECK_INTERVAL, system.scheduler())
+                host, ReplicaHost.AreAllLoaded::new, CHECK_INTERVAL, member.system().scheduler())
             .toCompletableFuture()
-            .thenCombine(
-                LocalReplicaInventory.get(system).keyIndex().whenLoaded(),
-                (areLoaded, index) -> areLoaded)
+            .thenCombine(local.keyIndex().whenLoaded(), (areLoaded, index) -> areLoaded)
             .orTimeout(CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
             .exceptionally(notYet -> false)
             .join();

@@ -3,7 +3,6 @@ package dev.ringo.maintenance.erasure;
 import static dev.ringo.maintenance.erasure.ReplicaActors.await;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.format.file.Erasure;
@@ -11,8 +10,8 @@ import dev.ringo.format.file.EventReader;
 import dev.ringo.journal.ErasedRange;
 import dev.ringo.journal.ErasureFilter;
 import dev.ringo.journal.FileJournal;
-import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.CatalogEntry;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.host.ReplicaHost;
@@ -63,7 +62,7 @@ final class ErasurePass {
   /** Time to hash all keys of a domain, which may be billions. */
   private static final long KEY_SCAN_TIMEOUT_MINUTES = 24 * 60;
 
-  private final ActorSystem<?> system;
+  private final MemberServices member;
   private final ErasedKeys erased;
   private final Set<Erasure> searched;
   private final Set<Erasure> unfinished;
@@ -84,17 +83,18 @@ final class ErasurePass {
    * @param searched the erasures whose keys have left the index already; the pass updates it
    */
   ErasurePass(
-      ActorSystem<?> system,
+      MemberServices member,
+      LocalReplicaInventory local,
       ActorRef<ReplicaHost.Command> host,
       ErasedKeys erased,
       KeyHints hints,
       Set<Erasure> searched) {
-    this.system = system;
+    this.member = member;
     this.erased = erased;
     this.searched = searched;
     this.unfinished = erased.unfinished();
-    this.local = LocalReplicaInventory.get(system);
-    this.replicas = new ReplicaActors(system, host);
+    this.local = local;
+    this.replicas = new ReplicaActors(member, local, host);
     this.hints = hints;
     unfinished.stream()
         .collect(Collectors.groupingBy(Erasure::domain))
@@ -104,7 +104,7 @@ final class ErasurePass {
                     domain,
                     new KeysToErase(
                         erasures.stream().filter(it -> !searched.contains(it)).toList(),
-                        Eraser.creationsOf(system, domain),
+                        Eraser.creationsOf(member, local, domain),
                         hints)));
   }
 
@@ -123,11 +123,11 @@ final class ErasurePass {
     List<Leftovers.Leftover> leftovers = List.of();
     if (local.areInMemory()) {
       // Includes the replicas that are not published, as they are reading their events.
-      NodeMemory.get(system).chunks().stream()
+      NodeMemory.get(member.system()).chunks().stream()
           .filter(chunk -> isSearched(chunk) && mayHaveKeys(chunk.id()))
           .forEach(this::eraseInMemory);
     } else {
-      await(FileJournal.clearCommitLog(system));
+      await(FileJournal.clearCommitLog(member.system()));
       leftovers = eraseOnDisk();
     }
     if (!isStopped()) {
@@ -188,14 +188,14 @@ final class ErasurePass {
   }
 
   private boolean isStopped() {
-    return system.whenTerminated().isCompleted();
+    return member.system().whenTerminated().isCompleted();
   }
 
   private void eraseInMemory(ChunkInfo info) {
     ChunkId chunk = info.id();
     erased.countSearchedReplica();
     boolean isChanged =
-        NodeMemory.get(system)
+        NodeMemory.get(member.system())
             .replaceBatches(
                 Replica.persistenceIdOf(chunk).id(), batches -> erased.without(info, batches));
     if (isChanged) {
@@ -210,7 +210,7 @@ final class ErasurePass {
     Set<ChunkId> unchecked = new HashSet<>(blobs.unchecked().chunks());
     unchecked.removeIf(id -> local.replicaOf(id).filter(it -> !isSearched(it.info())).isPresent());
     Leftovers leftovers = new Leftovers(blobs);
-    Path node = FileJournal.directory(system);
+    Path node = FileJournal.directory(member.system());
     for (ChunkId chunk : chunksIn(node)) {
       Path directory = node.resolve(chunk.directoryName());
       if (unchecked.contains(chunk) || (mayHaveKeys(chunk) && EventReader.existsIn(directory))) {
@@ -276,13 +276,14 @@ final class ErasurePass {
     Optional<ChunkInfo> stored =
         EventReader.existsIn(directory) ? ChunkFile.infoOf(directory) : Optional.empty();
     return stored
-        .or(() -> Catalog.get(system).findByChunk(chunk).map(CatalogEntry::firstChunk))
+        .or(() -> member.catalog().findByChunk(chunk).map(CatalogEntry::firstChunk))
         .filter(this::isSearched);
   }
 
   /** Whether a put of unknown outcome is erased, or may be an attempt of an erased version. */
   private boolean mayBeErased(DomainName domain, Frame entry) {
-    return Catalog.get(system)
+    return member
+        .catalog()
         .find(domain)
         .filter(it -> erased.isErased(it.firstChunk(), entry) || erasesVersionOf(it, entry.key()))
         .isPresent();
@@ -340,7 +341,7 @@ final class ErasurePass {
     Replica.Erased notification = Replica.Erased.UNKNOWN;
     try {
       FileJournal.erase(
-          system,
+          member.system(),
           id,
           filter,
           deleteDerived.andThen(found -> replicas.deleteSnapshots(id)).andThen(ranges::addAll));

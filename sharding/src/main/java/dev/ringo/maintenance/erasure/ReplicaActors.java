@@ -2,13 +2,12 @@ package dev.ringo.maintenance.erasure;
 
 import akka.Done;
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
 import dev.ringo.journal.FileSnapshots;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.host.ReplicaHost;
-import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.ring.ChunkId;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -17,7 +16,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Coordinates a node's replicas with a thread that overwrites their entries. Blocks that thread.
  */
-public record ReplicaActors(ActorSystem<?> system, ActorRef<ReplicaHost.Command> host) {
+public record ReplicaActors(
+    MemberServices member, LocalReplicaInventory local, ActorRef<ReplicaHost.Command> host) {
 
   /** Time after which a replica is asked again, as it may have stopped without replying. */
   private static final long MIN_REPLY_MILLIS = 25;
@@ -51,14 +51,16 @@ public record ReplicaActors(ActorSystem<?> system, ActorRef<ReplicaHost.Command>
     boolean hasReplied = false;
     long restartDeadline = System.nanoTime() + RESTART_TIMEOUT.toNanos();
     for (long millis = MIN_REPLY_MILLIS;
-        !hasReplied && !system.whenTerminated().isCompleted() && mayReply(chunk, restartDeadline);
+        !hasReplied
+            && !member.system().whenTerminated().isCompleted()
+            && mayReply(chunk, restartDeadline);
         millis = Math.min(2 * millis, MAX_REPLY_MILLIS)) {
       hasReplied =
           AskPattern.<ReplicaHost.Command, Done>ask(
                   host,
                   replyTo -> new ReplicaHost.ForReplica(chunk, new Replica.AwaitAppends(replyTo)),
                   Duration.ofMillis(millis),
-                  system.scheduler())
+                  member.system().scheduler())
               .handle((reply, failure) -> failure == null)
               .toCompletableFuture()
               .join();
@@ -66,14 +68,13 @@ public record ReplicaActors(ActorSystem<?> system, ActorRef<ReplicaHost.Command>
   }
 
   private boolean mayReply(ChunkId chunk, long restartDeadline) {
-    return LocalReplicaInventory.get(system).replicaOf(chunk).isPresent()
-        || (System.nanoTime() - restartDeadline < 0
-            && await(StoreHealth.get(system).hasReplica(chunk)));
+    return local.replicaOf(chunk).isPresent()
+        || (System.nanoTime() - restartDeadline < 0 && await(local.health().hasReplica(chunk)));
   }
 
   /** Deletes the snapshots of a replica, which have the old number of entries. */
   void deleteSnapshots(String persistenceId) {
-    FileSnapshots.deleteBefore(system, persistenceId, Long.MAX_VALUE)
+    FileSnapshots.deleteBefore(member.system(), persistenceId, Long.MAX_VALUE)
         .toCompletableFuture()
         .copy()
         .completeOnTimeout(null, DISK_TIMEOUT_MINUTES, TimeUnit.MINUTES)

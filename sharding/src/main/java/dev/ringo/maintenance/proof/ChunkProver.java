@@ -1,7 +1,6 @@
 package dev.ringo.maintenance.proof;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.SupervisorStrategy;
@@ -9,8 +8,8 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import dev.ringo.format.DamagedEntryException;
-import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.ChunkStates;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.proof.ChunkRoot;
 import dev.ringo.proof.MerkleTree;
@@ -115,24 +114,29 @@ final class ChunkProver {
   /** Evicts strictly by recency, so that a chunk stays cached between the steps that read it. */
   private final Map<ChunkId, CachedHashes> cache = new LinkedHashMap<>(16, 0.75f, true);
 
-  private ChunkProver(ActorContext<Prove> context) {
+  private ChunkProver(
+      MemberServices member, LocalReplicaInventory local, ActorContext<Prove> context) {
     self = context.getSelf();
-    states = Catalog.get(context.getSystem()).states();
-    replicas = LocalReplicaInventory.get(context.getSystem());
-    erased = ErasedKeys.get(context.getSystem());
-    metadata = MetadataLog.get(context.getSystem());
-    Config config = context.getSystem().settings().config();
+    states = member.catalog().states();
+    replicas = local;
+    erased = local.erased();
+    metadata = member.log();
+    Config config = member.config();
     maxBytes = config.getBytes("akka.remote.artery.advanced.maximum-frame-size") - MESSAGE_OVERHEAD;
   }
 
-  static void start(ActorSystem<?> system) {
-    system.systemActorOf(
-        Behaviors.supervise(
-                Behaviors.<Prove>setup(
-                    context -> Behaviors.receiveMessage(new ChunkProver(context)::onProve)))
-            .onFailure(SupervisorStrategy.restart()),
-        NAME,
-        DispatcherSelector.fromConfig("ringo.store.dispatcher"));
+  static void start(MemberServices member, LocalReplicaInventory local) {
+    member
+        .system()
+        .systemActorOf(
+            Behaviors.supervise(
+                    Behaviors.<Prove>setup(
+                        context ->
+                            Behaviors.receiveMessage(
+                                new ChunkProver(member, local, context)::onProve)))
+                .onFailure(SupervisorStrategy.restart()),
+            NAME,
+            DispatcherSelector.fromConfig("ringo.store.dispatcher"));
   }
 
   private Behavior<Prove> onProve(Prove request) {

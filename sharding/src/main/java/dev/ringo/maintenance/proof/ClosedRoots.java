@@ -1,9 +1,9 @@
 package dev.ringo.maintenance.proof;
 
-import akka.actor.typed.ActorSystem;
-import dev.ringo.client.Codec;
-import dev.ringo.client.RingoClient;
-import dev.ringo.client.Table;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.ringo.entity.TableWrite;
+import dev.ringo.model.Codec;
 import dev.ringo.model.FailedResult;
 import dev.ringo.model.FetchResult;
 import dev.ringo.model.FetchResult.Present;
@@ -13,6 +13,8 @@ import dev.ringo.model.TableOptions;
 import dev.ringo.model.WriteResult;
 import dev.ringo.model.WriteResult.Conflict;
 import dev.ringo.proof.ChunkRoot;
+import dev.ringo.request.table.TableClient;
+import dev.ringo.request.table.TableScanStream;
 import dev.ringo.ring.BuiltInTables;
 import java.time.Duration;
 import java.util.Optional;
@@ -22,18 +24,12 @@ import java.util.concurrent.CompletionStage;
  * The roots of closed chunks, in an internal table. The root of an expired chunk stays while the
  * next chunk exists, which is chained to it.
  */
-final class ClosedRoots {
+public record ClosedRoots(TableClient tables) {
 
-  private final Table<String, ChunkRoot> table;
+  private static final Codec<ChunkRoot> CODEC = Codec.json(ChunkRoot.class);
 
-  ClosedRoots(ActorSystem<?> system) {
-    table =
-        RingoClient.get(system)
-            .table(BuiltInTables.ROOTS, Codec.utf8(), Codec.json(ChunkRoot.class));
-  }
-
-  private static String keyOf(String created, long chunk) {
-    return created + "." + chunk;
+  private static byte[] keyOf(String created, long chunk) {
+    return (created + "." + chunk).getBytes(UTF_8);
   }
 
   /**
@@ -42,24 +38,24 @@ final class ClosedRoots {
    * @param created see {@link dev.ringo.proof.DomainState}
    */
   CompletionStage<Optional<ChunkRoot>> find(String created, long chunk, Duration timeout) {
-    return table
-        .withGets(GetOptions.within(timeout))
-        .fetch(keyOf(created, chunk))
+    return tables
+        .fetch(BuiltInTables.ROOTS, keyOf(created, chunk), GetOptions.within(timeout))
         .thenApply(ClosedRoots::found);
   }
 
-  private static Optional<ChunkRoot> found(FetchResult<ChunkRoot> result) {
+  private static Optional<ChunkRoot> found(FetchResult<byte[]> result) {
     if (result instanceof FailedResult failed && !FailedResult.isNoSuchDomain(result)) {
       throw new ReadException(failed.failure());
     }
-    return result instanceof Present<ChunkRoot> found
-        ? Optional.of(found.value())
+    return result instanceof Present<byte[]> found
+        ? Optional.of(TableScanStream.decode(CODEC, found.value(), "value", found.version()))
         : Optional.empty();
   }
 
   /** Creates the table unless it exists. A failure shows in the next write. */
   CompletionStage<?> create(Duration timeout) {
-    return table.create(TableOptions.within(timeout).withPartitions(1).onAllNodes());
+    return tables.create(
+        BuiltInTables.ROOTS, TableOptions.within(timeout).withPartitions(1).onAllNodes());
   }
 
   /**
@@ -67,9 +63,7 @@ final class ClosedRoots {
    * ReadException}.
    */
   CompletionStage<Boolean> add(String created, ChunkRoot root, Duration timeout) {
-    return table
-        .withWriteTimeout(timeout)
-        .putIfAbsent(keyOf(created, root.chunk()), root)
+    return put(created, root, TableWrite.ABSENT, timeout)
         .thenApply(
             result -> {
               check(result);
@@ -79,18 +73,29 @@ final class ClosedRoots {
 
   /** Overwrites the root of a chunk. Fails with a {@link ReadException}. */
   CompletionStage<Void> replace(String created, ChunkRoot root, Duration timeout) {
-    return table
-        .withWriteTimeout(timeout)
-        .put(keyOf(created, root.chunk()), root)
-        .thenAccept(ClosedRoots::check);
+    return put(created, root, TableWrite.ALWAYS, timeout).thenAccept(ClosedRoots::check);
   }
 
   /** Removes the root of a chunk. Fails with a {@link ReadException}. */
   CompletionStage<Void> remove(String created, long chunk, Duration timeout) {
-    return table
-        .withWriteTimeout(timeout)
-        .delete(keyOf(created, chunk))
+    return tables
+        .write(
+            BuiltInTables.ROOTS,
+            keyOf(created, chunk),
+            Optional.empty(),
+            TableWrite.ALWAYS,
+            timeout)
         .thenAccept(ClosedRoots::check);
+  }
+
+  private CompletionStage<WriteResult> put(
+      String created, ChunkRoot root, long condition, Duration timeout) {
+    return tables.write(
+        BuiltInTables.ROOTS,
+        keyOf(created, root.chunk()),
+        Optional.of(CODEC.encode(root)),
+        condition,
+        timeout);
   }
 
   private static void check(WriteResult result) {

@@ -1,18 +1,15 @@
 package dev.ringo.maintenance.proof;
 
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Extension;
-import akka.actor.typed.ExtensionId;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
-import dev.ringo.extension.OnePerSystem;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.maintenance.proof.ChunkProver.Prove;
 import dev.ringo.maintenance.proof.ChunkProver.Proven;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.CatalogEntry;
-import dev.ringo.metadata.host.MetadataLog;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.model.Failure;
 import dev.ringo.model.Failure.Reason;
 import dev.ringo.model.ReadException;
@@ -25,7 +22,7 @@ import dev.ringo.replica.read.ReplicaReader.Read;
 import dev.ringo.replica.read.ReplicaReader.ReadReply;
 import dev.ringo.replica.read.ReplicaReader.ReadStatus;
 import dev.ringo.request.RequestSender;
-import dev.ringo.request.read.KeyLookups;
+import dev.ringo.request.read.Reads;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.rpc.tls.Certificates;
@@ -50,9 +47,7 @@ import java.util.stream.LongStream;
  * Creates Merkle inclusion proofs for a domain's values, and consistency proofs that it is
  * append-only. All stages fail with a {@link ReadException} if a proof is not possible in time.
  */
-public final class Proofs implements Extension {
-
-  private static final ExtensionId<Proofs> ID = new OnePerSystem<>(Proofs::new);
+public final class Proofs {
 
   private static final Duration RETRY_BACKOFF = Duration.ofMillis(100);
 
@@ -115,25 +110,27 @@ public final class Proofs implements Extension {
     }
   }
 
-  private final ActorSystem<?> system;
+  private final MemberServices member;
+  private final Reads reads;
+  private final ClosedRoots roots;
   private final RequestSender requests;
   private final Catalog catalog;
   private final ClusterView view;
+  private final NodeRpc rpc;
   private final Provers provers;
   private final Optional<Certificates> certificates;
   private final LongAdder searchedChunks = new LongAdder();
 
-  private Proofs(ActorSystem<?> system) {
-    this.system = system;
-    requests = RequestSender.get(system);
-    catalog = Catalog.get(system);
-    view = ClusterView.get(system);
-    provers = new Provers(view);
-    certificates = Certificates.of(system.settings().config());
-  }
-
-  public static Proofs get(ActorSystem<?> system) {
-    return ID.apply(system);
+  public Proofs(MemberServices member, RequestSender requests, Reads reads, ClosedRoots roots) {
+    this.member = member;
+    this.reads = reads;
+    this.roots = roots;
+    this.requests = requests;
+    catalog = member.catalog();
+    view = member.view();
+    rpc = member.rpc();
+    provers = new Provers(member.view(), member.rpc());
+    certificates = Certificates.of(member.config());
   }
 
   /**
@@ -150,7 +147,7 @@ public final class Proofs implements Extension {
                 chunksThatMayHave(key, newest, deadline)
                     .mapAsync(PARALLELISM, chunk -> ofKey(newest, chunk, key, deadline))
                     .takeWhile(chunk -> bytes.addAndGet(chunk.bytes()) < MAX_BYTES, true)
-                    .runWith(Sink.seq(), system)
+                    .runWith(Sink.seq(), member.system())
                     .thenCompose(chunks -> proofsIn(chunks)));
   }
 
@@ -170,8 +167,7 @@ public final class Proofs implements Extension {
 
   private Source<Long, ?> chunksThatMayHave(byte[] key, LogEnd newest, long deadline) {
     return Source.completionStage(
-            KeyLookups.chunksWith(
-                system, newest.domain(), key, newest.chunk(), remaining(deadline)))
+            reads.chunksWith(newest.domain(), key, newest.chunk(), remaining(deadline)))
         .mapConcat(closed -> closed)
         .concat(Source.single(newest.chunk()));
   }
@@ -263,17 +259,17 @@ public final class Proofs implements Extension {
             proof ->
                 proof.isValid()
                     ? CompletableFuture.completedFuture(proof)
-                    : new RootChain(system, newest.domain(), grown.created(), deadline)
+                    : new RootChain(member, roots, newest.domain(), grown.created(), deadline)
                         .repairFrom(earlier.chunk())
                         .thenCompose(any -> failed(Reason.BUSY, ROOTS_DIFFER)));
   }
 
   private CompletionStage<List<ChunkRoot>> closed(
       LogEnd newest, long from, long creation, long deadline) {
-    RootChain chain = new RootChain(system, newest.domain(), creation, deadline);
+    RootChain chain = new RootChain(member, roots, newest.domain(), creation, deadline);
     return Source.fromJavaStream(() -> LongStream.range(from, newest.chunk()).boxed())
         .mapAsync(ROOT_PARALLELISM, chunk -> awaitRecorded(() -> chain.rootOf(chunk), deadline))
-        .runWith(Sink.seq(), system);
+        .runWith(Sink.seq(), member.system());
   }
 
   /** Retries until a root is recorded, or no time is left for another attempt. */
@@ -285,7 +281,7 @@ public final class Proofs implements Extension {
                 root.isPresent()
                     ? CompletableFuture.completedFuture(root.get())
                     : remaining(deadline).compareTo(RETRY_BACKOFF.multipliedBy(2)) > 0
-                        ? view.after(RETRY_BACKOFF, () -> awaitRecorded(find, deadline))
+                        ? rpc.after(RETRY_BACKOFF, () -> awaitRecorded(find, deadline))
                         : failed(Reason.BUSY, NOT_RECORDED));
   }
 
@@ -349,14 +345,14 @@ public final class Proofs implements Extension {
     ChunkId chunk = ChunkId.of(number, newest.domain());
     boolean isClosed = number < newest.chunk();
     long committed = isClosed ? 0 : newest.index();
-    long offset = key.length == 0 ? 0 : MetadataLog.get(system).offset();
+    long offset = key.length == 0 ? 0 : member.log().offset();
     return provers
         .ask(chunk, to -> new Prove(chunk, committed, isClosed, earlier, key, offset, to), deadline)
         .thenCompose(
             proven ->
                 proven.isPresent()
                     ? CompletableFuture.completedFuture(proven.get())
-                    : view.after(
+                    : rpc.after(
                         RETRY_BACKOFF, () -> prove(newest, number, earlier, key, deadline)));
   }
 
@@ -370,7 +366,7 @@ public final class Proofs implements Extension {
 
   private CompletionStage<String> previousHash(
       LogEnd newest, long creation, long chunk, long deadline) {
-    RootChain chain = new RootChain(system, newest.domain(), creation, deadline);
+    RootChain chain = new RootChain(member, roots, newest.domain(), creation, deadline);
     return awaitRecorded(() -> chain.hashBefore(chunk), deadline);
   }
 

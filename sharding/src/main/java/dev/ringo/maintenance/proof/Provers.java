@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import dev.ringo.maintenance.proof.ChunkProver.Prove;
 import dev.ringo.maintenance.proof.ChunkProver.Proven;
 import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.request.RequestSender;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
@@ -16,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** Sends requests to the nodes' {@link ChunkProver}s. */
-record Provers(ClusterView view) {
+record Provers(ClusterView view, NodeRpc rpc) {
 
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(10);
 
@@ -34,7 +35,7 @@ record Provers(ClusterView view) {
       Function<ActorRef<Proven>, Prove> request, Duration timeout) {
     return RequestSender.all(
             view.membership().reachable().stream()
-                .map(node -> view.ask(node, ChunkProver.NAME, request, timeout))
+                .map(node -> rpc.ask(node, ChunkProver.NAME, request, timeout))
                 .toList())
         .thenApply(
             all -> all.stream().flatMap(Optional::stream).filter(it -> it.entries() > 0).toList());
@@ -48,7 +49,7 @@ record Provers(ClusterView view) {
     if (nanos <= 0 || !nodes.hasNext()) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    return view.ask(nodes.next(), ChunkProver.NAME, request, Duration.ofNanos(nanos))
+    return rpc.ask(nodes.next(), ChunkProver.NAME, request, Duration.ofNanos(nanos))
         .thenCompose(
             reply ->
                 reply.filter(proven -> proven.entries() > 0).isPresent()

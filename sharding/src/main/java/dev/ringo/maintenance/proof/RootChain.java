@@ -3,14 +3,13 @@ package dev.ringo.maintenance.proof;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
 import akka.japi.Pair;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ringo.maintenance.proof.ChunkProver.Prove;
 import dev.ringo.maintenance.proof.ChunkProver.Proven;
 import dev.ringo.metadata.Catalog;
-import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.proof.ChunkRoot;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -37,7 +36,7 @@ final class RootChain {
   private static final int READ_PARALLELISM = 64;
   private static final Logger LOG = LoggerFactory.getLogger(RootChain.class);
 
-  private final ActorSystem<?> system;
+  private final MemberServices member;
   private final Catalog catalog;
   private final ClosedRoots roots;
   private final Provers provers;
@@ -49,11 +48,16 @@ final class RootChain {
   /**
    * @param deadline the {@link System#nanoTime} at which the request times out
    */
-  RootChain(ActorSystem<?> system, DomainName internalName, long creation, long deadline) {
-    this.system = system;
-    this.catalog = Catalog.get(system);
-    this.roots = new ClosedRoots(system);
-    this.provers = new Provers(ClusterView.get(system));
+  RootChain(
+      MemberServices member,
+      ClosedRoots roots,
+      DomainName internalName,
+      long creation,
+      long deadline) {
+    this.member = member;
+    this.catalog = member.catalog();
+    this.roots = roots;
+    this.provers = new Provers(member.view(), member.rpc());
     this.domain = internalName;
     this.creation = creation;
     this.created = Proofs.formatCreation(creation);
@@ -126,7 +130,7 @@ final class RootChain {
             (last, next) ->
                 replace(
                     next, new ChunkRoot(next.chunk(), next.entries(), next.root(), last.chained())),
-            system)
+            member.system())
         .thenApply(last -> true);
   }
 
@@ -197,7 +201,7 @@ final class RootChain {
                             head.set(
                                 failure == null ? root.map(ChunkRoot::chained) : Optional.empty())))
         .takeWhile(Optional::isPresent, true)
-        .runWith(Sink.last(), system);
+        .runWith(Sink.last(), member.system());
   }
 
   private CompletionStage<Optional<Proven>> hash(long number) {

@@ -1,7 +1,7 @@
 package dev.ringo.maintenance.proof;
 
-import akka.actor.typed.ActorSystem;
 import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.store.BackgroundTask;
@@ -38,7 +38,8 @@ public final class RootRecorder {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  private final ActorSystem<?> system;
+  private final MemberServices member;
+  private final LocalReplicaInventory local;
   private final LocalReplicaInventory replicas;
   private final Catalog catalog;
   private final ClusterView view;
@@ -63,22 +64,23 @@ public final class RootRecorder {
 
   private Map<NodeId, String> hosts = Map.of();
 
-  private RootRecorder(ActorSystem<?> system) {
-    this.system = system;
-    replicas = LocalReplicaInventory.get(system);
-    catalog = Catalog.get(system);
-    view = ClusterView.get(system);
-    roots = new ClosedRoots(system);
+  private RootRecorder(MemberServices member, LocalReplicaInventory local, ClosedRoots roots) {
+    this.member = member;
+    this.local = local;
+    replicas = local;
+    catalog = member.catalog();
+    view = member.view();
+    this.roots = roots;
     self = view.self().orElseThrow().id();
   }
 
   /** Starts the prover and the root recorder of a storage node. */
-  public static void start(ActorSystem<?> system) {
-    ChunkProver.start(system);
-    RootRecorder recorder = new RootRecorder(system);
+  public static void start(MemberServices member, LocalReplicaInventory local, ClosedRoots roots) {
+    ChunkProver.start(member, local);
+    RootRecorder recorder = new RootRecorder(member, local, roots);
     recorder.replicas.subscribe(recorder.changed::add);
     recorder.catalog.states().subscribe(recorder.changed::add);
-    BackgroundTask.repeat(system, "ringo-root-recorder", CHECK_INTERVAL, recorder::check);
+    BackgroundTask.repeat(member.system(), "ringo-root-recorder", CHECK_INTERVAL, recorder::check);
   }
 
   /** Handles the changes since the last check, and the retries that are due. Blocks its thread. */
@@ -133,7 +135,7 @@ public final class RootRecorder {
 
   private void repair(ChunkInfo chunk) {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    RootChain chain = new RootChain(system, chunk.domain(), chunk.creation(), deadline);
+    RootChain chain = new RootChain(member, roots, chunk.domain(), chunk.creation(), deadline);
     suspect.put(chunk, deadline + TIMEOUT.toNanos());
     try {
       if (catalog.isRemoved(chunk) || await(chain.repairFrom(chunk.number()))) {
@@ -177,7 +179,7 @@ public final class RootRecorder {
   /** Records the roots up to a chunk; returns false if that is not possible yet. */
   private boolean tryRecord(ChunkInfo chunk) {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    RootChain chain = new RootChain(system, chunk.domain(), chunk.creation(), deadline);
+    RootChain chain = new RootChain(member, roots, chunk.domain(), chunk.creation(), deadline);
     try {
       return await(chain.rootOf(chunk.number())).isPresent();
     } catch (CompletionException e) {

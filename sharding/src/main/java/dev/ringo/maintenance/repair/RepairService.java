@@ -1,11 +1,10 @@
 package dev.ringo.maintenance.repair;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
 import akka.cluster.typed.Cluster;
 import dev.ringo.cluster.Membership;
 import dev.ringo.journal.FileJournal;
-import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.TailQuarantine;
 import dev.ringo.replica.host.ReplicaHost;
@@ -21,23 +20,23 @@ public final class RepairService {
   private RepairService() {}
 
   /** Starts the scrubber and the repairer. Does nothing on a node without a disk. */
-  public static void start(ActorSystem<?> system, ActorRef<ReplicaHost.Command> host) {
-    LocalReplicaInventory replicas = LocalReplicaInventory.get(system);
-    if (replicas.areInMemory()) {
+  public static void start(
+      MemberServices member, LocalReplicaInventory local, ActorRef<ReplicaHost.Command> host) {
+    if (local.areInMemory()) {
       return;
     }
-    ScrubSettings scrub = ScrubSettings.from(system.settings().config().getConfig("ringo"));
-    Membership.nodeOf(Cluster.get(system).selfMember().getRoles())
-        .ifPresent(node -> StoreBean.register(system, node, replicas));
-    Repairer repairer = new Repairer(system, replicas, host);
-    BackgroundTask.repeat(system, "ringo-repairer", POLL_INTERVAL, repairer::repair);
+    ScrubSettings scrub = ScrubSettings.from(member.config().getConfig("ringo"));
+    Membership.nodeOf(Cluster.get(member.system()).selfMember().getRoles())
+        .ifPresent(node -> StoreBean.register(member.system(), node, local));
+    Repairer repairer = new Repairer(member, local, host);
+    BackgroundTask.repeat(member.system(), "ringo-repairer", POLL_INTERVAL, repairer::repair);
     BackgroundTask.repeat(
-        system,
+        member.system(),
         "ringo-tail-cleaner",
         CLEANUP_INTERVAL,
         () ->
             TailQuarantine.deleteRemoved(
-                FileJournal.directory(system), Catalog.get(system)::isRemoved));
-    Scrubber.start(system, replicas, replicas.blobs(), scrub, host);
+                FileJournal.directory(member.system()), member.catalog()::isRemoved));
+    Scrubber.start(member, local.health(), local, local.blobs(), scrub, host);
   }
 }

@@ -1,15 +1,15 @@
 package dev.ringo.maintenance.repair;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.Frame;
 import dev.ringo.journal.EntryFile;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.FileSnapshots;
 import dev.ringo.journal.Patch;
-import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.host.ReplicaHost;
@@ -67,8 +67,9 @@ final class Repairer {
    */
   private static final int WRITE_TIMEOUT_SECONDS = 60;
 
-  private final ActorSystem<?> system;
+  private final MemberServices member;
   private final ClusterView view;
+  private final NodeRpc rpc;
   private final LocalReplicaInventory local;
   private final Map<ChunkId, PublishedReplica> published;
   private final ActorRef<ReplicaHost.Command> host;
@@ -79,11 +80,12 @@ final class Repairer {
   /** Replicas in which an erasure may have skipped a damaged entry that is repaired now. */
   private final Set<ChunkId> erasedByRepair = new HashSet<>();
 
-  Repairer(ActorSystem<?> system, LocalReplicaInventory local, ActorRef<ReplicaHost.Command> host) {
-    this.system = system;
-    this.view = ClusterView.get(system);
-    this.health = StoreHealth.get(system);
-    this.erased = ErasedKeys.get(system);
+  Repairer(MemberServices member, LocalReplicaInventory local, ActorRef<ReplicaHost.Command> host) {
+    this.member = member;
+    this.view = member.view();
+    this.rpc = member.rpc();
+    this.health = local.health();
+    this.erased = local.erased();
     this.local = local;
     this.published = local.ofDomains();
     this.host = host;
@@ -111,7 +113,7 @@ final class Repairer {
   /** Removes the leftover keys, counts and blobs of erased entries. */
   private void completeErasure(ChunkId chunk) {
     local.blobs().ifPresent(values -> values.files().requestCleanup(chunk));
-    FileSnapshots.deleteBefore(system, Replica.persistenceIdOf(chunk).id(), Long.MAX_VALUE)
+    FileSnapshots.deleteBefore(member.system(), Replica.persistenceIdOf(chunk).id(), Long.MAX_VALUE)
         .whenComplete(
             (done, failure) ->
                 host.tell(new ReplicaHost.ForReplica(chunk, Replica.Erased.UNKNOWN)));
@@ -177,7 +179,7 @@ final class Repairer {
   /** Fetches the damaged entries from another replica; returns whether one had them. */
   private boolean fetch(Repair repair) {
     List<ReplicaId> sources =
-        new ArrayList<>(Catalog.get(system).states().replicasOf(repair.replica().info().id()));
+        new ArrayList<>(member.catalog().states().replicasOf(repair.replica().info().id()));
     sources.remove(repair.replica().replica());
     Collections.shuffle(sources);
     if (sources.stream().anyMatch(source -> fetch(repair, source))) {
@@ -193,7 +195,7 @@ final class Repairer {
   }
 
   private Optional<ReplicaId> replicaOn(NodeId node, ChunkId chunk) {
-    return view.<ReplicaHost.Command, ReplicaHost.FindReplicaReply>await(
+    return rpc.<ReplicaHost.Command, ReplicaHost.FindReplicaReply>await(
             node,
             ReplicaHost.NAME,
             replyTo -> new ReplicaHost.FindReplica(chunk, replyTo),
@@ -207,7 +209,7 @@ final class Repairer {
     repair.reset();
     while (repair.next() <= repair.damage().last()) {
       Optional<List<Batch>> batches =
-          ReplicaComparison.fetch(view, source, chunk.id(), repair.next(), repair.damage().last());
+          ReplicaComparison.fetch(rpc, source, chunk.id(), repair.next(), repair.damage().last());
       if (!repair.accept(erased.without(chunk, batches.orElse(List.of())))) {
         return false;
       }
@@ -218,7 +220,7 @@ final class Repairer {
   /** Overwrites the damage with the fetched entries; returns the reason if that fails now. */
   private Optional<String> write(Repair repair, String id, long file, BooleanSupplier isValid) {
     long offset = repair.damage().offset();
-    try (EntryFile data = EntryFile.of(system, id)) {
+    try (EntryFile data = EntryFile.of(member.system(), id)) {
       if (!repair.fitInto(data)) {
         return Optional.of("the entries are longer than those that they would replace");
       }
@@ -231,7 +233,7 @@ final class Repairer {
       // If the bytes are equal, they were just repaired or the read error was transient.
       if (!Arrays.equals(before, after)) {
         Patch patch = new Patch(file, offset, before, after);
-        FileJournal.repair(system, id, patch, isValid)
+        FileJournal.repair(member.system(), id, patch, isValid)
             .toCompletableFuture()
             .orTimeout(WRITE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
             .join();

@@ -2,7 +2,7 @@ package dev.ringo.maintenance.repair;
 
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.ErasedEntry;
-import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.replica.read.ReplicaReader;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replica.store.StoreHealth;
@@ -31,7 +31,7 @@ record ReplicaComparison(
     ChunkId chunk,
     LeafHashes read,
     Map<ChunkId, PublishedReplica> published,
-    ClusterView view,
+    NodeRpc rpc,
     StoreHealth health) {
 
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaComparison.class);
@@ -76,7 +76,7 @@ record ReplicaComparison(
     return localUpTo(upTo)
         .flatMap(
             local ->
-                view.<Scrubber.Command, Scrubber.Hashes>await(
+                rpc.<Scrubber.Command, Scrubber.Hashes>await(
                     other.node(),
                     Scrubber.NAME,
                     replyTo ->
@@ -107,7 +107,7 @@ record ReplicaComparison(
   private boolean compareLeaf(ReplicaId other, long first, long upTo) {
     long last = Math.min(upTo, first + HashTree.LEAF - 1);
     for (long next = first; next <= last; ) {
-      Optional<List<Batch>> batches = fetch(view, other, chunk, next, last);
+      Optional<List<Batch>> batches = fetch(rpc, other, chunk, next, last);
       if (batches.isEmpty()) {
         return false;
       }
@@ -125,8 +125,8 @@ record ReplicaComparison(
 
   /** Fetches a prefix of the entries between two indexes; empty if there is no reply. */
   static Optional<List<Batch>> fetch(
-      ClusterView view, ReplicaId replica, ChunkId chunk, long from, long upTo) {
-    return view.<ReplicaReader.Command, ReplicaReader.Fetched>await(
+      NodeRpc rpc, ReplicaId replica, ChunkId chunk, long from, long upTo) {
+    return rpc.<ReplicaReader.Command, ReplicaReader.Fetched>await(
             replica.node(),
             ReplicaReader.NAME,
             replyTo -> new ReplicaReader.Fetch(replica, chunk, from, upTo, replyTo),

@@ -1,7 +1,6 @@
 package dev.ringo.maintenance.repair;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.DamagedEntryException;
@@ -10,8 +9,7 @@ import dev.ringo.journal.FileCheck;
 import dev.ringo.journal.FileCheck.Span;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.Patch;
-import dev.ringo.metadata.Catalog;
-import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.blob.BlobHost;
 import dev.ringo.replica.blob.LocalBlobs;
@@ -79,7 +77,8 @@ final class ReplicaScrub {
    * @param onChecked receives the result of each check of a value, which may be late
    */
   record Resources(
-      ActorSystem<?> system,
+      MemberServices member,
+      StoreHealth health,
       Map<ChunkId, PublishedReplica> published,
       Optional<LocalBlobs> values,
       long bytesPerSecond,
@@ -94,7 +93,7 @@ final class ReplicaScrub {
     POSTPONED
   }
 
-  private final ActorSystem<?> system;
+  private final MemberServices member;
   private final PublishedReplica replica;
   private final ChunkId chunk;
   private final Resources resources;
@@ -112,11 +111,11 @@ final class ReplicaScrub {
   private IOException failure;
 
   ReplicaScrub(PublishedReplica replica, Resources resources) {
-    this.system = resources.system();
+    this.member = resources.member();
     this.replica = replica;
     this.chunk = replica.info().id();
     this.resources = resources;
-    this.health = StoreHealth.get(system);
+    this.health = resources.health();
   }
 
   Result run() {
@@ -141,7 +140,7 @@ final class ReplicaScrub {
 
   /** Returns the replica as it is now; empty if it was dropped, is reloading, or the node stops. */
   private Optional<PublishedReplica> current() {
-    boolean isTerminated = system.whenTerminated().isCompleted();
+    boolean isTerminated = member.system().whenTerminated().isCompleted();
     return Optional.ofNullable(resources.published().get(chunk))
         .filter(latest -> latest.replica().equals(replica.replica()) && !isTerminated)
         // Compaction moves the frames.
@@ -170,8 +169,8 @@ final class ReplicaScrub {
 
   private void readFile(PublishedReplica latest, int bytes) throws IOException {
     String id = Replica.persistenceIdOf(chunk).id();
-    FileCheck.Part part = FileCheck.part(system, id, offset, bytes);
-    part.patches().forEach(patch -> repair(system, toString(), id, patch));
+    FileCheck.Part part = FileCheck.part(member.system(), id, offset, bytes);
+    part.patches().forEach(patch -> repair(member, health, toString(), id, patch));
     part.damaged().stream().limit(MAX_SPANS - damaged.size()).forEach(damaged::add);
     failure = part.failure().orElse(failure);
     resources.bytes().add(part.next() - offset);
@@ -183,11 +182,12 @@ final class ReplicaScrub {
   }
 
   /** Corrects a known single-byte error in a frame that is not user data. */
-  static void repair(ActorSystem<?> system, String file, String persistenceId, Patch patch) {
-    FileJournal.repair(system, persistenceId, patch, () -> true)
+  static void repair(
+      MemberServices member, StoreHealth health, String file, String persistenceId, Patch patch) {
+    FileJournal.repair(member.system(), persistenceId, patch, () -> true)
         .thenRun(
             () -> {
-              StoreHealth.get(system).repaired();
+              health.repaired();
               LOG.info("repaired a frame in {}", file);
             });
   }
@@ -214,7 +214,7 @@ final class ReplicaScrub {
             host,
             replyTo -> new BlobHost.Check(chunk, value, replyTo),
             CHECK_TIMEOUT,
-            system.scheduler());
+            member.system().scheduler());
     reply.thenAccept(resources.onChecked());
     boolean isBusy =
         reply
@@ -249,9 +249,8 @@ final class ReplicaScrub {
                       chunk, new TreeRoot(Instant.now().getEpochSecond(), last, root)));
     }
     ReplicaComparison comparison =
-        new ReplicaComparison(
-            chunk, leaves, resources.published(), ClusterView.get(system), health);
-    Catalog.get(system).states().replicasOf(chunk).stream()
+        new ReplicaComparison(chunk, leaves, resources.published(), member.rpc(), health);
+    member.catalog().states().replicasOf(chunk).stream()
         .filter(other -> !other.equals(replica.replica()))
         .forEach(comparison::compareWith);
   }

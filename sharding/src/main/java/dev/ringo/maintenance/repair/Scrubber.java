@@ -1,7 +1,6 @@
 package dev.ringo.maintenance.repair;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Behaviors;
@@ -10,6 +9,7 @@ import dev.ringo.journal.FileCheck;
 import dev.ringo.journal.FileCheck.Span;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.journal.FileSnapshots;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.blob.BlobHost;
 import dev.ringo.replica.blob.LocalBlobs;
@@ -93,7 +93,7 @@ public final class Scrubber {
 
   private record DamagedBlob(ChunkId chunk, String name) {}
 
-  private final ActorSystem<?> system;
+  private final MemberServices member;
   private final PublishedReplicas local;
   private final Map<ChunkId, PublishedReplica> published;
   private final ActorRef<ReplicaHost.Command> host;
@@ -122,21 +122,23 @@ public final class Scrubber {
   private Set<ChunkId> savedAsDamaged = Set.of();
 
   private Scrubber(
-      ActorSystem<?> system,
+      MemberServices member,
+      StoreHealth health,
       PublishedReplicas local,
       Optional<LocalBlobs> values,
       ScrubSettings settings,
       ActorRef<ReplicaHost.Command> host) {
-    this.system = system;
+    this.member = member;
     this.local = local;
     this.published = local.ofDomains();
     this.host = host;
-    this.health = StoreHealth.get(system);
-    this.log = new ScrubLog(FileJournal.directory(system), settings.period());
+    this.health = health;
+    this.log = new ScrubLog(FileJournal.directory(member.system()), settings.period());
     this.unloaded = new LinkedHashSet<>(log.replicas());
     this.resources =
         new ReplicaScrub.Resources(
-            system,
+            member,
+            health,
             published,
             values,
             settings.bytesPerSecond(),
@@ -147,19 +149,20 @@ public final class Scrubber {
   }
 
   public static void start(
-      ActorSystem<?> system,
+      MemberServices member,
+      StoreHealth health,
       PublishedReplicas local,
       Optional<LocalBlobs> values,
       ScrubSettings settings,
       ActorRef<ReplicaHost.Command> host) {
-    Scrubber scrubber = new Scrubber(system, local, values, settings, host);
+    Scrubber scrubber = new Scrubber(member, health, local, values, settings, host);
     local.subscribe(scrubber.changed::add);
     PermanentActor.start(
-        system,
+        member.system(),
         Behaviors.<Command>receiveMessage(scrubber::handle),
         NAME,
         DispatcherSelector.fromConfig("ringo.store.dispatcher"));
-    BackgroundTask.repeat(system, NAME, POLL_INTERVAL, scrubber::scrubNext);
+    BackgroundTask.repeat(member.system(), NAME, POLL_INTERVAL, scrubber::scrubNext);
   }
 
   private Behavior<Command> handle(Command command) {
@@ -196,7 +199,7 @@ public final class Scrubber {
   /** Whether the node has a replica, which may still be loading. */
   private boolean hasReplica(ChunkId chunk) {
     String id = Replica.persistenceIdOf(chunk).id();
-    return published.containsKey(chunk) || FileJournal.mayHaveEvents(system, id);
+    return published.containsKey(chunk) || FileJournal.mayHaveEvents(member.system(), id);
   }
 
   /** Handles the result of a blob check. */
@@ -301,9 +304,9 @@ public final class Scrubber {
     String id = TableReplica.persistenceIdOf(chunk).id();
     String damage = "";
     try {
-      FileCheck.Part events = FileCheck.part(system, id, 0, Integer.MAX_VALUE);
-      events.patches().forEach(patch -> ReplicaScrub.repair(system, id, id, patch));
-      FileCheck.Part snapshot = FileSnapshots.check(system, id);
+      FileCheck.Part events = FileCheck.part(member.system(), id, 0, Integer.MAX_VALUE);
+      events.patches().forEach(patch -> ReplicaScrub.repair(member, health, id, id, patch));
+      FileCheck.Part snapshot = FileSnapshots.check(member.system(), id);
       if (!events.damaged().isEmpty() || !snapshot.damaged().isEmpty()) {
         damage = "a part is damaged";
       }
@@ -346,7 +349,7 @@ public final class Scrubber {
   private boolean isDamaged(ChunkId chunk, Span span) {
     try {
       String id = Replica.persistenceIdOf(chunk).id();
-      return !FileCheck.recheck(system, id, span).damaged().isEmpty();
+      return !FileCheck.recheck(member.system(), id, span).damaged().isEmpty();
     } catch (IOException e) {
       return true;
     }

@@ -22,7 +22,7 @@ public record StoreBean(Supplier<StoreHealth.Report> report, Supplier<List<Strin
 
   /** Registers the bean of a node until its actor system terminates. */
   static void register(ActorSystem<?> system, NodeId node, LocalReplicaInventory replicas) {
-    StoreHealth health = StoreHealth.get(system);
+    StoreHealth health = replicas.health();
     MBeanServer server = ManagementFactory.getPlatformMBeanServer();
     try {
       ObjectName name = new ObjectName("dev.ringo:type=Store,node=" + node);

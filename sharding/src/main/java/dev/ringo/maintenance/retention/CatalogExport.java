@@ -1,11 +1,10 @@
 package dev.ringo.maintenance.retention;
 
-import akka.actor.typed.ActorSystem;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.jr.ob.JSON;
 import dev.ringo.format.file.CheckedFile;
 import dev.ringo.journal.FileJournal;
-import dev.ringo.metadata.host.MetadataLog;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.image.DomainImage;
 import dev.ringo.metadata.image.DomainRecord;
 import dev.ringo.metadata.image.DomainsImage;
@@ -58,12 +57,14 @@ public final class CatalogExport {
   }
 
   /** Starts the export of a node that stores replicas, if it has a disk. */
-  public static void start(ActorSystem<?> system) {
-    if (!LocalReplicaInventory.get(system).areInMemory()) {
-      CatalogExport export = new CatalogExport(FileJournal.directory(system).resolve("catalog"));
+  public static void start(MemberServices member, LocalReplicaInventory local) {
+    if (!local.areInMemory()) {
+      CatalogExport export =
+          new CatalogExport(FileJournal.directory(member.system()).resolve("catalog"));
 
       Semaphore changes = new Semaphore(1);
-      MetadataLog.get(system)
+      member
+          .log()
           .subscribe(
               delta -> {
                 if (isAffectedBy(delta)) {
@@ -72,7 +73,7 @@ public final class CatalogExport {
                 }
               });
       BackgroundTask.repeat(
-          system,
+          member.system(),
           "ringo-catalog-export",
           RETRY_INTERVAL,
           changes,

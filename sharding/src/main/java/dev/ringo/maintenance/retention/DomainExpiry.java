@@ -1,13 +1,14 @@
 package dev.ringo.maintenance.retention;
 
-import akka.actor.typed.ActorSystem;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.CatalogEntry;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.clock.ClusterClock;
 import dev.ringo.metadata.clock.TrustedTime;
 import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.monitoring.DomainSize;
 import dev.ringo.monitoring.HealthHost;
 import dev.ringo.replica.LocalReplicaInventory;
@@ -98,10 +99,11 @@ final class DomainExpiry {
   }
 
   private final ClusterView view;
+  private final NodeRpc rpc;
   private final Catalog catalog;
   private final ClusterClock clock;
   private final LocalReplicaInventory local;
-  private final ExpiryHook hook;
+  private final Dependents.Search search;
   private final DomainName domain;
   private final Effects effects;
 
@@ -119,7 +121,7 @@ final class DomainExpiry {
 
   private final Map<ChunkId, Search> searched = new HashMap<>();
 
-  private final Map<ChunkId, ExpiryHook.Dependents> dependents = new HashMap<>();
+  private final Map<ChunkId, Dependents> dependents = new HashMap<>();
 
   /** Keyed by the first chunk counted. */
   private final Map<ChunkId, Measurement> measured = new HashMap<>();
@@ -129,12 +131,18 @@ final class DomainExpiry {
 
   private volatile Set<ChunkId> toClose = Set.of();
 
-  DomainExpiry(ActorSystem<?> system, DomainName domain, Effects effects) {
-    this.view = ClusterView.get(system);
-    this.catalog = Catalog.get(system);
-    this.clock = ClusterClock.get(system);
-    this.local = LocalReplicaInventory.get(system);
-    this.hook = ExpiryHook.get(system);
+  DomainExpiry(
+      MemberServices member,
+      LocalReplicaInventory local,
+      Dependents.Search search,
+      DomainName domain,
+      Effects effects) {
+    this.view = member.view();
+    this.rpc = member.rpc();
+    this.catalog = member.catalog();
+    this.clock = member.clock();
+    this.local = local;
+    this.search = search;
     this.domain = domain;
     this.effects = effects;
   }
@@ -382,7 +390,7 @@ final class DomainExpiry {
   }
 
   private boolean hasNoReplica(NodeId node, ChunkId chunk) {
-    return view.<ReplicaHost.Command, ReplicaHost.FindReplicaReply>await(
+    return rpc.<ReplicaHost.Command, ReplicaHost.FindReplicaReply>await(
             node,
             ReplicaHost.NAME,
             replyTo -> new ReplicaHost.FindReplica(chunk, replyTo),
@@ -409,7 +417,7 @@ final class DomainExpiry {
       return false;
     }
     return dependents
-        .computeIfAbsent(replica.info().id(), chunk -> hook.dependentsOf(replica))
+        .computeIfAbsent(replica.info().id(), chunk -> search.in(replica))
         .remove(
             second ->
                 isTooLarge
@@ -484,7 +492,7 @@ final class DomainExpiry {
     for (NodeId node : view.membership().reachable()) {
       sum =
           sum.thenCombine(
-              view.<HealthHost.HealthRequest, HealthHost.DomainSizes>ask(
+              rpc.<HealthHost.HealthRequest, HealthHost.DomainSizes>ask(
                   node,
                   HealthHost.NAME,
                   replyTo -> new HealthHost.GetSize(domain, first, replyTo),

@@ -1,12 +1,11 @@
 package dev.ringo.maintenance.retention;
 
 import akka.actor.CoordinatedShutdown;
-import akka.actor.typed.ActorSystem;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.CatalogEntry;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.clock.ClusterClock;
 import dev.ringo.metadata.clock.TrustedTime;
-import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.host.ReplicaHost;
 import dev.ringo.replica.store.BackgroundTask;
@@ -47,7 +46,8 @@ public final class Expiry {
   /** Maximum number of domains that are examined per interval. */
   private static final int MAX_DOMAINS = 1000;
 
-  private final ActorSystem<?> system;
+  private final MemberServices member;
+  private final Dependents.Search search;
   private final Catalog catalog;
   private final ClusterClock clock;
   private final LocalReplicaInventory local;
@@ -69,11 +69,16 @@ public final class Expiry {
 
   private long countsVersion;
 
-  private Expiry(ActorSystem<?> system, Consumer<ChunkId> onMustClose) {
-    this.system = system;
-    this.catalog = Catalog.get(system);
-    this.clock = ClusterClock.get(system);
-    this.local = LocalReplicaInventory.get(system);
+  private Expiry(
+      MemberServices member,
+      LocalReplicaInventory local,
+      Dependents.Search search,
+      Consumer<ChunkId> onMustClose) {
+    this.member = member;
+    this.search = search;
+    this.catalog = member.catalog();
+    this.clock = member.clock();
+    this.local = local;
     this.onMustClose = onMustClose;
   }
 
@@ -82,11 +87,15 @@ public final class Expiry {
    *
    * @param onMustClose is told when {@link #mustClose} becomes true for a chunk; must not block
    */
-  public static Expiry start(ActorSystem<?> system, Consumer<ChunkId> onMustClose) {
-    Expiry expiry = new Expiry(system, onMustClose);
+  public static Expiry start(
+      MemberServices member,
+      LocalReplicaInventory local,
+      Dependents.Search search,
+      Consumer<ChunkId> onMustClose) {
+    Expiry expiry = new Expiry(member, local, search, onMustClose);
     expiry.catalog.subscribe(expiry.changedDomains::add);
     expiry.local.subscribe(expiry.changedChunks::add);
-    BackgroundTask.repeat(system, "ringo-expiry", INTERVAL, expiry::run);
+    BackgroundTask.repeat(member.system(), "ringo-expiry", INTERVAL, expiry::run);
     return expiry;
   }
 
@@ -148,10 +157,11 @@ public final class Expiry {
     try {
       examined.addAndGet(
           domains
-              .computeIfAbsent(domain, name -> new DomainExpiry(system, name, new Effects(name)))
+              .computeIfAbsent(
+                  domain, name -> new DomainExpiry(member, local, search, name, new Effects(name)))
               .examine(replicas));
     } catch (RuntimeException e) {
-      if (CoordinatedShutdown.get(system).getShutdownReason().isEmpty()) {
+      if (CoordinatedShutdown.get(member.system()).getShutdownReason().isEmpty()) {
         LOG.warn("Applying the retention policy of {} failed and will be retried", domain, e);
       }
       byDelay.schedule(domain, now() + FAILURE_BACKOFF.toNanos());
@@ -178,7 +188,8 @@ public final class Expiry {
 
     @Override
     public void drop(PublishedReplica replica) {
-      ClusterView.get(system)
+      member
+          .rpc()
           .tell(
               replica.replica().node(),
               ReplicaHost.NAME,

@@ -5,14 +5,12 @@ import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.Extension;
-import akka.actor.typed.ExtensionId;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
-import dev.ringo.extension.OnePerSystem;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.retention.ExpectedTime;
 import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.ControlMessage;
@@ -36,9 +34,7 @@ import org.slf4j.LoggerFactory;
  * it, so that one skewed clock does no harm. A {@link ClockGuard} detects when most clocks jump
  * together. Thread-safe.
  */
-public final class ClusterClock implements Extension {
-
-  private static final ExtensionId<ClusterClock> ID = new OnePerSystem<>(ClusterClock::new);
+public final class ClusterClock {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterClock.class);
 
@@ -109,13 +105,15 @@ public final class ClusterClock implements Extension {
   }
 
   private final ClusterView view;
+  private final NodeRpc rpc;
   private final ClockGuard guard;
   private final long startNanos = System.nanoTime();
   private volatile Optional<Reading> last = Optional.empty();
   private boolean isSkewed;
 
-  private ClusterClock(ActorSystem<?> system) {
-    view = ClusterView.get(system);
+  public ClusterClock(ActorSystem<?> system, ClusterView view, NodeRpc rpc) {
+    this.view = view;
+    this.rpc = rpc;
     guard = ClockGuard.of(system);
     PermanentActor.start(system, Behaviors.withTimers(this::run), NAME, Props.empty());
     CoordinatedShutdown.get(system)
@@ -123,10 +121,6 @@ public final class ClusterClock implements Extension {
             CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
             NAME,
             () -> guard.flush(age()).thenApply(saved -> Done.done()));
-  }
-
-  public static ClusterClock get(ActorSystem<?> system) {
-    return ID.apply(system);
   }
 
   /** Returns the local time, corrected if a majority of the nodes disagrees or it jumped back. */
@@ -188,7 +182,7 @@ public final class ClusterClock implements Extension {
     Optional<Instant> reached = reached();
     return reached.isPresent() || age().plus(STARTUP_INTERVAL).compareTo(lastAge) > 0
         ? CompletableFuture.completedFuture(reached)
-        : view.after(STARTUP_INTERVAL, () -> reachedBefore(lastAge));
+        : rpc.after(STARTUP_INTERVAL, () -> reachedBefore(lastAge));
   }
 
   /**
@@ -239,7 +233,7 @@ public final class ClusterClock implements Extension {
             nodes.stream()
                 .map(
                     node ->
-                        view.<GetTime, NodeTime>ask(node, NAME, request, REPLY_TIMEOUT)
+                        rpc.<GetTime, NodeTime>ask(node, NAME, request, REPLY_TIMEOUT)
                             .thenAccept(
                                 reply -> {
                                   reply.map(this::atStart).ifPresent(clocks::add);

@@ -3,13 +3,10 @@ package dev.ringo.metadata.view;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.Extension;
-import akka.actor.typed.ExtensionId;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
-import dev.ringo.extension.OnePerSystem;
 import dev.ringo.extension.PermanentActor;
 import dev.ringo.ring.NodeId;
 import dev.ringo.rpc.ControlMessage;
@@ -24,9 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Tracks this node's connectivity to the others, so that an isolated node does not treat them as
  * lost. Nodes are pinged only on demand, so the first call may return false.
  */
-public final class Connectivity implements Extension {
-
-  private static final ExtensionId<Connectivity> ID = new OnePerSystem<>(Connectivity::new);
+public final class Connectivity {
 
   private static final String NAME = "ringo-connectivity";
   private static final Duration PING_INTERVAL = Duration.ofMillis(100);
@@ -44,6 +39,7 @@ public final class Connectivity implements Extension {
   }
 
   private final ClusterView view;
+  private final NodeRpc rpc;
   private final Map<NodeId, Long> lastAckedPing = new ConcurrentHashMap<>();
 
   /** The time when a caller last asked. */
@@ -53,13 +49,10 @@ public final class Connectivity implements Extension {
 
   private final ActorRef<Command> pinger;
 
-  private Connectivity(ActorSystem<?> system) {
-    view = ClusterView.get(system);
+  public Connectivity(ActorSystem<?> system, ClusterView view, NodeRpc rpc) {
+    this.view = view;
+    this.rpc = rpc;
     pinger = PermanentActor.start(system, pinger(), NAME, Props.empty());
-  }
-
-  public static Connectivity get(ActorSystem<?> system) {
-    return ID.apply(system);
   }
 
   private Behavior<Command> pinger() {
@@ -94,7 +87,7 @@ public final class Connectivity implements Extension {
       Set<NodeId> members = view.membership().addresses().keySet();
       lastAckedPing.keySet().retainAll(members);
       Ping ping = new Ping(now, context.getSelf().narrow());
-      members.forEach(node -> view.tell(node, NAME, ping));
+      members.forEach(node -> rpc.tell(node, NAME, ping));
     }
     return Behaviors.same();
   }
@@ -132,6 +125,6 @@ public final class Connectivity implements Extension {
     boolean hasMajority = reachesMajority(PING_WINDOW);
     return hasMajority || timeout.isNegative()
         ? CompletableFuture.completedFuture(hasMajority)
-        : view.after(PING_INTERVAL, () -> awaitMajority(timeout.minus(PING_INTERVAL)));
+        : rpc.after(PING_INTERVAL, () -> awaitMajority(timeout.minus(PING_INTERVAL)));
   }
 }

@@ -2,11 +2,8 @@ package dev.ringo.metadata.view;
 
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Extension;
-import akka.actor.typed.ExtensionId;
 import akka.cluster.Cluster;
 import com.typesafe.config.Config;
-import dev.ringo.extension.OnePerSystem;
 import dev.ringo.journal.ConfigSection;
 import dev.ringo.metadata.host.LogFiles;
 import dev.ringo.metadata.host.MetadataDirectory;
@@ -24,10 +21,10 @@ import org.slf4j.LoggerFactory;
  * Downs this member when one of its disks is broken, and retires its store if that is the data
  * disk. See {@code docs/decisions/0056-broken-disks.md}. Thread-safe.
  */
-public final class DiskMonitor implements Extension {
+public final class DiskMonitor {
 
   private static final Logger LOG = LoggerFactory.getLogger(DiskMonitor.class);
-  private static final ExtensionId<DiskMonitor> ID = new OnePerSystem<>(DiskMonitor::new);
+
   private static final Duration INTERVAL = Duration.ofSeconds(2);
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
 
@@ -35,22 +32,21 @@ public final class DiskMonitor implements Extension {
   private static final int MAX_ERRORS = 6;
 
   private final ActorSystem<?> system;
+  private final ClusterView view;
+  private final Announcements announcements;
   private volatile Optional<DiskFailure> dataFailure = Optional.empty();
   private volatile boolean hasMetadataFailed;
 
-  private DiskMonitor(ActorSystem<?> system) {
+  public DiskMonitor(ActorSystem<?> system, ClusterView view, Announcements announcements) {
+    this.view = view;
+    this.announcements = announcements;
     this.system = system;
-  }
-
-  public static DiskMonitor get(ActorSystem<?> system) {
-    return ID.apply(system);
   }
 
   /** Starts watching the node's directories, if it has any. They must be open. */
   public void start() {
     Config config = system.settings().config();
     Optional<Path> metadata = MetadataDirectory.of(config);
-    ClusterView view = ClusterView.get(system);
     Duration timeout = config.getDuration("ringo.store.stall-timeout");
     new ConfigSection(config.getConfig("ringo"), "ringo")
         .require(timeout.toSeconds() >= 1, "store.stall-timeout", "at least 1 s");
@@ -60,7 +56,7 @@ public final class DiskMonitor implements Extension {
           timeout,
           failure -> {
             dataFailure = Optional.of(failure);
-            view.retire(failure);
+            announcements.retire(failure);
           });
     }
     if (metadata.isPresent() && !config.getString(MetadataDirectory.SETTING).isEmpty()) {
@@ -123,7 +119,6 @@ public final class DiskMonitor implements Extension {
 
   /** The last store stays, because it may still serve reads. */
   private boolean reachesOtherStore() {
-    ClusterView view = ClusterView.get(system);
     return !Set.of(view.ownNode().orElseThrow()).containsAll(view.membership().reachable());
   }
 }

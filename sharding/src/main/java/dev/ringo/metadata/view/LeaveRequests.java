@@ -46,9 +46,9 @@ public final class LeaveRequests {
 
   /** Asks a node to leave. Completes with false on a timeout; the node may still leave then. */
   public static CompletionStage<Boolean> send(
-      ClusterView view, NodeId node, UniqueAddress incarnation, Duration timeout) {
-    return view.<Leave, Accepted>ask(
-            view.<Leave>actorOn(node, NAME).or(() -> view.actorOnGateway(node, NAME)),
+      NodeRpc rpc, NodeId node, UniqueAddress incarnation, Duration timeout) {
+    return rpc.<Leave, Accepted>ask(
+            rpc.<Leave>actorOn(node, NAME).or(() -> rpc.actorOnGateway(node, NAME)),
             replyTo -> new Leave(incarnation.longUid(), replyTo),
             timeout)
         .thenApply(Optional::isPresent);

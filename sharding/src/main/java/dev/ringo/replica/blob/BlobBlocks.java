@@ -1,7 +1,6 @@
 package dev.ringo.replica.blob;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
 import dev.ringo.format.BlobRef;
 import dev.ringo.replica.blob.BlobHost.BlockRead;
 import dev.ringo.replica.blob.BlobHost.Pull;
@@ -37,7 +36,7 @@ final class BlobBlocks {
   /** Number of timeouts after which a late reply is discarded. */
   private static final int MAX_TIMEOUTS = 5;
 
-  private final ActorSystem<?> system;
+  private final DataTransport transport;
   private final BlobNodes nodes;
   private final Duration timeout;
   private final Pull pull;
@@ -64,12 +63,12 @@ final class BlobBlocks {
    *     damaged
    */
   BlobBlocks(
-      ActorSystem<?> system,
+      DataTransport transport,
       BlobNodes nodes,
       Duration timeout,
       Pull pull,
       BiPredicate<NodeId, BlockRead> showsDamage) {
-    this.system = system;
+    this.transport = transport;
     this.nodes = nodes;
     this.timeout = timeout;
     this.waitNanos = timeout.toNanos();
@@ -132,7 +131,8 @@ final class BlobBlocks {
   private void checkIfDamaged(NodeId node, BlockRead invalidReply) {
     if (showsDamage.test(node, invalidReply) && checked.add(node)) {
       LOG.warn("{} of {} is damaged on {}", value, pull.chunk(), node);
-      BlobHost.Check check = new BlobHost.Check(pull.chunk(), value, system.ignoreRef());
+      BlobHost.Check check =
+          new BlobHost.Check(pull.chunk(), value, transport.system().ignoreRef());
       nodes.hostOn(node).ifPresent(host -> host.tell(check));
     }
   }
@@ -150,7 +150,7 @@ final class BlobBlocks {
     int length = value.lengthOf(block);
     long startNanos = System.nanoTime();
     CompletableFuture<BlockRead> reply =
-        DataTransport.get(system)
+        transport
             .<BlobHost.Command, BlockRead>ask(
                 host.get(),
                 replyTo ->
@@ -172,7 +172,7 @@ final class BlobBlocks {
                 checkIfDamaged(node, read);
               }
             },
-            system.executionContext())
+            transport.system().executionContext())
         .exceptionally(failure -> null)
         .completeOnTimeout(null, waitNanos, TimeUnit.NANOSECONDS);
   }

@@ -46,6 +46,9 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
   /** The name of the actor, the same on every node. */
   public static final String NAME = "ringo-values";
 
+  /** Maximum number of concurrent pulls per replica. */
+  public static final int PULLS_PER_REPLICA = 16;
+
   public sealed interface Command
       permits ReadBlock,
           PushBlock,
@@ -209,13 +212,14 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
 
   private BlobHost(
       ActorContext<Command> context,
+      DataTransport transport,
       NodeId self,
       BlobFiles files,
       BlobNodes nodes,
       int pullParallelism,
       OrphanBlobCleaner cleaner) {
     super(context);
-    this.transport = DataTransport.get(context.getSystem());
+    this.transport = transport;
     this.self = self;
     this.files = files;
     this.nodes = nodes;
@@ -244,6 +248,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
 
   /** Creates the host of a node's blobs, which has to be started with {@link #props}. */
   public static Behavior<Command> create(
+      DataTransport transport,
       NodeId self,
       BlobFiles files,
       BlobNodes nodes,
@@ -251,7 +256,8 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
       OrphanBlobCleaner cleaner) {
     Behavior<Command> behavior =
         Behaviors.setup(
-            context -> new BlobHost(context, self, files, nodes, pullParallelism, cleaner));
+            context ->
+                new BlobHost(context, transport, self, files, nodes, pullParallelism, cleaner));
     return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume());
   }
 
@@ -380,7 +386,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
         .ifPresent(
             next -> {
               Pull pull = next.pull;
-              next.running = new BlobPull(getContext().getSystem(), files, nodes, pull);
+              next.running = new BlobPull(transport, files, nodes, pull);
               getContext()
                   .pipeToSelf(
                       CompletableFuture.supplyAsync(next.running::run, PULLING),

@@ -2,6 +2,7 @@ package dev.ringo.replica.blob;
 
 import akka.actor.typed.ActorRef;
 import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
 import java.util.ArrayList;
@@ -26,12 +27,12 @@ public interface BlobNodes {
     return new ArrayList<>(nodes);
   }
 
-  static BlobNodes of(ClusterView view) {
+  static BlobNodes of(ClusterView view, NodeRpc rpc) {
     return new BlobNodes() {
       @Override
       public Optional<ActorRef<BlobHost.Command>> hostOn(NodeId node) {
-        return view.<BlobHost.Command>actorOn(node, BlobHost.NAME)
-            .or(() -> view.actorOnGateway(node, BlobHost.NAME));
+        return rpc.<BlobHost.Command>actorOn(node, BlobHost.NAME)
+            .or(() -> rpc.actorOnGateway(node, BlobHost.NAME));
       }
 
       @Override

@@ -1,12 +1,12 @@
 package dev.ringo.replica.blob;
 
-import akka.actor.typed.ActorSystem;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.file.SpaceUse;
 import dev.ringo.replica.blob.BlobHost.Outcome;
 import dev.ringo.replica.blob.BlobHost.Pull;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
+import dev.ringo.rpc.DataTransport;
 import dev.ringo.storage.blob.BlobFiles;
 import dev.ringo.storage.blob.PartFile;
 import java.io.IOException;
@@ -49,7 +49,7 @@ final class BlobPull {
   private final Path file;
   private final SpaceUse use;
 
-  BlobPull(ActorSystem<?> system, BlobFiles files, BlobNodes nodes, Pull pull) {
+  BlobPull(DataTransport transport, BlobFiles files, BlobNodes nodes, Pull pull) {
     this.files = files;
     this.pull = pull;
     value = pull.value();
@@ -57,7 +57,7 @@ final class BlobPull {
     file = files.fileOf(pull.chunk(), value.name());
     blocks =
         new BlobBlocks(
-            system, nodes, REPLY_TIMEOUT, pull, (node, invalidReply) -> isDamaged(invalidReply));
+            transport, nodes, REPLY_TIMEOUT, pull, (node, invalidReply) -> isDamaged(invalidReply));
   }
 
   /**

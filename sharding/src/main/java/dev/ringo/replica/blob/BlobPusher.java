@@ -1,7 +1,6 @@
 package dev.ringo.replica.blob;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryId;
 import dev.ringo.replica.blob.BlobHost.BlockPushed;
@@ -35,8 +34,8 @@ public final class BlobPusher {
   private final BlobNodes nodes;
   private final Map<NodeId, Integer> inFlight = new HashMap<>();
 
-  public BlobPusher(ActorSystem<?> system, BlobNodes nodes) {
-    this.transport = DataTransport.get(system);
+  public BlobPusher(DataTransport transport, BlobNodes nodes) {
+    this.transport = transport;
     this.nodes = nodes;
   }
 

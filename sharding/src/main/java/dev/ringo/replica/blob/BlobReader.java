@@ -1,19 +1,19 @@
 package dev.ringo.replica.blob;
 
 import akka.NotUsed;
-import akka.actor.typed.ActorSystem;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import dev.ringo.format.BlobRef;
 import dev.ringo.replica.blob.BlobHost.BlockRead;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
+import dev.ringo.rpc.DataTransport;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 
 /** The reader that streams blobs from the nodes that have them. Thread-safe. */
-public record BlobReader(ActorSystem<?> system, BlobNodes nodes) {
+public record BlobReader(DataTransport transport, BlobNodes nodes) {
 
   /** Maximum number of blocks that a stream has buffered or in flight. */
   private static final int WINDOW = 4;
@@ -59,10 +59,10 @@ public record BlobReader(ActorSystem<?> system, BlobNodes nodes) {
   private BlobBlocks blocks(
       ChunkId chunk, BlobRef value, List<NodeId> first, Predicate<NodeId> hasReplica) {
     return new BlobBlocks(
-        system,
+        transport,
         nodes,
         REPLY_TIMEOUT,
-        new BlobHost.Pull(chunk, List.of(), value, first, false, system.ignoreRef()),
+        new BlobHost.Pull(chunk, List.of(), value, first, false, transport.system().ignoreRef()),
         (node, invalidReply) -> isDamaged(invalidReply, hasReplica.test(node)));
   }
 

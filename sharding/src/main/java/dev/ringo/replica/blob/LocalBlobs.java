@@ -1,10 +1,9 @@
 package dev.ringo.replica.blob;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import dev.ringo.format.file.FileAccess;
-import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.ring.NodeId;
 import dev.ringo.storage.blob.BlobFiles;
 import dev.ringo.storage.blob.OrphanBlobCleaner;
@@ -22,8 +21,8 @@ public record LocalBlobs(BlobFiles files, ActorRef<BlobHost.Command> host) {
 
   /** Starts to serve and pull blobs in the journal's directory, which is open already. */
   public static LocalBlobs start(
-      ActorSystem<?> system, NodeId self, OrphanBlobCleaner.Names names) {
-    Config ringo = system.settings().config().getConfig("ringo");
+      MemberServices member, NodeId self, OrphanBlobCleaner.Names names) {
+    Config ringo = member.config().getConfig("ringo");
     BlobFiles files =
         new BlobFiles(
             Path.of(ringo.getString("journal.directory")),
@@ -36,15 +35,18 @@ public record LocalBlobs(BlobFiles files, ActorRef<BlobHost.Command> host) {
       throw new UncheckedIOException(e);
     }
     ActorRef<BlobHost.Command> host =
-        system.systemActorOf(
-            BlobHost.create(
-                self,
-                files,
-                BlobNodes.of(ClusterView.get(system)),
-                ringo.getInt("value.max-concurrent-fetches"),
-                new OrphanBlobCleaner(names)),
-            BlobHost.NAME,
-            BlobHost.props());
+        member
+            .system()
+            .systemActorOf(
+                BlobHost.create(
+                    member.transport(),
+                    self,
+                    files,
+                    BlobNodes.of(member.view(), member.rpc()),
+                    ringo.getInt("value.max-concurrent-fetches"),
+                    new OrphanBlobCleaner(names)),
+                BlobHost.NAME,
+                BlobHost.props());
     return new LocalBlobs(files, host);
   }
 }

@@ -1,10 +1,8 @@
 package dev.ringo.replica.host;
 
-import akka.actor.typed.ActorSystem;
 import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryScan;
-import dev.ringo.metadata.Catalog;
-import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.replica.blob.BlobHost;
 import dev.ringo.replica.host.ReplicaHost.DropReplica.Remaining;
 import dev.ringo.replica.read.ReplicaReader;
@@ -42,7 +40,7 @@ final class DropCheck {
   /** Further requests are ignored. Owners repeat them when the node reports its replicas. */
   private static final int MAX_PENDING = 1024;
 
-  private final ActorSystem<?> system;
+  private final MemberServices member;
   private final Map<ChunkId, PublishedReplica> published;
 
   /** The latest callbacks: a check may outlast the owner that asked first, and its epoch. */
@@ -57,8 +55,8 @@ final class DropCheck {
           new LinkedBlockingQueue<>(),
           new DefaultThreadFactory("ringo-drop-check", true));
 
-  DropCheck(ActorSystem<?> system, Map<ChunkId, PublishedReplica> published) {
-    this.system = system;
+  DropCheck(MemberServices member, Map<ChunkId, PublishedReplica> published) {
+    this.member = member;
     this.published = published;
   }
 
@@ -76,7 +74,7 @@ final class DropCheck {
   private boolean mayBeDamagedElsewhere(PublishedReplica replica, Remaining remaining) {
     return replica.stored().isOnDisk()
         && remaining.holders().size()
-            < Catalog.get(system).counts(replica.info().domain()).highestOf(replica.info());
+            < member.catalog().counts(replica.info().domain()).highestOf(replica.info());
   }
 
   /** There is nothing to lose if an entry is damaged here too. */
@@ -96,7 +94,7 @@ final class DropCheck {
   private void run(ChunkId chunk, Remaining remaining) {
     try {
       PublishedReplica replica = published.get(chunk);
-      if (replica == null || system.whenTerminated().isCompleted()) {
+      if (replica == null || member.system().whenTerminated().isCompleted()) {
         return;
       } else if (isIntactElsewhere(replica, remaining)) {
         pending.get(chunk).run();
@@ -135,7 +133,8 @@ final class DropCheck {
   private List<Batch> fetch(ChunkId chunk, Collection<ReplicaId> holders, long from, long upTo) {
     for (ReplicaId holder : holders) {
       Optional<ReplicaReader.Fetched> reply =
-          ClusterView.get(system)
+          member
+              .rpc()
               .await(
                   holder.node(),
                   ReplicaReader.NAME,
@@ -157,7 +156,8 @@ final class DropCheck {
   }
 
   private BlobHost.State stateOf(BlobRef blob, ChunkId chunk, ReplicaId holder) {
-    return ClusterView.get(system)
+    return member
+        .rpc()
         .<BlobHost.Command, BlobHost.Checked>await(
             holder.node(),
             BlobHost.NAME,

@@ -86,8 +86,8 @@ final class LocalReplicas {
     this.suspect = suspect;
     onRecovered = Step.onMessage(context, Replica.Recovered.class, this::handleRecovered);
     onDropping = Step.onMessage(context, Replica.Dropping.class, this::handleDropping);
-    dropCheck = new DropCheck(context.getSystem(), node.published());
-    health = StoreHealth.get(context.getSystem());
+    dropCheck = new DropCheck(node.member(), node.published());
+    health = node.health();
     settings = TableSettings.from(context.getSystem().settings().config().getConfig("ringo.table"));
     Config store = context.getSystem().settings().config().getConfig("ringo.store");
     idle = new IdleReplicas(context, node.published(), node.limit(), PassivationPolicy.from(store));

@@ -7,7 +7,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import dev.ringo.metadata.Catalog;
-import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.replica.NodeResources;
 import dev.ringo.replica.host.ReplicaHost.FindReplicaReply;
 import dev.ringo.replication.ChunkState;
@@ -39,7 +39,7 @@ public final class Quarantine extends AbstractBehavior<Quarantine.Command> {
   private final NodeResources node;
   private final ActorRef<ReplicaHost.Command> host;
   private final ActorRef<FindReplicaReply> onReply;
-  private final ClusterView view;
+  private final NodeRpc rpc;
   private final Catalog catalog;
   private long polls;
 
@@ -52,8 +52,8 @@ public final class Quarantine extends AbstractBehavior<Quarantine.Command> {
     this.chunk = chunk;
     this.node = node;
     this.host = host;
-    view = ClusterView.get(context.getSystem());
-    catalog = Catalog.get(context.getSystem());
+    rpc = node.member().rpc();
+    catalog = node.member().catalog();
     onReply = context.messageAdapter(FindReplicaReply.class, Replied::new);
     context.getSelf().tell(Poll.INSTANCE);
   }
@@ -109,7 +109,7 @@ public final class Quarantine extends AbstractBehavior<Quarantine.Command> {
           .filter(other -> !other.equals(node.store().node()))
           .forEach(
               other ->
-                  view.tell(other, ReplicaHost.NAME, new ReplicaHost.FindReplica(chunk, onReply)));
+                  rpc.tell(other, ReplicaHost.NAME, new ReplicaHost.FindReplica(chunk, onReply)));
     }
     getContext().scheduleOnce(POLL_INTERVAL, getContext().getSelf(), Poll.INSTANCE);
     return this;

@@ -183,7 +183,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
     super(context);
     replicas = new LocalReplicas(context, node, suspect);
     claims = new ReplicaClaims(context, node, replicas, suspect, new ParkedRequests<>());
-    report = new ReplicaReport(node, owned, StoreHealth.get(context.getSystem()));
+    report = new ReplicaReport(node, owned, node.health());
     ActorRef<Command> self = context.getSelf();
     node.metadata().subscribe(chunk -> self.tell(new Step(() -> onStateChanged(chunk))));
     replicas.startAll();

@@ -1,10 +1,9 @@
 package dev.ringo.replica.index;
 
-import akka.actor.typed.ActorSystem;
 import dev.ringo.journal.EntryFile;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.metadata.Catalog;
-import dev.ringo.replica.Replica;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replica.store.NodeReplicas;
 import dev.ringo.replica.store.NodeStore;
@@ -37,8 +36,12 @@ public interface IndexedNode {
   void onDamage(ChunkId chunk);
 
   static IndexedNode of(
-      ActorSystem<?> system, NodeReplicas replicas, NodeStore store, StorageLimit limit) {
-    Catalog catalog = Catalog.get(system);
+      MemberServices member,
+      ErasedKeys erased,
+      NodeReplicas replicas,
+      NodeStore store,
+      StorageLimit limit) {
+    Catalog catalog = member.catalog();
     return new IndexedNode() {
       @Override
       public Optional<PublishedReplica> replicaOf(ChunkId chunk) {
@@ -49,14 +52,14 @@ public interface IndexedNode {
       @Override
       public Optional<EntryFile> dataFile(ChunkId chunk) {
         return store.onDisk()
-            ? Optional.of(EntryFile.of(system, Replica.persistenceIdOf(chunk).id()))
+            ? Optional.of(EntryFile.of(member.system(), chunk.directoryName()))
             : Optional.empty();
       }
 
       @Override
       public void makeDurable(ChunkId chunk) throws IOException {
         if (store.onDisk()) {
-          FileJournal.makeDurable(system, Replica.persistenceIdOf(chunk).id());
+          FileJournal.makeDurable(member.system(), chunk.directoryName());
         }
       }
 
@@ -67,8 +70,7 @@ public interface IndexedNode {
 
       @Override
       public boolean isErasing(DomainName domain) {
-        return ErasedKeys.get(system).unfinished().stream()
-            .anyMatch(erasure -> erasure.domain().equals(domain));
+        return erased.unfinished().stream().anyMatch(erasure -> erasure.domain().equals(domain));
       }
 
       @Override

@@ -1,10 +1,10 @@
 package dev.ringo.replica.index;
 
-import akka.actor.typed.ActorSystem;
 import dev.ringo.journal.FileJournal;
-import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.ChunkStates;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.replica.store.BackgroundTask;
+import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replica.store.NodeReplicas;
 import dev.ringo.replica.store.NodeStore;
 import dev.ringo.replica.store.ReplicaListener;
@@ -47,16 +47,21 @@ public final class NodeKeyIndex implements SealedKeyIndex {
 
   /** Starts to index a node's replicas, until the actor system terminates. */
   public void start(
-      ActorSystem<?> system, NodeReplicas replicas, NodeStore store, StorageLimit limit) {
+      MemberServices member,
+      ErasedKeys erased,
+      NodeReplicas replicas,
+      NodeStore store,
+      StorageLimit limit) {
     replicas.subscribe(
         start(
-            IndexedNode.of(system, replicas, store, limit),
+            IndexedNode.of(member, erased, replicas, store, limit),
             store.onDisk()
-                ? new DiskStorage(FileJournal.directory(system).resolve(DiskStorage.DIRECTORY))
+                ? new DiskStorage(
+                    FileJournal.directory(member.system()).resolve(DiskStorage.DIRECTORY))
                 : new MemoryStorage(limit::add),
-            system.settings().config().getDuration("ringo.scrub.period")));
+            member.config().getDuration("ringo.scrub.period")));
     // After an unclean election, only in-sync replicas are indexed.
-    ChunkStates states = Catalog.get(system).states();
+    ChunkStates states = member.catalog().states();
     states.subscribe(
         chunk -> {
           if (states.find(chunk).filter(ChunkState::mayHaveLostEntries).isPresent()) {
@@ -64,7 +69,7 @@ public final class NodeKeyIndex implements SealedKeyIndex {
           }
         });
     // Callbacks run in reverse order, so this one precedes the release of the directory's lock.
-    system.classicSystem().registerOnTermination(this::stop);
+    member.system().classicSystem().registerOnTermination(this::stop);
   }
 
   /** Starts the thread, and returns the listener that has to learn of the node's replicas. */

@@ -1,35 +1,33 @@
 package dev.ringo.replica.read;
 
-import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
-import akka.actor.typed.Extension;
-import akka.actor.typed.ExtensionId;
-import dev.ringo.extension.OnePerSystem;
 import dev.ringo.format.DamagedEntryException;
 import dev.ringo.lookup.Coverage;
 import dev.ringo.metadata.Catalog;
-import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.replica.index.SealedKeyIndex;
 import dev.ringo.replica.read.LookupReply.Result;
 import dev.ringo.replica.read.LookupRequest.Query;
 import dev.ringo.replica.store.ErasedKeys;
+import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.ring.DomainName;
 import dev.ringo.rpc.DataTransport;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs lookups in this node's index, for its own client and for other members. Thread-safe. */
-public final class LookupServer implements Extension {
+public final class LookupServer {
 
-  private static final ExtensionId<LookupServer> ID = new OnePerSystem<>(LookupServer::new);
   private static final Logger LOG = LoggerFactory.getLogger(LookupServer.class);
 
   /** A batch is split into tasks of this size, so that a slow disk is read in parallel. */
@@ -41,26 +39,34 @@ public final class LookupServer implements Extension {
   /** One result for each query, and the chunks for which the results are complete. */
   public record Answers(Coverage coverage, List<Result> results) {}
 
-  private final LocalReplicaInventory local;
+  private final SealedKeyIndex index;
+  private final Function<DomainName, NavigableMap<Long, PublishedReplica>> replicas;
+  private final boolean isInMemory;
   private final Catalog catalog;
   private final ErasedKeys erased;
   private final DataTransport transport;
   private final Executor blocking;
   private final Semaphore capacity = new Semaphore(MAX_QUERIES_IN_FLIGHT);
 
-  private LookupServer(ActorSystem<?> system) {
-    local = LocalReplicaInventory.get(system);
-    catalog = Catalog.get(system);
-    erased = ErasedKeys.get(system);
-    transport = DataTransport.get(system);
-    blocking = system.dispatchers().lookup(DispatcherSelector.fromConfig("ringo.store.dispatcher"));
+  public LookupServer(
+      MemberServices member,
+      ErasedKeys erased,
+      SealedKeyIndex index,
+      Function<DomainName, NavigableMap<Long, PublishedReplica>> replicas) {
+    this.index = index;
+    this.replicas = replicas;
+    isInMemory = member.view().isInMemory();
+    catalog = member.catalog();
+    this.erased = erased;
+    transport = member.transport();
+    blocking =
+        member
+            .system()
+            .dispatchers()
+            .lookup(DispatcherSelector.fromConfig("ringo.store.dispatcher"));
   }
 
-  public static LookupServer get(ActorSystem<?> system) {
-    return ID.apply(system);
-  }
-
-  void serve(LookupRequest lookup) {
+  public void serve(LookupRequest lookup) {
     execute(lookup.domain(), lookup.queries())
         .thenAccept(
             answers ->
@@ -80,11 +86,11 @@ public final class LookupServer implements Extension {
 
       return CompletableFuture.completedFuture(new Answers(Coverage.UNKNOWN, List.of(results)));
     }
-    SealedKeyIndex.View view = local.keyIndex().open(domain);
+    SealedKeyIndex.View view = index.open(domain);
     Coverage coverage = new Coverage(view.version(), view.chunks());
-    IndexedDomain indexed = new IndexedDomain(view, local.ofDomain(domain), erased);
+    IndexedDomain indexed = new IndexedDomain(view, replicas.apply(domain), erased);
     boolean isQuick =
-        local.areInMemory() && queries.stream().allMatch(LookupRequest.Values.class::isInstance);
+        isInMemory && queries.stream().allMatch(LookupRequest.Values.class::isInstance);
     List<CompletableFuture<Void>> tasks = new ArrayList<>();
     for (int next = 0; next < results.length; next += QUERIES_PER_TASK) {
       IntStream slice = IntStream.range(next, Math.min(results.length, next + QUERIES_PER_TASK));

@@ -1,18 +1,16 @@
 package dev.ringo.replica.read;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.Behaviors;
-import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replica.store.OwnedLogs;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.OwnedLog;
 import dev.ringo.ring.ChunkId;
-import dev.ringo.rpc.DataTransport;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
@@ -38,37 +36,44 @@ public final class OwnedReader {
    * @param disk runs the reads of domains, which may wait for a disk
    */
   public static void start(
-      ActorSystem<?> system,
+      MemberServices member,
+      ErasedKeys erased,
       Function<ChunkId, PublishedReplica> published,
       OwnedLogs owned,
       Executor disk) {
     for (int i = 0; i < READERS; i++) {
-      system.systemActorOf(create(published, owned, disk), NAME + i, Props.empty());
+      member
+          .system()
+          .systemActorOf(create(member, erased, published, owned, disk), NAME + i, Props.empty());
     }
   }
 
   private static Behavior<OwnedReadRequest> create(
-      Function<ChunkId, PublishedReplica> published, OwnedLogs owned, Executor disk) {
+      MemberServices member,
+      ErasedKeys erased,
+      Function<ChunkId, PublishedReplica> published,
+      OwnedLogs owned,
+      Executor disk) {
     Behavior<OwnedReadRequest> behavior =
         Behaviors.receive(
             (context, read) -> {
-              ActorSystem<?> system = context.getSystem();
+
               // The log has to be looked up first, or the replica may be missing the newest
               // entries.
               Optional<OwnedLog> log = logFor(read, owned);
               PublishedReplica replica = published.apply(read.chunk());
-              if (log.isEmpty() || !tryDelegate(system, read, log.get(), replica)) {
+              if (log.isEmpty() || !tryDelegate(member, read, log.get(), replica)) {
                 Executor reader =
                     replica == null || replica.info().isTable() || read.keys().isEmpty()
                         ? Runnable::run
                         : disk;
                 reader.execute(
                     () ->
-                        DataTransport.get(system)
+                        member
+                            .transport()
                             .tell(
                                 read.replyTo(),
-                                read.execute(
-                                    log, published.apply(read.chunk()), ErasedKeys.get(system))));
+                                read.execute(log, published.apply(read.chunk()), erased)));
               }
               return Behaviors.same();
             });
@@ -86,7 +91,7 @@ public final class OwnedReader {
 
   /** Passes a read on to a random in-sync replica, unless that is this node's. */
   private static boolean tryDelegate(
-      ActorSystem<?> system, OwnedReadRequest read, OwnedLog log, PublishedReplica own) {
+      MemberServices member, OwnedReadRequest read, OwnedLog log, PublishedReplica own) {
     Optional<OwnedReadRequest> delegated = read.delegate(log, own);
     Optional<ActorRef<OwnedReadRequest>> reader =
         delegated
@@ -94,9 +99,8 @@ public final class OwnedReader {
                 any ->
                     log.replicas().get(ThreadLocalRandom.current().nextInt(log.replicas().size())))
             .filter(chosen -> !chosen.equals(own.replica()))
-            .flatMap(
-                chosen -> ClusterView.get(system).actorOn(chosen.node(), nameFor(read.chunk())));
-    reader.ifPresent(it -> DataTransport.get(system).tell(it, delegated.orElseThrow()));
+            .flatMap(chosen -> member.rpc().actorOn(chosen.node(), nameFor(read.chunk())));
+    reader.ifPresent(it -> member.transport().tell(it, delegated.orElseThrow()));
     return reader.isPresent();
   }
 }

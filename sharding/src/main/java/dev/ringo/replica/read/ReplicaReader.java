@@ -1,7 +1,6 @@
 package dev.ringo.replica.read;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.SupervisorStrategy;
@@ -11,8 +10,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Routers;
 import dev.ringo.format.CodecTag;
 import dev.ringo.format.DamagedEntryException;
-import dev.ringo.metadata.Catalog;
-import dev.ringo.metadata.clock.ClusterClock;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.Batch;
@@ -24,13 +22,13 @@ import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeName;
 import dev.ringo.rpc.DataMessage;
-import dev.ringo.rpc.DataTransport;
 import dev.ringo.rpc.Reply;
 import dev.ringo.storage.log.LocalLog;
 import dev.ringo.storage.log.Selection;
 import dev.ringo.storage.log.StoredLog;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -202,7 +200,9 @@ public final class ReplicaReader {
 
   private final Function<ChunkId, PublishedReplica> published;
   private final Function<ChunkId, Optional<ChunkState>> registeredState;
-  private final ActorSystem<?> system;
+  private final MemberServices member;
+  private final ErasedKeys erased;
+  private final Consumer<LookupRequest> lookups;
 
   private final ActorRef<TableScans.Message> scans;
 
@@ -210,12 +210,17 @@ public final class ReplicaReader {
   private final ActorRef<TableWatchRequest> listings;
 
   private ReplicaReader(
+      MemberServices member,
+      ErasedKeys erased,
+      Consumer<LookupRequest> lookups,
       Function<ChunkId, PublishedReplica> published,
       Function<ChunkId, Optional<ChunkState>> registeredState,
       ActorContext<Command> context) {
     this.registeredState = registeredState;
     this.published = published;
-    this.system = context.getSystem();
+    this.member = member;
+    this.erased = erased;
+    this.lookups = lookups;
     this.scans = context.spawn(TableScans.create(published), "scans");
     this.listings =
         context.spawn(
@@ -233,12 +238,16 @@ public final class ReplicaReader {
    * @param workers number of workers; 0 for a single one, if the replicas are in memory
    */
   public static Behavior<Command> create(
+      MemberServices member,
+      ErasedKeys erased,
+      Consumer<LookupRequest> lookups,
       Function<ChunkId, PublishedReplica> published,
       Function<ChunkId, Optional<ChunkState>> registeredState,
       int workers) {
     return Behaviors.setup(
         context -> {
-          ReplicaReader reader = new ReplicaReader(published, registeredState, context);
+          ReplicaReader reader =
+              new ReplicaReader(member, erased, lookups, published, registeredState, context);
           Behavior<Command> worker = supervised(reader.worker());
           ActorRef<Command> pool =
               workers == 0
@@ -281,7 +290,7 @@ public final class ReplicaReader {
   }
 
   private <T> void tell(ActorRef<T> to, T message) {
-    DataTransport.get(system).tell(to, message);
+    member.transport().tell(to, message);
   }
 
   private Behavior<Command> onConfirm(ConfirmEpoch command) {
@@ -296,14 +305,14 @@ public final class ReplicaReader {
   }
 
   private Behavior<Command> onLookup(LookupRequest lookup) {
-    LookupServer.get(system).serve(lookup);
+    lookups.accept(lookup);
     return Behaviors.same();
   }
 
   private Behavior<Command> onRead(Read read) {
     ReadReply reply =
         replicaOf(read.chunk(), read.replica())
-            .map(replica -> execute(replica, read, ErasedKeys.get(system)))
+            .map(replica -> execute(replica, read, erased))
             .orElseGet(() -> ReadReply.failed(read.request(), ReadStatus.NO_REPLICA));
     tell(read.replyTo(), reply);
     return Behaviors.same();
@@ -318,7 +327,7 @@ public final class ReplicaReader {
         .filter(
             replica ->
                 target.isEmpty()
-                    ? replica.canServeWithoutOwner(Catalog.get(system).states())
+                    ? replica.canServeWithoutOwner(member.catalog().states())
                     : target.get().equals(replica.replica()));
   }
 
@@ -421,7 +430,8 @@ public final class ReplicaReader {
   private Behavior<Command> onFetch(Fetch fetch) {
     PublishedReplica replica = published.apply(fetch.chunk());
     if (replica != null && fetch.replica().equals(replica.replica())) {
-      DataTransport.get(system)
+      member
+          .transport()
           .tellBulk(fetch.replyTo(), new Fetched(fetch.request(), batches(replica, fetch)));
     }
     return Behaviors.same();
@@ -451,7 +461,7 @@ public final class ReplicaReader {
   private Behavior<Command> onIdentify(IdentitiesRequest identify) {
     PublishedReplica replica = published.apply(identify.chunk());
     if (replica != null) {
-      identify.reply(replica, ClusterClock.get(system).now());
+      identify.reply(replica, member.clock().now());
     }
     return Behaviors.same();
   }

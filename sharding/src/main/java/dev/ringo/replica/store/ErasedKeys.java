@@ -1,11 +1,8 @@
 package dev.ringo.replica.store;
 
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Extension;
-import akka.actor.typed.ExtensionId;
 import com.typesafe.config.Config;
 import dev.ringo.cluster.Membership;
-import dev.ringo.extension.OnePerSystem;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.ErasedEntry;
@@ -18,7 +15,6 @@ import dev.ringo.metadata.image.ErasureRecord;
 import dev.ringo.metadata.image.ErasuresImage;
 import dev.ringo.metadata.image.MetadataDelta;
 import dev.ringo.metadata.image.MetadataRecord;
-import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.objects.search.IndexedEntry;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
@@ -28,7 +24,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -39,11 +34,9 @@ import org.slf4j.LoggerFactory;
  * whichever node sends it. Keys are known by their hashes alone. It follows the local metadata
  * image, but never drops an erasure, even if a recovery of the log does. Thread-safe.
  */
-public final class ErasedKeys implements Extension {
+public final class ErasedKeys {
 
   private static final Logger LOG = LoggerFactory.getLogger(ErasedKeys.class);
-
-  private static final ExtensionId<ErasedKeys> ID = new OnePerSystem<>(ErasedKeys::new);
 
   /**
    * All known erasures.
@@ -60,13 +53,12 @@ public final class ErasedKeys implements Extension {
   /** Empty if the node stores its replicas in memory. */
   private final Optional<ErasureFile> file;
 
-  private final AtomicBoolean isFollowing = new AtomicBoolean();
   private final Set<Erasure> unfinished = new HashSet<>();
   private final LongAdder searchedReplicas = new LongAdder();
   private volatile Known known = new Known(ErasuresImage.EMPTY, ErasuresImage.EMPTY);
   private volatile long generation;
 
-  private ErasedKeys(ActorSystem<?> system) {
+  public ErasedKeys(ActorSystem<?> system) {
     Config config = system.settings().config();
     boolean isOnDisk =
         config.getBoolean("ringo.store.on-disk")
@@ -85,18 +77,9 @@ public final class ErasedKeys implements Extension {
     }
   }
 
-  public static ErasedKeys get(ActorSystem<?> system) {
-    return ID.apply(system);
-  }
-
-  /** Returns the erasures of a cluster member, which follow its metadata log from now on. */
-  public static ErasedKeys start(ActorSystem<?> system) {
-    ErasedKeys erased = get(system);
-    if (!erased.isFollowing.getAndSet(true)) {
-      boolean hasReplicas = ClusterView.get(system).self().isPresent();
-      MetadataLog.get(system).subscribe(delta -> erased.apply(delta, hasReplicas));
-    }
-    return erased;
+  /** Follows a member's metadata log from now on. */
+  public void follow(MetadataLog log, boolean hasReplicas) {
+    log.subscribe(delta -> apply(delta, hasReplicas));
   }
 
   /** Follows a change of the image. Only a snapshot takes time for each known erasure. */

@@ -1,12 +1,12 @@
 package dev.ringo.replica.store;
 
-import akka.actor.typed.ActorSystem;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import dev.ringo.cluster.Membership;
 import dev.ringo.journal.FileJournal;
-import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.MemberServices;
+import dev.ringo.metadata.view.Announcements;
 import dev.ringo.ring.NodeProfile;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ public final class ProfileReporter {
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
   private final Cluster cluster;
-  private final ClusterView view;
+  private final Announcements announcements;
   private final StorageLimit limit;
   private final long capacity;
   private final long maxValueBytes;
@@ -36,22 +36,24 @@ public final class ProfileReporter {
 
   private boolean isFull;
 
-  private ProfileReporter(ActorSystem<?> system, StorageLimit limit, boolean onDisk) {
-    this.cluster = Cluster.get(system);
-    this.view = ClusterView.get(system);
+  private ProfileReporter(MemberServices member, StorageLimit limit, boolean onDisk) {
+    this.cluster = Cluster.get(member.system());
+    this.announcements = member.announcements();
     this.limit = limit;
-    this.maxValueBytes = system.settings().config().getBytes("ringo.value.max");
-    this.capacity = view.profiles().of(cluster.selfMember()).capacity();
+    this.maxValueBytes = member.config().getBytes("ringo.value.max");
+    this.capacity = announcements.profiles().of(cluster.selfMember()).capacity();
     this.file =
-        onDisk ? Optional.of(PlacementFile.in(FileJournal.directory(system))) : Optional.empty();
+        onDisk
+            ? Optional.of(PlacementFile.in(FileJournal.directory(member.system())))
+            : Optional.empty();
     this.isWeighted =
         capacity == 0 ? Optional.of(false) : file.flatMap(it -> it.isWeighted(capacity));
   }
 
-  public static void start(ActorSystem<?> system, StorageLimit limit, boolean onDisk) {
-    ProfileReporter reporter = new ProfileReporter(system, limit, onDisk);
+  public static void start(MemberServices member, StorageLimit limit, boolean onDisk) {
+    ProfileReporter reporter = new ProfileReporter(member, limit, onDisk);
     reporter.report();
-    BackgroundTask.repeat(system, "ringo-profile", INTERVAL, reporter::report);
+    BackgroundTask.repeat(member.system(), "ringo-profile", INTERVAL, reporter::report);
   }
 
   private void report() {
@@ -64,7 +66,7 @@ public final class ProfileReporter {
               ? "This node is nearly full: new data goes to other nodes if they have space"
               : "This node has space for new replicas again");
     }
-    view.announce(isWeighted.orElseGet(this::decide), isFull);
+    announcements.announce(isWeighted.orElseGet(this::decide), isFull);
   }
 
   /** Compares this node with the older ones. The result is final once it is up. */
@@ -73,7 +75,7 @@ public final class ProfileReporter {
     List<NodeProfile> older = new ArrayList<>();
     for (Member member : cluster.state().getMembers()) {
       if (member.hasRole(Membership.STORE_ROLE) && member.isOlderThan(self)) {
-        older.add(view.profiles().of(member));
+        older.add(announcements.profiles().of(member));
       }
     }
     boolean needsWeight = NodeProfile.needsWeight(capacity, older);

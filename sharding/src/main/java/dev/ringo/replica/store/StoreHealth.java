@@ -1,11 +1,7 @@
 package dev.ringo.replica.store;
 
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Extension;
-import akka.actor.typed.ExtensionId;
-import dev.ringo.extension.OnePerSystem;
 import dev.ringo.journal.FileJournal;
-import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.ring.ChunkId;
 import java.io.File;
 import java.io.IOException;
@@ -27,7 +23,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The state of a node's disk, and the damage found and repaired since the start. Thread-safe. */
-public final class StoreHealth implements Extension {
+public final class StoreHealth {
 
   /**
    * The state of a node's disk.
@@ -64,9 +60,8 @@ public final class StoreHealth implements Extension {
     }
   }
 
-  private static final ExtensionId<StoreHealth> ID = new OnePerSystem<>(StoreHealth::new);
-
   private final ActorSystem<?> system;
+  private final Predicate<ChunkId> hasPublished;
   private final DiskGrowth growth = new DiskGrowth();
   private final LongAdder repaired = new LongAdder();
   private final LongAdder differing = new LongAdder();
@@ -91,12 +86,9 @@ public final class StoreHealth implements Extension {
   /** Results of the last scrubs of each replica, the newest first; set by the scrubber. */
   private final Map<ChunkId, List<TreeRoot>> roots = new ConcurrentHashMap<>();
 
-  private StoreHealth(ActorSystem<?> system) {
+  public StoreHealth(ActorSystem<?> system, Predicate<ChunkId> hasPublished) {
+    this.hasPublished = hasPublished;
     this.system = system;
-  }
-
-  public static StoreHealth get(ActorSystem<?> system) {
-    return ID.apply(system);
   }
 
   public void repaired() {
@@ -159,10 +151,7 @@ public final class StoreHealth implements Extension {
    * replicas.
    */
   public CompletionStage<Boolean> hasReplica(ChunkId chunk) {
-    return listed.thenApply(
-        done ->
-            unread.contains(chunk)
-                || LocalReplicaInventory.get(system).replicaOf(chunk).isPresent());
+    return listed.thenApply(done -> unread.contains(chunk) || hasPublished.test(chunk));
   }
 
   /** Like {@link #hasReplica}, but true until the node has listed its replicas. */

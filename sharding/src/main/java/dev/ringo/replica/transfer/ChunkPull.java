@@ -6,10 +6,6 @@ import dev.ringo.format.BlobRef;
 import dev.ringo.format.EntryScan;
 import dev.ringo.format.Frame;
 import dev.ringo.journal.StagedEvents;
-import dev.ringo.replica.MissingBlobs;
-import dev.ringo.replica.NodeResources;
-import dev.ringo.replica.Replica;
-import dev.ringo.replica.Replica.Transfer.Source;
 import dev.ringo.replica.blob.BlobHost;
 import dev.ringo.replica.blob.LocalBlobs;
 import dev.ringo.replica.store.ErasedKeys;
@@ -65,15 +61,20 @@ public final class ChunkPull {
   private volatile boolean isDiscarded;
 
   public ChunkPull(
-      ActorSystem<?> system, NodeResources node, ChunkInfo info, Protocol.Transfer transfer) {
-    this.system = system;
-    this.limit = node.limit();
-    this.localBlobs = node.blobs().orElseThrow();
+      DataTransport transport,
+      ErasedKeys erased,
+      StorageLimit limit,
+      LocalBlobs localBlobs,
+      ChunkInfo info,
+      Protocol.Transfer transfer) {
+    this.system = transport.system();
+    this.limit = limit;
+    this.localBlobs = localBlobs;
     this.info = info;
-    this.erased = ErasedKeys.get(system);
+    this.erased = erased;
     this.log = new IncomingLog(transfer);
-    this.fetches = new FetchPipeline(DataTransport.get(system), info.id(), log);
-    this.file = new StagedEvents(system, Replica.persistenceIdOf(info.id()).id());
+    this.fetches = new FetchPipeline(transport, info.id(), log);
+    this.file = new StagedEvents(system, info.id().directoryName());
   }
 
   /**
@@ -150,7 +151,7 @@ public final class ChunkPull {
     long bytes = 0;
     while (!needed.isEmpty() && bytes < maxBytes) {
       Blob blob = needed.remove();
-      if (inFlight.size() == MissingBlobs.PARALLELISM) {
+      if (inFlight.size() == BlobHost.PULLS_PER_REPLICA) {
         awaitBlob(inFlight.remove());
       }
       checkMayContinue();

@@ -1,6 +1,5 @@
 package dev.ringo.replica.transfer;
 
-import dev.ringo.replica.Replica.Transfer.Source;
 import dev.ringo.replica.read.ReplicaReader.Fetch;
 import dev.ringo.replica.read.ReplicaReader.Fetched;
 import dev.ringo.replication.Batch;

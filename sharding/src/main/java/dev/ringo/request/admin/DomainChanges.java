@@ -1,21 +1,29 @@
 package dev.ringo.request.admin;
 
+import dev.ringo.entity.CreateChunk.CreateReply;
+import dev.ringo.entity.CreateChunk.CreateStatus;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.clock.ClusterClock;
 import dev.ringo.metadata.image.DomainImage;
+import dev.ringo.model.CreateOptions;
 import dev.ringo.model.CreateResult;
+import dev.ringo.model.CreateResult.AlreadyExists;
 import dev.ringo.model.CreateResult.CreateFailed;
+import dev.ringo.model.CreateResult.Created;
 import dev.ringo.model.DeleteResult;
 import dev.ringo.model.DeleteResult.Deleted;
 import dev.ringo.model.DeleteResult.NotDeleted;
-import dev.ringo.model.FailedResult;
 import dev.ringo.model.Failure;
+import dev.ringo.model.Failure.Reason;
 import dev.ringo.model.PolicyResult;
 import dev.ringo.model.ReplicaCountResult;
 import dev.ringo.model.ReplicaCountResult.Count;
 import dev.ringo.model.ReplicaCountResult.CountFailed;
 import dev.ringo.replication.ChunkInfo;
+import dev.ringo.request.Deadlines;
+import dev.ringo.request.NewNames;
 import dev.ringo.request.Refusals;
+import dev.ringo.request.RequestSender;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.RetentionPolicy;
@@ -27,49 +35,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 
 /** Validates creations, deletions and policy changes, and maps their outcomes to results. */
-public record DomainChanges(StatusClient client, Catalog catalog) {
-
-  /**
-   * Runs the creation of a domain or table under its next internal name. If another creator aborts
-   * it, it joins that one, so that two creators never keep aborting each other.
-   *
-   * @param isSame whether an incomplete creation has the requested parameters and policy
-   */
-  public static <T> CompletionStage<T> withNewName(
-      Catalog catalog,
-      DomainName visibleName,
-      Predicate<DomainImage> isSame,
-      long deadline,
-      Function<Failure, T> failed,
-      Function<DomainName, CompletionStage<T>> creation) {
-    return catalog
-        .resolveNewName(visibleName, isSame, Erasures.remaining(deadline))
-        .thenCompose(
-            name -> {
-              if (name.isEmpty()) {
-                return CompletableFuture.completedFuture(
-                    failed.apply(Refusals.of(Decision.UNAVAILABLE)));
-              }
-              return creation
-                  .apply(name.get())
-                  .thenCompose(
-                      result ->
-                          result instanceof FailedResult
-                                  && catalog.isDeleted(name.get())
-                                  && deadline - System.nanoTime() > 0
-                              ? withNewName(
-                                  catalog, visibleName, any -> true, deadline, failed, creation)
-                              : CompletableFuture.completedFuture(result));
-            });
-  }
+public record DomainChanges(
+    Catalog catalog, ClusterClock clock, RequestSender requests, int defaultReplicas) {
 
   /** Runs the creation of a domain, which gets all of a policy or is not created. */
-  public CompletionStage<CreateResult> create(
+  private CompletionStage<CreateResult> create(
       ChunkInfo first,
       List<PolicyChange> policy,
       long deadline,
@@ -79,7 +53,7 @@ public record DomainChanges(StatusClient client, Catalog catalog) {
       return CompletableFuture.completedFuture(new CreateFailed(invalid.get()));
     }
     return catalog
-        .beginCreation(first, policy, Erasures.remaining(deadline))
+        .beginCreation(first, policy, Deadlines.remaining(deadline))
         .thenCompose(
             outcome ->
                 outcome == Decision.DONE
@@ -88,7 +62,7 @@ public record DomainChanges(StatusClient client, Catalog catalog) {
   }
 
   private Optional<Failure> validate(List<PolicyChange> changes) {
-    Instant now = ClusterClock.get(client.system).now();
+    Instant now = clock.now();
     if (changes.stream().anyMatch(change -> PolicyChange.locksTooLong(change, now))) {
       return Optional.of(
           new Failure(
@@ -101,7 +75,7 @@ public record DomainChanges(StatusClient client, Catalog catalog) {
         .map(Refusals::of);
   }
 
-  CompletionStage<DeleteResult> delete(DomainName name, boolean isTable, Duration timeout) {
+  public CompletionStage<DeleteResult> delete(DomainName name, boolean isTable, Duration timeout) {
     return catalog
         .delete(name, isTable, timeout)
         .thenApply(
@@ -111,7 +85,7 @@ public record DomainChanges(StatusClient client, Catalog catalog) {
                     : new NotDeleted(Refusals.ofDeletion(outcome, catalog, catalog.current(name))));
   }
 
-  CompletionStage<PolicyResult> changePolicyByName(
+  public CompletionStage<PolicyResult> changePolicyByName(
       DomainName visibleName, List<PolicyChange> changes, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
     return catalog
@@ -119,12 +93,12 @@ public record DomainChanges(StatusClient client, Catalog catalog) {
         .thenCompose(
             name ->
                 name.isPresent()
-                    ? changePolicy(name.get(), changes, Erasures.remaining(deadline))
+                    ? changePolicy(name.get(), changes, Deadlines.remaining(deadline))
                     : policyAfter(Decision.UNAVAILABLE, visibleName, deadline));
   }
 
   /** Takes an internal name, and never changes a successor. */
-  CompletionStage<PolicyResult> changePolicy(
+  public CompletionStage<PolicyResult> changePolicy(
       DomainName domain, List<PolicyChange> changes, Duration timeout) {
     Optional<Failure> invalid = validate(changes);
     if (invalid.isPresent()) {
@@ -147,11 +121,11 @@ public record DomainChanges(StatusClient client, Catalog catalog) {
       return CompletableFuture.completedFuture(new PolicyResult.NotFound(Refusals.of(outcome)));
     }
     return catalog
-        .timeFor(internalName, Erasures.remaining(deadline))
+        .timeFor(internalName, Deadlines.remaining(deadline))
         .thenApply(now -> new PolicyResult.Found(catalog.policy(internalName), now));
   }
 
-  CompletionStage<ReplicaCountResult> replicaCount(DomainName name, Duration timeout) {
+  public CompletionStage<ReplicaCountResult> replicaCount(DomainName name, Duration timeout) {
     return catalog
         .resolveName(name, timeout)
         .thenApply(
@@ -169,7 +143,7 @@ public record DomainChanges(StatusClient client, Catalog catalog) {
                                         : Decision.UNAVAILABLE))));
   }
 
-  CompletionStage<ReplicaCountResult> setReplicaCount(
+  public CompletionStage<ReplicaCountResult> setReplicaCount(
       DomainName name, int count, Duration timeout) {
     Optional<Failure> invalid = validateCount(name, count);
     if (invalid.isPresent()) {
@@ -199,5 +173,53 @@ public record DomainChanges(StatusClient client, Catalog catalog) {
           new Failure(Failure.Reason.INVALID, "the replica count of a system table is fixed"));
     }
     return Optional.empty();
+  }
+
+  public CompletionStage<CreateResult> create(DomainName visibleName, CreateOptions options) {
+    long deadline = System.nanoTime() + options.timeout().toNanos();
+    return requests.admit(
+        requests.checkNew(visibleName),
+        CreateFailed::new,
+        () ->
+            NewNames.withNewName(
+                catalog,
+                visibleName,
+                other -> hasOptions(other, options),
+                deadline,
+                CreateFailed::new,
+                internalName -> createAs(internalName, options, deadline)));
+  }
+
+  private boolean hasOptions(DomainImage domain, CreateOptions options) {
+    return domain.first().equals(firstChunk(domain.name(), options, domain.first().creation()))
+        && domain.policy().equals(RetentionPolicy.NONE.with(options.policy()));
+  }
+
+  private ChunkInfo firstChunk(DomainName domain, CreateOptions options, long creation) {
+    int nrepl = ChunkInfo.nreplOf(options.replicas().orElse(defaultReplicas));
+    return new ChunkInfo(domain, 0, nrepl, options.keycache(), options.noindex(), creation);
+  }
+
+  private CompletionStage<CreateResult> createAs(
+      DomainName domain, CreateOptions options, long deadline) {
+    ChunkInfo info = firstChunk(domain, options, ThreadLocalRandom.current().nextLong());
+    return create(
+        info,
+        options.policy(),
+        deadline,
+        () -> requests.create(info, deadline).thenApply(reply -> resultOf(info, reply)));
+  }
+
+  private CreateResult resultOf(ChunkInfo info, Optional<CreateReply> response) {
+    if (response.isEmpty()) {
+      return new CreateFailed(requests.createTimeout());
+    }
+    CreateReply reply = response.get();
+    if (reply.status() == CreateStatus.CREATED) {
+      return new Created(reply.owner(), info.id(), reply.replicas(), info.replicationFactor());
+    }
+    return reply.existing().filter(ChunkInfo::isTable).isPresent()
+        ? new CreateFailed(new Failure(Reason.OTHER_KIND, "a table has this name"))
+        : new AlreadyExists();
   }
 }

@@ -1,5 +1,6 @@
 package dev.ringo.request.admin;
 
+import static dev.ringo.request.Deadlines.remaining;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -7,9 +8,10 @@ import akka.Done;
 import akka.stream.javadsl.Source;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.file.Erasure;
+import dev.ringo.lookup.ValueSearch.Mode;
 import dev.ringo.maintenance.erasure.Eraser;
 import dev.ringo.metadata.CatalogEntry;
-import dev.ringo.metadata.clock.ClusterClock;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.image.ErasureRecord;
 import dev.ringo.metadata.image.ErasuresImage;
@@ -33,7 +35,9 @@ import dev.ringo.objects.Bucket;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.request.Refusals;
 import dev.ringo.request.RequestSender;
-import dev.ringo.request.object.ObjectLog;
+import dev.ringo.request.object.NativeReads;
+import dev.ringo.request.read.DomainInfos;
+import dev.ringo.request.write.CommittedErasures;
 import dev.ringo.retention.Decision;
 import dev.ringo.retention.PolicyChange;
 import dev.ringo.retention.RetentionPolicy;
@@ -56,7 +60,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Commits erasures of keys and versions, and reports their progress on the nodes. */
-public record Erasures(StatusClient client) {
+public record Erasures(
+    MemberServices member,
+    ClusterStatus status,
+    DomainChanges policies,
+    DomainInfos domains,
+    NativeReads reads,
+    Fences fences) {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
@@ -106,19 +116,19 @@ public record Erasures(StatusClient client) {
   public CompletionStage<EraseResult> erase(DomainName domain, byte[] key, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
     Target target = new Target(key, Optional.empty(), 0);
-    return checkLocks(client.changePolicy(domain, List.of(), timeout), key)
+    return checkLocks(policies.changePolicyByName(domain, List.of(), timeout), key)
         .thenCompose(
             allowed -> {
               Duration half = remaining(deadline).dividedBy(2);
               Count count = new Count(domain, key, deadline - half.toNanos(), deadline);
               return countValues(
                   count,
-                  client.get(domain, key, GetOptions.within(half).raw()),
+                  reads.get(domain, key, Mode.ALL, GetOptions.within(half).raw()),
                   new Existing(0, 0, true));
             })
         .thenCompose(
             values ->
-                client
+                domains
                     .newestChunk(domain, remaining(deadline))
                     .thenCompose(
                         newest ->
@@ -132,8 +142,8 @@ public record Erasures(StatusClient client) {
       DomainName domain, byte[] key, EntryId version, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
     Target target = new Target(key, Optional.of(version), version.seconds());
-    return checkLocks(client.changePolicy(domain, List.of(), timeout), key)
-        .thenCompose(allowed -> client.newestChunk(domain, remaining(deadline)))
+    return checkLocks(policies.changePolicyByName(domain, List.of(), timeout), key)
+        .thenCompose(allowed -> domains.newestChunk(domain, remaining(deadline)))
         .thenCompose(
             newest ->
                 countVersion(newest, target, deadline)
@@ -153,7 +163,7 @@ public record Erasures(StatusClient client) {
     EntryId version = target.version().orElseThrow();
     Failure missing =
         new Failure(Failure.Reason.NO_SUCH_VERSION, "the key has no version " + version);
-    return client
+    return reads
         .getVersion(
             newest.domain(), target.key(), version, GetOptions.within(remaining(deadline)).raw())
         .thenApply(result -> (ValuesResult.Found<Value>) FailedResult.orThrow(result))
@@ -161,7 +171,7 @@ public record Erasures(StatusClient client) {
             found ->
                 found.values().stream().anyMatch(Erasures::hasContent)
                     ? completedFuture(1)
-                    : read(remaining(deadline))
+                    : CommittedErasures.read(log(), remaining(deadline))
                         .thenApply(
                             all ->
                                 all.find(newest.domain(), target.id(newest))
@@ -176,7 +186,7 @@ public record Erasures(StatusClient client) {
   /** Fails if the policy forbids the erasure of a key, after it has applied some changes. */
   private CompletionStage<PolicyResult.Found> checkLocks(
       DomainName internalName, byte[] key, List<PolicyChange> changes, long deadline) {
-    return checkLocks(client.changePolicyOf(internalName, changes, remaining(deadline)), key);
+    return checkLocks(policies.changePolicy(internalName, changes, remaining(deadline)), key);
   }
 
   private CompletionStage<PolicyResult.Found> checkLocks(
@@ -193,7 +203,7 @@ public record Erasures(StatusClient client) {
     Decision allowed = found.policy().checkRemoval(Optional.of(key), found.now());
     if (allowed == Decision.UNAVAILABLE || log().image().cluster().isRecoveryUnconfirmed()) {
       throw new ReadException(
-          Refusals.ofPause(client.catalog).orElse(Refusals.of(Decision.UNAVAILABLE)));
+          Refusals.ofPause(member.catalog()).orElse(Refusals.of(Decision.UNAVAILABLE)));
     } else if (allowed != Decision.DONE) {
       throw new ReadException(Refusals.of(allowed, found.policy(), Optional.of(key)));
     }
@@ -215,17 +225,18 @@ public record Erasures(StatusClient client) {
   /** Looks for the table of backups and for the markers of pending targets. True when in doubt. */
   private CompletionStage<Boolean> mayHaveBackups() {
     DomainName table = BuiltInTables.BACKUPS;
-    if (!client.view.missing().isEmpty() || client.view.image().forgottenStores().size() != 0) {
+    if (!member.view().missing().isEmpty() || member.view().image().forgottenStores().size() != 0) {
       return CompletableFuture.completedFuture(true);
     }
-    return client
-        .catalog
+    return member
+        .catalog()
         .resolveName(table, REPLY_TIMEOUT)
         .thenCompose(
             name ->
                 name.equals(Optional.of(table))
-                    ? client
-                        .domains(table.previousInOrder(), 1, REPLY_TIMEOUT)
+                    ? member
+                        .catalog()
+                        .list(table.previousInOrder(), 1, REPLY_TIMEOUT)
                         .thenApply(next -> next.stream().anyMatch(Erasures::recordsBackups))
                     : CompletableFuture.completedFuture(true))
         .exceptionally(unknown -> true);
@@ -236,27 +247,7 @@ public record Erasures(StatusClient client) {
   }
 
   private MetadataLog log() {
-    return MetadataLog.get(client.system);
-  }
-
-  /**
-   * Returns all erasures that were committed before the call, or fails with a {@link
-   * ReadException}.
-   */
-  public CompletionStage<ErasuresImage> read(Duration timeout) {
-    return log()
-        .sync(timeout)
-        .thenApply(
-            isCurrent -> {
-              if (!isCurrent) {
-                throw new ReadException(Refusals.of(Decision.UNAVAILABLE));
-              }
-              return log().image().erasures();
-            });
-  }
-
-  public static Duration remaining(long deadlineNanos) {
-    return Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime()));
+    return member.log();
   }
 
   /**
@@ -284,7 +275,7 @@ public record Erasures(StatusClient client) {
           if (found.more().isEmpty()) {
             return CompletableFuture.completedFuture(all);
           } else if (System.nanoTime() - count.endNanos() < 0) {
-            return countValues(count, client.next(found.more().get()), all);
+            return countValues(count, found.more().get().next(), all);
           }
           Instant later = Instant.ofEpochSecond(Math.max(now(), all.newestSecond()) + 1);
           GetOptions options =
@@ -292,10 +283,12 @@ public record Erasures(StatusClient client) {
           // These replicas have just answered, so a timeout must not count as their absence.
           return countValues(
               count,
-              client.get(count.domain(), count.key(), options).thenApply(FailedResult::orThrow),
+              reads
+                  .get(count.domain(), count.key(), Mode.ALL, options)
+                  .thenApply(FailedResult::orThrow),
               all.asLowerBound());
         },
-        client.system.executionContext());
+        member.system().executionContext());
   }
 
   /**
@@ -319,7 +312,7 @@ public record Erasures(StatusClient client) {
   private CompletionStage<Long> newestSecond(
       DomainName internalName, byte[] key, Scan scan, long min, long deadline) {
     GetOptions later = GetOptions.within(remaining(deadline)).since(Instant.ofEpochSecond(min + 1));
-    return client
+    return reads
         .entries(internalName, scan, PAGE_SIZE, later.skippingExpired().allowingPartial())
         .thenComposeAsync(
             result -> {
@@ -337,11 +330,11 @@ public record Erasures(StatusClient client) {
                   .map(nextScan -> newestSecond(internalName, key, nextScan, newest, deadline))
                   .orElse(CompletableFuture.completedFuture(newest));
             },
-            client.system.executionContext());
+            member.system().executionContext());
   }
 
   private long now() {
-    return ClusterClock.get(client.system).now().getEpochSecond();
+    return member.clock().now().getEpochSecond();
   }
 
   private static boolean isUnavailable(Failure failure) {
@@ -353,7 +346,7 @@ public record Erasures(StatusClient client) {
 
   /** Commits the erasure of a target. Counting may have taken long, so the policy is read again. */
   private CompletionStage<Erasure> commit(ChunkInfo chunk, Target target, long deadline) {
-    RetentionPolicy policy = client.catalog.policy(chunk.domain());
+    RetentionPolicy policy = member.catalog().policy(chunk.domain());
     boolean isBucket = policy.marksBucket() || policy.hasObjectLock();
     String keyHash = Erasure.hash(chunk.creation(), target.key());
     return checkLocks(
@@ -375,7 +368,7 @@ public record Erasures(StatusClient client) {
                             new ErasureRecord.Erase(
                                 chunk.domain(), keyHash, isBucket, allowed.now(), erasures))
                     .mapAsync(1, record -> propose(record, target.key(), deadline))
-                    .run(client.system))
+                    .run(member.system()))
         .thenApply(
             done -> log().image().erasures().find(chunk.domain(), target.id(chunk)).orElseThrow());
   }
@@ -391,7 +384,9 @@ public record Erasures(StatusClient client) {
    */
   private CompletionStage<List<Target>> removeObjects(
       DomainName domain, Target target, long deadline) {
-    LockedErasure locked = new LockedErasure(client, domain, target.key(), deadline);
+    LockedErasure locked =
+        new LockedErasure(
+            member, policies, fences, reads.objects(), domain, target.key(), deadline);
     // Even without object lock: it may be enabled before the commit, and erasing a null version
     // would uncover the one that it replaced.
     CompletionStage<Target> removal =
@@ -410,8 +405,8 @@ public record Erasures(StatusClient client) {
   private CompletionStage<List<Target>> remainsOf(DomainName domain, Target target, long deadline) {
     UploadRemains remains =
         new UploadRemains(
-            ObjectLog.of(client.system, remaining(deadline).dividedBy(2)),
-            new Bucket(domain, client.catalog.policy(domain)));
+            reads.objects().within(remaining(deadline).dividedBy(2)),
+            new Bucket(domain, member.catalog().policy(domain)));
     return target
         .version()
         .map(id -> remains.ofVersion(target.key(), id))
@@ -420,7 +415,7 @@ public record Erasures(StatusClient client) {
 
   /** Announces the keys of targets to the reachable nodes, and returns their erasures. */
   private CompletionStage<List<Erasure>> prepare(ChunkInfo chunk, List<Target> targets) {
-    long millis = ClusterClock.get(client.system).now().toEpochMilli();
+    long millis = member.clock().now().toEpochMilli();
     Map<String, byte[]> keys = new HashMap<>();
     List<Erasure> erasures = new ArrayList<>();
     for (Target target : targets) {
@@ -428,9 +423,9 @@ public record Erasures(StatusClient client) {
       erasures.add(new Erasure(chunk.domain(), target.id(chunk), target.newestSecond(), millis));
     }
     List<CompletionStage<Optional<Done>>> replies = new ArrayList<>();
-    for (NodeId node : client.view.membership().reachable()) {
+    for (NodeId node : member.view().membership().reachable()) {
       replies.add(
-          client.view.ask(node, Eraser.NAME, to -> new Eraser.Prepare(keys, to), PREPARE_TIMEOUT));
+          member.rpc().ask(node, Eraser.NAME, to -> new Eraser.Prepare(keys, to), PREPARE_TIMEOUT));
     }
     return RequestSender.all(replies).thenApply(any -> erasures);
   }
@@ -451,7 +446,7 @@ public record Erasures(StatusClient client) {
   }
 
   private CompletionStage<ErasureReport> await(Erasure erasure, long deadline) {
-    return client
+    return status
         .erasureProgress(Optional.of(erasure.id()), REPLY_TIMEOUT)
         .thenCompose(
             reports -> {
@@ -463,14 +458,14 @@ public record Erasures(StatusClient client) {
               return (report.working().isEmpty() && !awaitsSlow)
                       || deadline - System.nanoTime() <= 0
                   ? CompletableFuture.completedFuture(report)
-                  : client.view.after(POLL_INTERVAL, () -> await(erasure, deadline));
+                  : member.rpc().after(POLL_INTERVAL, () -> await(erasure, deadline));
             });
   }
 
   /** Whether a node is reachable but did not report in time. */
   private boolean isSlow(NodeReport<Eraser.Progress> node) {
     return node.report().isEmpty()
-        && client.view.membership().reachable().contains(node.node().id());
+        && member.view().membership().reachable().contains(node.node().id());
   }
 
   private ErasureReport report(Erasure erasure, List<NodeReport<Eraser.Progress>> reports) {
@@ -486,8 +481,8 @@ public record Erasures(StatusClient client) {
                     .filter(node -> node.report().isEmpty())
                     .map(node -> node.node().toString()),
                 Stream.concat(
-                    client.view.missing().stream(),
-                    client.view.image().retired().stream().map(it -> it.name().toString())))
+                    member.view().missing().stream(),
+                    member.view().image().retired().stream().map(it -> it.name().toString())))
             .distinct()
             .sorted()
             .toList());
@@ -507,16 +502,16 @@ public record Erasures(StatusClient client) {
 
   /** Returns all erasures, the newest first, or fails with a {@link ReadException}. */
   public CompletionStage<List<ErasureReport>> list(Duration timeout) {
-    return read(timeout).thenCompose(this::reports);
+    return CommittedErasures.read(log(), timeout).thenCompose(this::reports);
   }
 
   private CompletionStage<List<ErasureReport>> reports(ErasuresImage erasures) {
     Comparator<Erasure> byTime = Comparator.comparingLong(Erasure::timeMillis);
-    return client
+    return status
         .erasureProgress(Optional.empty(), REPLY_TIMEOUT)
         .thenApplyAsync(
             nodes ->
                 erasures.all().sorted(byTime.reversed()).map(one -> report(one, nodes)).toList(),
-            client.system.executionContext());
+            member.system().executionContext());
   }
 }

@@ -2,13 +2,14 @@ package dev.ringo.request.admin;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import akka.actor.typed.ActorSystem;
-import dev.ringo.client.internal.ClusterClient;
 import dev.ringo.entity.EnforceFence;
+import dev.ringo.metadata.Catalog;
 import dev.ringo.model.Failure;
 import dev.ringo.model.ReadException;
+import dev.ringo.request.Deadlines;
 import dev.ringo.request.Refusals;
 import dev.ringo.request.RequestSender;
+import dev.ringo.request.read.DomainInfos;
 import dev.ringo.retention.Decision;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -17,21 +18,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Has the owner of a bucket's open chunk enforce its {@link dev.ringo.retention.WriteFence}. */
-public final class Fences {
+public record Fences(Catalog catalog, DomainInfos domains, RequestSender requests) {
   private static final Failure NO_OWNER =
       new Failure(
           Failure.Reason.UNAVAILABLE,
           "timed out waiting for the owner of the bucket's newest chunk");
-
-  private final StatusClient client;
-
-  Fences(StatusClient client) {
-    this.client = client;
-  }
-
-  public static Fences of(ActorSystem<?> system) {
-    return new Fences(ClusterClient.get(system));
-  }
 
   /**
    * Deletes a bucket if a check, during which it accepts no puts, finds it empty. Fails with a
@@ -42,8 +33,7 @@ public final class Fences {
   public CompletionStage<Boolean> deleteIfEmpty(
       DomainName internalName, Duration timeout, Supplier<CompletionStage<Boolean>> isEmpty) {
     long deadline = System.nanoTime() + timeout.toNanos();
-    return client
-        .catalog
+    return catalog
         .deleteIfEmpty(
             internalName,
             timeout,
@@ -51,7 +41,7 @@ public final class Fences {
         .thenApply(
             outcome -> {
               if (outcome != Decision.DONE && outcome != Decision.NOT_EMPTY) {
-                throw new ReadException(Refusals.ofDeletion(outcome, client.catalog, internalName));
+                throw new ReadException(Refusals.ofDeletion(outcome, catalog, internalName));
               }
               return outcome == Decision.DONE;
             });
@@ -62,20 +52,20 @@ public final class Fences {
    * stored on a majority. Fails with a {@link ReadException}.
    */
   CompletionStage<Void> enforce(DomainName internalName, long deadlineNanos) {
-    return client
-        .newestChunk(internalName, Erasures.remaining(deadlineNanos))
+    return domains
+        .newestChunk(internalName, Deadlines.remaining(deadlineNanos))
         .thenCompose(newest -> enforce(internalName, newest.number(), deadlineNanos));
   }
 
   private CompletionStage<Void> enforce(DomainName internalName, long number, long deadlineNanos) {
     ChunkId chunk = ChunkId.of(number, internalName);
 
-    return RequestSender.get(client.system)
+    return requests
         .<EnforceFence.Enforced>ask(
             deadlineNanos,
             (request, messenger) ->
                 messenger.toOwner(new EnforceFence(request, chunk, messenger.replyTo())),
-            reply -> reply.chunks() > 0 || client.catalog.isDeleted(internalName))
+            reply -> reply.chunks() > 0 || catalog.isDeleted(internalName))
         .thenCompose(
             reply -> {
               long chunks = reply.orElseThrow(() -> new ReadException(NO_OWNER)).chunks();

@@ -7,6 +7,7 @@ import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.image.ClusterRecord;
 import dev.ringo.metadata.log.ProposalOutcome;
 import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.model.Failure;
 import dev.ringo.model.ReadException;
 import dev.ringo.ring.StoreId;
@@ -19,7 +20,8 @@ import java.util.concurrent.CompletionStage;
  * One request to forget stores: through the metadata log if it has a leader, and otherwise by a
  * recovery.
  */
-record Forgetting(MetadataLog log, ClusterView view, List<StoreId> stores, long deadlineNanos) {
+record Forgetting(
+    MetadataLog log, ClusterView view, NodeRpc rpc, List<StoreId> stores, long deadlineNanos) {
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
 
   /**
@@ -34,7 +36,7 @@ record Forgetting(MetadataLog log, ClusterView view, List<StoreId> stores, long 
                 return completedFuture(null);
               }
               return remaining().compareTo(RETRY_INTERVAL) > 0
-                  ? view.after(RETRY_INTERVAL, this::run)
+                  ? rpc.after(RETRY_INTERVAL, this::run)
                   : failedFuture(refusal(obstacle.get()));
             });
   }

@@ -6,7 +6,7 @@ import akka.Done;
 import akka.stream.javadsl.Source;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.TimeSpan;
-import dev.ringo.metadata.clock.ClusterClock;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.model.FailedResult;
 import dev.ringo.model.Failure;
 import dev.ringo.model.ReadException;
@@ -20,6 +20,7 @@ import dev.ringo.objects.search.EntrySummary;
 import dev.ringo.objects.search.KeyHistory;
 import dev.ringo.objects.search.KeySearch;
 import dev.ringo.objects.search.Positions;
+import dev.ringo.request.Deadlines;
 import dev.ringo.request.object.Content;
 import dev.ringo.request.object.LockTime;
 import dev.ringo.request.object.ObjectLog;
@@ -54,13 +55,26 @@ final class LockedErasure {
           Failure.Reason.TIMEOUT,
           "timed out removing the versions of the key: repeat the erasure, or raise its timeout");
 
-  private final StatusClient client;
+  private final MemberServices member;
+  private final DomainChanges policies;
+  private final Fences fences;
+  private final ObjectLog objects;
   private final DomainName domain;
   private final byte[] key;
   private final long deadline;
 
-  LockedErasure(StatusClient client, DomainName internalName, byte[] key, long deadlineNanos) {
-    this.client = client;
+  LockedErasure(
+      MemberServices member,
+      DomainChanges policies,
+      Fences fences,
+      ObjectLog objects,
+      DomainName internalName,
+      byte[] key,
+      long deadlineNanos) {
+    this.member = member;
+    this.policies = policies;
+    this.fences = fences;
+    this.objects = objects;
     this.domain = internalName;
     this.key = key;
     this.deadline = deadlineNanos;
@@ -119,7 +133,7 @@ final class LockedErasure {
   private CompletionStage<Void> removeAll(LockTime now) {
     Consumer<ObjectVersion> check = lockCheck(now);
     CompletionStage<Void> checked =
-        client.catalog.policy(domain).hasObjectLock()
+        member.catalog().policy(domain).hasObjectLock()
             ? forEachPage(
                 Positions.ALL,
                 page -> completedFuture(page).thenAccept(versions -> versions.forEach(check)))
@@ -165,7 +179,7 @@ final class LockedErasure {
   private CompletionStage<Done> abortAll(Set<EntryId> uploads) {
     return Source.from(uploads)
         .mapAsync(1, upload -> log().append(domain, key, Content.EMPTY, Upload.endOf(upload)))
-        .run(client.system);
+        .run(member.system());
   }
 
   private CompletionStage<Void> remove(EntryId entry, LockTime now) {
@@ -176,16 +190,16 @@ final class LockedErasure {
   }
 
   private CompletionStage<Long> fence(long newestSecond) {
-    long now = ClusterClock.get(client.system).now().getEpochSecond();
+    long now = member.clock().now().getEpochSecond();
     if (newestSecond > now + MAX_SECONDS_AHEAD) {
       throw new ReadException(IN_USE);
     }
     long second = Math.max(now, newestSecond);
-    return client
-        .changePolicyOf(
-            domain, List.of(WriteFence.refuseIdsUpTo(second)), Erasures.remaining(deadline))
+    return policies
+        .changePolicy(
+            domain, List.of(WriteFence.refuseIdsUpTo(second)), Deadlines.remaining(deadline))
         .thenApply(FailedResult::orThrow)
-        .thenCompose(stored -> new Fences(client).enforce(domain, deadline))
+        .thenCompose(stored -> fences.enforce(domain, deadline))
         .thenApply(enforced -> second);
   }
 
@@ -195,12 +209,12 @@ final class LockedErasure {
   }
 
   private ObjectLog log() {
-    return ObjectLog.of(client.system, Erasures.remaining(deadline));
+    return objects.within(Deadlines.remaining(deadline));
   }
 
   private CompletionStage<LockTime> time() {
-    boolean isNeeded = client.catalog.policy(domain).hasObjectLock();
-    return LockTime.read(client.system, isNeeded ? Erasures.remaining(deadline) : Duration.ZERO);
+    boolean isNeeded = member.catalog().policy(domain).hasObjectLock();
+    return LockTime.read(member.clock(), isNeeded ? Deadlines.remaining(deadline) : Duration.ZERO);
   }
 
   private static <T> CompletionStage<T> translate(Throwable thrown) {

@@ -1,6 +1,5 @@
 package dev.ringo.request.object;
 
-import akka.actor.typed.ActorSystem;
 import dev.ringo.metadata.clock.ClusterClock;
 import dev.ringo.model.Failure;
 import dev.ringo.model.ReadException;
@@ -18,8 +17,8 @@ public record LockTime(Optional<Instant> reached) implements Supplier<Instant> {
           "cannot tell whether the retention has ended: check the nodes and their clocks");
 
   /** Waits up to three seconds for a majority of the clocks. Never fails. */
-  public static CompletionStage<LockTime> read(ActorSystem<?> system, Duration timeout) {
-    return ClusterClock.get(system).awaitReached(timeout).thenApply(LockTime::new);
+  public static CompletionStage<LockTime> read(ClusterClock clock, Duration timeout) {
+    return clock.awaitReached(timeout).thenApply(LockTime::new);
   }
 
   /** Returns the time, or throws a {@link ReadException} if the clocks cannot be trusted. */

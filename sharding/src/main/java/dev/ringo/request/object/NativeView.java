@@ -4,11 +4,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.NotUsed;
 import akka.stream.javadsl.Source;
-import dev.ringo.client.internal.ClusterClient;
 import dev.ringo.format.EntryHead;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.lookup.ValueSearch.Mode;
+import dev.ringo.metadata.Catalog;
 import dev.ringo.model.Failure;
 import dev.ringo.model.GetOptions;
 import dev.ringo.model.KeysResult;
@@ -61,7 +61,12 @@ import java.util.stream.LongStream;
  * @param isInMinority whether only this node's entries decide which versions are live
  */
 public record NativeView(
-    ClusterClient client, DomainName domain, GetOptions options, boolean isInMinority) {
+    Catalog catalog,
+    LocalReplicaInventory replicas,
+    ObjectLog objects,
+    DomainName domain,
+    GetOptions options,
+    boolean isInMinority) {
 
   /** The number of versions whose heads a get holds at a time. */
   private static final int PAGE_SIZE = 256;
@@ -72,17 +77,13 @@ public record NativeView(
           "a scan of a bucket with a fixed end would omit the objects that were overwritten later:"
               + " scan without an end, or allow a partial result");
 
-  public NativeView(ClusterClient client, DomainName domain, GetOptions options) {
-    this(client, domain, options, client.isInMinority());
-  }
-
   private Bucket bucket() {
-    return new Bucket(domain, client.catalog.policy(domain));
+    return new Bucket(domain, catalog.policy(domain));
   }
 
   /** A version in the requested time span may have been removed outside it. */
   private ObjectLog log() {
-    return new ObjectLog(client, (isInMinority ? options.allowingPartial() : options).atAnyTime());
+    return objects.with((isInMinority ? options.allowingPartial() : options).atAnyTime());
   }
 
   private boolean hasAllTimes() {
@@ -109,8 +110,7 @@ public record NativeView(
   }
 
   /** Converts the result of a get. */
-  public CompletionStage<ValuesResult<Value>> values(
-      byte[] key, Mode mode, ValuesResult<Value> raw) {
+  CompletionStage<ValuesResult<Value>> values(byte[] key, Mode mode, ValuesResult<Value> raw) {
     if (!(raw instanceof Found<Value> page) || (page.more().isEmpty() && isPlain(page.values()))) {
       return completedFuture(raw);
     }
@@ -169,7 +169,7 @@ public record NativeView(
   }
 
   private boolean hasGapBetween(Value earlier, Value later) {
-    Map<Long, PublishedReplica> local = LocalReplicaInventory.get(client.system).ofDomain(domain);
+    Map<Long, PublishedReplica> local = replicas.ofDomain(domain);
     return LongStream.range(earlier.chunkNumber(), later.chunkNumber())
         .filter(chunk -> !bucket().policy().isExpired(chunk))
         .mapToObj(local::get)
@@ -177,7 +177,7 @@ public record NativeView(
   }
 
   /** Returns the value with an entry id, if it is live. */
-  public CompletionStage<ValuesResult<Value>> version(byte[] key, EntryId id) {
+  CompletionStage<ValuesResult<Value>> version(byte[] key, EntryId id) {
     return orFailed(
         log()
             .query(
@@ -209,7 +209,7 @@ public record NativeView(
   }
 
   /** Streams the live versions with content, from their heads. */
-  public Source<Version, NotUsed> versions(byte[] key, Optional<EntryId> after) {
+  Source<Version, NotUsed> versions(byte[] key, Optional<EntryId> after) {
     return Paged.all(
             () ->
                 log()
@@ -379,7 +379,7 @@ public record NativeView(
   }
 
   /** Keeps the keys whose current version has content. */
-  public CompletionStage<KeysResult> keys(byte[] prefix, KeysResult raw, int max) {
+  CompletionStage<KeysResult> keys(byte[] prefix, KeysResult raw, int max) {
     return bucket().policy().marksBucket() && raw instanceof KeysResult.Keys found
         ? log()
             .liveKeys(domain, prefix, found.page(), max, EntrySummary::hasContent, log().deadline())
@@ -389,7 +389,7 @@ public record NativeView(
   }
 
   /** Keeps the versions that were live at the end of a scan, whatever has replaced them since. */
-  public CompletionStage<ScanResult> entries(Scan scan, ScanResult raw) {
+  CompletionStage<ScanResult> entries(Scan scan, ScanResult raw) {
     if (scan.end().isPresent()
         && scan.leasedAtNanos().isEmpty()
         && !options.allowsPartial()

@@ -3,11 +3,8 @@ package dev.ringo.request.object;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import akka.actor.typed.ActorSystem;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
-import dev.ringo.client.internal.ClusterClient;
-import dev.ringo.client.internal.DomainReader;
 import dev.ringo.format.Digests;
 import dev.ringo.format.EntryHead;
 import dev.ringo.format.EntryId;
@@ -15,6 +12,8 @@ import dev.ringo.format.Metadata;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.lookup.ChunkRange;
+import dev.ringo.lookup.ValueSearch.Mode;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.model.FailedResult;
 import dev.ringo.model.Failure;
 import dev.ringo.model.GetOptions;
@@ -23,7 +22,6 @@ import dev.ringo.model.PutOptions;
 import dev.ringo.model.PutResult;
 import dev.ringo.model.ReadException;
 import dev.ringo.model.Value;
-import dev.ringo.model.ValueResult;
 import dev.ringo.model.ValuesResult;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
@@ -40,16 +38,17 @@ import dev.ringo.objects.search.KeyHistory;
 import dev.ringo.objects.search.KeySearch;
 import dev.ringo.objects.search.LiveEntry;
 import dev.ringo.objects.search.Match;
-import dev.ringo.objects.search.Matches;
 import dev.ringo.objects.search.Positions;
 import dev.ringo.replica.read.KeyPage;
-import dev.ringo.replication.ChunkInfo;
+import dev.ringo.request.Deadlines;
 import dev.ringo.request.RequestSender;
+import dev.ringo.request.read.Gets;
+import dev.ringo.request.read.KeyIndexes;
 import dev.ringo.request.read.ReadRequest;
+import dev.ringo.request.read.Reads;
 import dev.ringo.request.write.ConditionalPuts;
 import dev.ringo.request.write.Precondition;
 import dev.ringo.request.write.Puts;
-import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.log.Selection;
 import java.time.Duration;
@@ -78,9 +77,6 @@ public final class ObjectLog {
   /** The timeout of an append grows by the time to replicate its content at this rate. */
   private static final int MIN_BYTES_PER_SECOND = 1 << 20;
 
-  /** The size of a page of keys among deleted ones. */
-  public static final int MAX_KEYS = 4096;
-
   public static final Failure TOO_MANY_DELETED_KEYS =
       new Failure(
           Failure.Reason.TIMEOUT,
@@ -91,38 +87,52 @@ public final class ObjectLog {
 
   private static final int PARTS_PER_PAGE = 64;
 
-  private final ClusterClient client;
+  private final KeyIndexes indexes;
+  private final MemberServices member;
+  private final Reads reads;
+  private final Puts puts;
   private final GetOptions options;
 
-  ObjectLog(ClusterClient client, GetOptions options) {
-    this.client = client;
+  public ObjectLog(MemberServices member, Reads reads, Puts puts, GetOptions options) {
+    this.member = member;
+    this.reads = reads;
+    this.puts = puts;
     this.options = options.raw();
+    this.indexes = new KeyIndexes(reads, member.system().executionContext(), this.options);
   }
 
   /** Returns a log with a timeout for each read and append. */
-  public static ObjectLog of(ActorSystem<?> system, Duration timeout) {
-    return new ObjectLog(ClusterClient.get(system), GetOptions.within(timeout));
+  public ObjectLog within(Duration timeout) {
+    return with(GetOptions.within(timeout));
   }
 
-  public static ObjectLog of(ActorSystem<?> system, GetOptions options) {
-    return new ObjectLog(ClusterClient.get(system), options);
+  public ObjectLog with(GetOptions other) {
+    return new ObjectLog(member, reads, puts, other);
+  }
+
+  public PartReader parts(Value.Multipart object) {
+    return new PartReader(reads, member.view(), this, object);
+  }
+
+  /** See {@link KeyIndexes#index}. */
+  public DomainIndex index(DomainName domain) {
+    return indexes.index(domain);
+  }
+
+  /** See {@link KeyIndexes#consistently}. */
+  public <T> CompletionStage<T> consistently(Supplier<CompletionStage<T>> searches) {
+    return indexes.consistently(searches);
+  }
+
+  /** See {@link KeyIndexes#query}. */
+  public <T> CompletionStage<T> query(
+      DomainName domain, byte[] key, Function<KeyHistory, CompletionStage<T>> query) {
+    return indexes.query(domain, key, query);
   }
 
   /** Returns the options of raw reads. */
   public GetOptions options() {
     return options;
-  }
-
-  /** Returns the parameters of a domain or table, from its owner if the catalog lacks them. */
-  public CompletionStage<ChunkInfo> info(DomainName domain) {
-    return client.infoOf(domain, options.timeout());
-  }
-
-  /** Changes a domain's policy. Fails if it was deleted, even if its name is in use again. */
-  public CompletionStage<?> changePolicy(DomainName domain, List<PolicyChange> changes) {
-    return client
-        .changePolicyOf(domain, changes, options.timeout())
-        .thenApply(FailedResult::orThrow);
   }
 
   /** Describes a value of a raw read. Computes the entity tag of a native one. */
@@ -140,69 +150,19 @@ public final class ObjectLog {
 
   /** Returns the last entry of a key. */
   public CompletionStage<Optional<Value>> newest(DomainName domain, byte[] key) {
-    return page(() -> client.getLatest(domain, key, options))
+    return page(() -> reads.get(domain, key, Mode.NEWEST, options))
         .thenApply(page -> page.values().stream().findFirst());
   }
 
   /** Returns the entry of a key with an id. */
   public CompletionStage<Optional<Value>> find(DomainName domain, byte[] key, EntryId id) {
-    return page(() -> client.getVersion(domain, key, id, options))
+    return page(() -> reads.getVersion(domain, key, id, options))
         .thenApply(page -> page.values().stream().findFirst());
   }
 
   private CompletionStage<ValuesResult.Found<Value>> page(ValuesResult.Cursor cursor) {
-    return DomainReader.retry(remaining -> cursor.next(), deadline())
+    return Deadlines.retry(remaining -> cursor.next(), deadline())
         .thenApply(result -> (ValuesResult.Found<Value>) FailedResult.orThrow(result));
-  }
-
-  /**
-   * Returns the key indexes of a domain, for one timeout. Searches ignore the time span of the
-   * options.
-   */
-  public DomainIndex index(DomainName domain) {
-    long deadline = deadline();
-    return new DomainIndex((searches, maxBytes) -> search(domain, searches, maxBytes, deadline));
-  }
-
-  private CompletionStage<List<Matches>> search(
-      DomainName domain, List<KeySearch> searches, int maxBytes, long deadline) {
-    if (deadline - System.nanoTime() <= 0) {
-      return failedFuture(
-          new ReadException(
-              new Failure(
-                  Failure.Reason.TIMEOUT,
-                  "timed out searching the versions of a key: try again later")));
-    }
-    return DomainReader.retry(
-            remaining -> client.search(domain, searches, maxBytes, options), deadline)
-        // Even a local answer continues on a new stack, as a long history takes many searches.
-        .thenApplyAsync(
-            result -> ((ValuesResult.Found<Matches>) FailedResult.orThrow(result)).values(),
-            client.system.executionContext());
-  }
-
-  /** Runs searches, and again if an entry is erased or compacted between them. */
-  public <T> CompletionStage<T> consistently(Supplier<CompletionStage<T>> searches) {
-    return DomainReader.<ValueResult<T>>retry(
-            remaining ->
-                completedFuture(searches)
-                    .thenCompose(Supplier::get)
-                    .<ValueResult<T>>thenApply(ValueResult.Found::new)
-                    .exceptionallyCompose(
-                        thrown ->
-                            thrown.getCause() instanceof DomainIndex.EntryGoneException gone
-                                ? completedFuture(
-                                    new ValueResult.Failed<>(
-                                        new Failure(Failure.Reason.BUSY, gone.getMessage())))
-                                : failedFuture(thrown)),
-            deadline())
-        .thenApply(result -> ((ValueResult.Found<T>) FailedResult.orThrow(result)).value());
-  }
-
-  /** Runs a query on a key's history as of now. */
-  public <T> CompletionStage<T> query(
-      DomainName domain, byte[] key, Function<KeyHistory, CompletionStage<T>> query) {
-    return consistently(() -> index(domain).history(key).thenCompose(query));
   }
 
   /** Reads the attributes of the live entries that a query selects. */
@@ -250,8 +210,9 @@ public final class ObjectLog {
    * Returns a page of keys, which includes all that have a live version, and may include others.
    */
   public CompletionStage<KeyPage> keys(DomainName domain, byte[] prefix, byte[] after, int max) {
-    return DomainReader.retry(
-            remaining -> client.keys(domain, prefix, after, max, options), deadline())
+    return Deadlines.retry(
+            remaining -> reads.keys(domain, prefix, after, max, options, Reads.View.raw()),
+            deadline())
         .thenApply(result -> ((KeysResult.Keys) FailedResult.orThrow(result)).page());
   }
 
@@ -284,7 +245,7 @@ public final class ObjectLog {
               } else if (deadline - System.nanoTime() <= 0) {
                 throw new ReadException(TOO_MANY_DELETED_KEYS);
               }
-              return keys(domain, prefix, raw.last(), MAX_KEYS)
+              return keys(domain, prefix, raw.last(), Gets.MAX_KEYS)
                   .thenCompose(next -> liveKeys(domain, prefix, next, max, test, deadline));
             });
   }
@@ -331,7 +292,7 @@ public final class ObjectLog {
     return Source.from(histories)
         .mapAsync(PARALLELISM, query::apply)
         .mapConcat(some -> some)
-        .runWith(Sink.seq(), client.system);
+        .runWith(Sink.seq(), member.system());
   }
 
   /** Returns a key's current version, which may be a delete marker. */
@@ -394,7 +355,7 @@ public final class ObjectLog {
     ReadRequest template =
         new ReadRequest(
             domain, 0, Selection.ofKey(key, TimeSpan.ALWAYS), 1, 0, 1, 0, true, options);
-    return page(() -> client.next(template, List.of(entry), Optional.empty()))
+    return page(() -> reads.next(template, List.of(entry), Optional.empty()))
         .thenApply(
             found ->
                 found.values().stream()
@@ -469,7 +430,7 @@ public final class ObjectLog {
 
   /** Returns the remover of a key's versions. */
   public VersionRemovals removals(DomainName domain, byte[] key) {
-    return new VersionRemovals(this, client.view, domain, key);
+    return new VersionRemovals(this, member.view(), domain, key);
   }
 
   /** Returns nothing if the precondition is not met, and passes on its failure. */
@@ -515,7 +476,7 @@ public final class ObjectLog {
               ObjectException.Reason.TOO_LARGE,
               "metadata and tags are limited to " + MAX_METADATA_BYTES + " bytes of JSON"));
     }
-    Puts puts = client.puts();
+
     PutOptions put =
         PutOptions.within(options.timeout().plusSeconds(content.length() / MIN_BYTES_PER_SECOND))
             .withMetadata(metadata);
@@ -527,7 +488,7 @@ public final class ObjectLog {
 
   /** Deletes the file of content that will not be appended, in the background. */
   public void discard(Content content) {
-    content.file().ifPresent(client.puts()::discard);
+    content.file().ifPresent(puts::discard);
   }
 
   private static EntryId idOf(PutResult result) {

@@ -4,11 +4,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import akka.NotUsed;
-import akka.actor.typed.ActorSystem;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
-import dev.ringo.client.internal.ClusterClient;
 import dev.ringo.format.EntryId;
+import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.model.FailedResult;
 import dev.ringo.model.Failure;
 import dev.ringo.model.GetOptions;
@@ -18,6 +17,7 @@ import dev.ringo.model.ValueResult;
 import dev.ringo.objects.PartList;
 import dev.ringo.objects.Upload;
 import dev.ringo.objects.UploadedPart;
+import dev.ringo.request.read.Reads;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -35,27 +35,28 @@ public final class PartReader {
   /** The next part is looked up while one is streamed. */
   private static final int LOOKAHEAD = 2;
 
-  private final ClusterClient client;
+  private final Reads reads;
+  private final ClusterView view;
   private final ObjectLog log;
   private final Value.Multipart object;
 
   /** The entry ids of the parts by their origins; null until a lookup by origin has failed. */
   private CompletionStage<Map<EntryId, EntryId>> currentIds;
 
-  public PartReader(ClusterClient client, Value.Multipart object) {
-    this.client = client;
+  PartReader(Reads reads, ClusterView view, ObjectLog objects, Value.Multipart object) {
+    this.reads = reads;
+    this.view = view;
     // A part that is found is the right one, whatever missing nodes may have.
-    this.log = new ObjectLog(client, GetOptions.within(LOOKUP_TIMEOUT).allowingPartial());
+    this.log = objects.with(GetOptions.within(LOOKUP_TIMEOUT).allowingPartial());
     this.object = object;
   }
 
-  public static PartReader of(ActorSystem<?> system, Value.Multipart object) {
-    return new PartReader(ClusterClient.get(system), object);
-  }
-
   public CompletionStage<PartList> list() {
-    return client
-        .bytes(object.manifest(), log.options())
+    return reads
+        .bytes(
+            object.manifest(),
+            () -> reads.stream(object.manifest(), 0, object.manifest().length()),
+            log.options())
         .thenApply(
             bytes ->
                 PartList.decode(((ValueResult.Found<byte[]>) FailedResult.orThrow(bytes)).value()));
@@ -76,7 +77,7 @@ public final class PartReader {
                 find(item)
                     .thenApply(
                         part ->
-                            client.stream(
+                            reads.stream(
                                 part,
                                 Math.max(0, from - item.offset()),
                                 Math.min(to, item.end()) - item.offset())))
@@ -88,7 +89,7 @@ public final class PartReader {
         // A minority fails where it finds nothing.
         .exceptionallyCompose(
             thrown ->
-                client.isInMinority() ? completedFuture(Optional.empty()) : failedFuture(thrown))
+                view.isInMinority() ? completedFuture(Optional.empty()) : failedFuture(thrown))
         .thenCompose(
             found ->
                 found.isPresent()

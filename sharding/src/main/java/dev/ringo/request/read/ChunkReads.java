@@ -1,10 +1,9 @@
 package dev.ringo.request.read;
 
-import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import dev.ringo.format.ByteArrays;
-import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.ChunkStates;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.model.GetOptions;
 import dev.ringo.model.Value;
@@ -50,20 +49,28 @@ public final class ChunkReads {
   private final Executor callbacks;
   private final LongAdder count = new LongAdder();
 
-  public ChunkReads(ActorSystem<?> system, KnownChunks chunks, MinorityReads minority) {
+  public ChunkReads(
+      MemberServices member,
+      LocalReplicaInventory local,
+      RequestSender requests,
+      KnownChunks chunks,
+      MinorityReads minority) {
     this.chunks = chunks;
     this.minority = minority;
-    this.states = Catalog.get(system).states();
-    this.view = ClusterView.get(system);
-    this.local = LocalReplicaInventory.get(system);
-    this.callbacks = system.executionContext();
-    this.requests = RequestSender.get(system);
-    this.erased = ErasedKeys.get(system);
+    this.states = member.catalog().states();
+    this.view = member.view();
+    this.local = local;
+    this.callbacks = member.system().executionContext();
+    this.requests = requests;
+    this.erased = local.erased();
     this.readers =
         local.areInMemory()
             ? Runnable::run
-            : system.dispatchers().lookup(DispatcherSelector.fromConfig("ringo.store.dispatcher"));
-    this.ownReads = new LocalReads(system, readers);
+            : member
+                .system()
+                .dispatchers()
+                .lookup(DispatcherSelector.fromConfig("ringo.store.dispatcher"));
+    this.ownReads = new LocalReads(member.system(), readers);
   }
 
   /** Returns the number of reads so far. */

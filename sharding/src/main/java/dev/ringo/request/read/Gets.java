@@ -2,11 +2,11 @@ package dev.ringo.request.read;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.ringo.client.internal.ClusterClient;
 import dev.ringo.lookup.ChunkRange;
 import dev.ringo.lookup.IncompleteChunks;
 import dev.ringo.lookup.ValuePage;
 import dev.ringo.lookup.ValueSearch.Mode;
+import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.model.Failure;
 import dev.ringo.model.GetOptions;
 import dev.ringo.model.KeysResult;
@@ -17,7 +17,6 @@ import dev.ringo.objects.search.KeySearch;
 import dev.ringo.objects.search.Matches;
 import dev.ringo.objects.search.Positions;
 import dev.ringo.request.KnownChunks;
-import dev.ringo.request.object.ObjectLog;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.log.LocalLog;
 import dev.ringo.storage.log.Selection;
@@ -34,7 +33,11 @@ import java.util.function.Predicate;
  * Reads a key's values, or a page of keys, from a whole domain: the open chunk through its owner,
  * and the sealed chunks through {@link SealedReads}. No step iterates over the chunks.
  */
-public record Gets(KnownChunks chunks, ChunkReads reads, SealedReads sealed, ClusterClient client) {
+public record Gets(
+    KnownChunks chunks, ChunkReads reads, SealedReads sealed, ClusterView view, Reads laterPages) {
+
+  /** The size of a page of keys among deleted ones. */
+  public static final int MAX_KEYS = 4096;
 
   /**
    * Size limit of an initial reply, and the memory that a get reserves before it has hits, in
@@ -227,7 +230,7 @@ public record Gets(KnownChunks chunks, ChunkReads reads, SealedReads sealed, Clu
         page.result().values(),
         remaining.isEmpty()
             ? Optional.empty()
-            : Optional.of(() -> client.next(template, remaining, incomplete)),
+            : Optional.of(() -> laterPages.next(template, remaining, incomplete)),
         incomplete);
   }
 
@@ -238,9 +241,9 @@ public record Gets(KnownChunks chunks, ChunkReads reads, SealedReads sealed, Clu
     if (mode == Mode.ALL && !values.isEmpty()) {
       return all(page, template, Optional.empty());
     }
-    if (page.result().isAbsenceUncertain() && !client.isInMinority()) {
+    if (page.result().isAbsenceUncertain() && !view.isInMinority()) {
       // Not even a partial read may take an offline chunk for an empty one.
-      return new ValuesResult.Failed<>(Failure.NO_REPLICA.withMissing(client.view.missing()));
+      return new ValuesResult.Failed<>(Failure.NO_REPLICA.withMissing(view.missing()));
     }
     Optional<Failure> uncertain =
         page.ifIncomplete(values.isEmpty() ? Failure.MAY_HAVE_VALUES : VALUE_IS_UNCERTAIN);
@@ -273,7 +276,7 @@ public record Gets(KnownChunks chunks, ChunkReads reads, SealedReads sealed, Clu
       DomainName domain, Selection selection, int max, GetOptions options, ReplyBudget budget) {
     long end = chunks.of(domain);
     // For each page of deleted keys, the indexes with their tombstones pass all later ones too.
-    boolean isLarge = max == ObjectLog.MAX_KEYS && budget.growTo(4 * KEY_BYTES);
+    boolean isLarge = max == MAX_KEYS && budget.growTo(4 * KEY_BYTES);
     int perReply = isLarge ? KEY_BYTES : KEY_BYTES_PER_REPLY;
     int bytes = end == 1 ? KEY_BYTES : perReply;
     ReadRequest template = new ReadRequest(domain, 0, selection, 1, 0, max, bytes, false, options);
@@ -355,7 +358,7 @@ public record Gets(KnownChunks chunks, ChunkReads reads, SealedReads sealed, Clu
                 result,
                 request.options().allowsStale() || !mayBeIncomplete.test(result)
                     ? Optional.empty()
-                    : Optional.of(client.view.missing())));
+                    : Optional.of(view.missing())));
   }
 
   /** Returns the failure that ended a search. Other exceptions are passed on to the caller. */

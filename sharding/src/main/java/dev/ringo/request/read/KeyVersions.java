@@ -4,8 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.NotUsed;
 import akka.stream.javadsl.Source;
-import dev.ringo.client.internal.AbstractRingoClient;
-import dev.ringo.client.internal.DomainReader;
 import dev.ringo.format.EntryId;
 import dev.ringo.model.FailedResult;
 import dev.ringo.model.Failure;
@@ -15,24 +13,24 @@ import dev.ringo.model.Value;
 import dev.ringo.model.ValuesResult;
 import dev.ringo.model.ValuesResult.Failed;
 import dev.ringo.model.ValuesResult.Found;
+import dev.ringo.model.Version;
 import dev.ringo.request.Paged;
 import dev.ringo.request.Paged.PageRequest;
-import dev.ringo.ring.DomainName;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Finds and lists the values of one key by their entry ids. */
 public record KeyVersions(
-    AbstractRingoClient client, DomainName domain, byte[] key, GetOptions options) {
+    Function<GetOptions, CompletionStage<ValuesResult<Value>>> get, GetOptions options) {
 
   /** Searches only the second in the id, which excludes nearly all chunks. */
   public CompletionStage<ValuesResult<Value>> find(EntryId id) {
     Instant second = Instant.ofEpochSecond(id.seconds());
-    return client
-        .get(domain, key, options.since(second).until(second.plusSeconds(1)))
+    return get.apply(options.since(second).until(second.plusSeconds(1)))
         .thenCompose(page -> find(id, page));
   }
 
@@ -43,7 +41,7 @@ public record KeyVersions(
     List<Value> match =
         page.values().stream().filter(value -> value.entry().equals(id)).limit(1).toList();
     if (match.isEmpty() && page.more().isPresent()) {
-      return client.next(page.more().get()).thenCompose(next -> find(id, next));
+      return page.more().get().next().thenCompose(next -> find(id, next));
     }
     return completedFuture(
         match.isEmpty() && page.incomplete().isPresent()
@@ -51,8 +49,12 @@ public record KeyVersions(
             : new Found<>(match, Optional.empty()));
   }
 
-  public Source<Value, NotUsed> all() {
-    return stream(() -> client.get(domain, key, options));
+  public Source<Version, NotUsed> versions(Optional<EntryId> after) {
+    return after.map(this::after).orElseGet(this::all).map(Value::version);
+  }
+
+  private Source<Value, NotUsed> all() {
+    return stream(() -> get.apply(options));
   }
 
   public static Failure missing(EntryId after) {
@@ -61,7 +63,7 @@ public record KeyVersions(
         "the key has no version " + after + " to continue after: list from the start");
   }
 
-  public Source<Value, NotUsed> after(EntryId id) {
+  private Source<Value, NotUsed> after(EntryId id) {
     return all()
         .dropWhile(value -> !value.entry().equals(id))
         .orElse(Source.lazySource(() -> Source.<Value>failed(new ReadException(missing(id)))))
@@ -75,7 +77,7 @@ public record KeyVersions(
   private Paged<List<Value>> paged(ValuesResult<Value> result) {
     Found<Value> page = (Found<Value>) FailedResult.orThrow(result);
     Optional<PageRequest<List<Value>>> next =
-        page.more().map(more -> () -> client.next(more).thenApply(this::paged));
-    return new Paged<>(page.values(), next.or(() -> page.incomplete().map(DomainReader::failing)));
+        page.more().map(more -> () -> more.next().thenApply(this::paged));
+    return new Paged<>(page.values(), next.or(() -> page.incomplete().map(Paged::failing)));
   }
 }

@@ -2,11 +2,11 @@ package dev.ringo.request.read;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import dev.ringo.lookup.ValueSearch.Mode;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.host.MetadataLog;
-import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.model.FailedResult;
 import dev.ringo.model.Failure;
 import dev.ringo.model.GetOptions;
@@ -43,20 +43,23 @@ public final class MinorityReads {
           "other nodes may have more values: " + MetadataLog.NO_MAJORITY);
 
   private final MetadataLog metadata;
-  private final ClusterView view;
+  private final NodeRpc rpc;
   private final LocalReplicaInventory local;
   private final ErasedKeys erased;
   private final KnownChunks chunks;
   private final Executor readers;
 
-  public MinorityReads(ActorSystem<?> system, KnownChunks chunks) {
-    this.metadata = MetadataLog.get(system);
-    this.view = ClusterView.get(system);
-    this.local = LocalReplicaInventory.get(system);
-    this.erased = ErasedKeys.get(system);
+  public MinorityReads(MemberServices member, LocalReplicaInventory local, KnownChunks chunks) {
+    this.metadata = member.log();
+    this.rpc = member.rpc();
+    this.local = local;
+    this.erased = local.erased();
     this.chunks = chunks;
     this.readers =
-        system.dispatchers().lookup(DispatcherSelector.fromConfig("ringo.store.dispatcher"));
+        member
+            .system()
+            .dispatchers()
+            .lookup(DispatcherSelector.fromConfig("ringo.store.dispatcher"));
   }
 
   boolean isInMinority() {
@@ -100,7 +103,7 @@ public final class MinorityReads {
                 .forReplica(replica.replica(), upTo, chunks.of(request.domain())),
             erased);
     if (reply.status() == ReadStatus.UNSORTED) {
-      return view.after(SORT_BACKOFF, () -> read(request, budget));
+      return rpc.after(SORT_BACKOFF, () -> read(request, budget));
     } else if (reply.status() != ReadStatus.OK) {
       return completedFuture(UNAVAILABLE);
     }

@@ -1,7 +1,6 @@
 package dev.ringo.request.read;
 
 import akka.actor.Cancellable;
-import akka.actor.typed.ActorSystem;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.ringo.format.DamagedEntryException;
@@ -11,6 +10,7 @@ import dev.ringo.lookup.ChunkSet;
 import dev.ringo.lookup.CoverageCache;
 import dev.ringo.lookup.LookupRound;
 import dev.ringo.lookup.LookupRound.Replies;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.replica.read.LookupReply;
 import dev.ringo.replica.read.LookupRequest;
@@ -69,7 +69,8 @@ public final class NodeLookups {
     }
   }
 
-  private final ActorSystem<?> system;
+  private final MemberServices member;
+  private final LookupServer server;
   private final ClusterView view;
   private final Optional<NodeId> self;
   private final KnownChunks chunks;
@@ -87,12 +88,14 @@ public final class NodeLookups {
   private final LongAdder sent = new LongAdder();
   private final LongAdder overdue = new LongAdder();
 
-  public NodeLookups(ActorSystem<?> system, KnownChunks chunks) {
-    this.system = system;
+  public NodeLookups(
+      MemberServices member, RequestSender requests, LookupServer server, KnownChunks chunks) {
+    this.member = member;
+    this.server = server;
     this.chunks = chunks;
-    this.view = ClusterView.get(system);
+    this.view = member.view();
     this.self = view.self().map(NodeName::id);
-    this.requests = RequestSender.get(system);
+    this.requests = requests;
   }
 
   /** Returns the number of queries that were sent to other nodes. */
@@ -160,7 +163,7 @@ public final class NodeLookups {
     long waitNanos = limited(MAX_WAIT, deadlineNanos, 2).toNanos();
     if (self.filter(node::equals).isPresent()) {
       CompletableFuture<Answer> answer =
-          LookupServer.get(system)
+          server
               .execute(domain, List.of(query.local()))
               .thenApply(answers -> new Answer(answers.coverage(), answers.results().get(0)))
               .toCompletableFuture();
@@ -180,7 +183,11 @@ public final class NodeLookups {
   /** Runs an action after a delay, unless a stage completes first. */
   private void unlessDone(CompletionStage<?> stage, Duration delay, Runnable action) {
     if (!stage.toCompletableFuture().isDone()) {
-      Cancellable timer = system.scheduler().scheduleOnce(delay, action, system.executionContext());
+      Cancellable timer =
+          member
+              .system()
+              .scheduler()
+              .scheduleOnce(delay, action, member.system().executionContext());
       stage.whenComplete((result, failure) -> timer.cancel());
     }
   }

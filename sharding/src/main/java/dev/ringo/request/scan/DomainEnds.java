@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.CatalogEntry;
 import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.model.DomainEnd;
 import dev.ringo.model.PolicyResult;
 import dev.ringo.model.ScanCursor;
@@ -29,7 +30,7 @@ import java.util.stream.Collectors;
  * Finds the ends of many domains without their owners. If all in-sync replicas of a chunk have
  * identical open logs, nothing was acknowledged beyond them.
  */
-public record DomainEnds(ClusterView view, Catalog catalog, Duration timeout) {
+public record DomainEnds(ClusterView view, NodeRpc rpc, Catalog catalog, Duration timeout) {
   public CompletionStage<Map<DomainName, DomainEnd>> of(List<CatalogEntry> listed) {
     List<ChunkInfo> newest =
         listed.stream()
@@ -56,7 +57,7 @@ public record DomainEnds(ClusterView view, Catalog catalog, Duration timeout) {
             view.membership().reachable().stream()
                 .map(
                     node ->
-                        view.<GetEnds, Ends>ask(
+                        rpc.<GetEnds, Ends>ask(
                             node, ReplicaBounds.NAME, to -> new GetEnds(ids, to), timeout))
                 .toList())
         .thenApply(replies -> agreed(states, replies));

@@ -1,7 +1,7 @@
 package dev.ringo.request.scan;
 
 import dev.ringo.metadata.ChunkStates;
-import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.model.ScanCursor;
 import dev.ringo.replica.read.ReplicaReader;
 import dev.ringo.replica.read.ReplicaReader.ReadReply;
@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Detects entries that are permanently unreadable because they are corrupt on every replica. */
-public record LostEntries(ClusterView view, KnownChunks chunks, ChunkStates states) {
+public record LostEntries(NodeRpc rpc, KnownChunks chunks, ChunkStates states) {
 
   /**
    * Returns the position after the first entry of a scan if this entry is lost; empty if a replica
@@ -43,7 +43,7 @@ public record LostEntries(ClusterView view, KnownChunks chunks, ChunkStates stat
 
   private CompletionStage<Boolean> isDamaged(
       ReplicaId replica, ChunkId chunk, long index, Duration timeout) {
-    return view.<ReplicaReader.Command, ReadReply>ask(
+    return rpc.<ReplicaReader.Command, ReadReply>ask(
             replica.node(),
             ReplicaReader.NAME,
             replyTo ->

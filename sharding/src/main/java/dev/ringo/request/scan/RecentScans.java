@@ -1,14 +1,8 @@
 package dev.ringo.request.scan;
 
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Extension;
-import akka.actor.typed.ExtensionId;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.typesafe.config.Config;
-import dev.ringo.client.internal.ClusterClient;
-import dev.ringo.extension.OnePerSystem;
-import dev.ringo.metadata.view.ClusterView;
-import dev.ringo.model.GetOptions;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.model.Scan;
 import dev.ringo.model.ScanCursor;
 import dev.ringo.model.ScanResult;
@@ -17,28 +11,27 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 
 /**
  * The ends of the scans of buckets that this member has served recently. A scan does not see an
  * overwrite after its end, so compaction must leave it the earlier value. Thread-safe.
  */
-public final class RecentScans implements Extension {
-  private static final ExtensionId<RecentScans> ID = new OnePerSystem<>(RecentScans::new);
+public final class RecentScans {
+
   private static final int MAX_SCANS = 100_000;
 
   private record Snapshot(DomainName bucket, ScanCursor end) {}
 
-  private final ActorSystem<?> system;
+  private final MemberServices member;
   private final Set<Snapshot> snapshots;
   private final ScanLease lease;
 
-  private RecentScans(ActorSystem<?> system) {
-    this.system = system;
-    Config config = system.settings().config().getConfig("ringo.compaction");
+  public RecentScans(MemberServices member) {
+    this.member = member;
+    Config config = member.config().getConfig("ringo.compaction");
     Duration delay = config.getDuration("delay");
     Duration shortest = Collections.min(List.of(delay, config.getDuration("delay-when-full")));
-    boolean isRenewable = ClusterView.get(system).self().isPresent();
+    boolean isRenewable = member.view().self().isPresent();
     lease = new ScanLease(isRenewable ? delay : shortest, isRenewable);
     snapshots =
         Collections.newSetFromMap(
@@ -49,21 +42,8 @@ public final class RecentScans implements Extension {
                 .asMap());
   }
 
-  public static RecentScans get(ActorSystem<?> system) {
-    return ID.apply(system);
-  }
-
   public ScanLease lease() {
     return lease;
-  }
-
-  /**
-   * Reads a page of raw entries for compaction itself, which must not wait for its own scans.
-   * Inline values above 4 KiB have only their metadata: their bytes and lengths are meaningless.
-   */
-  public CompletionStage<ScanResult> unrecordedHeads(
-      DomainName bucket, Scan scan, int max, GetOptions options) {
-    return ClusterClient.get(system).page(bucket, scan, max, options, true);
   }
 
   public void onPage(DomainName bucket, Scan scan, ScanResult result) {

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.ringo.format.TimeSpan;
 import dev.ringo.metadata.ChunkStates;
 import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.model.Failure;
 import dev.ringo.model.Failure.Reason;
 import dev.ringo.model.GetOptions;
@@ -40,7 +41,8 @@ import java.util.function.Supplier;
  * <p>Unless its options allow it, a scan does not pass a gap: it fails at entries that expired
  * before it read them, and at the end of a chunk of which missing nodes may have more.
  */
-public record Scans(KnownChunks chunks, ChunkReads reads, ClusterView view, ChunkStates states) {
+public record Scans(
+    KnownChunks chunks, ChunkReads reads, ClusterView view, NodeRpc rpc, ChunkStates states) {
 
   private record ScanContext(
       DomainName domain,
@@ -152,7 +154,7 @@ public record Scans(KnownChunks chunks, ChunkReads reads, ClusterView view, Chun
       return completedFuture(from);
     }
     TimeQuery query = new TimeQuery(context.domain(), span, from.chunk(), end.chunk());
-    return TimeSeek.firstToRead(view, query, context.budget().deadlineNanos())
+    return TimeSeek.firstToRead(view, rpc, query, context.budget().deadlineNanos())
         .thenApply(first -> new ScanCursor(first, 1));
   }
 

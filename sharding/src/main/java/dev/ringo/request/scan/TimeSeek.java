@@ -1,6 +1,7 @@
 package dev.ringo.request.scan;
 
 import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.replica.ReplicaBounds;
 import dev.ringo.replica.ReplicaBounds.FindByTime;
 import dev.ringo.replica.ReplicaBounds.TimeQuery;
@@ -38,7 +39,7 @@ public final class TimeSeek {
 
   /** Returns the first chunk that cannot be skipped, at most the query's end. Never fails. */
   public static CompletionStage<Long> firstToRead(
-      ClusterView view, TimeQuery query, long deadlineNanos) {
+      ClusterView view, NodeRpc rpc, TimeQuery query, long deadlineNanos) {
     long nanos = (deadlineNanos - System.nanoTime()) / TIMEOUT_DIVISOR;
     Duration timeout = Duration.ofNanos(Math.min(nanos, MAX_WAIT.toNanos()));
     return firstToRead(
@@ -47,7 +48,7 @@ public final class TimeSeek {
             .filter(node -> timeout.toMillis() > 0)
             .map(
                 node ->
-                    view.<FindByTime, TimeReply>ask(
+                    rpc.<FindByTime, TimeReply>ask(
                         node, ReplicaBounds.NAME, to -> new FindByTime(query, to), timeout))
             .toList());
   }

@@ -1,7 +1,7 @@
 package dev.ringo.request.table;
 
-import dev.ringo.client.Codec;
-import dev.ringo.client.CodecException;
+import dev.ringo.model.Codec;
+import dev.ringo.model.CodecException;
 import dev.ringo.model.FailedResult;
 import dev.ringo.model.Failure;
 import dev.ringo.model.Failure.Reason;

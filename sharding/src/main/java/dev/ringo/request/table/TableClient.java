@@ -2,19 +2,15 @@ package dev.ringo.request.table;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Extension;
-import akka.actor.typed.ExtensionId;
 import com.typesafe.config.Config;
-import dev.ringo.client.Codec;
-import dev.ringo.client.Table;
-import dev.ringo.client.internal.ClusterTable;
 import dev.ringo.entity.OwnerSettings;
 import dev.ringo.entity.TableWrite;
-import dev.ringo.extension.OnePerSystem;
 import dev.ringo.format.Frame;
 import dev.ringo.metadata.Catalog;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.image.DomainImage;
 import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.model.CreateTableResult;
 import dev.ringo.model.CreateTableResult.TableNotCreated;
 import dev.ringo.model.FailedResult;
@@ -48,12 +44,12 @@ import dev.ringo.replication.ReplicaId;
 import dev.ringo.request.Batcher;
 import dev.ringo.request.KeyRead;
 import dev.ringo.request.Messenger;
+import dev.ringo.request.NewNames;
 import dev.ringo.request.PendingRequest;
 import dev.ringo.request.PendingWrite;
 import dev.ringo.request.PolicyGate;
 import dev.ringo.request.RequestSender;
 import dev.ringo.request.SingleRequest;
-import dev.ringo.request.admin.DomainChanges;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.storage.log.LocalLog;
@@ -72,9 +68,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** The client for all tables of one actor system. */
-public final class TableClient implements Extension {
-
-  private static final ExtensionId<TableClient> ID = new OnePerSystem<>(TableClient::new);
+public final class TableClient {
 
   private static final byte[] EMPTY = {};
 
@@ -86,43 +80,36 @@ public final class TableClient implements Extension {
   }
 
   private final ClusterView view;
+  private final NodeRpc rpc;
   private final LocalReplicaInventory local;
   private final Catalog catalog;
   private final RequestSender requests;
   private final int maxValue;
   private final int replicas;
   private final int partitions;
-  private final ActorSystem<?> system;
+  private final MemberServices member;
   private final KnownTables tables;
   private final PolicyGate gate;
   private final ObjLongConsumer<FetchResult<byte[]>> countGet;
   private final KeyUpdates updates = new KeyUpdates(this);
 
-  private TableClient(ActorSystem<?> system) {
-    this.system = system;
-    Config ringo = system.settings().config().getConfig("ringo");
-    view = ClusterView.get(system);
-    local = LocalReplicaInventory.get(system);
-    catalog = Catalog.get(system);
-    requests = RequestSender.get(system);
+  public TableClient(MemberServices member, LocalReplicaInventory local, RequestSender requests) {
+    this.member = member;
+    Config ringo = member.config().getConfig("ringo");
+    view = member.view();
+    rpc = member.rpc();
+    this.local = local;
+    catalog = member.catalog();
+    this.requests = requests;
     tables = new KnownTables(requests, catalog, view);
-    gate = new PolicyGate(catalog, view, requests);
-    system.getWhenTerminated().thenRun(gate::onTerminated);
+    gate = new PolicyGate(catalog, member.rpc(), requests);
+    member.system().getWhenTerminated().thenRun(gate::onTerminated);
     countGet =
         requests.getRecorder(
             true, found -> found instanceof Present<byte[]> present ? present.value().length : 0);
     maxValue = ValueLimits.from(ringo).inline();
     replicas = OwnerSettings.defaultReplicas(ringo);
     partitions = ringo.getInt("table.partitions");
-  }
-
-  public static TableClient get(ActorSystem<?> system) {
-    return ID.apply(system);
-  }
-
-  public <K, V> Table<K, V> table(DomainName name, Codec<K> keys, Codec<V> values) {
-    GetOptions gets = GetOptions.within(Duration.ofSeconds(30));
-    return new ClusterTable<>(name, this, keys, values, Duration.ofSeconds(10), gets);
   }
 
   public CompletionStage<CreateTableResult> create(DomainName name, TableOptions options) {
@@ -140,7 +127,7 @@ public final class TableClient implements Extension {
         requests.checkNew(name),
         TableNotCreated::new,
         () ->
-            DomainChanges.withNewName(
+            NewNames.withNewName(
                 catalog,
                 name,
                 isSame,
@@ -243,7 +230,7 @@ public final class TableClient implements Extension {
         .filter(own -> options.allowsStale() && own.everCommitted() > 0)
         .map(
             own ->
-                view.<ReplicaReader.Command, R>askLocal(
+                rpc.<ReplicaReader.Command, R>askLocal(
                     ReplicaReader.NAME, replyTo -> request.apply(own, replyTo), options.timeout()))
         .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
   }
@@ -509,11 +496,11 @@ public final class TableClient implements Extension {
   }
 
   public Executor executor() {
-    return system.executionContext();
+    return member.system().executionContext();
   }
 
   public ActorSystem<?> system() {
-    return system;
+    return member.system();
   }
 
   private Optional<Failure> checkValue(Optional<byte[]> value) {
@@ -530,5 +517,9 @@ public final class TableClient implements Extension {
 
   private static long deadline(Duration timeout) {
     return System.nanoTime() + timeout.toNanos();
+  }
+
+  RequestSender requests() {
+    return requests;
   }
 }

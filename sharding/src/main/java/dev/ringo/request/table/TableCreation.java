@@ -15,9 +15,9 @@ import dev.ringo.model.Failure;
 import dev.ringo.model.Failure.Reason;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.PutStatus;
+import dev.ringo.request.Deadlines;
 import dev.ringo.request.Refusals;
 import dev.ringo.request.RequestSender;
-import dev.ringo.request.admin.Erasures;
 import dev.ringo.retention.Decision;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -76,7 +76,7 @@ record TableCreation(
     return partition < partitions
         ? createFrom(partition)
         : catalog
-            .beginCreation(info(0), List.of(), Erasures.remaining(deadlineNanos))
+            .beginCreation(info(0), List.of(), Deadlines.remaining(deadlineNanos))
             .thenCompose(
                 outcome ->
                     outcome == Decision.DONE

@@ -2,9 +2,9 @@ package dev.ringo.request.table;
 
 import akka.NotUsed;
 import akka.stream.javadsl.Source;
-import dev.ringo.client.Codec;
-import dev.ringo.client.CodecException;
 import dev.ringo.format.Frame;
+import dev.ringo.model.Codec;
+import dev.ringo.model.CodecException;
 import dev.ringo.model.Failure;
 import dev.ringo.model.Failure.Reason;
 import dev.ringo.model.GetOptions;

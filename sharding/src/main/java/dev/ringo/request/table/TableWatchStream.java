@@ -3,8 +3,8 @@ package dev.ringo.request.table;
 import akka.NotUsed;
 import akka.japi.Pair;
 import akka.stream.javadsl.Source;
-import dev.ringo.client.Codec;
 import dev.ringo.format.Frame;
+import dev.ringo.model.Codec;
 import dev.ringo.model.Failure;
 import dev.ringo.model.Failure.Reason;
 import dev.ringo.model.ReadException;
@@ -190,7 +190,8 @@ public record TableWatchStream(Partitions partitions, TableClient client, Durati
   }
 
   public Source<TableValue, NotUsed> ofKey(byte[] key, WatchPosition from) {
-    RequestSender.get(client.system())
+    client
+        .requests()
         .check(key)
         .ifPresent(
             failure -> {

@@ -1,12 +1,11 @@
 package dev.ringo.request.write;
 
-import static dev.ringo.request.admin.Erasures.remaining;
+import static dev.ringo.request.Deadlines.remaining;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.ringo.client.internal.ClusterClient;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.lookup.ValueSearch.Mode;
-import dev.ringo.model.FailedResult;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.model.Failure;
 import dev.ringo.model.Failure.Reason;
 import dev.ringo.model.GetOptions;
@@ -15,13 +14,16 @@ import dev.ringo.model.PutResult;
 import dev.ringo.model.PutResult.NotStored;
 import dev.ringo.model.ReadException;
 import dev.ringo.model.Value;
-import dev.ringo.model.ValuesResult;
+import dev.ringo.objects.search.KeyHistory;
+import dev.ringo.objects.search.LiveEntry;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.PutCondition;
 import dev.ringo.request.KnownChunks;
 import dev.ringo.request.PendingWrite;
-import dev.ringo.request.admin.Erasures;
+import dev.ringo.request.read.DomainInfos;
 import dev.ringo.request.read.Gets;
+import dev.ringo.request.read.KeyIndexes;
+import dev.ringo.request.read.Reads;
 import dev.ringo.ring.DomainName;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +35,7 @@ import java.util.function.Function;
  * key, and the owner of the open chunk appends the entry unless the key was written after that
  * read. After a conflict, the client reads again, until its deadline. Thread-safe.
  */
-public record ConditionalPuts(ClusterClient client) {
+public record ConditionalPuts(MemberServices member, DomainInfos domains, Reads reads) {
 
   /** The outcome of a put whose key has a value, and of an attempt that met a conflict. */
   public static final PutResult KEY_EXISTS =
@@ -71,7 +73,7 @@ public record ConditionalPuts(ClusterClient client) {
       Function<PendingWrite<PutResult>, CompletionStage<PutResult>> send) {
     boolean mayBeRetry = options.idempotencyKey().isPresent() && !options.isKeyUnused();
     Attempts attempts = new Attempts(put, mayBeRetry, precondition, send);
-    client
+    domains
         .infoOf(domain, remaining(put.deadlineNanos()))
         .thenCompose(attempts::next)
         .exceptionally(thrown -> attempts.failed(ReadException.failureOf(thrown)))
@@ -119,7 +121,7 @@ public record ConditionalPuts(ClusterClient client) {
         return completedFuture(failed(CONTENDED));
       }
 
-      return client
+      return reads
           .probe(domain.domain(), key, remaining(deadline))
           .thenCompose(
               read ->
@@ -134,17 +136,18 @@ public record ConditionalPuts(ClusterClient client) {
       }
       List<Value> first = read.page().values();
       if (first.isEmpty()
-          || (!client.catalog.policy(domain).marksBucket()
+          || (!member.catalog().policy(domain).marksBucket()
               && first.get(0).metadata().attributes().isEmpty())) {
         return completedFuture(first.isEmpty());
       }
       // The key of a deleted object has entries, but no current value.
       isBucket = true;
-      return client
-          .getLatest(domain, key, GetOptions.within(remaining(deadline)))
-          .thenApply(
-              result ->
-                  ((ValuesResult.Found<Value>) FailedResult.orThrow(result)).values().isEmpty());
+      return new KeyIndexes(
+              reads,
+              member.system().executionContext(),
+              GetOptions.within(remaining(deadline)).raw())
+          .query(domain, key, KeyHistory::current)
+          .thenApply(current -> current.filter(LiveEntry::hasContent).isEmpty());
     }
 
     private CompletionStage<PutResult> onUnmet(Gets.Probe read) {
@@ -162,12 +165,11 @@ public record ConditionalPuts(ClusterClient client) {
     }
 
     private CompletionStage<PutResult> onMet(ChunkInfo domain, Gets.Probe read) {
-      if (read.page().mayBeIncomplete(Mode.ALL) || client.view.isInMinority()) {
-        return completedFuture(failed(NO_MAJORITY.withMissing(client.view.missing())));
+      if (read.page().mayBeIncomplete(Mode.ALL) || member.view().isInMinority()) {
+        return completedFuture(failed(NO_MAJORITY.withMissing(member.view().missing())));
       }
       last = last.onCondition(new PutCondition(read.chunk(), read.index(), true));
-      return new Erasures(client)
-          .read(remaining(deadline))
+      return CommittedErasures.read(member.log(), remaining(deadline))
           .thenApply(all -> all.find(domain.domain(), Erasure.hash(domain.creation(), key)))
           .thenCompose(
               erasure -> {

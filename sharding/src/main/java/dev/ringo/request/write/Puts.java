@@ -1,6 +1,5 @@
 package dev.ringo.request.write;
 
-import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Props;
 import dev.ringo.cluster.Membership;
@@ -14,6 +13,7 @@ import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.IdempotencyKey;
 import dev.ringo.format.file.MetadataCodec;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.model.Failure;
 import dev.ringo.model.Failure.Reason;
@@ -29,10 +29,10 @@ import dev.ringo.replica.blob.BlobPusher;
 import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.PutStatus;
+import dev.ringo.request.Deadlines;
 import dev.ringo.request.KnownChunks;
 import dev.ringo.request.PendingWrite;
 import dev.ringo.request.RequestSender;
-import dev.ringo.request.admin.Erasures;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.storage.blob.IncomingBlob;
@@ -59,7 +59,8 @@ public final class Puts {
   private static final Logger LOG = LoggerFactory.getLogger(Puts.class);
   private static final byte[] EMPTY = {};
 
-  private final ActorSystem<?> system;
+  private final MemberServices member;
+  private final Owners owners;
   private final ClusterView view;
   private final LocalReplicaInventory local;
   private final RequestSender requests;
@@ -73,20 +74,32 @@ public final class Puts {
   private final AtomicLong blobPuts = new AtomicLong();
 
   public Puts(
-      ActorSystem<?> system, KnownChunks chunks, ValueLimits limits, ConditionalPuts conditions) {
-    this.system = system;
-    this.view = ClusterView.get(system);
-    this.local = LocalReplicaInventory.get(system);
-    this.requests = RequestSender.get(system);
+      MemberServices member,
+      LocalReplicaInventory local,
+      RequestSender requests,
+      Owners owners,
+      KnownChunks chunks,
+      ValueLimits limits,
+      ConditionalPuts conditions,
+      RestoreGuard restores) {
+    this.member = member;
+    this.owners = owners;
+    this.view = member.view();
+    this.local = local;
+    this.requests = requests;
     this.chunks = chunks;
     this.conditions = conditions;
-    this.pusher = new BlobPusher(system, BlobNodes.of(view));
-    this.restores = new RestoreGuard(system);
-    this.erased = ErasedKeys.get(system);
+    this.pusher = new BlobPusher(member.transport(), BlobNodes.of(view, member.rpc()));
+    this.restores = restores;
+    this.erased = local.erased();
     // Without a disk, each value has to fit into a message.
     this.limits =
         local.blobs().isPresent() ? limits : new ValueLimits(limits.inline(), limits.inline());
-    disk = system.dispatchers().lookup(DispatcherSelector.fromConfig("ringo.value.dispatcher"));
+    disk =
+        member
+            .system()
+            .dispatchers()
+            .lookup(DispatcherSelector.fromConfig("ringo.value.dispatcher"));
   }
 
   public ValueLimits limits() {
@@ -172,7 +185,7 @@ public final class Puts {
       try {
         incoming.add(ByteBuffer.wrap(value));
         SpooledBlob spooled = incoming.finish();
-        PutOptions remainingOptions = options.withTimeout(Erasures.remaining(deadlineNanos));
+        PutOptions remainingOptions = options.withTimeout(Deadlines.remaining(deadlineNanos));
         return deleteAfter(putBlob(domain, key, spooled, remainingOptions, precondition), spooled);
       } catch (IOException e) {
         incoming.drop();
@@ -244,28 +257,32 @@ public final class Puts {
         .blobs()
         .map(blobs -> blobs.files().keepOpen(spooled))
         .ifPresent(close -> closeAfter(put.result(), close));
-    system.systemActorOf(
-        BlobTransfer.create(
-            Owners.get(system)::tell,
-            BlobNodes.of(view),
-            new BlobTransfer.Task(
-                domain,
-                chunks.of(domain) - 1,
-                value,
-                view.ownNode().orElseThrow(),
-                put.deadlineNanos()),
-            outcome -> {
-              if (outcome.equals(Optional.of(PutStatus.STORED))) {
-                // After a restart, the id dates the idempotency key, so it must not predate a long
-                // upload.
-                put.reassignId(idOf(options));
-                send(domain, options, precondition, put);
-              } else {
-                put.result().complete(new NotStored(failureOf(outcome)));
-              }
-            }),
-        "ringo-large-put-" + blobPuts.incrementAndGet(),
-        Props.empty());
+    member
+        .system()
+        .systemActorOf(
+            BlobTransfer.create(
+                member.transport(),
+                owners::tell,
+                BlobNodes.of(view, member.rpc()),
+                new BlobTransfer.Task(
+                    domain,
+                    chunks.of(domain) - 1,
+                    value,
+                    view.ownNode().orElseThrow(),
+                    put.deadlineNanos()),
+                outcome -> {
+                  if (outcome.equals(Optional.of(PutStatus.STORED))) {
+                    // After a restart, the id dates the idempotency key, so it must not predate a
+                    // long
+                    // upload.
+                    put.reassignId(idOf(options));
+                    send(domain, options, precondition, put);
+                  } else {
+                    put.result().complete(new NotStored(failureOf(outcome)));
+                  }
+                }),
+            "ringo-large-put-" + blobPuts.incrementAndGet(),
+            Props.empty());
     return put.result()
         .whenComplete(
             (outcome, error) -> {

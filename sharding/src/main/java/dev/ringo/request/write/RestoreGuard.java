@@ -3,16 +3,13 @@ package dev.ringo.request.write;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.Done;
-import akka.actor.typed.ActorSystem;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.ringo.client.internal.ClusterClient;
 import dev.ringo.format.Arrival;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.TimeSpan;
-import dev.ringo.metadata.Catalog;
-import dev.ringo.metadata.clock.ClusterClock;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.model.FailedResult;
 import dev.ringo.model.Failure;
 import dev.ringo.model.GetOptions;
@@ -20,7 +17,9 @@ import dev.ringo.model.ReadException;
 import dev.ringo.model.Scan;
 import dev.ringo.model.ScanCursor;
 import dev.ringo.model.ScanResult.Page;
-import dev.ringo.request.admin.Erasures;
+import dev.ringo.request.read.DomainInfos;
+import dev.ringo.request.read.Reads;
+import dev.ringo.request.scan.ScanRequests;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,7 +34,7 @@ import org.agrona.collections.LongHashSet;
  * and in use, and whether an earlier chunk has their ids. The second check is a scan by time, which
  * skips nearly all chunks of a domain that is restored in order. Thread-safe.
  */
-final class RestoreGuard {
+public final class RestoreGuard {
 
   private static final Failure IN_USE =
       new Failure(
@@ -93,7 +92,9 @@ final class RestoreGuard {
 
   private record SpanKey(DomainName domain, long chunk, long since) {}
 
-  private final ActorSystem<?> system;
+  private final MemberServices member;
+  private final DomainInfos domains;
+  private final ScanRequests scans;
   private final Cache<SpanKey, UsedIds> spans = cache(MAX_CACHED_SPANS, CACHE_TIME);
 
   /** For each domain, the scan that follows the entries which are known to be restored ones. */
@@ -103,8 +104,10 @@ final class RestoreGuard {
   private final Cache<DomainName, CompletionStage<Void>> checks =
       cache(MAX_CACHED_DOMAINS, PROGRESS_TIME);
 
-  RestoreGuard(ActorSystem<?> system) {
-    this.system = system;
+  public RestoreGuard(MemberServices member, DomainInfos domains, ScanRequests scans) {
+    this.member = member;
+    this.domains = domains;
+    this.scans = scans;
   }
 
   private static <K, V> Cache<K, V> cache(int size, Duration time) {
@@ -120,7 +123,8 @@ final class RestoreGuard {
    */
   CompletionStage<UsedIds> check(
       DomainName internalName, long chunk, long second, List<Frame> rejected) {
-    return Catalog.get(system)
+    return member
+        .catalog()
         .resolveName(internalName, TIMEOUT)
         .thenApply(ReadException::nameOrThrow)
         .thenComposeAsync(
@@ -130,7 +134,7 @@ final class RestoreGuard {
               }
               return checkLock(internalName);
             },
-            system.executionContext())
+            member.system().executionContext())
         .thenCompose(allowed -> requireNotErased(internalName, rejected))
         .thenCompose(allowed -> usedIds(internalName, chunk, second));
   }
@@ -139,10 +143,10 @@ final class RestoreGuard {
     if (entries.isEmpty()) {
       return completedFuture(Done.done());
     }
-    return ClusterClient.get(system)
+    return domains
         .newestChunk(domain.baseName(), TIMEOUT)
         .thenCombine(
-            new Erasures(ClusterClient.get(system)).read(TIMEOUT),
+            CommittedErasures.read(member.log(), TIMEOUT),
             (chunk, erasures) -> {
               if (entries.stream().anyMatch(entry -> erasures.isErased(chunk, entry))) {
                 throw new ReadException(ERASED);
@@ -152,10 +156,10 @@ final class RestoreGuard {
   }
 
   private CompletionStage<Void> checkLock(DomainName domain) {
-    Instant now = ClusterClock.get(system).reached().orElse(Instant.EPOCH);
-    if (Catalog.get(system).policy(domain).hasObjectLock()) {
+    Instant now = member.clock().reached().orElse(Instant.EPOCH);
+    if (member.catalog().policy(domain).hasObjectLock()) {
       throw new ReadException(OBJECT_LOCK);
-    } else if (!now.isBefore(Catalog.get(system).policy(domain).lockEnd())) {
+    } else if (!now.isBefore(member.catalog().policy(domain).lockEnd())) {
       return completedFuture(null);
     }
     return checks.asMap().compute(domain, this::checkAfter);
@@ -164,7 +168,8 @@ final class RestoreGuard {
   private CompletionStage<Void> checkAfter(DomainName domain, CompletionStage<Void> previous) {
     return Objects.requireNonNullElse(previous, completedFuture(null))
         .handle((done, failure) -> unchecked.get(domain, any -> Scan.of(ScanCursor.START)))
-        .thenComposeAsync(rest -> requireOnlyRestored(domain, rest), system.executionContext())
+        .thenComposeAsync(
+            rest -> requireOnlyRestored(domain, rest), member.system().executionContext())
         .whenComplete(
             (done, failure) -> {
               // An unclean election can invalidate the cursor.
@@ -235,8 +240,9 @@ final class RestoreGuard {
             .since(Instant.ofEpochSecond(span.since()))
             .until(Instant.ofEpochSecond(Math.min(span.until(), Instant.MAX.getEpochSecond())));
     // Local replicas in memory reply synchronously, and each of their pages would deepen the stack.
-    return ClusterClient.get(system)
-        .entries(domain, scan, PAGE_SIZE, options.raw())
-        .thenApplyAsync(result -> (Page) FailedResult.orThrow(result), system.executionContext());
+    return scans
+        .entries(domain, scan, PAGE_SIZE, options.raw(), Reads.View.raw())
+        .thenApplyAsync(
+            result -> (Page) FailedResult.orThrow(result), member.system().executionContext());
   }
 }

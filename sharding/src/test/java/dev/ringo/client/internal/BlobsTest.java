@@ -11,11 +11,12 @@ import akka.japi.Pair;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ringo.client.Domain;
-import dev.ringo.client.DomainEntry;
 import dev.ringo.client.RingoClient;
 import dev.ringo.embedded.NodeDirectory;
+import dev.ringo.embedded.Services;
 import dev.ringo.format.EntryId;
 import dev.ringo.model.CreateOptions;
+import dev.ringo.model.DomainEntry;
 import dev.ringo.model.FailedResult;
 import dev.ringo.model.Failure.Reason;
 import dev.ringo.model.GetOptions;
@@ -28,7 +29,6 @@ import dev.ringo.model.Value;
 import dev.ringo.model.ValueLimits;
 import dev.ringo.model.ValueResult;
 import dev.ringo.model.ValuesResult.Found;
-import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.request.RequestSender;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -235,7 +235,8 @@ final class BlobsTest {
     DomainName name = cluster.create("slow upload", CreateOptions.within(AWAIT_TIMEOUT));
     long now = Instant.now().getEpochSecond();
     IncomingBlob upload =
-        LocalReplicaInventory.get(cluster.system(1))
+        Services.of(cluster.system(1))
+            .local()
             .blobs()
             .orElseThrow()
             .files()

@@ -8,15 +8,15 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ringo.bucket.Buckets;
-import dev.ringo.bucket.ObjectStore;
-import dev.ringo.client.Codec;
 import dev.ringo.client.Domain;
 import dev.ringo.client.RingoClient;
 import dev.ringo.embedded.NodeDirectory;
+import dev.ringo.embedded.Services;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.CatalogEntry;
-import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.model.ChunkStatus;
+import dev.ringo.model.Codec;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.CreateResult;
 import dev.ringo.model.CreateResult.AlreadyExists;
@@ -106,7 +106,7 @@ final class CatalogTest {
     try (LocalCluster cluster = LocalCluster.start(4, 1, Map.of())) {
       await(cluster.client(0).create(DOMAIN, CREATE.withReplicas(1)));
       for (int i = 0; i < 4; i++) {
-        Catalog catalog = Catalog.get(cluster.system(i));
+        Catalog catalog = Services.of(cluster.system(i)).member().catalog();
         Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> catalog.find(DOMAIN).isPresent());
       }
       ChunkStatus replica = await(cluster.client(0).replicasOf(DOMAIN, AWAIT_TIMEOUT)).get(0);
@@ -148,7 +148,7 @@ final class CatalogTest {
     LocalCluster cluster = LocalCluster.shared();
     DomainName name = DomainName.of("interrupted");
     ChunkInfo first = new ChunkInfo(name, 0, 0, false, false, 7);
-    Catalog catalog = Catalog.get(cluster.system(0));
+    Catalog catalog = Services.of(cluster.system(0)).member().catalog();
     await(
         catalog.beginCreation(first, List.of(PolicyChange.hold(bytes("k"), true)), AWAIT_TIMEOUT));
     assertThat(catalog.find(name)).isEmpty();
@@ -170,7 +170,7 @@ final class CatalogTest {
   void creatorsWithOtherOptionsAbortAnInterruptedCreation() throws Exception {
     LocalCluster cluster = LocalCluster.shared();
     DomainName name = DomainName.of("abandoned");
-    Catalog catalog = Catalog.get(cluster.system(0));
+    Catalog catalog = Services.of(cluster.system(0)).member().catalog();
     ChunkInfo first = new ChunkInfo(name, 0, 0, false, false, 7);
     await(catalog.beginCreation(first, List.of(PolicyChange.retentionBytes(1)), AWAIT_TIMEOUT));
 
@@ -184,14 +184,14 @@ final class CatalogTest {
     assertThat(catalog.policy(catalog.current(name))).isEqualTo(RetentionPolicy.NONE);
     // The first creator, had it only been slow, would not wait for its timeout.
     long deadline = System.nanoTime() + 2 * AWAIT_TIMEOUT.toNanos();
-    assertThat(await(RequestSender.get(cluster.system(0)).create(first, deadline))).isEmpty();
+    assertThat(await(Services.of(cluster.system(0)).requests().create(first, deadline))).isEmpty();
   }
 
   @Test
   void aChangeOfADeletedBucketLeavesItsSuccessorAlone() throws Exception {
     LocalCluster cluster = LocalCluster.shared();
     DomainName name = cluster.create("succeeded", CREATE);
-    Buckets buckets = new ObjectStore(cluster.system(0), AWAIT_TIMEOUT).buckets();
+    Buckets buckets = Services.of(cluster.system(0)).objects().within(AWAIT_TIMEOUT).buckets();
     Bucket deleted = await(buckets.find(name));
     await(cluster.client(0).delete(name, AWAIT_TIMEOUT));
     await(cluster.client(0).create(name, CREATE));
@@ -206,7 +206,7 @@ final class CatalogTest {
     LocalCluster cluster = LocalCluster.shared();
     DomainName name =
         cluster.create("extended", CREATE.withPolicy(PolicyChange.retentionBytes(1 << 20)));
-    Catalog catalog = Catalog.get(cluster.system(0));
+    Catalog catalog = Services.of(cluster.system(0)).member().catalog();
     await(catalog.sync(AWAIT_TIMEOUT));
     RetentionPolicy seen = catalog.policy(name);
     Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> await(catalog.mayRemoveUnder(name, seen)));
@@ -254,7 +254,7 @@ final class CatalogTest {
       RingoClient client = cluster.client(0);
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
-          .until(() -> await(Catalog.get(cluster.system(0)).sync()));
+          .until(() -> await(Services.of(cluster.system(0)).member().catalog().sync()));
       Domain<String, String> domain =
           client
               .domain(DOMAIN, Codec.utf8(), Codec.utf8())
@@ -301,9 +301,11 @@ final class CatalogTest {
   @Test
   void aRequestEndsWhenItsNodeIsRemoved() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(3, 0, Map.of())) {
-      NodeId node = ClusterView.get(cluster.system(2)).ownNode().orElseThrow();
+      NodeId node = Services.of(cluster.system(2)).member().view().ownNode().orElseThrow();
       var reply =
-          ClusterView.get(cluster.system(0))
+          Services.of(cluster.system(0))
+              .member()
+              .rpc()
               .ask(node, "silent", replyTo -> "request", Duration.ofHours(1));
 
       cluster.crash(2);
@@ -316,9 +318,9 @@ final class CatalogTest {
   void aNodeStillAnswersAfterMessagesThatItCouldNotHandle() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 1, Map.of())) {
       cluster.create("events", CREATE);
-      ClusterView node = ClusterView.get(cluster.system(0));
+      MemberServices node = Services.of(cluster.system(0)).member();
       for (String actor : List.of(HealthHost.NAME, LoadHost.NAME)) {
-        node.tell(node.self().orElseThrow().id(), actor, "no request");
+        node.rpc().tell(node.view().self().orElseThrow().id(), actor, "no request");
       }
       RingoClient member = cluster.client(1);
       assertThat(await(member.health(AWAIT_TIMEOUT)).unreachable()).isEmpty();

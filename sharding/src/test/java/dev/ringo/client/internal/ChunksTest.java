@@ -9,14 +9,13 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.stream.javadsl.Sink;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Table;
-import dev.ringo.entity.Owners;
+import dev.ringo.embedded.Services;
 import dev.ringo.entity.PutBatch;
 import dev.ringo.entity.PutReply;
 import dev.ringo.format.Digests;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.Metadata;
-import dev.ringo.metadata.Catalog;
 import dev.ringo.model.ChunkReplicas;
 import dev.ringo.model.ChunkStatus;
 import dev.ringo.model.CreateOptions;
@@ -36,7 +35,6 @@ import dev.ringo.model.Value;
 import dev.ringo.model.ValuesResult.Found;
 import dev.ringo.model.Version;
 import dev.ringo.model.WriteResult.Written;
-import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.PutStatus;
 import dev.ringo.request.RequestSender;
@@ -159,7 +157,8 @@ final class ChunksTest {
     EntryId earlier = EntryId.at(Instant.now().getEpochSecond() - 200);
     byte[] entry = Frame.encode(earlier, 0, bytes("k"), value(0, 10));
     TestProbe<PutReply> probe = TestProbe.create(cluster.system(0));
-    Owners.get(cluster.system(0))
+    Services.of(cluster.system(0))
+        .owners()
         .tell(new PutBatch(1, newest, false, Origin.WRITER, entry, probe.ref()));
     assertThat(probe.receiveMessage(AWAIT_TIMEOUT).statuses()).containsExactly(PutStatus.STORED);
   }
@@ -308,7 +307,7 @@ final class ChunksTest {
     Awaitility.await()
         .atMost(AWAIT_TIMEOUT)
         .until(
-            () -> Catalog.get(cluster.system(0)).find(domain),
+            () -> Services.of(cluster.system(0)).member().catalog().find(domain),
             listed -> listed.filter(entry -> entry.chunks() > 1).isPresent());
     assertThat(await(cluster.client(0).domains(Optional.empty(), 100, AWAIT_TIMEOUT)))
         .filteredOn(status -> status.domain().equals(domain))
@@ -417,7 +416,7 @@ final class ChunksTest {
 
   private static boolean isAnyOwned(List<ChunkId> chunks) {
     return IntStream.range(0, MEMBERS - 1)
-        .mapToObj(member -> LocalReplicaInventory.get(cluster.system(member)).owned().chunks())
+        .mapToObj(member -> Services.of(cluster.system(member)).local().owned().chunks())
         .anyMatch(owned -> chunks.stream().anyMatch(owned::contains));
   }
 

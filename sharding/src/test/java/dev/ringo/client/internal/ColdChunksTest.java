@@ -6,10 +6,8 @@ import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.embedded.NodeDirectory;
-import dev.ringo.entity.Owners;
+import dev.ringo.embedded.Services;
 import dev.ringo.entity.ReconcileStats;
-import dev.ringo.metadata.Catalog;
-import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.CreateTableResult;
 import dev.ringo.model.PutOptions;
@@ -105,19 +103,23 @@ final class ColdChunksTest {
         .atMost(AWAIT_TIMEOUT)
         .until(
             () ->
-                ClusterView.get(cluster.system(0)).absence(third.node(), third.store()).toSeconds()
+                Services.of(cluster.system(0))
+                        .member()
+                        .view()
+                        .absence(third.node(), third.store())
+                        .toSeconds()
                     > 4);
     cluster.join(third);
     awaitIdle();
 
     assertThat(states()).as("every owner changes the state of its chunk").isEqualTo(before);
     assertThat(closed(2).map(it -> it.info().id()))
-        .noneMatch(LocalReplicaInventory.get(cluster.system(2)).active()::contains);
+        .noneMatch(Services.of(cluster.system(2)).local().active()::contains);
   }
 
   /** Omits the table of roots, which the nodes use. */
   private List<ChunkState> states() {
-    return Catalog.get(cluster.system(0)).states().all().values().stream()
+    return Services.of(cluster.system(0)).member().catalog().states().all().values().stream()
         .filter(it -> List.of(domain, TABLE).contains(it.info().domain()))
         .toList();
   }
@@ -132,7 +134,12 @@ final class ColdChunksTest {
                     .create(TableOptions.within(AWAIT_TIMEOUT).withPartitions(1))))
         .isInstanceOf(CreateTableResult.TableCreated.class);
     List<PolicyChange> keep = List.of(PolicyChange.retentionTime(Duration.ofDays(1)));
-    assertThat(await(Catalog.get(cluster.system(0)).changePolicy(domain, keep, AWAIT_TIMEOUT)))
+    assertThat(
+            await(
+                Services.of(cluster.system(0))
+                    .member()
+                    .catalog()
+                    .changePolicy(domain, keep, AWAIT_TIMEOUT)))
         .isEqualTo(Decision.DONE);
     for (int i = 0; i <= CHUNKS; i++) {
       byte[] value = new byte[i < CHUNKS ? 1000 : 1];
@@ -166,18 +173,18 @@ final class ColdChunksTest {
   }
 
   private boolean isCold(int node) {
-    LocalReplicaInventory local = LocalReplicaInventory.get(cluster.system(node));
+    LocalReplicaInventory local = Services.of(cluster.system(node)).local();
     return stats(node).queued() == 0
         && local.owned().chunks().isEmpty()
         && closed(node).count() == CHUNKS;
   }
 
   private Stream<PublishedReplica> closed(int node) {
-    return LocalReplicaInventory.get(cluster.system(node)).ofDomain(domain).values().stream()
+    return Services.of(cluster.system(node)).local().ofDomain(domain).values().stream()
         .filter(PublishedReplica::isClosed);
   }
 
   private ReconcileStats stats(int node) {
-    return Owners.get(cluster.system(node)).reconcileStats().orElseThrow();
+    return Services.of(cluster.system(node)).reconciler().orElseThrow().stats();
   }
 }

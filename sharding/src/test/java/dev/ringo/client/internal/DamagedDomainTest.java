@@ -9,13 +9,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.ActorRef;
 import akka.actor.ActorSelection;
 import dev.ringo.embedded.NodeDirectory;
+import dev.ringo.embedded.Services;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.EraseResult;
 import dev.ringo.model.PutOptions;
 import dev.ringo.model.PutResult.Stored;
-import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.ReplicaOnDisk;
 import dev.ringo.replica.host.ReplicaHost;
 import dev.ringo.replica.store.StoreHealth;
@@ -90,8 +90,10 @@ final class DamagedDomainTest {
   }
 
   private StoreHealth.Report health() {
-    return StoreHealth.get(cluster.system(member))
-        .report(LocalReplicaInventory.get(cluster.system(member)));
+    return Services.of(cluster.system(member))
+        .local()
+        .health()
+        .report(Services.of(cluster.system(member)).local());
   }
 
   private void awaitAllValues() {
@@ -125,7 +127,8 @@ final class DamagedDomainTest {
   }
 
   private boolean isPassivated(int i) {
-    return LocalReplicaInventory.get(cluster.system(i))
+    return Services.of(cluster.system(i))
+        .local()
         .replicaOf(CHUNK)
         .filter(replica -> replica.stored().isPassivated())
         .isPresent();
@@ -190,7 +193,7 @@ final class DamagedDomainTest {
         .atMost(AWAIT_TIMEOUT)
         .until(() -> Files.notExists(data) && Files.notExists(otherData));
     for (int i : List.of(member - 1, member)) {
-      assertThat(StoreHealth.get(cluster.system(i)).unread(chunk -> false)).isEmpty();
+      assertThat(Services.of(cluster.system(i)).local().health().unread(chunk -> false)).isEmpty();
     }
   }
 }

@@ -4,11 +4,11 @@ import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.client.Codec;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Table;
 import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.journal.FileJournal;
+import dev.ringo.model.Codec;
 import dev.ringo.model.FetchResult.Present;
 import dev.ringo.model.GetOptions;
 import dev.ringo.model.TableOptions;

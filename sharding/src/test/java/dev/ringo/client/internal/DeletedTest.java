@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Table;
 import dev.ringo.embedded.NodeDirectory;
+import dev.ringo.embedded.Services;
 import dev.ringo.format.EntryId;
-import dev.ringo.metadata.Catalog;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.CreateResult.Created;
 import dev.ringo.model.DeleteResult;
@@ -146,7 +146,7 @@ final class DeletedTest {
       RingoClient node = cluster.client(0);
       await(node.create(NAME, CREATE));
       await(cluster.table(0, TABLE).create());
-      await(Catalog.get(cluster.system(2)).sync(AWAIT_TIMEOUT));
+      await(Services.of(cluster.system(2)).member().catalog().sync(AWAIT_TIMEOUT));
       Runnable resume = cluster.suspend(2, "ringo-metadata-log");
       assertThat(await(node.delete(NAME, AWAIT_TIMEOUT))).isInstanceOf(Deleted.class);
       assertThat(await(node.deleteTable(TABLE, AWAIT_TIMEOUT))).isInstanceOf(Deleted.class);

@@ -6,6 +6,7 @@ import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.embedded.NodeDirectory;
+import dev.ringo.embedded.Services;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.EventReader;
 import dev.ringo.model.CreateOptions;
@@ -19,7 +20,7 @@ import dev.ringo.model.ValueResult;
 import dev.ringo.objects.VersionId;
 import dev.ringo.request.RequestSender;
 import dev.ringo.request.object.ObjectLog;
-import dev.ringo.request.scan.RecentScans;
+import dev.ringo.request.scan.ScanRequests;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -95,7 +96,7 @@ final class DiskWorkTest {
     try {
       Awaitility.await("all puts to wait for their batch")
           .atMost(AWAIT_TIMEOUT)
-          .until(() -> RequestSender.get(cluster.system(1)).unansweredWrites() >= PUTS);
+          .until(() -> Services.of(cluster.system(1)).requests().unansweredWrites() >= PUTS);
     } finally {
       senders.forEach(Runnable::run);
     }
@@ -121,7 +122,7 @@ final class DiskWorkTest {
     DomainName domain = withValue("version", size);
     VersionId id = new VersionId(((PutResult.Stored) await(put(domain, size))).entry());
     for (int node = 0; node < NODES.size(); node++) {
-      ObjectLog log = ObjectLog.of(cluster.system(node + 1), AWAIT_TIMEOUT);
+      ObjectLog log = Services.of(cluster.system(node + 1)).objects().log().within(AWAIT_TIMEOUT);
       assertThat(
               bytesReadByNode(
                       domain,
@@ -151,7 +152,7 @@ final class DiskWorkTest {
   void followingALogForGarbageSkipsItsValues() throws Exception {
     int size = 200_000;
     DomainName domain = withValue("garbage", size);
-    RecentScans scans = RecentScans.get(cluster.system(1));
+    ScanRequests scans = Services.of(cluster.system(1)).scans();
     GetOptions options = GetOptions.within(AWAIT_TIMEOUT).raw();
 
     assertThat(

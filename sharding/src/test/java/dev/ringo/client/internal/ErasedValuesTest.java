@@ -11,6 +11,7 @@ import akka.actor.InternalActorRef;
 import akka.stream.javadsl.Sink;
 import dev.ringo.client.RingoClient;
 import dev.ringo.embedded.NodeDirectory;
+import dev.ringo.embedded.Services;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.format.file.ErasureFile;
@@ -103,9 +104,10 @@ final class ErasedValuesTest {
       await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
       assertThat(await(client.put(NAME, bytes("k"), bytes("v"), PutOptions.within(AWAIT_TIMEOUT))))
           .isInstanceOf(Stored.class);
-      long creation = Catalog.get(cluster.system(0)).find(NAME).orElseThrow().creation();
+      long creation =
+          Services.of(cluster.system(0)).member().catalog().find(NAME).orElseThrow().creation();
       long later = Instant.now().plus(AWAIT_TIMEOUT).getEpochSecond();
-      synchronized (LocalReplicaInventory.get(cluster.system(0)).rewriteLock()) {
+      synchronized (Services.of(cluster.system(0)).local().rewriteLock()) {
         commit(cluster, Erasure.hash(creation, bytes("k")), later);
 
         assertNoValue(client, CONFIRMED);
@@ -129,12 +131,14 @@ final class ErasedValuesTest {
         await(client.put(NAME, bytes("filler"), new byte[20_000], options));
       }
       await(client.put(NAME, bytes("open"), bytes("v"), options));
-      long creation = Catalog.get(cluster.system(0)).find(NAME).orElseThrow().creation();
+      long creation =
+          Services.of(cluster.system(0)).member().catalog().find(NAME).orElseThrow().creation();
       GetOptions brief = GetOptions.within(Duration.ofSeconds(1));
       for (byte[] key : List.of(bytes("sealed"), bytes("open"))) {
         assertThat(((Found<Value>) await(client.get(NAME, key, CONFIRMED))).values()).hasSize(1);
         LocalErasures.add(
-            cluster.system(1), new Erasure(NAME, Erasure.hash(creation, key), Long.MAX_VALUE, 1));
+            Services.of(cluster.system(1)).local().erased(),
+            new Erasure(NAME, Erasure.hash(creation, key), Long.MAX_VALUE, 1));
         assertThat(await(client.get(NAME, key, brief))).isInstanceOf(FailedResult.class);
         assertThat(await(client.keys(NAME, key, bytes(""), 9, brief)))
             .isInstanceOf(FailedResult.class);
@@ -184,14 +188,14 @@ final class ErasedValuesTest {
             .isInstanceOf(Stored.class);
       }
       // Without a hit in the index, only the open chunk is read.
-      LocalReplicaInventory local = LocalReplicaInventory.get(cluster.system(0));
+      LocalReplicaInventory local = Services.of(cluster.system(0)).local();
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
           .until(() -> local.keyIndex().stats().indexed() == local.ofDomain(NAME).size() - 1);
       await(cluster.client(0).erase(NAME, bytes("absent"), AWAIT_TIMEOUT));
-      assertThat(ErasedKeys.get(cluster.system(0)).searchedReplicas()).isOne();
+      assertThat(Services.of(cluster.system(0)).local().erased().searchedReplicas()).isOne();
 
-      Catalog catalog = Catalog.get(cluster.system(0));
+      Catalog catalog = Services.of(cluster.system(0)).member().catalog();
       catalog.expire(
           NAME, new PolicyChange.Expire(0, false, Optional.empty()), catalog.policy(NAME));
       Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> catalog.policy(NAME).first() == 1);
@@ -211,7 +215,7 @@ final class ErasedValuesTest {
       await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
       await(client.put(NAME, bytes("k"), bytes("v"), PutOptions.within(AWAIT_TIMEOUT)));
       await(client.erase(NAME, bytes("j"), AWAIT_TIMEOUT));
-      LocalReplicaInventory local = LocalReplicaInventory.get(cluster.system(0));
+      LocalReplicaInventory local = Services.of(cluster.system(0)).local();
       Object published =
           ReflectionSupport.tryToReadFieldValue(
                   LocalReplicaInventory.class.getDeclaredField("published"), local)
@@ -245,9 +249,9 @@ final class ErasedValuesTest {
       try (DirectoryStream<Path> values = Files.newDirectoryStream(chunk, "value-*")) {
         Files.delete(values.iterator().next());
       }
-      StoreHealth health = StoreHealth.get(cluster.system(0));
+      StoreHealth health = Services.of(cluster.system(0)).local().health();
       Callable<Long> damaged =
-          () -> health.report(LocalReplicaInventory.get(cluster.system(0))).damaged();
+          () -> health.report(Services.of(cluster.system(0)).local()).damaged();
       client.scrub();
       Awaitility.await().atMost(AWAIT_TIMEOUT).until(damaged, count -> count == 1);
 
@@ -317,7 +321,7 @@ final class ErasedValuesTest {
         PutOptions options = PutOptions.within(AWAIT_TIMEOUT);
         ids[i] = ((Stored) await(client.put(NAME, key, value, options))).entry();
       }
-      LocalReplicaInventory local = LocalReplicaInventory.get(cluster.system(1));
+      LocalReplicaInventory local = Services.of(cluster.system(1)).local();
       Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> local.keyIndex().stats().indexed() == 1);
 
       List<CompletionStage<EraseResult>> erasures =
@@ -329,7 +333,8 @@ final class ErasedValuesTest {
       awaitGone(node, "secret-1", "secret-4", "secret-5");
 
       // The node crashes before it has carried out an erasure.
-      long creation = Catalog.get(cluster.system(1)).find(NAME).orElseThrow().creation();
+      long creation =
+          Services.of(cluster.system(1)).member().catalog().find(NAME).orElseThrow().creation();
       String id = Erasure.idOf(creation, key, Optional.of(ids[3]));
       synchronized (local.rewriteLock()) {
         commit(cluster, id, ids[3].seconds());
@@ -360,7 +365,7 @@ final class ErasedValuesTest {
       EntryId id = ((Stored) await(client.put(NAME, bytes("k"), bytes("secret"), options))).entry();
 
       cluster.crash(3);
-      ClusterView view = ClusterView.get(cluster.system(1));
+      ClusterView view = Services.of(cluster.system(1)).member().view();
       Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> !view.missing().isEmpty());
       assertThat(await(client.eraseVersion(NAME, bytes("k"), id, AWAIT_TIMEOUT)))
           .isInstanceOf(Erased.class);
@@ -427,7 +432,8 @@ final class ErasedValuesTest {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
       RingoClient client = cluster.client(0);
       await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
-      long creation = Catalog.get(cluster.system(0)).find(NAME).orElseThrow().creation();
+      long creation =
+          Services.of(cluster.system(0)).member().catalog().find(NAME).orElseThrow().creation();
       for (long second : new long[] {100, 101}) {
         PutOptions options = PutOptions.within(AWAIT_TIMEOUT).withId(EntryId.at(second));
         await(client.put(NAME, bytes("k"), bytes("v" + second), options));
@@ -475,7 +481,7 @@ final class ErasedValuesTest {
       Files.writeString(orphan, "secret");
       IncomingBlob upload = client.receive(NAME);
       SpooledBlob timedOut = upload.finish();
-      BlobFiles blobs = LocalReplicaInventory.get(cluster.system(0)).blobs().orElseThrow().files();
+      BlobFiles blobs = Services.of(cluster.system(0)).local().blobs().orElseThrow().files();
       blobs.retain(timedOut, NAME, bytes("k"), timedOut.id());
 
       if (isOfVersion) {
@@ -539,7 +545,7 @@ final class ErasedValuesTest {
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
           .until(() -> !Files.readString(data, StandardCharsets.ISO_8859_1).contains("secret"));
-      ErasedKeys erased = ErasedKeys.get(cluster.system(1));
+      ErasedKeys erased = Services.of(cluster.system(1)).local().erased();
       assertThat(erased.unfinished()).isNotEmpty();
     }
   }

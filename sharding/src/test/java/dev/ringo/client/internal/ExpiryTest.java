@@ -10,17 +10,17 @@ import akka.actor.typed.ActorSystem;
 import akka.persistence.typed.PersistenceId;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
-import dev.ringo.client.Codec;
 import dev.ringo.client.Domain;
-import dev.ringo.client.DomainEntry;
 import dev.ringo.embedded.NodeDirectory;
+import dev.ringo.embedded.Services;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.metadata.Catalog;
-import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.model.Codec;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.DeleteResult.Deleted;
 import dev.ringo.model.DeleteResult.NotDeleted;
+import dev.ringo.model.DomainEntry;
 import dev.ringo.model.EraseResult;
 import dev.ringo.model.Failure.Reason;
 import dev.ringo.model.GetOptions;
@@ -32,7 +32,6 @@ import dev.ringo.model.ScanCursor;
 import dev.ringo.model.Value;
 import dev.ringo.model.ValuesResult;
 import dev.ringo.model.ValuesResult.Found;
-import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.host.ReplicaHost;
 import dev.ringo.replica.host.ReplicaHost.DropReplica;
@@ -190,7 +189,7 @@ final class ExpiryTest {
     for (int i = 0; i < 3; i++) {
       put(0, domain, "filler", "x".repeat(60_000));
     }
-    SealedKeyIndex index = LocalReplicaInventory.get(cluster.system(1)).keyIndex();
+    SealedKeyIndex index = Services.of(cluster.system(1)).local().keyIndex();
     try (SealedKeyIndex.View view =
         Awaitility.await()
             .atMost(AWAIT_TIMEOUT)
@@ -355,16 +354,17 @@ final class ExpiryTest {
     }
     ChunkId lost = ChunkId.of(0, domain);
     ActorSystem<Void> holder = cluster.system(cluster.onlyHolderOf(lost));
-    NodeId node = ClusterView.get(holder).self().orElseThrow().id();
+    NodeId node = Services.of(holder).member().view().self().orElseThrow().id();
     Awaitility.await()
         .atMost(AWAIT_TIMEOUT)
         .until(
             () -> {
-              Optional<PublishedReplica> replica =
-                  LocalReplicaInventory.get(holder).replicaOf(lost);
+              Optional<PublishedReplica> replica = Services.of(holder).local().replicaOf(lost);
               replica
                   .map(left -> new DropReplica(left.replica(), lost, left.promised()))
-                  .ifPresent(drop -> ClusterView.get(holder).tell(node, ReplicaHost.NAME, drop));
+                  .ifPresent(
+                      drop ->
+                          Services.of(holder).member().rpc().tell(node, ReplicaHost.NAME, drop));
               return replica.isEmpty();
             });
     change(domain, PolicyChange.retentionTime(Duration.ofSeconds(1)));
@@ -387,7 +387,7 @@ final class ExpiryTest {
     put(1, domain, "k", "v");
     assertRefused(domain);
     Optional<byte[]> key = Optional.of(bytes("k"));
-    Catalog catalog = Catalog.get(cluster.system(1));
+    Catalog catalog = Services.of(cluster.system(1)).member().catalog();
     DomainName kept = await(catalog.resolveName(domain, AWAIT_TIMEOUT)).orElseThrow();
     assertThat(catalog.policy(kept).checkRemoval(key, Optional.of(Instant.now())))
         .isEqualTo(Decision.LOCKED);

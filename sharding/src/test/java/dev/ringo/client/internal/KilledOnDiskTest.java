@@ -8,13 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import dev.ringo.client.RingoClient;
 import dev.ringo.embedded.NodeDirectory;
+import dev.ringo.embedded.Services;
 import dev.ringo.entity.CreateChunk;
-import dev.ringo.entity.Owners;
 import dev.ringo.entity.PutBatch;
 import dev.ringo.entity.PutReply;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
-import dev.ringo.metadata.Catalog;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.CreateResult.Created;
 import dev.ringo.model.GetOptions;
@@ -86,12 +85,18 @@ final class KilledOnDiskTest {
       cluster.join(directory);
       TestProbe<CreateChunk.CreateReply> made = TestProbe.create(cluster.system(0));
       ChunkInfo second = new ChunkInfo(DOMAIN, 1, 0, false, false, 1);
-      await(Catalog.get(cluster.system(0)).beginCreation(second.at(0), List.of(), AWAIT_TIMEOUT));
+      await(
+          Services.of(cluster.system(0))
+              .member()
+              .catalog()
+              .beginCreation(second.at(0), List.of(), AWAIT_TIMEOUT));
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
           .until(
               () -> {
-                Owners.get(cluster.system(0)).tell(new CreateChunk(1, second, made.ref()));
+                Services.of(cluster.system(0))
+                    .owners()
+                    .tell(new CreateChunk(1, second, made.ref()));
                 return made.receiveMessage(AWAIT_TIMEOUT).status()
                     != CreateChunk.CreateStatus.UNAVAILABLE;
               });
@@ -103,7 +108,7 @@ final class KilledOnDiskTest {
           .atMost(AWAIT_TIMEOUT)
           .until(
               () -> {
-                Owners.get(cluster.system(0)).tell(batch);
+                Services.of(cluster.system(0)).owners().tell(batch);
                 return replies.receiveMessage(AWAIT_TIMEOUT).statuses()[0] == PutStatus.STORED;
               });
     }

@@ -22,7 +22,7 @@ import dev.ringo.client.Table;
 import dev.ringo.cluster.Membership;
 import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.embedded.RingoStore;
-import dev.ringo.metadata.Catalog;
+import dev.ringo.embedded.Services;
 import dev.ringo.metadata.ChunkStates;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.view.ClusterView;
@@ -32,7 +32,6 @@ import dev.ringo.model.GetOptions;
 import dev.ringo.model.PutResult;
 import dev.ringo.model.PutResult.NotStored;
 import dev.ringo.monitoring.MetadataHealth;
-import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.memory.NodeMemory;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -181,7 +180,7 @@ public final class LocalCluster implements AutoCloseable {
 
   private void join(ActorSystem<Void> system) {
     // As on a real node, the view starts first. Otherwise it would miss the first gossip.
-    ClusterView.get(system);
+    Services.of(system).member().view();
     Cluster cluster = Cluster.get(system);
     cluster.manager().tell(Join.create(Cluster.get(systems.get(0)).selfMember().address()));
   }
@@ -212,15 +211,16 @@ public final class LocalCluster implements AutoCloseable {
                 .filter(member -> member.status().equals(MemberStatus.up()))
                 .count()
             == systems.size()
-        && ClusterView.get(system).membership().isStable()
+        && Services.of(system).member().view().membership().isStable()
         && hasSettledLog(system);
   }
 
   /** Whether all running stores vote that can, so that any minority of them may crash next. */
   private boolean hasSettledLog(ActorSystem<Void> system) {
     MetadataLog log = MetadataLog.get(system);
-    long stores = systems.stream().filter(it -> ClusterView.get(it).self().isPresent()).count();
-    ClusterView view = ClusterView.get(system);
+    long stores =
+        systems.stream().filter(it -> Services.of(it).member().view().self().isPresent()).count();
+    ClusterView view = Services.of(system).member().view();
     return stores == 0
         || systems.stream().allMatch(it -> MetadataLog.get(it).isInMinority())
         || (view.membership().stores().size() == stores
@@ -279,7 +279,7 @@ public final class LocalCluster implements AutoCloseable {
             log -> {
               List<NodeId> running =
                   systems.stream()
-                      .flatMap(it -> ClusterView.get(it).self().stream())
+                      .flatMap(it -> Services.of(it).member().view().self().stream())
                       .map(NodeName::id)
                       .toList();
               return log.leader().isPresent()
@@ -293,7 +293,7 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Waits until a number of nodes are missing, and forgets them. */
   void forgetMissing(int member, int count) throws Exception {
-    ClusterView view = ClusterView.get(system(member));
+    ClusterView view = Services.of(system(member)).member().view();
     List<String> nodes =
         Awaitility.await("missing nodes")
             .atMost(AWAIT_TIMEOUT)
@@ -346,7 +346,9 @@ public final class LocalCluster implements AutoCloseable {
   /** Returns the number of the member with a node id. */
   int indexOf(NodeId node) {
     for (int i = 0; i < systems.size(); i++) {
-      if (ClusterView.get(systems.get(i))
+      if (Services.of(systems.get(i))
+          .member()
+          .view()
           .self()
           .filter(name -> name.id().equals(node))
           .isPresent()) {
@@ -359,7 +361,7 @@ public final class LocalCluster implements AutoCloseable {
   /** Returns the number of the member that owns a chunk. */
   int ownerOf(ChunkId chunk) {
     for (int i = 0; i < systems.size(); i++) {
-      if (LocalReplicaInventory.get(systems.get(i)).owned().chunks().contains(chunk)) {
+      if (Services.of(systems.get(i)).local().owned().chunks().contains(chunk)) {
         return i;
       }
     }
@@ -378,7 +380,8 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   private int chosenFor(ChunkId chunk) {
-    return indexOf(ClusterView.get(systems.get(0)).membership().ring().ownerOf(chunk.shard()));
+    return indexOf(
+        Services.of(systems.get(0)).member().view().membership().ring().ownerOf(chunk.shard()));
   }
 
   /**
@@ -392,8 +395,7 @@ public final class LocalCluster implements AutoCloseable {
         .until(
             () ->
                 IntStream.range(0, systems.size())
-                    .filter(
-                        i -> LocalReplicaInventory.get(systems.get(i)).replicaOf(chunk).isPresent())
+                    .filter(i -> Services.of(systems.get(i)).local().replicaOf(chunk).isPresent())
                     .boxed()
                     .toList()
                     .equals(List.of(holder)));
@@ -404,7 +406,7 @@ public final class LocalCluster implements AutoCloseable {
    * Returns the nodes that the ring assigns to a chunk, once its three replicas are in sync there.
    */
   List<NodeId> awaitPlaced(ChunkId chunk) {
-    Ring ring = ClusterView.get(system(0)).membership().ring();
+    Ring ring = Services.of(system(0)).member().view().membership().ring();
     Awaitility.await("the replicas to be where the ring wants them")
         .atMost(AWAIT_TIMEOUT)
         .until(
@@ -422,7 +424,7 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Waits until a node has saved a checkpoint since the last change of the members. */
   void awaitCheckpoint(NodeId node) {
-    ClusterView view = ClusterView.get(system(indexOf(node)));
+    ClusterView view = Services.of(system(indexOf(node))).member().view();
     Awaitility.await("a checkpoint")
         .atMost(AWAIT_TIMEOUT)
         .until(
@@ -430,7 +432,7 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   ChunkStates states(int i) {
-    return Catalog.get(system(i)).states();
+    return Services.of(system(i)).member().catalog().states();
   }
 
   int size() {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ringo.bucket.ListQuery;
 import dev.ringo.bucket.ObjectStore;
 import dev.ringo.client.RingoClient;
+import dev.ringo.embedded.Services;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
 import dev.ringo.model.CreateOptions;
@@ -21,11 +22,10 @@ import dev.ringo.model.ValuesResult;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.VersionId;
 import dev.ringo.objects.WriteOptions;
-import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.read.ReplicaReader;
 import dev.ringo.request.object.Content;
 import dev.ringo.request.read.Gets;
-import dev.ringo.request.read.KeyLookups;
+import dev.ringo.request.read.Reads;
 import dev.ringo.ring.DomainName;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -97,14 +97,13 @@ final class LookupsTest {
     awaitConstantCost(() -> client.get(domain, bytes("absent"), GET));
   }
 
-  private static KeyLookups.Stats stats() {
-    return KeyLookups.stats(cluster.system(NODES));
+  private static Reads.Stats stats() {
+    return Services.of(cluster.system(NODES)).reads().stats();
   }
 
   private static long probes() {
     return IntStream.range(0, NODES)
-        .mapToLong(
-            node -> LocalReplicaInventory.get(cluster.system(node)).keyIndex().stats().probes())
+        .mapToLong(node -> Services.of(cluster.system(node)).local().keyIndex().stats().probes())
         .sum();
   }
 
@@ -118,7 +117,7 @@ final class LookupsTest {
         .atMost(AWAIT_TIMEOUT)
         .untilAsserted(
             () -> {
-              KeyLookups.Stats before = stats();
+              Reads.Stats before = stats();
               long probes = probes();
               assertThat((Object) await(get.get())).isNotInstanceOf(FailedResult.class);
               assertThat(stats().chunkReads() - before.chunkReads()).isEqualTo(openReads);
@@ -155,7 +154,7 @@ final class LookupsTest {
 
   @Test
   void objectReadsAndListingsDoNotDependOnTheNumberOfChunks() throws Exception {
-    ObjectStore store = new ObjectStore(cluster.system(NODES), AWAIT_TIMEOUT);
+    ObjectStore store = Services.of(cluster.system(NODES)).objects().within(AWAIT_TIMEOUT);
     for (int chunks : List.of(2, 20)) {
       DomainName name = DomainName.of("bucket" + chunks);
       await(store.buckets().create(name, List.of()));
@@ -212,8 +211,9 @@ final class LookupsTest {
                 // Uncovered chunks would be listed too.
                 assertThat(
                         await(
-                            KeyLookups.chunksWith(
-                                cluster.system(NODES), large, KEY, 40, AWAIT_TIMEOUT)))
+                            Services.of(cluster.system(NODES))
+                                .reads()
+                                .chunksWith(large, KEY, 40, AWAIT_TIMEOUT)))
                     .containsExactly(1L);
                 assertThat(stats().overdueLookups()).isGreaterThan(overdue);
               });
@@ -265,9 +265,10 @@ final class LookupsTest {
         .atMost(AWAIT_TIMEOUT)
         .untilAsserted(
             () -> {
-              long reads = KeyLookups.stats(cluster.system(0)).chunkReads();
+              long reads = Services.of(cluster.system(0)).reads().stats().chunkReads();
               assertThat(lengths(cluster.client(0).get(domain, KEY, GET))).isEmpty();
-              assertThat(KeyLookups.stats(cluster.system(0)).chunkReads()).isEqualTo(reads + 1);
+              assertThat(Services.of(cluster.system(0)).reads().stats().chunkReads())
+                  .isEqualTo(reads + 1);
             });
 
     assertThat(lengths(client.get(domain, KEY, GET))).isEmpty();

@@ -7,12 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.stream.javadsl.Sink;
 import dev.ringo.bucket.ObjectStore;
-import dev.ringo.client.DomainEntry;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Table;
+import dev.ringo.embedded.Services;
 import dev.ringo.format.EntryId;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.model.CreateOptions;
+import dev.ringo.model.DomainEntry;
 import dev.ringo.model.FailedResult;
 import dev.ringo.model.Failure;
 import dev.ringo.model.GetOptions;
@@ -125,7 +126,7 @@ final class MinorityReadsTest {
           cluster.create("gapped" + attempt++, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1));
       put = (PutResult.Stored) await(put(node, gapped, bytes("removed")));
     } while (!isHeld(put));
-    ObjectStore store = new ObjectStore(cluster.system(0), AWAIT_TIMEOUT);
+    ObjectStore store = Services.of(cluster.system(0)).objects().within(AWAIT_TIMEOUT);
     await(
         store.delete(
             await(store.buckets().find(gapped)),
@@ -143,7 +144,7 @@ final class MinorityReadsTest {
   }
 
   private static LocalReplicaInventory replicas() {
-    return LocalReplicaInventory.get(cluster.system(0));
+    return Services.of(cluster.system(0)).local();
   }
 
   private static boolean isHeld(PutResult.Stored put) {

@@ -10,18 +10,19 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import akka.actor.CoordinatedShutdown;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
-import dev.ringo.client.Codec;
 import dev.ringo.client.Domain;
-import dev.ringo.client.DomainEntry;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Table;
 import dev.ringo.embedded.NodeDirectory;
+import dev.ringo.embedded.Services;
 import dev.ringo.maintenance.proof.Proofs;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.model.Codec;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.CreateResult.Created;
+import dev.ringo.model.DomainEntry;
 import dev.ringo.model.FailedResult;
 import dev.ringo.model.Failure;
 import dev.ringo.model.Failure.Reason;
@@ -37,7 +38,6 @@ import dev.ringo.model.ValuesResult;
 import dev.ringo.model.ValuesResult.Failed;
 import dev.ringo.model.ValuesResult.Found;
 import dev.ringo.model.WriteResult;
-import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.host.ReplicaHost;
 import dev.ringo.replica.read.ReplicaReader;
 import dev.ringo.request.write.ConditionalPuts;
@@ -132,7 +132,7 @@ final class MissingNodesTest {
     return Awaitility.await()
         .atMost(AWAIT_TIMEOUT)
         .until(
-            () -> ClusterView.get(cluster.system(0)).membership().ring(),
+            () -> Services.of(cluster.system(0)).member().view().membership().ring(),
             it -> it.nodes().size() == 5);
   }
 
@@ -141,7 +141,7 @@ final class MissingNodesTest {
   void emptyDisksDoNotMakeSuchAValueAbsent(@TempDir Path empty) throws Exception {
     try (LocalCluster cluster = LocalCluster.start(0, 1, SOON)) {
       loseInSyncReplicas(cluster);
-      for (String node : ClusterView.get(cluster.system(1)).missing()) {
+      for (String node : Services.of(cluster.system(1)).member().view().missing()) {
         cluster.join(NodeDirectory.create(empty, NodeName.parse(node).id()));
       }
       assertWaitsForForget(cluster.client(1));
@@ -208,7 +208,11 @@ final class MissingNodesTest {
 
       assertThat(
               awaitFailure(
-                  () -> await(Proofs.get(cluster.system(3)).ofKey(DOMAIN, bytes("two"), ONE_GET)),
+                  () ->
+                      await(
+                          Services.of(cluster.system(3))
+                              .proofs()
+                              .ofKey(DOMAIN, bytes("two"), ONE_GET)),
                   missing.node().toString()))
           .hasCauseInstanceOf(ReadException.class);
 
@@ -229,7 +233,7 @@ final class MissingNodesTest {
   void everythingContinuesFromTheLastInSyncReplica() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(0, 1, SOON)) {
       joinFive(cluster);
-      Ring ring = ClusterView.get(cluster.system(0)).membership().ring();
+      Ring ring = Services.of(cluster.system(0)).member().view().membership().ring();
       List<NodeId> lost = ring.placement(CHUNK, 2);
       DomainName prices =
           IntStream.range(0, 1000)
@@ -266,7 +270,7 @@ final class MissingNodesTest {
           .extracting(DomainEntry::key)
           .containsExactly("large", "k", "large", "new");
       Proofs.Result<?> proven =
-          await(Proofs.get(cluster.system(0)).ofKey(DOMAIN, bytes("new"), AWAIT_TIMEOUT));
+          await(Services.of(cluster.system(0)).proofs().ofKey(DOMAIN, bytes("new"), AWAIT_TIMEOUT));
       assertThat(proven.proofs()).hasSize(1);
       assertThat(proven.gaps()).isEmpty();
       FailedResult.orThrow(await(client.erase(DOMAIN, bytes("k"), AWAIT_TIMEOUT)));
@@ -295,7 +299,7 @@ final class MissingNodesTest {
   void onlyPartialReadsSkipAnOfflineSealedChunk() throws Exception {
     try (LocalCluster cluster =
         LocalCluster.start(3, 1, Map.of("ringo.domain.chunk-size", 2_000))) {
-      Ring ring = ClusterView.get(cluster.system(3)).membership().ring();
+      Ring ring = Services.of(cluster.system(3)).member().view().membership().ring();
       DomainName name =
           IntStream.range(0, 1000)
               .mapToObj(i -> DomainName.of("d" + i))
@@ -346,14 +350,14 @@ final class MissingNodesTest {
       assertThat(await(cluster.client(0).put(DOMAIN, bytes("k"), bytes("v"), PUT)))
           .isInstanceOf(Stored.class);
       int holder = cluster.onlyHolderOf(CHUNK);
-      NodeName lost = ClusterView.get(cluster.system(holder)).self().orElseThrow();
+      NodeName lost = Services.of(cluster.system(holder)).member().view().self().orElseThrow();
       cluster.suspend(holder, ReplicaReader.NAME);
       cluster.suspend(holder, ReplicaHost.NAME);
 
       CoordinatedShutdown.get(cluster.system(holder)).runAll(CoordinatedShutdown.jvmExitReason());
       cluster.awaitTermination(holder);
 
-      ClusterView view = ClusterView.get(cluster.system(0));
+      ClusterView view = Services.of(cluster.system(0)).member().view();
       Awaitility.await("the node to be removed")
           .atMost(AWAIT_TIMEOUT)
           .until(() -> !view.membership().stores().containsKey(lost.id()));
@@ -373,18 +377,18 @@ final class MissingNodesTest {
                       .put(DOMAIN, bytes("k"), bytes("v"), PutOptions.within(AWAIT_TIMEOUT))))
           .isInstanceOf(Stored.class);
       for (int i = 0; i < 3; i++) {
-        Catalog catalog = Catalog.get(cluster.system(i));
+        Catalog catalog = Services.of(cluster.system(i)).member().catalog();
         Awaitility.await("every node to know of the domain")
             .atMost(AWAIT_TIMEOUT)
             .until(() -> catalog.findByChunk(CHUNK).isPresent());
       }
       int holder = cluster.onlyHolderOf(CHUNK);
-      NodeName lost = ClusterView.get(cluster.system(holder)).self().orElseThrow();
+      NodeName lost = Services.of(cluster.system(holder)).member().view().self().orElseThrow();
       // A node that has only announced its handover is missing like any other.
       cluster.suspend(holder, ReplicaReader.NAME);
-      ClusterView.get(cluster.system(holder)).leave();
+      Services.of(cluster.system(holder)).member().announcements().leave();
       for (int i = 0; i < 3; i++) {
-        ClusterView view = ClusterView.get(cluster.system(i));
+        ClusterView view = Services.of(cluster.system(i)).member().view();
         Awaitility.await("every node to know of the handover")
             .atMost(AWAIT_TIMEOUT)
             .until(() -> !view.membership().ring().nodes().contains(lost.id()));
@@ -396,12 +400,14 @@ final class MissingNodesTest {
               () ->
                   IntStream.range(0, 3)
                       .filter(node -> node != holder)
-                      .mapToObj(node -> LocalReplicaInventory.get(cluster.system(node)))
+                      .mapToObj(node -> Services.of(cluster.system(node)).local())
                       .anyMatch(replicas -> replicas.replicaOf(CHUNK).isPresent()));
       cluster.crash(holder);
       Awaitility.await("the node to be removed")
           .atMost(AWAIT_TIMEOUT)
-          .until(() -> ClusterView.get(cluster.system(0)).membership().stores().size() == 2);
+          .until(
+              () ->
+                  Services.of(cluster.system(0)).member().view().membership().stores().size() == 2);
 
       Awaitility.await("a refusal that names the node")
           .atMost(AWAIT_TIMEOUT)

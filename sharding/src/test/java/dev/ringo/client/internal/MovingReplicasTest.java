@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.RingoClient;
 import dev.ringo.embedded.NodeDirectory;
+import dev.ringo.embedded.Services;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.ChunkFile;
-import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.model.ChunkStatus;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.CreateResult.Created;
@@ -193,8 +193,8 @@ final class MovingReplicasTest {
           .atMost(AWAIT_TIMEOUT)
           .until(
               () ->
-                  ClusterView.get(cluster.system(0)).image().stores().size() == 3
-                      && ClusterView.get(cluster.system(0)).missing().isEmpty());
+                  Services.of(cluster.system(0)).member().view().image().stores().size() == 3
+                      && Services.of(cluster.system(0)).member().view().missing().isEmpty());
       checkAll(cluster.client(1));
     }
   }
@@ -241,7 +241,8 @@ final class MovingReplicasTest {
                         Stream.generate(() -> client.put(domain(0), bytes("k"), new byte[7], PUT))
                             .limit(500)
                             .toList()));
-                return LocalReplicaInventory.get(cluster.system(1))
+                return Services.of(cluster.system(1))
+                    .local()
                     .replicaOf(ChunkId.of(20, domain(0)))
                     .isPresent();
               });
@@ -280,7 +281,7 @@ final class MovingReplicasTest {
   }
 
   private static void awaitTenSealedChunks(LocalCluster cluster, int node) {
-    LocalReplicaInventory replicas = LocalReplicaInventory.get(cluster.system(node));
+    LocalReplicaInventory replicas = Services.of(cluster.system(node)).local();
     Awaitility.await("ten sealed chunks on the new node")
         .atMost(AWAIT_TIMEOUT)
         .until(

@@ -4,6 +4,7 @@ import static dev.ringo.client.internal.LocalCluster.AWAIT_TIMEOUT;
 import static dev.ringo.client.internal.LocalCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.embedded.Services;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.CatalogEntry;
 import dev.ringo.model.CreateOptions;
@@ -23,7 +24,7 @@ final class NewDomainsTest {
   @Test
   void theChunksThatReplicasPublishReachTheLog() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
-      Catalog catalog = Catalog.get(cluster.system(0));
+      Catalog catalog = Services.of(cluster.system(0)).member().catalog();
       for (int i = 0; i < 100; i++) {
         ChunkInfo first = new ChunkInfo(DomainName.of("d" + i), 0, 0, false, false, i);
         Stream.of(first.at(1), first).forEach(catalog::publish);

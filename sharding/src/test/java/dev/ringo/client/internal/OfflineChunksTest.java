@@ -6,14 +6,13 @@ import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.embedded.NodeDirectory;
-import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.embedded.Services;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.GetOptions;
 import dev.ringo.model.PutOptions;
 import dev.ringo.model.PutResult;
 import dev.ringo.model.ValuesResult;
 import dev.ringo.monitoring.ClusterHealth;
-import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -51,7 +50,14 @@ final class OfflineChunksTest {
       DomainName idle = createOnLastThreeNodes("idle");
       List<String> lost =
           Stream.of(4, 5)
-              .map(i -> ClusterView.get(cluster.system(i)).self().orElseThrow().toString())
+              .map(
+                  i ->
+                      Services.of(cluster.system(i))
+                          .member()
+                          .view()
+                          .self()
+                          .orElseThrow()
+                          .toString())
               .sorted()
               .toList();
       awaitHealth(it -> it.metadata().votersUp() == 5);
@@ -61,11 +67,7 @@ final class OfflineChunksTest {
               () ->
                   IntStream.rangeClosed(1, 5)
                       .allMatch(
-                          i ->
-                              LocalReplicaInventory.get(cluster.system(i))
-                                  .owned()
-                                  .chunks()
-                                  .isEmpty()));
+                          i -> Services.of(cluster.system(i)).local().owned().chunks().isEmpty()));
 
       cluster.crash(3);
       put(awaited, "missed");
@@ -104,7 +106,7 @@ final class OfflineChunksTest {
 
   private DomainName createOnLastThreeNodes(String prefix) throws Exception {
     List<NodeId> holders = nodes.subList(2, 5).stream().map(NodeDirectory::node).toList();
-    Ring ring = ClusterView.get(cluster.system(0)).membership().ring();
+    Ring ring = Services.of(cluster.system(0)).member().view().membership().ring();
     String name =
         IntStream.range(0, 10_000)
             .mapToObj(i -> prefix + i)

@@ -5,10 +5,10 @@ import static dev.ringo.client.internal.LocalCluster.await;
 import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ringo.embedded.Services;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.PutOptions;
 import dev.ringo.model.PutResult.Stored;
-import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
@@ -30,7 +30,7 @@ final class OwnerPassivationTest {
     try (LocalCluster cluster =
         LocalCluster.start(1, 0, Map.of("ringo.domain.passivate-after", IDLE.toMillis() + " ms"))) {
       DomainName domain = cluster.create("now-and-then", CreateOptions.within(AWAIT_TIMEOUT));
-      Set<ChunkId> owned = LocalReplicaInventory.get(cluster.system(0)).owned().chunks();
+      Set<ChunkId> owned = Services.of(cluster.system(0)).local().owned().chunks();
       Awaitility.await("an owner that stays from one put to the next")
           .atMost(AWAIT_TIMEOUT)
           .pollInterval(IDLE.multipliedBy(4))

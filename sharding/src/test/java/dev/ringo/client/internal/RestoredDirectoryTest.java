@@ -6,6 +6,7 @@ import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.embedded.NodeDirectory;
+import dev.ringo.embedded.Services;
 import dev.ringo.metadata.host.LogFiles;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.CreateResult.Created;
@@ -134,7 +135,7 @@ final class RestoredDirectoryTest {
       List<Runnable> owners =
           List.of(cluster.suspend(0, "sharding"), cluster.suspend(1, "sharding"));
       LocalReplicaInventory restored =
-          LocalReplicaInventory.get(cluster.system(cluster.join(nodes.get(2))));
+          Services.of(cluster.system(cluster.join(nodes.get(2)))).local();
       Awaitility.await("the replica to be compared with the others")
           .atMost(AWAIT_TIMEOUT)
           .until(

@@ -8,14 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import dev.ringo.client.RingoClient;
-import dev.ringo.entity.Owners;
+import dev.ringo.embedded.Services;
 import dev.ringo.entity.PutBatch;
 import dev.ringo.entity.PutReply;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.maintenance.proof.Proofs;
-import dev.ringo.metadata.Catalog;
-import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.CreateResult.AlreadyExists;
 import dev.ringo.model.CreateResult.Created;
@@ -256,7 +254,8 @@ final class RingoClientTest {
 
   private static PutStatus[] put(DomainName domain, Origin origin, byte[] entry) {
     TestProbe<PutReply> probe = TestProbe.create(cluster.system(0));
-    Owners.get(cluster.system(0))
+    Services.of(cluster.system(0))
+        .owners()
         .tell(new PutBatch(1, ChunkId.of(0, domain), false, origin, entry, probe.ref()));
     return probe.receiveMessage(AWAIT_TIMEOUT).statuses();
   }
@@ -271,7 +270,7 @@ final class RingoClientTest {
             .toList();
     assertThat(await(RequestSender.all(puts))).allMatch(Stored.class::isInstance);
     Proofs.Result<ValuesProof> some =
-        await(Proofs.get(cluster.system(3)).ofKey(domain, key, AWAIT_TIMEOUT));
+        await(Services.of(cluster.system(3)).proofs().ofKey(domain, key, AWAIT_TIMEOUT));
     assertThat(some.gaps()).singleElement().asString().contains("size limit");
     assertThat(some.proofs())
         .singleElement()
@@ -279,10 +278,15 @@ final class RingoClientTest {
 
     // An unresponsive node leaves time for the next one.
     NodeId first =
-        ClusterView.get(cluster.system(3)).membership().nearest(ChunkId.of(0, domain)).get(0);
+        Services.of(cluster.system(3))
+            .member()
+            .view()
+            .membership()
+            .nearest(ChunkId.of(0, domain))
+            .get(0);
     Runnable resume = cluster.suspend(cluster.indexOf(first), "ringo-prover");
     try {
-      Proofs proofs = Proofs.get(cluster.system(3));
+      Proofs proofs = Services.of(cluster.system(3)).proofs();
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
           .ignoreExceptions()
@@ -300,12 +304,14 @@ final class RingoClientTest {
     ChunkInfo next =
         Awaitility.await()
             .atMost(AWAIT_TIMEOUT)
-            .until(() -> Catalog.get(cluster.system(0)).find(domain), Optional::isPresent)
+            .until(
+                () -> Services.of(cluster.system(0)).member().catalog().find(domain),
+                Optional::isPresent)
             .orElseThrow()
             .firstChunk()
             .at(1);
     long deadline = System.nanoTime() + AWAIT_TIMEOUT.toNanos();
-    assertThat(await(RequestSender.get(cluster.system(0)).create(next, deadline))).isPresent();
+    assertThat(await(Services.of(cluster.system(0)).requests().create(next, deadline))).isPresent();
     return domain;
   }
 
@@ -314,7 +320,13 @@ final class RingoClientTest {
     DomainName domain = withNextChunk("left-open");
     Awaitility.await()
         .atMost(AWAIT_TIMEOUT)
-        .until(() -> Catalog.get(cluster.system(0)).findByChunk(ChunkId.of(1, domain)).isPresent());
+        .until(
+            () ->
+                Services.of(cluster.system(0))
+                    .member()
+                    .catalog()
+                    .findByChunk(ChunkId.of(1, domain))
+                    .isPresent());
     assertThat(values(await(cluster.client(0).get(domain, bytes("k"), GET)))).containsExactly("v");
   }
 }

@@ -5,7 +5,7 @@ import static dev.ringo.client.internal.LocalCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.RingoClient;
-import dev.ringo.entity.Owners;
+import dev.ringo.embedded.Services;
 import dev.ringo.entity.PutBatch;
 import dev.ringo.entity.PutReply;
 import dev.ringo.format.BlobRef;
@@ -49,7 +49,8 @@ final class StalledOwnerTest {
       byte[] frame = nowhere.frame(id, new byte[] {1});
       byte[] entry = Arrays.copyOf(note, note.length + frame.length);
       System.arraycopy(frame, 0, entry, note.length, frame.length);
-      Owners.get(cluster.system(0))
+      Services.of(cluster.system(0))
+          .owners()
           .tell(
               new PutBatch(
                   1,

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import dev.ringo.client.RingoClient;
-import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.embedded.Services;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.CreateResult.Created;
 import dev.ringo.model.GetOptions;
@@ -104,7 +104,8 @@ final class StatusClientTest {
       awaitSum(other, LoadReport::errors, 0);
 
       // Clusters of other tests in this JVM may log the same message about their own nodes.
-      String crashed = ClusterView.get(cluster.system(2)).self().orElseThrow().toString();
+      String crashed =
+          Services.of(cluster.system(2)).member().view().self().orElseThrow().toString();
       ClusterHealth degraded =
           LoggingTestKit.warn("Missing: " + crashed)
               .expect(

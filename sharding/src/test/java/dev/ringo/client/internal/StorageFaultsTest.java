@@ -8,10 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.client.Table;
 import dev.ringo.embedded.NodeDirectory;
+import dev.ringo.embedded.Services;
 import dev.ringo.format.file.Disk;
-import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.host.LogFiles;
-import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.CreateTableResult;
 import dev.ringo.model.FetchResult;
@@ -21,11 +20,9 @@ import dev.ringo.model.PutResult;
 import dev.ringo.model.TableOptions;
 import dev.ringo.model.ValuesResult;
 import dev.ringo.model.WriteResult;
-import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.ReplicaOnDisk;
 import dev.ringo.replica.host.ReplicaHost;
 import dev.ringo.replica.store.PublishedReplica;
-import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -169,7 +166,9 @@ final class StorageFaultsTest {
     for (int node = 0; node < 2; node++) {
       for (DomainName name : List.of(DOMAIN, TABLE)) {
         ReplicaOnDisk.zero(dataOf(nodes.get(node).path(), name), 0, 4096);
-        ClusterView.get(system(node))
+        Services.of(system(node))
+            .member()
+            .rpc()
             .tell(
                 nodes.get(node).node(),
                 ReplicaHost.NAME,
@@ -210,7 +209,7 @@ final class StorageFaultsTest {
       ReplicaOnDisk.zero(data, offset, offset + 5);
     }
 
-    ClusterView.get(system(0)).leave();
+    Services.of(system(0)).member().announcements().leave();
 
     Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> replica(0, DOMAIN).isEmpty());
     assertThat(
@@ -247,7 +246,13 @@ final class StorageFaultsTest {
     Awaitility.await("a checkpoint of this start")
         .atMost(AWAIT_TIMEOUT)
         .until(
-            () -> ClusterView.get(system(2)).image().find(nodes.get(0).node()).orElseThrow(),
+            () ->
+                Services.of(system(2))
+                    .member()
+                    .view()
+                    .image()
+                    .find(nodes.get(0).node())
+                    .orElseThrow(),
             it -> it.history().checkpoint() >= it.offset());
     return copy;
   }
@@ -288,7 +293,7 @@ final class StorageFaultsTest {
                             .filter(
                                 it ->
                                     it.canServeWithoutOwner(
-                                        Catalog.get(cluster.system(0)).states()))
+                                        Services.of(cluster.system(0)).member().catalog().states()))
                             .map(replica -> replica.entries().entries()))
                     .containsExactly(entries, entries, entries));
   }
@@ -298,11 +303,11 @@ final class StorageFaultsTest {
   }
 
   private Optional<PublishedReplica> replica(int node, DomainName name) {
-    return LocalReplicaInventory.get(system(node)).replicaOf(ChunkId.of(0, name));
+    return Services.of(system(node)).local().replicaOf(ChunkId.of(0, name));
   }
 
   private long quarantined(int node) {
-    return StoreHealth.get(system(node)).report(List.of()).quarantined();
+    return Services.of(system(node)).local().health().report(List.of()).quarantined();
   }
 
   private static Path dataOf(Path node, DomainName name) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import dev.ringo.client.RingoClient;
+import dev.ringo.embedded.Services;
 import dev.ringo.entity.CreateChunk;
 import dev.ringo.entity.CreateChunk.CreateReply;
 import dev.ringo.entity.CreateChunk.CreateStatus;
@@ -96,7 +97,7 @@ final class TableCreationTest {
     DomainName name = DomainName.of(table);
     ChunkInfo left = ChunkInfo.ofTable(name, 1, 0, 5);
     TestProbe<CreateReply> replies = TestProbe.create(node.system(0));
-    Owners domains = Owners.get(node.system(0));
+    Owners domains = Services.of(node.system(0)).owners();
     replies.awaitAssert(
         AWAIT_TIMEOUT,
         () -> {

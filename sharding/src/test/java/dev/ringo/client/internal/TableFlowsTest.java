@@ -9,8 +9,9 @@ import akka.actor.typed.ActorSystem;
 import akka.japi.Pair;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
-import dev.ringo.client.Codec;
 import dev.ringo.client.Table;
+import dev.ringo.embedded.Services;
+import dev.ringo.model.Codec;
 import dev.ringo.model.CreateTableResult.TableCreated;
 import dev.ringo.model.FailedResult;
 import dev.ringo.model.Failure;
@@ -23,7 +24,6 @@ import dev.ringo.model.ValueResult;
 import dev.ringo.model.WriteResult;
 import dev.ringo.model.WriteResult.NotWritten;
 import dev.ringo.model.WriteResult.Written;
-import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.request.RequestSender;
 import dev.ringo.ring.DomainName;
 import java.time.Duration;
@@ -78,7 +78,7 @@ final class TableFlowsTest {
 
   @Test
   void aCancelledRequestReleasesItsCapacity() {
-    RequestSender requests = RequestSender.get(system());
+    RequestSender requests = Services.of(system()).requests();
     for (int i = 0; i < 30; i++) {
       CompletableFuture<Optional<Failure>> outcome = new CompletableFuture<>();
       CompletableFuture<Optional<Failure>> ofCaller =
@@ -178,7 +178,8 @@ final class TableFlowsTest {
                       .boxed()
                       .flatMap(
                           i ->
-                              LocalReplicaInventory.get(cluster.system(i))
+                              Services.of(cluster.system(i))
+                                  .local()
                                   .after(Optional.empty())
                                   .stream())
                       .noneMatch(replica -> replica.info().domain().equals(name)));

@@ -11,8 +11,9 @@ import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.SinkQueueWithCancel;
 import akka.stream.javadsl.Source;
-import dev.ringo.client.Codec;
 import dev.ringo.client.Table;
+import dev.ringo.embedded.Services;
+import dev.ringo.model.Codec;
 import dev.ringo.model.CreateTableResult.TableCreated;
 import dev.ringo.model.DeleteResult;
 import dev.ringo.model.Failure.Reason;
@@ -26,7 +27,6 @@ import dev.ringo.model.TableCursor;
 import dev.ringo.model.TableItem;
 import dev.ringo.model.TableOptions;
 import dev.ringo.model.WriteResult.Written;
-import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.ring.ChunkId;
@@ -200,7 +200,8 @@ final class TableWatchTest {
     List<PublishedReplica> replicas = new ArrayList<>();
     for (int node = 0; node < 3; node++) {
       for (int partition = 0; partition < 4; partition++) {
-        LocalReplicaInventory.get(cluster.system(node))
+        Services.of(cluster.system(node))
+            .local()
             .replicaOf(partition(table, partition))
             .ifPresent(replicas::add);
       }

@@ -10,14 +10,14 @@ import static org.assertj.core.api.Assertions.tuple;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.japi.pf.PFBuilder;
 import akka.stream.javadsl.Sink;
-import dev.ringo.client.Codec;
 import dev.ringo.client.Table;
-import dev.ringo.entity.Owners;
+import dev.ringo.embedded.Services;
 import dev.ringo.entity.TableStatus;
 import dev.ringo.entity.TableWrite;
 import dev.ringo.entity.TableWritten;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
+import dev.ringo.model.Codec;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.CreateResult;
 import dev.ringo.model.CreateTableResult.TableCreated;
@@ -45,7 +45,6 @@ import dev.ringo.model.WriteResult;
 import dev.ringo.model.WriteResult.Conflict;
 import dev.ringo.model.WriteResult.NotWritten;
 import dev.ringo.model.WriteResult.Written;
-import dev.ringo.monitoring.LoadMeter;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import java.nio.ByteBuffer;
@@ -240,7 +239,8 @@ final class TablesTest {
     byte[] twice = ByteBuffer.allocate(2 * entry.length).put(entry).put(entry).array();
     long[] conditions = {TableWrite.ALWAYS, TableWrite.ABSENT};
     TestProbe<TableWritten> probe = TestProbe.create(cluster.system(0));
-    Owners.get(cluster.system(0))
+    Services.of(cluster.system(0))
+        .owners()
         .tell(new TableWrite(1, ChunkId.of(0, table.name()), twice, conditions, probe.ref()));
     TableWritten written = probe.receiveMessage(AWAIT_TIMEOUT);
     assertThat(written.statuses()).containsOnly(TableStatus.STORED);
@@ -320,7 +320,7 @@ final class TablesTest {
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
           .until(() -> await(there.fetch(bytes("any"))) instanceof Present);
-      LongAdder gets = LoadMeter.get(cluster.system(member)).totals().gets();
+      LongAdder gets = Services.of(cluster.system(member)).meter().totals().gets();
       long before = gets.sum();
       await(there.fetch(bytes("any")));
       assertThat(gets.sum()).isGreaterThan(before);

@@ -6,12 +6,12 @@ import static dev.ringo.client.internal.LocalCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.stream.javadsl.Sink;
-import dev.ringo.client.Codec;
 import dev.ringo.client.Table;
 import dev.ringo.embedded.NodeDirectory;
+import dev.ringo.embedded.Services;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.CatalogEntry;
-import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.model.Codec;
 import dev.ringo.model.CreateTableResult.TableCreated;
 import dev.ringo.model.FetchResult;
 import dev.ringo.model.FetchResult.Absent;
@@ -25,7 +25,6 @@ import dev.ringo.model.UpdateResult.Updated;
 import dev.ringo.model.WriteResult;
 import dev.ringo.model.WriteResult.Conflict;
 import dev.ringo.model.WriteResult.Written;
-import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
@@ -98,7 +97,7 @@ final class TablesThroughFailuresTest {
   }
 
   private static ChunkId idOf(LocalCluster cluster, int partition) {
-    Catalog catalog = Catalog.get(cluster.system(0));
+    Catalog catalog = Services.of(cluster.system(0)).member().catalog();
     CatalogEntry table =
         Awaitility.await("the member to know of the table")
             .atMost(AWAIT_TIMEOUT)
@@ -108,7 +107,8 @@ final class TablesThroughFailuresTest {
   }
 
   private static PublishedReplica copy(LocalCluster cluster, int member, int partition) {
-    return LocalReplicaInventory.get(cluster.system(member))
+    return Services.of(cluster.system(member))
+        .local()
         .replicaOf(idOf(cluster, partition))
         .orElseThrow();
   }
@@ -179,14 +179,15 @@ final class TablesThroughFailuresTest {
       }
       overwrite(table, 20, 10, "");
       int late = cluster.join();
-      NodeId node = ClusterView.get(cluster.system(late)).self().orElseThrow().id();
+      NodeId node = Services.of(cluster.system(late)).member().view().self().orElseThrow().id();
       for (int partition = 0; partition < 2; partition++) {
         int number = partition;
         Awaitility.await()
             .atMost(AWAIT_TIMEOUT)
             .until(
                 () ->
-                    LocalReplicaInventory.get(cluster.system(late))
+                    Services.of(cluster.system(late))
+                        .local()
                         .replicaOf(idOf(cluster, number))
                         .filter(it -> it.canServeWithoutOwner(cluster.states(late)))
                         .isPresent());
@@ -297,8 +298,7 @@ final class TablesThroughFailuresTest {
     Set<Map<String, Long>> states = new HashSet<>();
     int replicas = 0;
     for (int i = 0; i < cluster.size(); i++) {
-      Optional<PublishedReplica> replica =
-          LocalReplicaInventory.get(cluster.system(i)).replicaOf(chunk);
+      Optional<PublishedReplica> replica = Services.of(cluster.system(i)).local().replicaOf(chunk);
       if (replica.filter(it -> it.canServeWithoutOwner(cluster.states(0))).isPresent()) {
         Map<String, Long> state = new HashMap<>();
         replica
@@ -371,7 +371,8 @@ final class TablesThroughFailuresTest {
           .atMost(AWAIT_TIMEOUT)
           .until(
               () ->
-                  LocalReplicaInventory.get(cluster.system(back))
+                  Services.of(cluster.system(back))
+                      .local()
                       .replicaOf(ChunkId.of(0, NAME))
                       .filter(it -> it.canServeWithoutOwner(cluster.states(back)))
                       .filter(replica -> replica.entries().entries() == 20)

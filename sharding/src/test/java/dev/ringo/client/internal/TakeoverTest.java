@@ -11,8 +11,8 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import dev.ringo.client.RingoClient;
+import dev.ringo.embedded.Services;
 import dev.ringo.entity.ChunkOwner;
-import dev.ringo.entity.Owners;
 import dev.ringo.entity.PutBatch;
 import dev.ringo.entity.PutReply;
 import dev.ringo.format.EntryId;
@@ -28,7 +28,6 @@ import dev.ringo.model.PutResult.NotStored;
 import dev.ringo.model.PutResult.Stored;
 import dev.ringo.model.Value;
 import dev.ringo.model.ValuesResult.Found;
-import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.store.PublishedReplica;
 import dev.ringo.replication.Appender.Origin;
 import dev.ringo.replication.Epoch;
@@ -104,7 +103,8 @@ final class TakeoverTest {
       byte[] frame = Frame.encode(id, 0, bytes("k"), bytes("v"));
       byte[] entry = ByteBuffer.allocate(note.length + frame.length).put(note).put(frame).array();
       TestProbe<PutReply> probe = TestProbe.create(other);
-      Owners.get(other)
+      Services.of(other)
+          .owners()
           .tell(new PutBatch(1, ChunkId.of(0, DOMAIN), true, Origin.WRITER, entry, probe.ref()));
       assertThat(probe.receiveMessage(AWAIT_TIMEOUT).statuses()).containsExactly(PutStatus.STORED);
       cluster.crash(owner);
@@ -265,9 +265,7 @@ final class TakeoverTest {
   }
 
   private static PublishedReplica firstReplica(LocalCluster cluster) {
-    return LocalReplicaInventory.get(cluster.system(0))
-        .replicaOf(ChunkId.of(0, DOMAIN))
-        .orElseThrow();
+    return Services.of(cluster.system(0)).local().replicaOf(ChunkId.of(0, DOMAIN)).orElseThrow();
   }
 
   /** Stops the owner, and waits until the next one has claimed the chunk. */

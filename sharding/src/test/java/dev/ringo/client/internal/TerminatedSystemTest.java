@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.Table;
+import dev.ringo.embedded.Services;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.CreateTableResult.TableCreated;
@@ -41,7 +42,7 @@ final class TerminatedSystemTest {
   @Test
   void requestsFailIfTheActorSystemHasTerminated() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1, 0, Map.of())) {
-      RequestSender sender = RequestSender.get(cluster.system(0));
+      RequestSender sender = Services.of(cluster.system(0)).requests();
       CompletionStage<Optional<Reply>> before = unanswered(sender);
       cluster.system(0).terminate();
       assertFailed(before);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.client.RingoClient;
 import dev.ringo.embedded.NodeDirectory;
+import dev.ringo.embedded.Services;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.host.MetadataLog;
@@ -74,7 +75,7 @@ final class UnlistedDomainsTest {
           cluster
               .client(0)
               .put(NAME, bytes("k"), new byte[30_000], PutOptions.within(AWAIT_TIMEOUT)));
-      LocalReplicaInventory local = LocalReplicaInventory.get(cluster.system(0));
+      LocalReplicaInventory local = Services.of(cluster.system(0)).local();
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
           .until(() -> local.replicaOf(first).filter(PublishedReplica::isClosed).isPresent());
@@ -95,7 +96,7 @@ final class UnlistedDomainsTest {
           survivor.path().resolve(first.directoryName()));
       cluster.join(survivor);
 
-      Catalog catalog = Catalog.get(cluster.system(0));
+      Catalog catalog = Services.of(cluster.system(0)).member().catalog();
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
           .until(() -> catalog.chunks().contains(ChunkId.of(1, NAME)));

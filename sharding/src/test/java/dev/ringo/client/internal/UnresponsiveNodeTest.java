@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.ActorSystem;
 import dev.ringo.client.Table;
+import dev.ringo.embedded.Services;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.image.ChunkRecord;
-import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.FailedResult;
 import dev.ringo.model.GetOptions;
@@ -18,7 +18,6 @@ import dev.ringo.model.PutResult;
 import dev.ringo.model.PutResult.Stored;
 import dev.ringo.model.TableOptions;
 import dev.ringo.replica.host.ReplicaHost;
-import dev.ringo.replica.read.LookupServer;
 import dev.ringo.replica.read.ReplicaReader;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
@@ -70,7 +69,7 @@ final class UnresponsiveNodeTest {
   }
 
   private static List<Integer> placement(String domain, long chunk, int replicas) {
-    Ring ring = ClusterView.get(cluster.system(0)).membership().ring();
+    Ring ring = Services.of(cluster.system(0)).member().view().membership().ring();
     return ring.placement(ChunkId.of(chunk, DomainName.of(domain)), replicas).stream()
         .map(cluster::indexOf)
         .toList();
@@ -160,7 +159,7 @@ final class UnresponsiveNodeTest {
     ChunkId chunk = ChunkId.of(0, domain);
     ActorSystem<Void> last = cluster.system(NODES - 1);
     Callable<Boolean> isCovered =
-        () -> await(LookupServer.get(last).execute(domain, List.of())).coverage().contains(0);
+        () -> await(Services.of(last).lookups().execute(domain, List.of())).coverage().contains(0);
     Awaitility.await().atMost(AWAIT_TIMEOUT).until(isCovered);
     List<ReplicaId> inSync =
         Awaitility.await()

@@ -9,6 +9,7 @@ import dev.ringo.bucket.ObjectStore;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.internal.LocalCluster;
 import dev.ringo.embedded.NodeDirectory;
+import dev.ringo.embedded.Services;
 import dev.ringo.format.EntryStub;
 import dev.ringo.format.Frame;
 import dev.ringo.format.Metadata;
@@ -16,7 +17,7 @@ import dev.ringo.format.file.Disk;
 import dev.ringo.journal.FileCheck;
 import dev.ringo.journal.FileJournal;
 import dev.ringo.maintenance.erasure.ReplicaActors;
-import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.model.Scan;
 import dev.ringo.model.ScanCursor;
 import dev.ringo.model.ScanResult;
@@ -24,7 +25,6 @@ import dev.ringo.model.Value;
 import dev.ringo.model.ValuesResult;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.WriteOptions;
-import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.host.ReplicaHost;
 import dev.ringo.replica.store.PublishedReplica;
@@ -85,7 +85,7 @@ final class ReplicaRewriteTest {
 
   /** Returns a bucket whose first chunk has only dead values. */
   private static DomainName fill(ActorSystem<?> system, String name) throws Exception {
-    ObjectStore store = new ObjectStore(system, AWAIT_TIMEOUT);
+    ObjectStore store = Services.of(system).objects().within(AWAIT_TIMEOUT);
     await(store.buckets().create(DomainName.of(name), List.of()));
     Bucket bucket = await(store.buckets().find(DomainName.of(name)));
     for (int i = 0; i <= PUTS; i++) {
@@ -109,7 +109,8 @@ final class ReplicaRewriteTest {
         .pollDelay(Duration.ZERO)
         .until(
             () ->
-                LocalReplicaInventory.get(system)
+                Services.of(system)
+                    .local()
                     .replicaOf(ChunkId.of(0, bucket))
                     .filter(PublishedReplica::isClosed),
             Optional::isPresent)
@@ -117,10 +118,14 @@ final class ReplicaRewriteTest {
   }
 
   private static ReplicaActors actors(ActorSystem<?> system) {
-    ClusterView view = ClusterView.get(system);
+    MemberServices member = Services.of(system).member();
     return new ReplicaActors(
-        system,
-        view.<ReplicaHost.Command>actorOn(view.self().orElseThrow().id(), ReplicaHost.NAME)
+        Services.of(system).member(),
+        Services.of(system).local(),
+        Services.of(system)
+            .member()
+            .rpc()
+            .<ReplicaHost.Command>actorOn(member.view().self().orElseThrow().id(), ReplicaHost.NAME)
             .orElseThrow());
   }
 
@@ -128,7 +133,7 @@ final class ReplicaRewriteTest {
     PublishedReplica replica = closed(system, bucket);
     BitSet dead =
         new GarbageSearch(
-                new KeyHistories(RingoClient.get(system), bucket),
+                new KeyHistories(Services.of(system).reads(), bucket),
                 replica,
                 RetentionPolicy.NONE,
                 new BitSet())
@@ -213,9 +218,9 @@ final class ReplicaRewriteTest {
             RingoClient.get(cluster.system(1))
                 .entries(bucket, Scan.of(ScanCursor.START), 1, KeyHistories.OPTIONS));
     ScanCursor end = ((ScanResult.Page) page).more().flatMap(Scan::end).orElseThrow();
-    ClusterView view = ClusterView.get(cluster.system(0));
-    eventually(() -> assertThat(Compactor.propose(view, bucket, 0, end)).isTrue());
-    assertThat(Compactor.propose(view, bucket, 0, new ScanCursor(end.chunk(), end.index() + 1)))
+    MemberServices member = Services.of(cluster.system(0)).member();
+    eventually(() -> assertThat(Compactor.propose(member, bucket, 0, end)).isTrue());
+    assertThat(Compactor.propose(member, bucket, 0, new ScanCursor(end.chunk(), end.index() + 1)))
         .isFalse();
   }
 

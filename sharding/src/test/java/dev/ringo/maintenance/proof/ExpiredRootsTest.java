@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akka.actor.typed.ActorSystem;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.internal.LocalCluster;
+import dev.ringo.embedded.Services;
 import dev.ringo.metadata.Catalog;
 import dev.ringo.model.CreateOptions;
 import dev.ringo.model.PutOptions;
@@ -47,10 +48,10 @@ final class ExpiredRootsTest {
       RingoClient client = RingoClient.get(system);
       await(client.create(NAME, CreateOptions.within(AWAIT_TIMEOUT).withReplicas(1)));
       fill(client);
-      Catalog catalog = Catalog.get(system);
+      Catalog catalog = Services.of(system).member().catalog();
       String created = Proofs.formatCreation(catalog.find(NAME).orElseThrow().creation());
-      ClosedRoots roots = new ClosedRoots(system);
-      Proofs proofs = Proofs.get(system);
+      ClosedRoots roots = new ClosedRoots(Services.of(system).tables());
+      Proofs proofs = Services.of(system).proofs();
       // The proof waits until the roots of all closed chunks are recorded.
       assertThat(await(proofs.since(NAME, 0, 1, AWAIT_TIMEOUT)).isValid()).isTrue();
       for (long chunk = 0; chunk < 3; chunk++) {

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.internal.LocalCluster;
 import dev.ringo.embedded.NodeDirectory;
+import dev.ringo.embedded.Services;
 import dev.ringo.format.Arrival;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.EntryScan;
@@ -24,7 +25,6 @@ import dev.ringo.proof.GrowthProof;
 import dev.ringo.proof.ValuesProof;
 import dev.ringo.replica.LocalReplicaInventory;
 import dev.ringo.replica.index.SealedKeyIndex;
-import dev.ringo.replica.store.ErasedKeys;
 import dev.ringo.ring.BuiltInTables;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
@@ -111,7 +111,7 @@ final class ProofAndErasureCostTest {
 
   private static void awaitIndexed(int size) {
     for (int node = 0; node <= LAST_NODE; node++) {
-      LocalReplicaInventory local = LocalReplicaInventory.get(cluster.system(node));
+      LocalReplicaInventory local = Services.of(cluster.system(node)).local();
       Awaitility.await()
           .atMost(AWAIT_TIMEOUT)
           .untilAsserted(
@@ -129,7 +129,7 @@ final class ProofAndErasureCostTest {
   @ValueSource(ints = {SMALL, LARGE})
   void aProofSearchesTheChunkWithTheKeyAndTheOpenOne(int size) throws Exception {
     awaitIndexed(size);
-    Proofs proofs = Proofs.get(cluster.system(0));
+    Proofs proofs = Services.of(cluster.system(0)).proofs();
     String key = key("ada", size);
     // A node that replies late is asked for each of its chunks, so one cheap proof is enough.
     Awaitility.await()
@@ -151,13 +151,13 @@ final class ProofAndErasureCostTest {
   @Test
   void lostRootsAreRecordedAgainWithoutAProof() throws Exception {
     GrowthProof proof =
-        await(Proofs.get(cluster.system(0)).since(domain(LARGE), 0, 1, AWAIT_TIMEOUT));
+        await(Services.of(cluster.system(0)).proofs().since(domain(LARGE), 0, 1, AWAIT_TIMEOUT));
     assertThat(proof.isValid()).isTrue();
     assertThat(proof.closed()).hasSize(LARGE);
 
     FailedResult.orThrow(await(client.deleteTable(BuiltInTables.ROOTS, AWAIT_TIMEOUT)));
 
-    ClosedRoots roots = new ClosedRoots(cluster.system(0));
+    ClosedRoots roots = new ClosedRoots(Services.of(cluster.system(0)).tables());
     String created = proof.signed().state().created();
     Awaitility.await()
         .atMost(AWAIT_TIMEOUT)
@@ -170,9 +170,9 @@ final class ProofAndErasureCostTest {
   @Order(2)
   @Test
   void theRootOfAReplacedLogIsCorrectedWithTheChainAfterIt() throws Exception {
-    Proofs proofs = Proofs.get(cluster.system(0));
+    Proofs proofs = Services.of(cluster.system(0)).proofs();
     GrowthProof right = await(proofs.since(domain(SMALL), 0, 1, AWAIT_TIMEOUT));
-    ClosedRoots roots = new ClosedRoots(cluster.system(0));
+    ClosedRoots roots = new ClosedRoots(Services.of(cluster.system(0)).tables());
     String before = ChunkRoot.NONE;
     for (ChunkRoot root : right.closed()) {
       String hash = root.chunk() == 0 ? "ab".repeat(32) : root.root();
@@ -201,7 +201,9 @@ final class ProofAndErasureCostTest {
       byte[] key = bytes("k" + length);
       ids.add(((Stored) await(client.put(domain, key, new byte[length], restore))).entry());
       ValuesProof proof =
-          await(Proofs.get(cluster.system(1)).ofKey(domain, key, AWAIT_TIMEOUT)).proofs().get(0);
+          await(Services.of(cluster.system(1)).proofs().ofKey(domain, key, AWAIT_TIMEOUT))
+              .proofs()
+              .get(0);
       ChunkRoot log = proof.signed().state().log();
       Arrival arrival =
           proof
@@ -285,7 +287,7 @@ final class ProofAndErasureCostTest {
   }
 
   private static long searchedOn(int node) {
-    return ErasedKeys.get(cluster.system(node)).searchedReplicas();
+    return Services.of(cluster.system(node)).local().erased().searchedReplicas();
   }
 
   private static void awaitInIndexFile(String key) {

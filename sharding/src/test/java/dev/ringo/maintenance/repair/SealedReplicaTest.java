@@ -13,6 +13,7 @@ import dev.ringo.journal.OpenFiles;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.Replica.AppendReply;
 import dev.ringo.replica.ReplicaOnDisk;
+import dev.ringo.replica.Standalone;
 import dev.ringo.replica.host.ReplicaHost.DropReplica;
 import dev.ringo.replica.host.ReplicaHost.ForReplica;
 import dev.ringo.replica.read.ReplicaReader.ReadStatus;
@@ -232,7 +233,8 @@ final class SealedReplicaTest extends ReplicaOnDisk {
   private long scrub(Map<ChunkId, PublishedReplica> replicas) {
     ReplicaScrub.Resources resources =
         new ReplicaScrub.Resources(
-            testKit.system(),
+            Standalone.of(testKit.system()).member(),
+            Standalone.of(testKit.system()).health(),
             replicas,
             Optional.empty(),
             1_000_000,

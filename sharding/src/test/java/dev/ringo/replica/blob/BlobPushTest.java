@@ -11,6 +11,7 @@ import dev.ringo.replica.FaultyDisk;
 import dev.ringo.replica.blob.BlobHost.Outcome;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
+import dev.ringo.rpc.DataTransport;
 import dev.ringo.storage.blob.BlobFiles;
 import dev.ringo.storage.blob.IncomingBlob;
 import dev.ringo.storage.blob.SpooledBlob;
@@ -46,7 +47,7 @@ final class BlobPushTest extends NodesWithBlobs {
   void startUpload() throws IOException {
     gateway = start(1, gatewayDisk);
     replica = start(2, replicaDisk);
-    BlobPusher pusher = new BlobPusher(testKit.system(), nodes);
+    BlobPusher pusher = new BlobPusher(DataTransport.get(testKit.system()), nodes);
     upload = gateway.receive(UPLOAD, pusher.push(UPLOAD, () -> List.of(node(2))));
   }
 

@@ -16,6 +16,7 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
+import dev.ringo.rpc.DataTransport;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -53,7 +54,8 @@ final class BlobReaderTest extends NodesWithBlobs {
         new BlobHost.Pull(CHUNK, List.of(), value, List.of(), false, testKit.system().ignoreRef());
     Duration timeout = Duration.ofSeconds(1);
     BlobBlocks blocks =
-        new BlobBlocks(testKit.system(), nodes, timeout, pull, (node, wrong) -> false);
+        new BlobBlocks(
+            DataTransport.get(testKit.system()), nodes, timeout, pull, (node, wrong) -> false);
     CompletionStage<byte[]> block = blocks.get(0);
     ReadBlock first = slow.expectMessageClass(ReadBlock.class, LIMIT);
     slow.expectMessageClass(ReadBlock.class, LIMIT);
@@ -84,7 +86,7 @@ final class BlobReaderTest extends NodesWithBlobs {
           }
         };
     ByteString read =
-        new BlobReader(testKit.system(), nodes)
+        new BlobReader(DataTransport.get(testKit.system()), nodes)
             .stream(
                     ChunkId.of(0, DomainName.of("d")),
                     value,

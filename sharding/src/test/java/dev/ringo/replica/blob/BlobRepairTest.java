@@ -14,6 +14,7 @@ import dev.ringo.replica.blob.BlobHost.Check;
 import dev.ringo.replica.blob.BlobHost.Outcome;
 import dev.ringo.replica.blob.BlobHost.ReadBlock;
 import dev.ringo.ring.NodeId;
+import dev.ringo.rpc.DataTransport;
 import dev.ringo.storage.blob.BlobFiles;
 import dev.ringo.storage.blob.IncomingBlob;
 import dev.ringo.storage.blob.SpooledBlob;
@@ -33,7 +34,7 @@ final class BlobRepairTest extends NodesWithBlobs {
 
   private CompletionStage<ByteString> stream(
       BlobRef value, long from, long to, NodeId... replicas) {
-    return new BlobReader(testKit.system(), nodes)
+    return new BlobReader(DataTransport.get(testKit.system()), nodes)
         .stream(CHUNK, value, List.of(replicas), List.of(replicas)::contains, from, to)
             .runWith(Sink.fold(ByteString.emptyByteString(), ByteString::concat), testKit.system());
   }

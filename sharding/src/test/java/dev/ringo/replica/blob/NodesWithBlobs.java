@@ -12,6 +12,7 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
+import dev.ringo.rpc.DataTransport;
 import dev.ringo.storage.blob.BlobFiles;
 import dev.ringo.storage.blob.IncomingBlob;
 import dev.ringo.storage.blob.OrphanBlobCleaner;
@@ -74,7 +75,10 @@ public abstract class NodesWithBlobs {
     files.clearIncoming();
     hosts.put(
         node(number),
-        testKit.spawn(BlobHost.create(node(number), files, nodes, 2, leftovers), BlobHost.props()));
+        testKit.spawn(
+            BlobHost.create(
+                DataTransport.get(testKit.system()), node(number), files, nodes, 2, leftovers),
+            BlobHost.props()));
     return files;
   }
 

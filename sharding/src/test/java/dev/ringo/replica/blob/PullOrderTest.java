@@ -16,6 +16,7 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
+import dev.ringo.rpc.DataTransport;
 import dev.ringo.storage.blob.BlobFiles;
 import dev.ringo.storage.blob.OrphanBlobCleaner;
 import java.nio.ByteBuffer;
@@ -64,7 +65,12 @@ final class PullOrderTest {
     BlobFiles files = new BlobFiles(root);
     return testKit.spawn(
         BlobHost.create(
-            SELF, files, nodes, PARALLELISM, new OrphanBlobCleaner(directory -> Set.of())),
+            DataTransport.get(testKit.system()),
+            SELF,
+            files,
+            nodes,
+            PARALLELISM,
+            new OrphanBlobCleaner(directory -> Set.of())),
         BlobHost.props());
   }
 

@@ -12,9 +12,9 @@ import dev.ringo.journal.FileJournal;
 import dev.ringo.replica.FakeMetadata;
 import dev.ringo.replica.Replica;
 import dev.ringo.replica.ReplicaOnDisk;
+import dev.ringo.replica.Standalone;
 import dev.ringo.replica.read.ReplicaReader.ReadStatus;
 import dev.ringo.replica.store.PublishedReplica;
-import dev.ringo.replica.store.StoreHealth;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
@@ -175,7 +175,7 @@ final class PassivationTest extends ReplicaOnDisk {
     Files.write(file("data"), earlier);
 
     host.tell(new ReplicaHost.ClaimReplica(claimOf(CHUNK, EPOCH), testKit.system().ignoreRef()));
-    await(() -> !StoreHealth.get(testKit.system()).unread(published::containsKey).isEmpty());
+    await(() -> !Standalone.of(testKit.system()).health().unread(published::containsKey).isEmpty());
 
     stop();
     deleteCommitLog();

@@ -11,6 +11,7 @@ import dev.ringo.replica.FakeMetadata;
 import dev.ringo.replica.NodeResources;
 import dev.ringo.replica.Replica.ClaimReply;
 import dev.ringo.replica.ReplicaOnDisk;
+import dev.ringo.replica.Standalone;
 import dev.ringo.replica.host.ReplicaHost.ClaimReplica;
 import dev.ringo.replica.host.ReplicaHost.DropReplica;
 import dev.ringo.replica.memory.NodeMemory;
@@ -55,10 +56,14 @@ final class ReplicaHostTest {
   private final FakeMetadata metadata = new FakeMetadata();
   private final NodeReplicas published = new NodeReplicas();
   private final Set<ChunkId> doubted = ConcurrentHashMap.newKeySet();
+  private final Standalone node = Standalone.of(testkit.system());
   private final ActorRef<ReplicaHost.Command> host =
       testkit.spawn(
           ReplicaHost.create(
               new NodeResources(
+                  node.member(),
+                  node.erased(),
+                  node.health(),
                   STORE,
                   published,
                   new StorageLimit(1_000_000, false),
@@ -229,7 +234,14 @@ final class ReplicaHostTest {
                 Optional.of(FakeMetadata.active(chunk, epoch(0), List.of())))
             .iterator();
     ActorRef<ReplicaReader.Command> reader =
-        testkit.spawn(ReplicaReader.create(published::get, any -> images.next(), 0));
+        testkit.spawn(
+            ReplicaReader.create(
+                node.member(),
+                node.erased(),
+                lookup -> {},
+                published::get,
+                any -> images.next(),
+                0));
     TestProbe<ReplicaReader.EpochConfirmed> answers = testkit.createTestProbe();
     for (int round = 1; round <= 3; round++) {
       reader.tell(

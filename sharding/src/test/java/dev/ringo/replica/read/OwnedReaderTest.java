@@ -10,6 +10,7 @@ import dev.ringo.client.internal.LocalCluster;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Frame;
 import dev.ringo.format.file.Erasure;
+import dev.ringo.replica.Standalone;
 import dev.ringo.replica.read.OwnedReadRequest.OwnedEntries;
 import dev.ringo.replica.read.ReplicaReader.ReadReply;
 import dev.ringo.replica.store.LocalErasures;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
@@ -90,7 +92,7 @@ final class OwnedReaderTest {
 
   @Test
   void aReadThatWaitedForTheDiskIsAnsweredThoughMoreWasCommittedMeanwhile() throws Exception {
-    OwnedReader.start(testKit.system(), published::get, owned, disk::add);
+    startReader(disk::add);
     commit(1);
     Runnable read = ask(1);
     commit(2);
@@ -105,7 +107,7 @@ final class OwnedReaderTest {
       log.add(new Batch(EPOCH, index, 1, Batch.Kind.DATA, frame), index - 1);
     }
     commit(40);
-    OwnedReader.start(testKit.system(), published::get, owned, disk::add);
+    startReader(disk::add);
     for (int max : List.of(Integer.MAX_VALUE, 1)) {
       ask(max).run();
       ReadReply found = ((OwnedEntries) answers.receiveMessage()).found().get(0);
@@ -127,7 +129,7 @@ final class OwnedReaderTest {
       log.add(new Batch(EPOCH, index, 1, Batch.Kind.DATA, frame), index - 1);
     }
     publish(40, true);
-    OwnedReader.start(testKit.system(), published::get, owned, disk::add);
+    startReader(disk::add);
 
     ReadReply all = ((OwnedEntries) askClosedReplica(40 * frame.length)).found().get(0);
     assertThat(all.frames()).hasSize(40);
@@ -143,7 +145,7 @@ final class OwnedReaderTest {
   @Test
   void anOpenReplicaDoesNotAnswerForAClosedOne() throws Exception {
     commit(1);
-    OwnedReader.start(testKit.system(), published::get, owned, disk::add);
+    startReader(disk::add);
 
     assertThat(askClosedReplica(1024)).isInstanceOf(OwnedReadRequest.OwnedValues.class);
     assertThat(owned.wasRead(INFO.id())).as("the owner is kept alive").isFalse();
@@ -157,12 +159,18 @@ final class OwnedReaderTest {
       log.add(new Batch(EPOCH, index, 1, Batch.Kind.DATA, frame), index - 1);
     }
     String key = Erasure.hash(INFO.creation(), new byte[] {1});
-    LocalErasures.add(testKit.system(), new Erasure(INFO.domain(), key, 2, 1));
+    LocalErasures.add(
+        Standalone.of(testKit.system()).erased(), new Erasure(INFO.domain(), key, 2, 1));
     commit(3);
-    OwnedReader.start(testKit.system(), published::get, owned, disk::add);
+    startReader(disk::add);
     ask(1).run();
     ReadReply found = ((OwnedEntries) answers.receiveMessage()).found().get(0);
     assertThat(found.frames()).hasSize(1);
     assertThat(Frame.at(found.frames().get(0), 0).id().seconds()).isEqualTo(3);
+  }
+
+  private void startReader(Executor disk) {
+    Standalone node = Standalone.of(testKit.system());
+    OwnedReader.start(node.member(), node.erased(), published::get, owned, disk);
   }
 }

@@ -63,7 +63,8 @@ final class ReplicaReaderTest {
   // The reader confirms the ownership of all partitions, so that no request may block it.
   private final BehaviorTestKit<ReplicaReader.Command> reader =
       BehaviorTestKit.create(
-          ReplicaReader.create(Map.of(INFO.id(), replica())::get, metadata::find, 0));
+          ReplicaReader.create(
+              null, null, lookup -> {}, Map.of(INFO.id(), replica())::get, metadata::find, 0));
 
   @Test
   void tableFetchesDoNotBlockTheReader() {

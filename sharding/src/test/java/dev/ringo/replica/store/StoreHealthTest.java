@@ -3,6 +3,7 @@ package dev.ringo.replica.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.replica.ReplicaOnDisk;
+import dev.ringo.replica.Standalone;
 import dev.ringo.ring.ChunkId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +29,7 @@ final class StoreHealthTest extends ReplicaOnDisk {
     // lost.
     Files.createSymbolicLink(data, Files.createDirectory(directory.resolve("no-file")));
     start();
-    StoreHealth health = StoreHealth.get(testKit.system());
+    StoreHealth health = Standalone.of(testKit.system()).health();
     assertUnreadable();
 
     Files.move(away, data, StandardCopyOption.ATOMIC_MOVE);
@@ -39,7 +40,7 @@ final class StoreHealthTest extends ReplicaOnDisk {
   /** Only other replicas still have the entry, which operators have to learn. */
   @Test
   void anIrreparableReplicaIsReportedWhileItIsDamaged() {
-    StoreHealth health = StoreHealth.get(testKit.system());
+    StoreHealth health = Standalone.of(testKit.system()).health();
     assertThat(health.report(List.of()).diskError()).isEmpty();
     health.unreadable(CHUNK.id(), "entry 3 cannot be read");
     assertThat(health.report(List.of()).diskError()).contains("entry 3 cannot be read");

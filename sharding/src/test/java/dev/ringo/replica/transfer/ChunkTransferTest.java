@@ -20,8 +20,8 @@ import dev.ringo.format.file.Erasure;
 import dev.ringo.journal.StagedEvents;
 import dev.ringo.replica.ChunkReceiver;
 import dev.ringo.replica.Replica;
-import dev.ringo.replica.Replica.Transfer.Source;
 import dev.ringo.replica.ReplicaOnDisk;
+import dev.ringo.replica.Standalone;
 import dev.ringo.replica.blob.BlobHost;
 import dev.ringo.replica.host.ReplicaHost;
 import dev.ringo.replica.read.ReplicaReader.Fetch;
@@ -206,7 +206,7 @@ final class ChunkTransferTest extends ReplicaOnDisk {
 
   private void erase(String key) {
     LocalErasures.add(
-        testKit.system(),
+        Standalone.of(testKit.system()).erased(),
         new Erasure(CHUNK.domain(), Erasure.hash(CHUNK.creation(), utf8(key)), 2_000, 1));
     TestProbe<Done> done = testKit.createTestProbe();
     host.tell(new ReplicaHost.ForReplica(CHUNK.id(), new Replica.AwaitAppends(done.ref())));

@@ -34,6 +34,7 @@ import dev.ringo.replica.read.TableValue;
 import dev.ringo.replica.read.TableValues;
 import dev.ringo.replica.read.TableWatchReply;
 import dev.ringo.replica.read.TableWatchRequest;
+import dev.ringo.replica.transfer.Source;
 import dev.ringo.replication.Appender;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Capacity;
@@ -184,7 +185,7 @@ final class GoldenSamples {
         "transfer",
         new Replica.Transfer(
             new Protocol.Transfer(EPOCH, EPOCHS),
-            List.of(new Replica.Transfer.Source(REPLICA, ref.narrow())),
+            List.of(new Source(REPLICA, ref.narrow())),
             2,
             ref.narrow()));
     Map.of(

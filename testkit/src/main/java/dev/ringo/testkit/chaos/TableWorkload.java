@@ -2,8 +2,8 @@ package dev.ringo.testkit.chaos;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
-import dev.ringo.client.Codec;
 import dev.ringo.client.RingoClient;
+import dev.ringo.model.Codec;
 import dev.ringo.model.CreateTableResult;
 import dev.ringo.model.CreateTableResult.TableNotCreated;
 import dev.ringo.model.GetOptions.Read;

@@ -2,8 +2,8 @@ package dev.ringo.testkit.example;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.ringo.client.Codec;
 import dev.ringo.client.Domain;
+import dev.ringo.model.Codec;
 import dev.ringo.model.ValuesResult.Found;
 import dev.ringo.testkit.RingoCluster;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.ringo.testkit.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ringo.client.Codec;
 import dev.ringo.client.RingoClient;
+import dev.ringo.model.Codec;
 import dev.ringo.model.CreateTableResult.TableCreated;
 import dev.ringo.model.FetchResult.Present;
 import dev.ringo.model.GetOptions.Read;

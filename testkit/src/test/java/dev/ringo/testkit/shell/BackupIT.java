@@ -3,9 +3,9 @@ package dev.ringo.testkit.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.stream.javadsl.Sink;
-import dev.ringo.client.Codec;
 import dev.ringo.client.Domain;
 import dev.ringo.format.Metadata;
+import dev.ringo.model.Codec;
 import dev.ringo.model.GetOptions;
 import dev.ringo.model.PutOptions;
 import dev.ringo.model.Version;

@@ -38,7 +38,7 @@ final class OutsideProjectIT {
   private static final String THREE_MEMBERS =
       """
       import dev.ringo.client.Domain;
-      import dev.ringo.client.Codec;
+      import dev.ringo.model.Codec;
       import dev.ringo.testkit.RingoCluster;
 
       public final class Main {

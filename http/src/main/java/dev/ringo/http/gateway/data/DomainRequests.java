@@ -1,7 +1,6 @@
 package dev.ringo.http.gateway.data;
 
 import akka.NotUsed;
-import akka.actor.typed.javadsl.Adapter;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCodes;
@@ -89,9 +88,8 @@ public final class DomainRequests {
       Optional<DomainName> only =
           call.parameters().latin1("name").flatMap(name -> call.named("domain", name));
       Optional<Catalog> confirmed =
-          Optional.of(context.materializer().system())
-              .filter(system -> call.parameters().flag("confirmed"))
-              .map(system -> Catalog.get(Adapter.toTyped(system)));
+          Optional.of(context.member().catalog())
+              .filter(any -> call.parameters().flag("confirmed"));
       DomainList list =
           new DomainList(
               client,

@@ -2,14 +2,14 @@ package dev.ringo.http.gateway.data;
 
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.headers.RawHeader;
-import dev.ringo.client.Codec;
-import dev.ringo.client.CodecException;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.file.MetadataCodec;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.http.exchange.ErrorCode;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.exchange.VerbatimHeader;
+import dev.ringo.model.Codec;
+import dev.ringo.model.CodecException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,5 @@
 package dev.ringo.http.gateway.data;
 
-import akka.actor.typed.ActorSystem;
 import akka.http.javadsl.model.HttpResponse;
 import akka.util.ByteString;
 import dev.ringo.http.exchange.ByteBudget;
@@ -23,7 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** The requests for proofs of the contents of a domain. */
-public record ProofRequests(ActorSystem<?> system, ByteBudget replies) {
+public record ProofRequests(Proofs proofs, ByteBudget replies) {
 
   private static final String NUMBER = "a number from an earlier proof";
 
@@ -39,7 +38,6 @@ public record ProofRequests(ActorSystem<?> system, ByteBudget replies) {
     Optional<Long> chunk = number(call.parameters(), "chunk");
     Optional<Long> entries = number(call.parameters(), "entries");
     return () -> {
-      Proofs proofs = Proofs.get(system);
       return reply(
           (entries.isEmpty()
                   ? proofs.now(domain.get(), timeout)
@@ -52,7 +50,7 @@ public record ProofRequests(ActorSystem<?> system, ByteBudget replies) {
     Optional<byte[]> key = call.key(part).filter(bytes -> bytes.length > 0);
     return key.isEmpty()
         ? Operation.reply(Replies.INVALID_REQUEST)
-        : () -> reply(Proofs.get(system).ofKey(domain, key.get(), timeout));
+        : () -> reply(proofs.ofKey(domain, key.get(), timeout));
   }
 
   private static Optional<Long> number(Parameters parameters, String name) {

@@ -2,12 +2,12 @@ package dev.ringo.http.s3.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.ringo.client.Codec;
-import dev.ringo.client.CodecException;
 import dev.ringo.http.exchange.PercentEncoding;
 import dev.ringo.http.s3.exchange.S3Error;
 import dev.ringo.http.s3.exchange.S3Exception;
 import dev.ringo.http.s3.exchange.S3Request;
+import dev.ringo.model.Codec;
+import dev.ringo.model.CodecException;
 import dev.ringo.objects.UploadedPart;
 import dev.ringo.objects.VersionId;
 import java.util.Base64;

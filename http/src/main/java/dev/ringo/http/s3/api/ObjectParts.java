@@ -2,7 +2,6 @@ package dev.ringo.http.s3.api;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import akka.actor.typed.javadsl.Adapter;
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.headers.RawHeader;
 import akka.japi.Pair;
@@ -118,6 +117,6 @@ record ObjectParts(GatewayContext context, StoredObject object) {
         .value()
         .multipart()
         .filter(parts -> object.version().etag().contains("-"))
-        .map(parts -> PartReader.of(Adapter.toTyped(context.materializer().system()), parts));
+        .map(context.objects().log()::parts);
   }
 }

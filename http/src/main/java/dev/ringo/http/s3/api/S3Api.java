@@ -2,8 +2,6 @@ package dev.ringo.http.s3.api;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.Adapter;
 import akka.http.javadsl.model.HttpResponse;
 import dev.ringo.bucket.ObjectStore;
 import dev.ringo.http.exchange.GatewayContext;
@@ -40,12 +38,11 @@ public final class S3Api implements S3Handler {
 
   /** Creates the API with the options of its reads, given their timeout. */
   S3Api(GatewayContext context, Function<Duration, GetOptions> options) {
-    ActorSystem<?> system = Adapter.toTyped(context.materializer().system());
-    ObjectStore writer = new ObjectStore(system, options.apply(context.timeouts().put()));
-    this.store = new ObjectStore(system, options.apply(context.timeouts().get()));
+    ObjectStore writer = context.objects().with(options.apply(context.timeouts().put()));
+    this.store = context.objects().with(options.apply(context.timeouts().get()));
     this.buckets =
         new BucketRequests(
-            context, new ObjectStore(system, options.apply(context.timeouts().create())));
+            context, context.objects().with(options.apply(context.timeouts().create())));
     this.listings = new ListRequests(store, context.budgets().replies());
     this.reads = new ObjectReads(context, store);
     this.writes = new ObjectWrites(context, writer);

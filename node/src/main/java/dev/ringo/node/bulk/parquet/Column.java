@@ -1,8 +1,8 @@
 package dev.ringo.node.bulk.parquet;
 
 import com.fasterxml.jackson.core.JsonToken;
-import dev.ringo.client.Codec;
-import dev.ringo.client.CodecException;
+import dev.ringo.model.Codec;
+import dev.ringo.model.CodecException;
 import dev.ringo.node.cli.CommandFailure;
 import java.math.BigDecimal;
 import java.math.MathContext;

@@ -3,11 +3,11 @@ package dev.ringo.node.bulk.parquet;
 import static org.apache.parquet.schema.LogicalTypeAnnotation.stringType;
 import static org.apache.parquet.schema.LogicalTypeAnnotation.timestampType;
 
-import dev.ringo.client.Codec;
-import dev.ringo.client.CodecException;
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.file.MetadataCodec;
+import dev.ringo.model.Codec;
+import dev.ringo.model.CodecException;
 import dev.ringo.node.cli.CommandFailure;
 import java.io.Closeable;
 import java.io.IOException;

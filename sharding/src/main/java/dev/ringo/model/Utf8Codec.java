@@ -1,4 +1,4 @@
-package dev.ringo.client;
+package dev.ringo.model;
 
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;

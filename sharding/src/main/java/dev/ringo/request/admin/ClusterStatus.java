@@ -1,19 +1,17 @@
 package dev.ringo.request.admin;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static java.util.function.Function.identity;
 import static java.util.stream.Collectors.toMap;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
-import dev.ringo.client.internal.AbstractRingoClient;
 import dev.ringo.cluster.Membership;
 import dev.ringo.entity.HandOver;
 import dev.ringo.maintenance.erasure.Eraser;
 import dev.ringo.maintenance.repair.Scrubber;
 import dev.ringo.metadata.Catalog;
-import dev.ringo.metadata.CatalogEntry;
-import dev.ringo.metadata.clock.ClusterClock;
+import dev.ringo.metadata.MemberServices;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.image.ChunkRecord;
 import dev.ringo.metadata.image.ClusterRecord;
@@ -21,18 +19,15 @@ import dev.ringo.metadata.image.MetadataImage;
 import dev.ringo.metadata.image.StoreRegistration;
 import dev.ringo.metadata.log.ProposalOutcome;
 import dev.ringo.metadata.view.ClusterView;
+import dev.ringo.metadata.view.NodeRpc;
 import dev.ringo.model.ChunkReplicas;
 import dev.ringo.model.ChunkStatus;
-import dev.ringo.model.DeleteResult;
-import dev.ringo.model.DomainEnd;
 import dev.ringo.model.Failure;
 import dev.ringo.model.LeaveStatus;
 import dev.ringo.model.NodeReport;
 import dev.ringo.model.NodeStatus;
-import dev.ringo.model.PolicyResult;
 import dev.ringo.model.ReadException;
 import dev.ringo.model.RemovalStatus;
-import dev.ringo.model.ReplicaCountResult;
 import dev.ringo.monitoring.ChunkAvailability;
 import dev.ringo.monitoring.ClusterHealth;
 import dev.ringo.monitoring.DomainSize;
@@ -46,8 +41,6 @@ import dev.ringo.monitoring.Outage;
 import dev.ringo.replica.host.ReplicaHost;
 import dev.ringo.replica.host.ReplicaHost.ReplicaList;
 import dev.ringo.request.RequestSender;
-import dev.ringo.request.scan.DomainEnds;
-import dev.ringo.retention.PolicyChange;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.ChunkSpan;
 import dev.ringo.ring.DomainName;
@@ -68,10 +61,12 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The part of the client that asks nodes about themselves, their replicas and the catalog. Nodes
+ * Asks nodes about themselves and their replicas, and carries out the decisions of operators. Nodes
  * that do not respond in time have no report.
  */
-public abstract class StatusClient extends AbstractRingoClient {
+public final class ClusterStatus {
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private record Counted(ChunkAvailability chunks, ChunkAvailability.Totals totals) {}
 
@@ -80,16 +75,20 @@ public abstract class StatusClient extends AbstractRingoClient {
    */
   private volatile Counted counted;
 
-  public final ActorSystem<?> system;
-  public final ClusterView view;
-  public final Catalog catalog;
+  private final MemberServices member;
+  private final HandOver handOver;
+  private final ClusterView view;
+  private final NodeRpc rpc;
+  private final Catalog catalog;
   private final MetadataLog metadata;
 
-  public StatusClient(ActorSystem<?> system) {
-    this.system = system;
-    this.view = ClusterView.get(system);
-    this.catalog = Catalog.get(system);
-    this.metadata = MetadataLog.get(system);
+  public ClusterStatus(MemberServices member, HandOver handOver) {
+    this.member = member;
+    this.handOver = handOver;
+    this.view = member.view();
+    this.rpc = member.rpc();
+    this.catalog = member.catalog();
+    this.metadata = member.log();
   }
 
   /** Asks the actor of this name on every node, or on every reachable one. */
@@ -100,7 +99,7 @@ public abstract class StatusClient extends AbstractRingoClient {
         node ->
             ((onlyReachable && !reachable.contains(node)) || isCutOff(node)
                     ? CompletableFuture.completedFuture(Optional.<R>empty())
-                    : view.ask(node, name, request, timeout))
+                    : rpc.ask(node, name, request, timeout))
                 .thenApply(report -> new NodeReport<>(view.nameOf(node), report)));
   }
 
@@ -125,19 +124,17 @@ public abstract class StatusClient extends AbstractRingoClient {
     return lists.stream().flatMap(Optional::stream).flatMap(List::stream).toList();
   }
 
-  @Override
-  public final CompletionStage<List<NodeStatus>> nodes(Duration timeout) {
+  public CompletionStage<List<NodeStatus>> nodes(Duration timeout) {
     return this.<ReplicaHost.Command, ReplicaHost.NodeStats>askAll(
             false, ReplicaHost.NAME, ReplicaHost.GetStats::new, timeout)
         .thenApply(reports -> reports.stream().map(this::describe).toList());
   }
 
-  @Override
-  public final CompletionStage<Optional<NodeStatus>> thisNode(Duration timeout) {
+  public CompletionStage<Optional<NodeStatus>> thisNode(Duration timeout) {
     return view.self()
         .map(
             self ->
-                view.<ReplicaHost.Command, ReplicaHost.NodeStats>ask(
+                rpc.<ReplicaHost.Command, ReplicaHost.NodeStats>ask(
                         self.id(), ReplicaHost.NAME, ReplicaHost.GetStats::new, timeout)
                     .thenApply(stats -> Optional.of(describe(new NodeReport<>(self, stats)))))
         .orElse(CompletableFuture.completedFuture(Optional.empty()));
@@ -162,92 +159,44 @@ public abstract class StatusClient extends AbstractRingoClient {
         report.report());
   }
 
-  @Override
-  public final RemovalStatus removalStatus() {
-    return new RemovalStatus(catalog.removalPause(), ClusterClock.get(system).status());
+  public RemovalStatus removalStatus() {
+    return new RemovalStatus(catalog.removalPause(), member.clock().status());
   }
 
-  @Override
-  public final CompletionStage<Boolean> confirmTime() {
-    return ClusterClock.get(system).confirm();
+  public CompletionStage<Boolean> confirmTime() {
+    return member.clock().confirm();
   }
 
-  @Override
-  public final CompletionStage<Boolean> confirmRecovery(Duration timeout) {
-    MetadataLog log = MetadataLog.get(system);
+  public CompletionStage<Boolean> confirmRecovery(Duration timeout) {
+    MetadataLog log = member.log();
     return log.propose(new ClusterRecord.ConfirmRecovery(), timeout)
         .thenCompose(
             outcome -> log.awaitLeases().thenApply(any -> outcome == ProposalOutcome.APPLIED));
   }
 
-  @Override
-  public final void scrub() {
-    nodesInRingOrder().forEach(node -> view.tell(node, Scrubber.NAME, new Scrubber.ScrubNow()));
+  public void scrub() {
+    nodesInRingOrder().forEach(node -> rpc.tell(node, Scrubber.NAME, new Scrubber.ScrubNow()));
   }
 
   /** Nodes without a disk do not respond. */
-  @Override
-  public final CompletionStage<List<NodeReport<Scrubber.Progress>>> scrubStatus(Duration timeout) {
+  public CompletionStage<List<NodeReport<Scrubber.Progress>>> scrubStatus(Duration timeout) {
     return this.<Scrubber.Command, Scrubber.Progress>askAll(
         false, Scrubber.NAME, Scrubber.GetProgress::new, timeout);
   }
 
   /** Asks each node for its progress with all erasures, or only with the one that has an id. */
-  final CompletionStage<List<NodeReport<Eraser.Progress>>> erasureProgress(
+  CompletionStage<List<NodeReport<Eraser.Progress>>> erasureProgress(
       Optional<String> only, Duration timeout) {
     return this.<Eraser.GetProgress, Eraser.Progress>askAll(
         true, Eraser.NAME, replyTo -> new Eraser.GetProgress(replyTo, only.orElse(null)), timeout);
   }
 
-  @Override
-  public final CompletionStage<List<CatalogEntry>> domains(
-      Optional<DomainName> after, int max, Duration timeout) {
-    return catalog.list(after, max, timeout);
+  public LeaveStatus leaveStatus() {
+    return new LeaveStatus(
+        member.announcements().isLeaving(), handOver.reportReplicas(), handOver.waitingFor());
   }
 
-  @Override
-  public final CompletionStage<ReplicaCountResult> replicaCount(DomainName name, Duration timeout) {
-    return new DomainChanges(this, catalog).replicaCount(name, timeout);
-  }
-
-  @Override
-  public final CompletionStage<ReplicaCountResult> setReplicaCount(
-      DomainName name, int replicas, Duration timeout) {
-    return new DomainChanges(this, catalog).setReplicaCount(name, replicas, timeout);
-  }
-
-  @Override
-  protected final CompletionStage<DeleteResult> delete(
-      DomainName name, boolean isTable, Duration timeout) {
-    return new DomainChanges(this, catalog).delete(name, isTable, timeout);
-  }
-
-  @Override
-  public final CompletionStage<PolicyResult> changePolicy(
-      DomainName domain, List<PolicyChange> changes, Duration timeout) {
-    return new DomainChanges(this, catalog).changePolicyByName(domain, changes, timeout);
-  }
-
-  /** Like {@link #changePolicy}, but fails if the domain was deleted and created again. */
-  public final CompletionStage<PolicyResult> changePolicyOf(
-      DomainName internalName, List<PolicyChange> changes, Duration timeout) {
-    return new DomainChanges(this, catalog).changePolicy(internalName, changes, timeout);
-  }
-
-  @Override
-  public final LeaveStatus leaveStatus() {
-    HandOver handOver = HandOver.get(system);
-    return new LeaveStatus(view.isLeaving(), handOver.reportReplicas(), handOver.waitingFor());
-  }
-
-  @Override
-  public final CompletionStage<Map<DomainName, DomainEnd>> ends(
-      List<CatalogEntry> domains, Duration timeout) {
-    return new DomainEnds(view, catalog, timeout).of(domains);
-  }
-
-  @Override
-  public final CompletionStage<Map<DomainName, DomainSize>> sizes(
+  public CompletionStage<Map<DomainName, DomainSize>> sizes(
       Optional<DomainName> after, DomainName last, Duration timeout) {
     return this.<HealthHost.GetSizes, HealthHost.DomainSizes>askAll(
             true,
@@ -262,16 +211,14 @@ public abstract class StatusClient extends AbstractRingoClient {
                     .collect(toMap(DomainSize::domain, identity(), DomainSize::plus)));
   }
 
-  @Override
-  public final CompletionStage<Optional<NodeReport<List<ChunkStatus>>>> replicaReport(
+  public CompletionStage<Optional<NodeReport<List<ChunkStatus>>>> replicaReport(
       NodeId node, Duration timeout) {
-    Optional<NodeName> member = view.actorOn(node, ReplicaHost.NAME).map(host -> view.nameOf(node));
+    Optional<NodeName> known = rpc.actorOn(node, ReplicaHost.NAME).map(host -> view.nameOf(node));
     return replicasOn(node, Optional.empty(), ChunkSpan.ALL, Optional.empty(), timeout)
-        .thenApply(replicas -> member.map(name -> new NodeReport<>(name, replicas)));
+        .thenApply(replicas -> known.map(name -> new NodeReport<>(name, replicas)));
   }
 
-  @Override
-  public final CompletionStage<List<ChunkStatus>> replicasOf(
+  public CompletionStage<List<ChunkStatus>> replicasOf(
       DomainName domain, ChunkSpan chunks, Duration timeout) {
     Optional<DomainName> internalName = Optional.of(catalog.current(domain));
     return forEachNode(node -> replicasOn(node, internalName, chunks, Optional.empty(), timeout))
@@ -291,7 +238,7 @@ public abstract class StatusClient extends AbstractRingoClient {
     if (isCutOff(node)) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    return view.<ReplicaHost.Command, ReplicaList>ask(
+    return rpc.<ReplicaHost.Command, ReplicaList>ask(
             node,
             ReplicaHost.NAME,
             to -> new ReplicaHost.ListReplicas(of, chunks, after, to),
@@ -329,8 +276,7 @@ public abstract class StatusClient extends AbstractRingoClient {
         !ring.isEmpty() && ring.ownerOf(chunk.shard()).equals(node));
   }
 
-  @Override
-  public final CompletionStage<ChunkReplicas> replicasOf(ChunkId chunk, Duration timeout) {
+  public CompletionStage<ChunkReplicas> replicasOf(ChunkId chunk, Duration timeout) {
     Optional<ChunkId> before = chunk.position().previous().map(ChunkId::new);
     return this.<ReplicaHost.Command, ReplicaList>askAll(
             false,
@@ -358,15 +304,13 @@ public abstract class StatusClient extends AbstractRingoClient {
             .toList());
   }
 
-  @Override
-  public final CompletionStage<List<NodeReport<LoadReport>>> load(
+  public CompletionStage<List<NodeReport<LoadReport>>> load(
       LoadSpan span, int spans, Duration timeout) {
     return this.<LoadHost.GetLoad, LoadReport>askAll(
         true, LoadHost.NAME, replyTo -> new LoadHost.GetLoad(span, spans, replyTo), timeout);
   }
 
-  @Override
-  public final CompletionStage<ClusterHealth> health(Duration timeout) {
+  public CompletionStage<ClusterHealth> health(Duration timeout) {
     if (isInMinority() && view.self().isPresent() && view.membership().stores().isEmpty()) {
       return ownHealth(timeout);
     }
@@ -399,14 +343,13 @@ public abstract class StatusClient extends AbstractRingoClient {
         MetadataHealth.of(metadata));
   }
 
-  @Override
-  public final boolean isInMinority() {
+  public boolean isInMinority() {
     return metadata.isInMinority();
   }
 
   private CompletionStage<ClusterHealth> ownHealth(Duration timeout) {
     NodeName self = view.self().orElseThrow();
-    return view.<HealthHost.GetHealth, NodeHealth>askLocal(
+    return rpc.<HealthHost.GetHealth, NodeHealth>askLocal(
             HealthHost.NAME, replyTo -> new HealthHost.GetHealth(true, replyTo), timeout)
         .thenApply(health -> new ClusterHealth.MemberReport(self, false, true, true, health))
         .thenApply(
@@ -430,8 +373,7 @@ public abstract class StatusClient extends AbstractRingoClient {
         report.report());
   }
 
-  @Override
-  public final CompletionStage<Boolean> forget(List<String> nodes, Duration timeout) {
+  public CompletionStage<Boolean> forget(List<String> nodes, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
     return health(timeout.dividedBy(4))
         .thenCompose(
@@ -439,15 +381,13 @@ public abstract class StatusClient extends AbstractRingoClient {
                 health.forgettable().containsAll(nodes)
                         && nodes.stream()
                             .noneMatch(node -> storesOf(List.of(node), health).isEmpty())
-                    ? new Forgetting(
-                            MetadataLog.get(system), view, storesOf(nodes, health), deadline)
+                    ? new Forgetting(member.log(), view, rpc, storesOf(nodes, health), deadline)
                         .run()
                         .thenApply(done -> true)
                     : CompletableFuture.completedFuture(false));
   }
 
-  @Override
-  public final CompletionStage<Integer> acceptLoss(DomainName name, Duration timeout) {
+  public CompletionStage<Integer> acceptLoss(DomainName name, Duration timeout) {
     Duration step = timeout.dividedBy(3);
     return metadata
         .sync(step)
@@ -515,8 +455,22 @@ public abstract class StatusClient extends AbstractRingoClient {
         .toList();
   }
 
-  @Override
-  public List<DomainName> publicBuckets() {
-    return Catalog.get(system).publicBuckets();
+  public CompletionStage<Boolean> awaitNodes(Duration timeout) {
+    return awaitNodes(System.nanoTime() + timeout.toNanos());
+  }
+
+  private CompletionStage<Boolean> awaitNodes(long deadlineNanos) {
+    boolean hasNodes = !view.membership().ring().isEmpty();
+    return hasNodes || deadlineNanos - System.nanoTime() <= 0
+        ? completedFuture(hasNodes)
+        : rpc.after(POLL_INTERVAL, () -> awaitNodes(deadlineNanos));
+  }
+
+  public CompletionStage<Boolean> isReady(Duration timeout) {
+    return member.connectivity().awaitMajority(timeout);
+  }
+
+  public void leave() {
+    handOver.leave();
   }
 }

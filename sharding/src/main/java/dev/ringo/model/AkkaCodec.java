@@ -1,4 +1,4 @@
-package dev.ringo.client;
+package dev.ringo.model;
 
 import akka.serialization.Serialization;
 import akka.serialization.Serializer;

@@ -1,4 +1,4 @@
-package dev.ringo.client;
+package dev.ringo.model;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;

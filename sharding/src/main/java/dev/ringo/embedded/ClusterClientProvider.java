@@ -1,14 +1,14 @@
-package dev.ringo.client.internal;
+package dev.ringo.embedded;
 
 import akka.actor.typed.ActorSystem;
 import dev.ringo.client.RingoClient;
 import dev.ringo.client.RingoClientProvider;
 
-/** Provides {@link ClusterClient} to {@link RingoClient#get}. */
+/** Provides the client of a member to {@link RingoClient#get}. */
 public final class ClusterClientProvider implements RingoClientProvider {
 
   @Override
   public RingoClient get(ActorSystem<?> system) {
-    return ClusterClient.get(system);
+    return Services.of(system).client();
   }
 }

@@ -1,4 +1,4 @@
-package dev.ringo.client;
+package dev.ringo.model;
 
 import akka.actor.typed.ActorSystem;
 import akka.serialization.SerializationExtension;

@@ -1,4 +1,4 @@
-package dev.ringo.client;
+package dev.ringo.model;
 
 /** A codec that leaves bytes as they are. */
 enum BytesCodec implements Codec<byte[]> {

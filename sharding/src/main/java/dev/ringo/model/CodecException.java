@@ -1,4 +1,4 @@
-package dev.ringo.client;
+package dev.ringo.model;
 
 /** Thrown when a {@link Codec} cannot encode a value or decode bytes. */
 public final class CodecException extends RuntimeException {

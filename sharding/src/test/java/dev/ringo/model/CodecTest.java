@@ -1,4 +1,4 @@
-package dev.ringo.client;
+package dev.ringo.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,8 +1,7 @@
-package dev.ringo.client;
+package dev.ringo.model;
 
 import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
-import dev.ringo.model.ScanCursor;
 
 /**
  * An entry of a domain.

@@ -1,0 +1,144 @@
+package dev.ringo.metadata.view;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.Props;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.Member;
+import akka.cluster.typed.Cluster;
+import dev.ringo.cluster.Members;
+import dev.ringo.cluster.Membership;
+import dev.ringo.cluster.NodeProfiles;
+import dev.ringo.extension.PermanentActor;
+import dev.ringo.metadata.host.MetadataLog;
+import dev.ringo.metadata.image.ClusterRecord;
+import dev.ringo.metadata.image.DiskFailure;
+import dev.ringo.ring.NodeProfile;
+import dev.ringo.rpc.ControlMessage;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * What nodes tell all members about themselves: that they are leaving, are full or have a broken
+ * disk. Thread-safe.
+ */
+public final class Announcements {
+  private static final String NAME = "ringo-announcements";
+  private static final Duration RETIRE_TIMEOUT = Duration.ofSeconds(30);
+
+  /** Announces that a store is leaving and must receive no new replicas. */
+  record Leaving(long store) implements ControlMessage {}
+
+  /** Asks the members to retire the store of a process, whose own log may have failed too. */
+  record DiskFailed(long uid, DiskFailure failure) implements ControlMessage {}
+
+  /** The stores that are about to leave. */
+  private final Set<Long> leaving = ConcurrentHashMap.newKeySet();
+
+  private volatile boolean isSelfLeaving;
+
+  private volatile Runnable listener = () -> {};
+  private final Cluster cluster;
+  private final ActorRefResolver resolver;
+  private final NodeProfiles profiles;
+  private final MetadataLog log;
+
+  public Announcements(ActorSystem<?> system, MetadataLog log) {
+    this.log = log;
+    this.cluster = Cluster.get(system);
+    this.resolver = ActorRefResolver.get(system);
+    this.profiles = new NodeProfiles(Members.uidOf(cluster.selfMember()));
+    PermanentActor.start(
+        system,
+        Behaviors.receive(Object.class)
+            .onMessage(Leaving.class, it -> notifyIf(leaving.add(it.store())))
+            .onMessage(NodeProfiles.Announcement.class, it -> notifyIf(profiles.record(it)))
+            .onMessage(DiskFailed.class, this::onDiskFailed)
+            .build(),
+        NAME,
+        Props.empty());
+  }
+
+  private Behavior<Object> notifyIf(boolean hasChanged) {
+    if (hasChanged) {
+      listener.run();
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<Object> onDiskFailed(DiskFailed failed) {
+    log.propose(new ClusterRecord.RetireStore(failed.uid(), failed.failure()), RETIRE_TIMEOUT);
+    return Behaviors.same();
+  }
+
+  /** Sets the one listener for changes. It must not block, and has to call {@link #repeat} soon. */
+  void onChange(Runnable newListener) {
+    listener = newListener;
+  }
+
+  Set<Long> leavingStores() {
+    return Set.copyOf(leaving);
+  }
+
+  /** Repeats this node's announcements, and forgets those of stores that have left or restarted. */
+  void repeat(List<Long> runningStores) {
+    leaving.retainAll(runningStores);
+    if (isSelfLeaving) {
+      announceLeaving();
+    }
+    profiles.update(Members.uids(cluster)).ifPresent(this::tellOthers);
+  }
+
+  /** Sets the parts of this node's {@link NodeProfile} that are not cluster roles. */
+  public void announce(boolean isWeighted, boolean isFull) {
+    long uid = cluster.selfMember().uniqueAddress().longUid();
+    if (profiles.record(new NodeProfiles.Announcement(uid, isWeighted, isFull))) {
+      listener.run();
+    }
+  }
+
+  public NodeProfiles profiles() {
+    return profiles;
+  }
+
+  /** Moves all replicas and owners away from this node. */
+  public void leave() {
+    isSelfLeaving = true;
+    listener.run();
+  }
+
+  public boolean isLeaving() {
+    return isSelfLeaving;
+  }
+
+  /** Announces that this node is leaving. Repeated for members that join meanwhile. */
+  private void announceLeaving() {
+    Membership.storeOf(cluster.selfMember().getRoles())
+        .ifPresent(store -> tellAll(new Leaving(store)));
+  }
+
+  void retire(DiskFailure failure) {
+    tellAll(new DiskFailed(Members.uidOf(cluster.selfMember()), failure));
+  }
+
+  private void tellOthers(NodeProfiles.Announcement state) {
+    for (Member member : cluster.state().getMembers()) {
+      if (member.uniqueAddress().longUid() != state.uid()) {
+        actorOf(member).tell(state);
+      }
+    }
+  }
+
+  /** Sends a message to all members, including client members. */
+  private void tellAll(ControlMessage message) {
+    cluster.state().getMembers().forEach(member -> actorOf(member).tell(message));
+  }
+
+  private ActorRef<Object> actorOf(Member member) {
+    return resolver.resolveActorRef(member.address() + "/system/" + NAME);
+  }
+}

@@ -1,0 +1,68 @@
+package dev.ringo.replica.host;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.Props;
+import dev.ringo.metadata.ChunkStates;
+import dev.ringo.metadata.MemberServices;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.NodeResources;
+import dev.ringo.replica.read.LookupServer;
+import dev.ringo.replica.read.OwnedReader;
+import dev.ringo.replica.read.ReplicaReader;
+import dev.ringo.replica.store.ProfileReporter;
+import dev.ringo.replica.store.PublishedReplica;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** Starts the actors that store and read a node's replicas. */
+public final class ReplicaServices {
+  /** Equals the thread count of {@code ringo.store.dispatcher}. */
+  private static final int DISK_READERS = 8;
+
+  private ReplicaServices() {}
+
+  /** Returns the actor that hosts the replicas. */
+  public static ActorRef<ReplicaHost.Command> start(
+      NodeResources node, LocalReplicaInventory local, LookupServer lookups) {
+    MemberServices member = node.member();
+    ActorSystem<?> system = member.system();
+    boolean isOnDisk = node.store().onDisk();
+    ActorRef<ReplicaHost.Command> host =
+        system.systemActorOf(
+            ReplicaHost.create(node, local.owned().chunks(), local.suspect()),
+            ReplicaHost.NAME,
+            Props.empty());
+    Predicate<DomainName> isDeleted = member.catalog()::isDeleted;
+    Function<ChunkId, PublishedReplica> readable =
+        chunk -> node.published().readable(chunk, isDeleted);
+    system.systemActorOf(
+        ReplicaReader.create(
+            member,
+            node.erased(),
+            lookups::serve,
+            readable,
+            node.metadata()::find,
+            isOnDisk ? DISK_READERS : 0),
+        ReplicaReader.NAME,
+        Props.empty());
+    ChunkStates states = member.catalog().states();
+    OwnedReader.start(
+        member,
+        node.erased(),
+        chunk ->
+            Optional.ofNullable(readable.apply(chunk))
+                .filter(it -> !it.mayHaveDiverged(chunk, states))
+                .orElse(null),
+        local.owned(),
+        isOnDisk
+            ? system.dispatchers().lookup(DispatcherSelector.fromConfig("ringo.store.dispatcher"))
+            : Runnable::run);
+    ProfileReporter.start(member, node.limit(), isOnDisk);
+    return host;
+  }
+}

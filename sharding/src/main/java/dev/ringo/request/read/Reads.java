@@ -1,0 +1,400 @@
+package dev.ringo.request.read;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.NotUsed;
+import akka.stream.javadsl.Source;
+import akka.util.ByteString;
+import com.typesafe.config.Config;
+import dev.ringo.format.EntryId;
+import dev.ringo.format.Frame;
+import dev.ringo.format.Metadata;
+import dev.ringo.lookup.ChunkRange;
+import dev.ringo.lookup.ValueSearch.Mode;
+import dev.ringo.metadata.MemberServices;
+import dev.ringo.model.Failure;
+import dev.ringo.model.Failure.Reason;
+import dev.ringo.model.GetOptions;
+import dev.ringo.model.KeysResult;
+import dev.ringo.model.ReadException;
+import dev.ringo.model.Value;
+import dev.ringo.model.ValueLimits;
+import dev.ringo.model.ValueResult;
+import dev.ringo.model.ValuesResult;
+import dev.ringo.objects.search.KeySearch;
+import dev.ringo.objects.search.Matches;
+import dev.ringo.replica.LocalReplicaInventory;
+import dev.ringo.replica.blob.BlobNodes;
+import dev.ringo.replica.blob.BlobReader;
+import dev.ringo.replica.store.PublishedReplica;
+import dev.ringo.request.KnownChunks;
+import dev.ringo.request.PolicyGate;
+import dev.ringo.request.RequestSender;
+import dev.ringo.request.RequestsByName;
+import dev.ringo.ring.ChunkId;
+import dev.ringo.ring.DomainName;
+import dev.ringo.ring.NodeId;
+import dev.ringo.storage.log.LocalLog;
+import dev.ringo.storage.log.Selection;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
+
+/**
+ * Gets, searches and key listings of entries as they are stored, within the member's limits.
+ * Thread-safe.
+ */
+public final class Reads {
+
+  /** Converts the result of a read, given the internal name of its domain. */
+  public interface View<T> {
+    CompletionStage<T> of(DomainName internalName, T raw);
+
+    static <T> View<T> raw() {
+      return (internalName, raw) -> completedFuture(raw);
+    }
+  }
+
+  /**
+   * The work of a member's reads since its start.
+   *
+   * @param remoteLookups queries sent to the indexes of other nodes
+   * @param overdueLookups queries whose reply was so late that other nodes were tried
+   * @param chunkReads reads of one chunk, open or sealed
+   */
+  public record Stats(long remoteLookups, long overdueLookups, long chunkReads) {}
+
+  /** Maximum bytes that one get needs: the largest inline value, its key and its frames. */
+  private final int maxBytesPerGet;
+
+  private final long maxReplyBytes;
+  private final AtomicLong replyBytes = new AtomicLong();
+  private final Gets gets;
+  private final BlobReader valueReader;
+  private final RequestsByName byName;
+  private final MemberServices member;
+  private final LocalReplicaInventory local;
+  private final RequestSender requests;
+  private final KnownChunks chunks;
+  private final PolicyGate gate;
+  private final MinorityReads minority;
+  private final SealedReads sealed;
+
+  public Reads(
+      MemberServices member,
+      LocalReplicaInventory local,
+      RequestSender requests,
+      KnownChunks chunks,
+      PolicyGate gate,
+      MinorityReads minority,
+      SealedReads sealed) {
+    this.member = member;
+    this.local = local;
+    this.requests = requests;
+    this.chunks = chunks;
+    this.gate = gate;
+    this.minority = minority;
+    this.sealed = sealed;
+    Config ringo = member.config().getConfig("ringo");
+    maxReplyBytes = ringo.getBytes("client.max-reply-bytes");
+    maxBytesPerGet =
+        ValueLimits.from(ringo).inline() + 2 * Frame.MAX_KEY_BYTES + Metadata.MAX_FRAME_BYTES;
+    byName = new RequestsByName(member.catalog(), chunks);
+    gets = new Gets(chunks, sealed.reads(), sealed, member.view(), this);
+    valueReader = new BlobReader(member.transport(), BlobNodes.of(member.view(), member.rpc()));
+  }
+
+  /** Returns the first page of a key's entries. */
+  public CompletionStage<ValuesResult<Value>> get(
+      DomainName domain, byte[] key, Mode mode, GetOptions options) {
+    return get(domain, key, mode, options, View.raw());
+  }
+
+  public CompletionStage<ValuesResult<Value>> get(
+      DomainName domain,
+      byte[] key,
+      Mode mode,
+      GetOptions options,
+      View<ValuesResult<Value>> view) {
+    return minority.values(
+        mode,
+        options,
+        () ->
+            byName.send(
+                domain,
+                options.timeout(),
+                ValuesResult.Failed::new,
+                internalName ->
+                    gate.<ValuesResult<Value>>lookUp(
+                            internalName,
+                            options,
+                            ValuesResult.Failed::new,
+                            () -> firstPage(internalName, key, mode, options))
+                        .thenCompose(raw -> view.of(internalName, raw))));
+  }
+
+  /** Returns the entry of a key with an id, or none. */
+  public CompletionStage<ValuesResult<Value>> getVersion(
+      DomainName domain, byte[] key, EntryId id, GetOptions options) {
+    return lookUpOne(
+        domain,
+        options,
+        internalName ->
+            new KeyVersions(within -> get(internalName, key, Mode.ALL, within), options).find(id));
+  }
+
+  /**
+   * Like {@link #lookUp}, for a value that later entries do not replace, so that a minority may
+   * return it.
+   */
+  public CompletionStage<ValuesResult<Value>> lookUpOne(
+      DomainName domain,
+      GetOptions options,
+      Function<DomainName, CompletionStage<ValuesResult<Value>>> read) {
+    return minority.values(Mode.FIRST, options, () -> lookUp(domain, options, read));
+  }
+
+  /** Runs a read with the domain's current internal name and policy. */
+  public <T> CompletionStage<ValuesResult<T>> lookUp(
+      DomainName visibleName,
+      GetOptions options,
+      Function<DomainName, CompletionStage<ValuesResult<T>>> read) {
+    return byName.send(
+        visibleName,
+        options.timeout(),
+        ValuesResult.Failed::new,
+        internalName ->
+            gate.lookUp(
+                internalName, options, ValuesResult.Failed::new, () -> read.apply(internalName)));
+  }
+
+  private CompletionStage<ValuesResult<Value>> firstPage(
+      DomainName domain, byte[] key, Mode mode, GetOptions options) {
+    return read(
+        requests.checkRead(key).or(() -> chunks.checkIsDomain(domain)),
+        Gets.FIRST_BYTES,
+        options,
+        ValuesResult.Failed::new,
+        budget -> gets.get(domain, key, mode, options, budget),
+        requests.getRecorder(true, Reads::bytesOf));
+  }
+
+  /** See {@link Gets#search}. */
+  public CompletionStage<ValuesResult<Matches>> search(
+      DomainName domain, List<KeySearch> searches, int maxBytes, GetOptions options) {
+    return byName.send(
+        domain,
+        options.timeout(),
+        ValuesResult.Failed::new,
+        internalName ->
+            read(
+                requests.checkRead().or(() -> chunks.checkIsDomain(internalName)),
+                maxBytes,
+                options,
+                ValuesResult.Failed::new,
+                budget -> gets.search(internalName, searches, maxBytes, options, budget),
+                (outcome, nanos) -> {}));
+  }
+
+  /** See {@link Gets#probe}. */
+  public CompletionStage<Gets.Probe> probe(DomainName internalName, byte[] key, Duration timeout) {
+    ReplyBudget budget = new ReplyBudget(replyBytes, maxReplyBytes, maxBytesPerGet, timeout);
+    if (!budget.growTo(Gets.FIRST_BYTES)) {
+      return CompletableFuture.failedStage(new ReadException(RequestSender.BUSY));
+    }
+    return completedFuture(GetOptions.within(timeout))
+        .thenCompose(options -> gets.probe(internalName, key, options, budget))
+        .whenComplete((outcome, error) -> budget.release());
+  }
+
+  /** Gets the next values of an earlier get. */
+  public CompletionStage<ValuesResult<Value>> next(
+      ReadRequest template, List<ChunkRange> remaining, Optional<Failure> incomplete) {
+    return read(
+        Optional.empty(),
+        LocalLog.MAX_READ_BYTES,
+        template.options(),
+        ValuesResult.Failed::new,
+        budget -> gets.next(template, remaining, incomplete, budget),
+        requests.getRecorder(false, Reads::bytesOf));
+  }
+
+  private static long bytesOf(ValuesResult<Value> result) {
+    long bytes = 0;
+    for (Value value : ((ValuesResult.Found<Value>) result).values()) {
+      bytes += value.length();
+    }
+    return bytes;
+  }
+
+  /** Returns a page of the keys with a prefix after a key. */
+  public CompletionStage<KeysResult> keys(
+      DomainName domain,
+      byte[] prefix,
+      byte[] after,
+      int max,
+      GetOptions options,
+      View<KeysResult> view) {
+    return byName.send(
+        domain,
+        options.timeout(),
+        KeysResult.SearchFailed::new,
+        internalName ->
+            gate.lookUp(
+                internalName,
+                options,
+                KeysResult.SearchFailed::new,
+                () ->
+                    keys(internalName, Selection.keys(prefix, after), max, options)
+                        .thenCompose(raw -> view.of(internalName, raw))));
+  }
+
+  private CompletionStage<KeysResult> keys(
+      DomainName domain, Selection selection, int max, GetOptions options) {
+    return read(
+        requests.checkRead().or(() -> chunks.checkIsDomain(domain)),
+        Gets.KEY_BYTES,
+        options,
+        KeysResult.SearchFailed::new,
+        budget -> gets.keys(domain, selection, max, options, budget),
+        (outcome, nanos) -> {});
+  }
+
+  /** Runs a read, unless it is rejected or the memory for replies is used up. */
+  public <T> CompletionStage<T> read(
+      Optional<Failure> rejection,
+      int firstBytes,
+      GetOptions options,
+      Function<Failure, T> refused,
+      Function<ReplyBudget, CompletionStage<T>> start,
+      ObjLongConsumer<T> load) {
+    ReplyBudget budget =
+        new ReplyBudget(replyBytes, maxReplyBytes, maxBytesPerGet, options.timeout());
+    Optional<Failure> failure =
+        rejection.isPresent() || budget.growTo(firstBytes)
+            ? rejection
+            : Optional.of(RequestSender.BUSY);
+    return requests
+        .admit(0, failure, refused, () -> start.apply(budget), load)
+        .thenApply(outcome -> minority.explain(outcome, refused))
+        .whenComplete((outcome, error) -> budget.release());
+  }
+
+  /** Streams a range of bytes of a value that has no parts. */
+  public Source<ByteString, NotUsed> stream(Value value, long from, long to) {
+
+    return value
+        .blobLocation()
+        .map(
+            location ->
+                valueReader.stream(
+                    location.chunk(),
+                    location.value(),
+                    holders(location.chunk()),
+                    node ->
+                        local
+                            .replicaOf(location.chunk())
+                            .filter(own -> own.replica().node().equals(node))
+                            .isPresent(),
+                    from,
+                    to))
+        .orElseGet(
+            () ->
+                Source.single(
+                    ByteString.fromArrayUnsafe(value.bytes(), (int) from, (int) (to - from))));
+  }
+
+  /**
+   * Returns this node if it has a replica, and otherwise the reachable in-sync ones in random
+   * order.
+   */
+  private List<NodeId> holders(ChunkId chunk) {
+    Optional<PublishedReplica> own = local.replicaOf(chunk);
+    if (own.isPresent()) {
+      return List.of(own.get().replica().node());
+    }
+    List<NodeId> nodes = new ArrayList<>();
+    member
+        .catalog()
+        .states()
+        .find(chunk)
+        .ifPresent(state -> state.inSync().forEach(it -> nodes.add(it.node())));
+    nodes.retainAll(member.view().membership().reachable());
+    Collections.shuffle(nodes, ThreadLocalRandom.current());
+    return nodes;
+  }
+
+  /** Loads a value into memory; a large one from the given stream. */
+  public CompletionStage<ValueResult<byte[]>> bytes(
+      Value value, Supplier<Source<ByteString, NotUsed>> content, GetOptions options) {
+    if (value.isInline()) {
+      return completedFuture(new ValueResult.Found<>(value.bytes()));
+    }
+    if (value.length() > maxReplyBytes) {
+      return completedFuture(
+          failed(
+              Reason.INVALID,
+              "a value of "
+                  + value.length()
+                  + " bytes is longer than ringo.client.max-reply-bytes: use RingoClient.stream"));
+    }
+    int length = (int) value.length();
+    ReplyBudget budget = new ReplyBudget(replyBytes, maxReplyBytes, length, options.timeout());
+    if (!budget.growTo(length)) {
+      return completedFuture(new ValueResult.Failed<>(ReplyBudget.EXHAUSTED));
+    }
+    ByteBuffer bytes = ByteBuffer.allocate(length);
+    return content
+        .get()
+        .completionTimeout(options.timeout())
+        .runForeach(part -> bytes.put(part.asByteBuffer()), member.system())
+        // A separate stage, because the last stage does not run if the caller cancels it.
+        .whenComplete((read, failure) -> budget.release())
+        .handle(
+            (read, wrapped) -> {
+              Throwable failure =
+                  wrapped instanceof CompletionException ? wrapped.getCause() : wrapped;
+              if (failure == null) {
+                return new ValueResult.Found<>(bytes.array());
+              }
+              return failure instanceof TimeoutException
+                  ? failed(Reason.TIMEOUT, "timed out reading the value")
+                  : failed(Reason.UNAVAILABLE, "no reachable node has the value: " + failure);
+            });
+  }
+
+  private static ValueResult<byte[]> failed(Reason reason, String message) {
+    return new ValueResult.Failed<>(new Failure(reason, message));
+  }
+
+  /**
+   * Returns the live sealed chunks that may have a key, in ascending order: those in which an index
+   * has it, and those that no responding index covers. Fails with a {@link ReadException} at the
+   * timeout.
+   *
+   * @param end the number of the open chunk, which is not searched
+   */
+  public CompletionStage<List<Long>> chunksWith(
+      DomainName internalName, byte[] key, long end, Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    return end == 0
+        ? completedFuture(List.of())
+        : sealed.chunksWith(internalName, key, ChunkRange.sealed(0, end - 1), deadline);
+  }
+
+  public Stats stats() {
+    return new Stats(sealed.nodes().sent(), sealed.nodes().overdue(), sealed.reads().count());
+  }
+}

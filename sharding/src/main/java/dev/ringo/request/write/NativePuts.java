@@ -1,0 +1,105 @@
+package dev.ringo.request.write;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.ringo.format.Metadata;
+import dev.ringo.metadata.Catalog;
+import dev.ringo.model.Failure;
+import dev.ringo.model.Failure.Reason;
+import dev.ringo.model.PutOptions;
+import dev.ringo.model.PutResult;
+import dev.ringo.model.ValueLimits;
+import dev.ringo.objects.Attributes;
+import dev.ringo.objects.DefaultRetention;
+import dev.ringo.request.PolicyGate;
+import dev.ringo.request.RequestsByName;
+import dev.ringo.retention.RetentionPolicy;
+import dev.ringo.ring.DomainName;
+import dev.ringo.storage.blob.IncomingBlob;
+import dev.ringo.storage.blob.SpooledBlob;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * The puts of the native API, which name their domain as users do, and obey its policy.
+ * Thread-safe.
+ */
+public record NativePuts(Catalog catalog, RequestsByName byName, PolicyGate gate, Puts puts) {
+
+  private static final Failure HAS_ATTRIBUTES =
+      new Failure(
+          Reason.INVALID, "only the S3 API and restores can write the metadata field 'object'");
+
+  public CompletionStage<PutResult> put(
+      DomainName domain, byte[] key, byte[] value, PutOptions options) {
+    return byName.send(
+        domain,
+        options.timeout(),
+        PutResult.NotStored::new,
+        internalName ->
+            putNative(
+                internalName,
+                key.length + Math.min(value.length, limits().inline()),
+                options,
+                checked -> puts.put(internalName, key, value, checked, Optional.empty())));
+  }
+
+  public CompletionStage<PutResult> put(
+      DomainName domain, byte[] key, SpooledBlob value, PutOptions options) {
+    return puts.deleteAfter(
+        byName.send(
+            domain,
+            options.timeout(),
+            PutResult.NotStored::new,
+            internalName ->
+                putNative(
+                    internalName,
+                    0,
+                    options,
+                    checked -> puts.put(internalName, key, value, checked, Optional.empty()))),
+        value);
+  }
+
+  private CompletionStage<PutResult> putNative(
+      DomainName domain,
+      int bytes,
+      PutOptions options,
+      Function<PutOptions, CompletionStage<PutResult>> put) {
+    return gate.put(domain, bytes, options, remaining -> putUnderPolicy(domain, remaining, put));
+  }
+
+  /**
+   * Refuses forged attributes, which could remove versions. An entry that is restored to a bucket
+   * records its id, because it may get a new one while other entries refer to the old one.
+   */
+  private CompletionStage<PutResult> putUnderPolicy(
+      DomainName domain, PutOptions options, Function<PutOptions, CompletionStage<PutResult>> put) {
+    Metadata metadata = options.metadata();
+    boolean hasAttributes = !metadata.attributes().isEmpty();
+    if (options.id().isPresent() && (hasAttributes || catalog.policy(domain).marksBucket())) {
+      return put.apply(
+          options.withMetadata(
+              Attributes.of(metadata).restoredFrom(options.id().get()).applyTo(metadata)));
+    }
+    return hasAttributes
+        ? completedFuture(new PutResult.NotStored(HAS_ATTRIBUTES))
+        : put.apply(withDefaultRetention(domain, options));
+  }
+
+  private PutOptions withDefaultRetention(DomainName domain, PutOptions options) {
+    RetentionPolicy policy = catalog.policy(domain);
+    return policy.hasObjectLock()
+        ? options.withMetadata(DefaultRetention.apply(policy, options.metadata()))
+        : options;
+  }
+
+  public IncomingBlob receive(DomainName domain) throws IOException {
+    return puts.receive(catalog.current(domain));
+  }
+
+  public ValueLimits limits() {
+    return puts.limits();
+  }
+}
