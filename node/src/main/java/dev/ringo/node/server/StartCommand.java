@@ -153,11 +153,12 @@ public final class StartCommand implements Callable<Integer> {
     join = given.join();
     invitation = given.invitation();
     metadata = given.text(MetadataDirectory.SETTING).map(Path::of);
-    Optional<NodeDisks> disks = given.text(UserSettings.DATA).map(Path::of).map(this::disks);
+    Optional<Path> data = given.text(UserSettings.DATA).map(Path::of);
+    Optional<NodeDisks> disks = data.map(this::disks);
     if (metadata.isPresent() && disks.isEmpty()) {
       throw CommandFailure.usage("--metadata needs --data");
     }
-    Optional<NodeDirectory> directory = disks.map(StartCommand::open);
+    Optional<NodeDirectory> directory = disks.map(it -> open(it, data.orElseThrow()));
     Optional<Path> own = metadata.or(() -> directory.map(NodeDirectory::path));
     NodeOptions options =
         new NodeOptions(
@@ -218,9 +219,12 @@ public final class StartCommand implements Callable<Integer> {
     }
   }
 
-  private static NodeDirectory open(NodeDisks disks) {
+  private static NodeDirectory open(NodeDisks disks, Path data) {
+    // A separate metadata directory knows its node and the mount point.
+    Optional<UsedDirectory> used =
+        UsedDirectory.ofService().filter(any -> disks.metadata().isEmpty());
     try {
-      return disks.open();
+      return used.isPresent() ? used.get().open(disks, data) : disks.open();
     } catch (IOException e) {
       throw CommandFailure.usage("--data: " + CommandFailure.reason(e));
     }
