@@ -58,6 +58,7 @@ final class ClassArchiveIT {
       file.seek(MIB);
       file.write(new byte[(int) file.length() / 2]);
     }
+    assertThat(run(script, "config")).isEmpty();
     assertThat(run(script, "start", "--help")).contains(PREPARING);
     assertThat(run(script, "start", "--help")).doesNotContain(PREPARING);
   }
