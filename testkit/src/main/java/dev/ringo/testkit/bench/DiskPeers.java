@@ -40,8 +40,25 @@ final class DiskPeers {
         () -> Directories.delete(data));
   }
 
+  /**
+   * Creates a directory that is deleted at the latest when the benchmark exits or is interrupted.
+   */
   static Path directory(Processes processes) throws IOException {
-    return Files.createTempDirectory(Files.createDirectories(processes.logs()), "data");
+    Path data = Files.createTempDirectory(Files.createDirectories(processes.logs()), "data");
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> discard(data), "bench-data-end"));
+    return data;
+  }
+
+  private static synchronized void discard(Path data) {
+    ProcessHandle.current()
+        .children()
+        .filter(ProcessHandle::destroyForcibly)
+        .forEach(child -> child.onExit().join());
+    // Threads of this process may still be creating files under the old name.
+    Path renamed = Path.of(data + ".deleted");
+    if (data.toFile().renameTo(renamed.toFile())) {
+      Directories.delete(renamed);
+    }
   }
 
   private static Path fileOf(Path directory, byte[] key, int replica) {

@@ -1,7 +1,6 @@
 package dev.ringo.testkit.bench;
 
 import dev.ringo.node.cli.CommandFailure;
-import dev.ringo.testkit.harness.Directories;
 import dev.ringo.testkit.harness.FreePorts;
 import dev.ringo.testkit.harness.NodeSpec;
 import dev.ringo.testkit.harness.ProcessHarness;
@@ -42,7 +41,6 @@ final class ObjectStores {
   private ObjectStores(Processes processes) throws IOException {
     logs = processes.logs();
     data = DiskPeers.directory(processes);
-    Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "object-store-end"));
   }
 
   static boolean isOnPath(String program) {
@@ -164,10 +162,5 @@ final class ObjectStores {
         LockSupport.parkNanos(POLL_INTERVAL.toNanos());
       }
     }
-  }
-
-  private synchronized void stop() {
-    servers.forEach(server -> server.destroyForcibly().onExit().join());
-    Directories.delete(data);
   }
 }
