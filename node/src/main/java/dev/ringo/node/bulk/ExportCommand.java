@@ -1,5 +1,6 @@
 package dev.ringo.node.bulk;
 
+import dev.ringo.http.reply.DomainLine;
 import dev.ringo.node.bulk.parquet.Column;
 import dev.ringo.node.bulk.parquet.ParquetFile;
 import dev.ringo.node.cli.CommandFailure;
@@ -382,7 +383,8 @@ public final class ExportCommand implements Callable<Integer> {
     if (tableSize.isPresent()) {
       return tableSize.getAsLong();
     }
-    List<Map<?, ?>> replicas = gateway.get(Paths.replicasOf(domain)).rows();
-    return Reply.maxPerChunk(replicas, "num_entries").values().stream().mapToLong(n -> n).sum();
+    return gateway.get(Paths.listingOf(domain) + "&size").list("domains", DomainLine.class).stream()
+        .mapToLong(line -> line.entries().orElse(0L))
+        .sum();
   }
 }

@@ -3,11 +3,11 @@ package dev.ringo.node.bulk;
 import dev.ringo.embedded.NodeDirectory;
 import dev.ringo.format.file.EntryReader;
 import dev.ringo.format.file.StoredBlob;
+import dev.ringo.http.reply.DomainLine;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.StandardOutput;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Paths;
-import dev.ringo.node.cli.remote.Reply;
 import dev.ringo.node.cli.remote.TimeOptions;
 import dev.ringo.ring.DomainName;
 import java.io.ByteArrayInputStream;
@@ -15,8 +15,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -27,6 +27,8 @@ import picocli.CommandLine.Parameters;
 
 /** The commands that print the entries of a domain. */
 public final class ReadCommands {
+
+  private record ReplicaEnd(long chunk, long committed, long last) {}
 
   private ReadCommands() {}
 
@@ -135,14 +137,24 @@ public final class ReadCommands {
    * index.
    */
   private static String lastEntries(GatewayClient gateway, String domain, long lines) {
-    List<Map<?, ?>> replicas = gateway.get(Paths.replicasOf(domain)).rows();
-    if (replicas.isEmpty()) {
-      return "0:1";
-    }
-    Map.Entry<Long, Long> last = Reply.maxPerChunk(replicas, "last").lastEntry();
-    long committed = Reply.maxPerChunk(replicas, "committed").get(last.getKey());
-    long end = committed > 0 ? committed : last.getValue();
-    return last.getKey() + ":" + Math.max(1, end + 1 - lines);
+    long chunks =
+        gateway.get(Paths.listingOf(domain)).list("domains", DomainLine.class).stream()
+            .mapToLong(DomainLine::chunks)
+            .sum();
+    // The newest chunk may have no replica yet.
+    List<ReplicaEnd> replicas =
+        gateway
+            .get(Paths.replicasOf(domain, Math.max(0, chunks - 2), Integer.MAX_VALUE))
+            .rows(ReplicaEnd[].class);
+    ReplicaEnd newest =
+        replicas.stream()
+            .max(
+                Comparator.comparingLong(ReplicaEnd::chunk)
+                    .thenComparingLong(ReplicaEnd::committed)
+                    .thenComparingLong(ReplicaEnd::last))
+            .orElse(new ReplicaEnd(0, 0, 0));
+    long end = newest.committed() > 0 ? newest.committed() : newest.last();
+    return newest.chunk() + ":" + Math.max(1, end + 1 - lines);
   }
 
   private static void print(DomainEntries from, boolean raw, Long limit) throws IOException {

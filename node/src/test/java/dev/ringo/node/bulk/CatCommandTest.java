@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
+import dev.ringo.node.FakeReplies;
 import dev.ringo.node.cli.ExitCode;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -153,7 +154,7 @@ final class CatCommandTest {
 
   @Test
   void tailBeginsBeforeTheEndOfTheLastChunkAndFollows() {
-    gateway.on("GET /mon/domains/domain?name=d&detail", 200, REPLICAS);
+    onNewestReplicas(200, REPLICAS);
     stream("d?from=1:16&follow", new Entries().entry("a", "1").position("{\"next\":\"1:18\"}"));
     stream("d?from=1:18&follow", new Entries().entry("b", "2"));
     assertThat(run("tail d -n 2 --limit 2").out())
@@ -163,14 +164,14 @@ final class CatCommandTest {
   @Test
   void tailBeginsBeforeTheEndOfWhatWasCommitted() {
     String replicas = REPLICAS.replace("15,\"committed\":0", "15,\"committed\":14");
-    gateway.on("GET /mon/domains/domain?name=d&detail", 200, replicas);
+    onNewestReplicas(200, replicas);
     stream("d?from=1:15&follow", new Entries().entry("a", "1"));
     assertThat(run("tail d -n 0 --limit 1").out()).isEqualTo(Entries.line("a", "1"));
   }
 
   @Test
   void aDomainThatDoesNotExistIsReportedImmediately() {
-    gateway.on("GET /mon/domains/domain?name=d&detail", 404, "\"Unknown domain\"");
+    onNewestReplicas(404, "\"Unknown domain\"");
     gateway.on(
         "GET /mon/data/d?from=0:1",
         404,
@@ -202,5 +203,14 @@ final class CatCommandTest {
     assertThat(get.err()).contains("node 7 is missing", "--partial");
     assertThat(get.code()).isOne();
     assertThat(run("get d k --partial").code()).isZero();
+  }
+
+  private void onNewestReplicas(int status, String reply) {
+    gateway.on(
+        "GET /mon/data?name=d",
+        200,
+        FakeReplies.domains("{\"path\":\"d\",\"chunks\":3}\n{\"end\":true}"));
+    gateway.on(
+        "GET /mon/domains/domain?name=d&detail&chunks=1-" + Integer.MAX_VALUE, status, reply);
   }
 }

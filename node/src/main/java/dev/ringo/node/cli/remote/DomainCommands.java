@@ -415,11 +415,12 @@ public final class DomainCommands {
     return Paths.display(key.key(), key.path());
   }
 
-  private static boolean isBucket(String domain, GatewayClient gateway) {
-    return gateway
-        .get(Paths.DOMAINS + "?name=" + Paths.encode("domain", domain))
-        .list("domains", DomainLine.class)
-        .stream()
-        .anyMatch(DomainLine::bucket);
+  /** The one field of a {@link DomainLine} that a get needs; null for false. */
+  public record Kind(Boolean bucket) {}
+
+  /** Avoids {@link Reply#as}, because loading Jackson's databind would slow down every get. */
+  private static boolean isBucket(String domain, GatewayClient gateway) throws IOException {
+    String lines = gateway.get(Paths.listingOf(domain)).text();
+    return Boolean.TRUE.equals(Json.read(lines, Kind.class).bucket());
   }
 }

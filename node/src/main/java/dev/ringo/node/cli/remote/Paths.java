@@ -64,13 +64,14 @@ public final class Paths {
     return table(table) + "/" + encode("key", key);
   }
 
-  public static String replicasOf(String domain) {
-    return "/mon/domains/domain?name=" + encode("domain name", domain) + "&detail";
-  }
-
   /** Returns the path of the replicas of the chunks from {@code first} to {@code last}. */
   public static String replicasOf(String domain, long first, long last) {
-    return replicasOf(domain) + "&chunks=" + first + "-" + last;
+    return "/mon/domains/domain?name="
+        + encode("domain name", domain)
+        + "&detail&chunks="
+        + first
+        + "-"
+        + last;
   }
 
   /** Returns the path of a domain's line in the list. */

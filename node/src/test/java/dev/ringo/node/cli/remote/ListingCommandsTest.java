@@ -317,4 +317,14 @@ final class ListingCommandsTest {
         .containsPattern("d +499 +BB +sealed +4 +n")
         .endsWith("healthy: 1 of 1\nexpired or unavailable: 1\nearlier chunks: --before 498\n");
   }
+
+  @Test
+  void aGetInABucketReadsTheCurrentObject() {
+    gateway.on(
+        "GET /mon/data?name=d",
+        200,
+        FakeReplies.domains("{\"path\":\"d\",\"bucket\":true}\n{\"end\":true}"));
+    gateway.on("GET /mon/data/d/k?latest", 200, "new");
+    assertThat(run("get d k").out()).isEqualTo("new");
+  }
 }
