@@ -76,4 +76,9 @@ record TokenHolder(
     }
     return false;
   }
+
+  @Override
+  public void charge(long size) {
+    bytes.consume(size, System.nanoTime());
+  }
 }

@@ -19,4 +19,7 @@ public interface Caller {
   default String name() {
     return "";
   }
+
+  /** Counts bytes that are in no request or reply towards the rate limit of the token. */
+  default void charge(long size) {}
 }

@@ -269,4 +269,14 @@ final class S3PortTest {
           .contains("V2 is turned off");
     }
   }
+
+  @Test
+  void theBytesOfACopyCountTowardsTheRateLimit() throws IOException {
+    send(node, ADMIN.sign(Mode.HASHED, "PUT", "/bucket/original", "v".repeat(200_000)));
+    SdkSigner copier = key("copier", "admin=bucket&bytes=1000");
+    Signed copy =
+        copier.sign(Mode.HASHED, "PUT", "/bucket/copy", "", "x-amz-copy-source: bucket/original");
+    assertThat(send(node, copy).text()).contains("CopyObjectResult");
+    assertError("SlowDown", send(node, copy));
+  }
 }

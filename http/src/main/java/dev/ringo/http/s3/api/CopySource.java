@@ -9,6 +9,7 @@ import dev.ringo.bucket.ObjectStore;
 import dev.ringo.format.Digests;
 import dev.ringo.http.exchange.BlobDownload;
 import dev.ringo.http.exchange.ByteRange;
+import dev.ringo.http.exchange.Caller;
 import dev.ringo.http.exchange.GatewayContext;
 import dev.ringo.http.exchange.Permission;
 import dev.ringo.http.exchange.Uploads;
@@ -42,7 +43,8 @@ import java.util.stream.Stream;
  *
  * @param isCurrent whether the request names no version
  */
-record CopySource(Bucket bucket, String key, boolean isCurrent, StoredObject object) {
+record CopySource(
+    Bucket bucket, String key, boolean isCurrent, StoredObject object, Caller caller) {
 
   static final String HEADER = "x-amz-copy-source";
 
@@ -71,7 +73,11 @@ record CopySource(Bucket bucket, String key, boolean isCurrent, StoredObject obj
                     .thenApply(
                         found ->
                             new CopySource(
-                                bucket, key, id.isEmpty(), checked(request, found, id))));
+                                bucket,
+                                key,
+                                id.isEmpty(),
+                                checked(request, found, id),
+                                request.caller())));
   }
 
   private static StoredObject checked(
@@ -133,6 +139,7 @@ record CopySource(Bucket bucket, String key, boolean isCurrent, StoredObject obj
             .mapError(Throwable.class, failure -> S3Exception.of(ReadException.failureOf(failure)))
             .map(
                 data -> {
+                  caller.charge(data.size());
                   data.getByteBuffers().forEach(md5::update);
                   checksum.ifPresent(sum -> data.getByteBuffers().forEach(sum::update));
                   return data;
