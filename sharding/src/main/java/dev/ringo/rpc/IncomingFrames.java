@@ -37,6 +37,14 @@ final class IncomingFrames extends ByteToMessageDecoder {
     while (in.isReadable(Integer.BYTES)) {
       int length = in.getInt(in.readerIndex());
       if (length < 0 || length > (handshake.isEmpty() ? maxFrameBytes : MAX_HANDSHAKE_BYTES)) {
+        // Others than members must not be able to flood the log.
+        if (handshake.isEmpty()) {
+          LOG.warn(
+              "Closing the connection to {}: a frame has {} bytes, and the maximum is {}",
+              context.channel().remoteAddress(),
+              length,
+              maxFrameBytes);
+        }
         refuse(context, in);
       } else if (in.isReadable(Integer.BYTES + length)) {
         ByteBuf frame = in.skipBytes(Integer.BYTES).readSlice(length);

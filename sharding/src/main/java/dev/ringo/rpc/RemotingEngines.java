@@ -3,6 +3,7 @@ package dev.ringo.rpc;
 import akka.actor.ActorSystem;
 import akka.remote.artery.tcp.SSLEngineProvider;
 import dev.ringo.rpc.tls.Certificates;
+import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import scala.Option;
@@ -23,8 +24,7 @@ public final class RemotingEngines implements SSLEngineProvider {
                     new IllegalArgumentException(
                         "akka.remote.artery.transport = tls-tcp requires certificates: set"
                             + " ringo.tls.directory"));
-    TransportSettings.proxy(system.settings().config())
-        .ifPresent(address -> new RemotingProxy(system, certificates).listen(address));
+    RemotingProxy.start(system, Optional.of(certificates));
   }
 
   @Override

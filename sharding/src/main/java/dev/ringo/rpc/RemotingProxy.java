@@ -24,27 +24,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Listens on the cluster port in place of Akka's remoting, which allocates TLS buffers for every
+ * Listens on the cluster port in place of Akka's remoting, which allocates buffers for every
  * connection and can neither limit nor close idle ones. A connection is relayed to remoting's own
- * port once its peer has shown a certificate and sent data. Remoting never replies on it.
+ * port once its peer has sent data, which with TLS takes a certificate. Remoting never replies on
+ * it.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
-final class RemotingProxy {
+public final class RemotingProxy {
 
   private static final Logger LOG = LoggerFactory.getLogger(RemotingProxy.class);
 
   private final ActorSystem system;
-  private final Certificates certificates;
+  private final Optional<Certificates> certificates;
   private final PendingConnections pending;
 
-  RemotingProxy(ActorSystem system, Certificates certificates) {
+  private RemotingProxy(ActorSystem system, Optional<Certificates> certificates) {
     this.system = system;
     this.certificates = certificates;
-    this.pending = new PendingConnections(Optional.of(certificates));
+    this.pending = new PendingConnections(certificates);
   }
 
-  /** Listens until the actor system terminates. */
-  void listen(InetSocketAddress address) {
+  /** Listens at {@code ringo.tls.proxy}, if that is set, until the actor system terminates. */
+  public static void start(ActorSystem system, Optional<Certificates> certificates) {
+    TransportSettings.proxy(system.settings().config())
+        .ifPresent(address -> new RemotingProxy(system, certificates).listen(address));
+  }
+
+  private void listen(InetSocketAddress address) {
     // One thread accepts and reads, so connections cannot arrive faster than they are handled.
     EventLoopGroup thread = EventLoops.start(1, "ringo-remoting-proxy");
     Runnable stop =
@@ -75,14 +81,17 @@ final class RemotingProxy {
     Address bound = BoundAddressesExtension.get(system).boundAddresses().values().head().head();
     String host = bound.getHost().orElseThrow();
     int port = bound.getPort().orElseThrow();
-    SslHandler tls = new SslHandler(certificates.toNode(host, port));
+    Optional<SslHandler> tls = certificates.map(own -> new SslHandler(own.toNode(host, port)));
     ChannelFuture connected =
         new Bootstrap()
             .group(peer.eventLoop())
             .channel(NioSocketChannel.class)
             .handler(
                 Listener.initializer(
-                    channel -> channel.pipeline().addLast(tls, new ToRemoting(peer))))
+                    channel -> {
+                      tls.ifPresent(channel.pipeline()::addLast);
+                      channel.pipeline().addLast(new ToRemoting(peer));
+                    }))
             .connect(host, port);
     peer.config().setAutoRead(false);
     connected.addListener(

@@ -71,7 +71,14 @@ final class RightsInAMinorityTest {
         () -> assertThat(ringo("status")).contains("2 of 3 voters up", "  unreachable"));
     cluster.crash(0);
     cluster.crash(1);
-    cluster.restart(1);
+    cluster.restart(1, "ringo.http.stale-tokens=0s");
+    EVENTUALLY.untilAsserted(
+        () ->
+            assertThat(send(1, "GET", "/mon/data/letters/k?single", admin).body())
+                .contains("may have missed revocations"));
+    assertThat(send(1, "POST", "/mon/ring/forget", admin).statusCode()).isEqualTo(503);
+    cluster.crash(1);
+    cluster.restart(1, "ringo.http.stale-tokens=1h");
     EVENTUALLY.untilAsserted(
         () ->
             assertThat(ringo("status"))

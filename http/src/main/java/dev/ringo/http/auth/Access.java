@@ -157,7 +157,7 @@ public record Access(Tokens tokens) {
                     call,
                     found.isConclusive()
                         ? INVALID_TOKEN
-                        : ErrorCode.UNAVAILABLE.reply(Tokens.UNKNOWN)));
+                        : ErrorCode.UNAVAILABLE.reply(tokens.whyUnknown())));
   }
 
   private Operation admit(

@@ -118,7 +118,7 @@ public record AccessKeys(Access access) {
     if (found.holder().isPresent()) {
       return found.holder().get();
     } else if (!found.isConclusive()) {
-      throw S3Error.SERVICE_UNAVAILABLE.exception(Tokens.UNKNOWN);
+      throw S3Error.SERVICE_UNAVAILABLE.exception(access.tokens().whyUnknown());
     }
     throw access.tokens().isKnown(keyId)
         ? S3Error.SIGNATURE_DOES_NOT_MATCH.exception(

@@ -5,6 +5,7 @@ import dev.ringo.metadata.host.MetadataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -17,16 +18,19 @@ import java.util.regex.Pattern;
  * @param adminSecret the secret in {@code ringo.http.admin-token-file} or {@code RINGO_SECRET_KEY}
  * @param masterKey the text in {@code ringo.http.s3.master-key-file}
  * @param directory the node's directory, for the first token of a new cluster
+ * @param staleLimit how long a node on disk accepts the tokens of its image in a minority
  */
 public record TokenSettings(
     boolean isOn,
     String adminName,
     Optional<String> adminSecret,
     Optional<String> masterKey,
-    Optional<Path> directory) {
+    Optional<Path> directory,
+    Duration staleLimit) {
 
   private static final String ON = "ringo.http.tokens";
   private static final String ADMIN = "ringo.http.admin-token-file";
+  private static final String STALE = "ringo.http.stale-tokens";
   static final String TLS = "ringo.tls.directory";
 
   /** Printable ASCII without spaces, which a header can carry. */
@@ -64,7 +68,8 @@ public record TokenSettings(
           "admin-token-file",
           secret,
           MasterKey.configured(config),
-          MetadataDirectory.of(config));
+          MetadataDirectory.of(config),
+          config.getDuration(STALE));
     } else if (!Tokens.isName(name) || !SECRET_KEY.matcher(key).matches()) {
       throw new IllegalArgumentException(
           "RINGO_ACCESS_KEY must be 1 to 64 letters, digits, or _ - . @ +, and RINGO_SECRET_KEY "
@@ -74,7 +79,12 @@ public record TokenSettings(
           "RINGO_SECRET_KEY cannot be combined with " + ADMIN + " or " + ON + " = off");
     }
     return new TokenSettings(
-        true, name, Optional.of(key), MasterKey.configured(config), MetadataDirectory.of(config));
+        true,
+        name,
+        Optional.of(key),
+        MasterKey.configured(config),
+        MetadataDirectory.of(config),
+        config.getDuration(STALE));
   }
 
   private static String read(String file) {

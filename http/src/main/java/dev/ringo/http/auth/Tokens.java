@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -34,8 +35,12 @@ public final class Tokens implements Extension {
   static final String UNCONFIRMED =
       "This node cannot check permissions until it has caught up with its cluster. Try another node, or start the missing ones.";
 
-  static final String UNKNOWN =
+  private static final String UNKNOWN =
       "This node does not know the token, and cannot reach a majority to look it up. See 'ringo status'.";
+
+  private static final String STALE =
+      "This node has had no majority for longer than ringo.http.stale-tokens, and may have missed revocations."
+          + " Start the missing nodes, or restart this one to accept its saved tokens again.";
 
   private static final ExtensionId<Tokens> ID =
       new OnePerSystem<>(system -> new Tokens(system, Services.of(system).member().log()));
@@ -61,6 +66,7 @@ public final class Tokens implements Extension {
   /** The tokens that have been used here, with the state of their rate limits. */
   private final Map<String, TokenHolder> holders = new ConcurrentHashMap<>();
 
+  private final CompletableFuture<Void> started = new CompletableFuture<>();
   private volatile boolean hasCaughtUp;
 
   private Tokens(ActorSystem<?> system, MetadataLog log) {
@@ -80,6 +86,8 @@ public final class Tokens implements Extension {
         });
     if (settings.isOn()) {
       enable(system);
+    } else {
+      started.complete(null);
     }
   }
 
@@ -124,7 +132,9 @@ public final class Tokens implements Extension {
             })
         .thenAccept(
             isDone -> {
-              if (!isDone) {
+              if (isDone) {
+                started.complete(null);
+              } else {
                 system.scheduler().scheduleOnce(RETRY_INTERVAL, () -> enable(system), disk);
               }
             });
@@ -135,6 +145,14 @@ public final class Tokens implements Extension {
         administrator.isPresent() ? Optional.empty() : Optional.of(adminToken(first.offer()));
     return log.propose(new TokenRecord.EnableTokens(offer), TIMEOUT)
         .thenApply(outcome -> image().areEnabled());
+  }
+
+  /**
+   * Completes when this node has turned tokens on, if it is to, and has saved any {@link #first}
+   * token.
+   */
+  public CompletionStage<Void> whenStarted() {
+    return started.copy();
   }
 
   /** Completes with the secret of the cluster's first token if this node created it. */
@@ -198,7 +216,23 @@ public final class Tokens implements Extension {
     return administrator
         .filter(admin -> admin.name().equals(name))
         .filter(matches)
-        .or(() -> image().find(name).map(token -> holderOf(name, token)).filter(matches));
+        .or(
+            () ->
+                image()
+                    .find(name)
+                    .map(token -> holderOf(name, token))
+                    .filter(holder -> !isStale() && matches.test(holder)));
+  }
+
+  /** A node in memory is exempt, as the remedy, a restart, would lose its replicas. */
+  private boolean isStale() {
+    return settings.directory().isPresent()
+        && log.timeInMinority().compareTo(settings.staleLimit()) > 0;
+  }
+
+  /** Explains a {@link Lookup} that is not conclusive. */
+  String whyUnknown() {
+    return isStale() ? STALE : UNKNOWN;
   }
 
   private TokenHolder holderOf(String name, Token token) {

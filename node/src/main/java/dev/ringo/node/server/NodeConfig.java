@@ -128,7 +128,11 @@ public final class NodeConfig {
                     .withValue(TLS_DIRECTORY, fromAnyRef(directory))
                     .withValue("akka.remote.artery.transport", fromAnyRef("tls-tcp")))
         .map(encrypted -> withProxy(encrypted, options.address()))
-        .orElse(config);
+        .orElseGet(
+            () ->
+                config.getBoolean("ringo.tls.insecure")
+                    ? withProxy(config, options.address())
+                    : config);
   }
 
   /** Moves Akka's remoting to a loopback port, and puts the proxy where it would have listened. */

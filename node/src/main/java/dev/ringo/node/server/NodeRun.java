@@ -24,6 +24,7 @@ import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.ExitCode;
 import dev.ringo.replica.memory.NodeMemory;
+import dev.ringo.rpc.RemotingProxy;
 import dev.ringo.rpc.tls.Invitation;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -271,13 +272,15 @@ final class NodeRun {
     InetSocketAddress gateway = boundGateway.orElseGet(this::bindGateway);
 
     Endpoint address = SeedNodes.endpointOf(cluster.selfMember().address());
+    Tokens tokens = Tokens.get(system);
     if (!processState.isReady) {
+      waiting.await("turning tokens on", tokens.whenStarted());
       waiting.await("creating buckets", processState.buckets.create(services.objects()));
       printReady(out, address, gateway);
     } else {
       LOG.info("Rejoined the cluster as {}", address);
     }
-    Tokens.get(system).first().thenAccept(token -> printToken(out, token));
+    tokens.first().thenAccept(token -> printToken(out, token));
   }
 
   private void printReady(PrintStream out, Endpoint address, InetSocketAddress gateway) {
@@ -334,6 +337,9 @@ final class NodeRun {
 
   private void startStore() {
     try {
+      if (processState.encryption.isEmpty()) {
+        RemotingProxy.start(system.classicSystem(), Optional.empty());
+      }
       RingoStore.start(system);
       services = Services.of(system);
     } catch (Exception e) { // Scala throws undeclared checked exceptions.

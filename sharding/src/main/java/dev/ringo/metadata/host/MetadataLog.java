@@ -82,6 +82,7 @@ public final class MetadataLog implements Extension {
   private volatile Runnable minorityListener = () -> {};
   private volatile LogState state = LogState.INITIAL;
   private final AtomicLong syncedNanos = new AtomicLong(System.nanoTime() - LEASE.toNanos());
+  private volatile long leaderSeenNanos = System.nanoTime();
   private final AtomicBoolean isRenewing = new AtomicBoolean();
 
   private MetadataLog(ActorSystem<?> system) {
@@ -154,6 +155,14 @@ public final class MetadataLog implements Extension {
     return state.isInMinority();
   }
 
+  /**
+   * Returns the time since this member last had a leader, or since its start; zero unless it {@link
+   * #isInMinority}.
+   */
+  public Duration timeInMinority() {
+    return isInMinority() ? Duration.ofNanos(System.nanoTime() - leaderSeenNanos) : Duration.ZERO;
+  }
+
   /** Returns the leader's last report; empty without a leader. */
   public Optional<QuorumStatus> status() {
     return state.status();
@@ -180,6 +189,9 @@ public final class MetadataLog implements Extension {
   private synchronized void publish(LogState next, Optional<List<MetadataRecord>> records) {
     MetadataSnapshot before = state.snapshot();
     boolean wasInMinority = isInMinority();
+    if (state.status().isPresent()) {
+      leaderSeenNanos = System.nanoTime();
+    }
     state = next;
     if (wasInMinority != next.isInMinority()) {
       minorityListener.run();

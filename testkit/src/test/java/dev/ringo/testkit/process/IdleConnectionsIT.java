@@ -89,4 +89,21 @@ final class IdleConnectionsIT {
       return false;
     }
   }
+
+  @Test
+  void theyAreLimitedWithoutTlsToo() throws IOException {
+    try (ProcessHarness cluster = ProcessHarness.onLoopback(Path.of("target", "idle-plain"))) {
+      NodeSpec insecure = NodeSpec.SMALL.withSettings("ringo.tls.insecure=on");
+      URI address = URI.create("tcp://" + cluster.start(insecure).cluster());
+      for (int i = 0; i < 2 * MAX_PENDING; i++) {
+        connect(new InetSocketAddress(address.getHost(), address.getPort()));
+      }
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> open.stream().filter(IdleConnectionsIT::isOpen).count() <= MAX_PENDING);
+
+      cluster.start(insecure);
+      cluster.awaitHealthy();
+    }
+  }
 }
