@@ -66,6 +66,15 @@ public record Batch(Epoch epoch, long first, int count, Kind kind, byte[] bytes)
     }
   }
 
+  /** Returns the size of batches in bytes, without their blobs. */
+  public static long sizeOf(List<Batch> batches) {
+    long size = 0;
+    for (Batch batch : batches) {
+      size += batch.bytes.length;
+    }
+    return size;
+  }
+
   public long last() {
     return first + count - 1;
   }

@@ -112,7 +112,7 @@ public final class ChildProtocol {
   public record Matched(long index, Capacity capacity) implements Report {
     @Override
     public void applyTo(Ownership ownership, Replicators.Link sender) {
-      sender.onMatched(index, capacity.isFull());
+      sender.onMatched(index);
       ownership.onMatched(sender.replica(), index, capacity);
     }
   }
@@ -170,7 +170,7 @@ public final class ChildProtocol {
     }
 
     default void onFetchReply(List<Batch> batches) {
-      report(new EntriesFetched(batches.stream().mapToLong(batch -> batch.bytes().length).sum()));
+      report(new EntriesFetched(Batch.sizeOf(batches)));
       replicator().onFetched(batches);
     }
 

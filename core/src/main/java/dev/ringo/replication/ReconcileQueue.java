@@ -67,7 +67,12 @@ public final class ReconcileQueue {
   /** The first report only wakes the owner, which acts on later ones. */
   private static final long MIN_RESEND = SECOND / 10;
 
-  private static final long MAX_RESEND = SECOND;
+  private static final long RESEND = SECOND;
+
+  /** Reports back off to the time since the chunk last changed, divided by this. */
+  private static final int RESEND_DIVISOR = 10;
+
+  private static final long MAX_RESEND = 30 * SECOND;
 
   /** A lease is at least this multiple of the average time to completion. */
   private static final int LEASE_FACTOR = 3;
@@ -95,6 +100,9 @@ public final class ReconcileQueue {
 
     OptionalLong admitted = OptionalLong.empty();
     long resendInterval;
+
+    /** When the chunk was admitted, or last changed. */
+    long changed;
 
     Task(ChunkId chunk, Need need) {
       this.chunk = chunk;
@@ -147,6 +155,18 @@ public final class ReconcileQueue {
     }
   }
 
+  /** Ends the backoff of a running chunk's reports, because it or the cluster has changed. */
+  public void resetReports(ChunkId chunk, long now) {
+    Task task = tasks.get(chunk);
+    if (running.contains(task)) {
+      task.changed = now;
+      if (task.resendInterval > RESEND) {
+        task.resendInterval = MIN_RESEND;
+        reports.schedule(task, now);
+      }
+    }
+  }
+
   /** Removes a chunk that needs nothing now, which frees its slot. */
   public void remove(ChunkId chunk, long now) {
     Task task = tasks.remove(chunk);
@@ -177,7 +197,8 @@ public final class ReconcileQueue {
     List<Task> due = reports.poll(now, limits.window());
     for (Task task : due) {
       reports.schedule(task, now + task.resendInterval);
-      task.resendInterval = Math.min(2 * task.resendInterval, MAX_RESEND);
+      long longest = Math.min(Math.max(RESEND, (now - task.changed) / RESEND_DIVISOR), MAX_RESEND);
+      task.resendInterval = Math.min(2 * task.resendInterval, longest);
     }
     return due.stream().map(task -> task.chunk).toList();
   }
@@ -199,6 +220,7 @@ public final class ReconcileQueue {
     }
     Task task = candidates.pollFirst();
     task.admitted = OptionalLong.of(now);
+    task.changed = now;
     task.resendInterval = MIN_RESEND;
     running.add(task);
     reports.schedule(task, now);

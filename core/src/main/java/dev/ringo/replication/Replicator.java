@@ -404,10 +404,7 @@ public final class Replicator {
     inFlight = new Append(claim.epoch(), log.positionAt(next - 1), batches, committed, heldByAll);
     next = inFlight.end().index() + 1;
     resetRetryTimer();
-    sentBytes = 0;
-    for (Batch batch : batches) {
-      sentBytes += batch.bytes().length;
-    }
+    sentBytes = Batch.sizeOf(batches);
     effects.append(inFlight);
   }
 

@@ -58,7 +58,7 @@ public abstract class Replicators implements Ownership.Effects {
     protected void onFetched(long bytes) {}
 
     /** Called before the ownership learns of the replica's progress. */
-    protected void onMatched(long index, boolean full) {}
+    protected void onMatched(long index) {}
 
     /** Whether the replica's node can receive a closed chunk as a file. */
     protected abstract boolean supportsTransfer();

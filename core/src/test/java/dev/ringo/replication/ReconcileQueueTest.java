@@ -68,10 +68,21 @@ final class ReconcileQueueTest {
   }
 
   @Test
-  void aChunkIsReportedEverySecondWhileNoOtherWaits() {
+  void theReportsOfAStuckChunkBackOffUntilItChanges() {
     List<ChunkId> stuck = offer("stuck", 1, repair(1));
-    for (int second = 0; second < 100; second++) {
+    for (int second = 0; second <= 10; second++) {
       assertThat(queue.poll(second * SECOND)).isEqualTo(stuck);
+    }
+    long now = 0;
+    for (int report = 0; report < 100; report++) {
+      now = queue.nextDue();
+      assertThat(queue.poll(now)).isEqualTo(stuck);
+    }
+    assertThat(queue.nextDue() - now).isEqualTo(30 * SECOND);
+
+    queue.resetReports(stuck.get(0), now);
+    for (int second = 0; second <= 10; second++) {
+      assertThat(queue.poll(now + second * SECOND)).isEqualTo(stuck);
     }
   }
 

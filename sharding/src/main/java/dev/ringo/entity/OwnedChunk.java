@@ -40,6 +40,11 @@ final class OwnedChunk extends Replicators {
   /** The time for the replicas to learn of a commit, in units of {@code resend-after}. */
   private static final int COMMIT_RESEND_INTERVALS = 3;
 
+  /**
+   * The time after which a stalled repair is given up, in the same unit: two minutes by default.
+   */
+  private static final int STALL_RESEND_INTERVALS = 400;
+
   /** Number of previous owners of an open chunk at which the idle timeout doubles. */
   private static final int OWNERS_TO_DOUBLE_TIMEOUT = 10;
 
@@ -231,7 +236,16 @@ final class OwnedChunk extends Replicators {
   }
 
   private boolean hasWorkLeft() {
-    return isWaiting() && !awaitsOnlyAbsentNodes();
+    return isWaiting() && !awaitsOnlyAbsentNodes() && !isRepairStalled();
+  }
+
+  /**
+   * Whether the owner may stop because no replica advances, and the chunk has lost its slot in the
+   * {@link ReconcileScheduler} of every node. These wake another owner when it is the chunk's turn.
+   */
+  private boolean isRepairStalled() {
+    Duration timeout = chunk.settings().resendAfter().multipliedBy(STALL_RESEND_INTERVALS);
+    return !info.isTable() && !isUrgent() && placement.isStalledFor(scaledByOwners(timeout));
   }
 
   /**
@@ -326,6 +340,7 @@ final class OwnedChunk extends Replicators {
 
   /** Handles a node's report that its replica is out of date or superfluous. */
   void reconcile(ChunkOwner.Reconcile ask) {
+    placement.keepAlive();
     // If reports lead to nothing, the owner stops, and the next one starts afresh. Each one waits
     // longer, because it adds an epoch run to the log.
     if (System.nanoTime() - committedNanos < scaledByOwners(SHORT_IDLE_TIMEOUT).toNanos()) {
@@ -380,7 +395,7 @@ final class OwnedChunk extends Replicators {
    * Closes the links. Waiting clients get no reply, because the outcome of their writes is unknown.
    */
   void close() {
-    if (hasWorkLeft() && chunk.local().replicaOf(id).isPresent()) {
+    if (hasWorkLeft()) {
       // No replica may know of the unfinished work, so the next owner has to be woken.
       chunk.local().suspect().add(id);
     }

@@ -31,8 +31,6 @@ public record OwnerSettings(
     Duration stalledAfter,
     Duration replyTimeout,
     Reconciliation reconciliation,
-    long catchUpBytesPerSecond,
-    long rebalanceBytesPerSecond,
     int maxConcurrentMoves,
     int maxConcurrentReconciliations,
     int maxConcurrentRebalances) {
@@ -97,8 +95,6 @@ public record OwnerSettings(
             replication.getDuration("replace-after"),
             replication.getDuration("max-replica-lag"),
             ringo.getBoolean("store.on-disk")),
-        replication.getBytes("catch-up-bytes-per-second"),
-        replication.getBytes("rebalance-bytes-per-second"),
         section.atLeastOne("replication.max-concurrent-moves"),
         section.atLeastOne("replication.max-concurrent-reconciliations"),
         section.atLeastOne("domain.rebalance-parallelism"));

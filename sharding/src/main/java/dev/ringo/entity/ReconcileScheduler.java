@@ -127,7 +127,7 @@ public final class ReconcileScheduler {
             new ReconcileQueue.Limits(
                 settings.maxConcurrentReconciliations(),
                 settings.maxConcurrentMoves() + MOVES_AHEAD,
-                settings.catchUpBytesPerSecond()));
+                local.throttle().catchUpBytesPerSecond()));
   }
 
   /** Starts the scheduler of a node; {@code owners} receives its reports. */
@@ -184,7 +184,7 @@ public final class ReconcileScheduler {
       nextBatch = now() + BATCH_NANOS;
       handleEvents();
     }
-    window.stream().filter(changedChunks::remove).forEach(this::examine);
+    window.stream().filter(changedChunks::remove).forEach(this::examineChanged);
     reportDue();
 
     stats = new ReconcileStats(examined + expiry.examined(), woken, queue.size());
@@ -237,10 +237,12 @@ public final class ReconcileScheduler {
         .all()
         .forEach(
             (chunk, listed) -> {
-              if (listedHere(listed).isPresent() && local.replicaOf(chunk).isEmpty()) {
+              if ((listedHere(listed).isPresent() || suspects.containsKey(chunk))
+                  && local.replicaOf(chunk).isEmpty()) {
                 examine(chunk);
               }
             });
+    window.forEach(chunk -> queue.resetReports(chunk, now()));
     examinedState = state;
   }
 
@@ -254,7 +256,12 @@ public final class ReconcileScheduler {
     BackgroundTask.drain(
         changedDomains,
         domain -> Optional.ofNullable(watched.remove(domain)).ifPresent(changedChunks::addAll));
-    BackgroundTask.drain(changedChunks, this::examine);
+    BackgroundTask.drain(changedChunks, this::examineChanged);
+  }
+
+  private void examineChanged(ChunkId chunk) {
+    queue.resetReports(chunk, now());
+    examine(chunk);
   }
 
   /** Brings the queue up to date for a chunk, and returns whether the chunk needs its owner. */
@@ -263,7 +270,7 @@ public final class ReconcileScheduler {
     // The state is read first, because a replica has all entries before it is listed.
     Optional<ChunkState> state = catalog.states().find(chunk);
     Optional<PublishedReplica> replica = local.replicaOf(chunk);
-    if (state.isEmpty() || replica.isEmpty()) {
+    if (state.isEmpty()) {
       suspects.remove(chunk);
     }
     state
@@ -304,7 +311,15 @@ public final class ReconcileScheduler {
       changedChunks.add(chunk);
       return Optional.empty();
     }
-    return listed.flatMap(replica -> rule.needOfMissing(state, replica));
+    boolean isSuspect = isSuspect(chunk, Epoch.NONE);
+    return listed.isPresent() || isSuspect
+        ? rule.needOfMissing(state, listed.orElseGet(this::placeholder))
+        : Optional.empty();
+  }
+
+  /** Stands for the replica that this node does not have. */
+  private ReplicaId placeholder() {
+    return new ReplicaId(self, 0, 0);
   }
 
   private Optional<ReplicaId> listedHere(ChunkState state) {
@@ -351,8 +366,8 @@ public final class ReconcileScheduler {
   private Reconcile reportOf(ChunkId chunk) {
     Optional<PublishedReplica> found = local.replicaOf(chunk);
     if (found.isEmpty()) {
-      ReplicaId placeholder = new ReplicaId(self, 0, 0);
-      return new Reconcile(chunk, placeholder, Epoch.NONE, false);
+
+      return new Reconcile(chunk, placeholder(), Epoch.NONE, false);
     }
     PublishedReplica replica = found.get();
     return new Reconcile(chunk, replica.replica(), replica.promised(), mustClose(chunk, replica));

@@ -23,6 +23,7 @@ import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.Replicator;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.rpc.DataTransport;
+import dev.ringo.throttle.ReplicationThrottle.Reservation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,8 +44,8 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
   /** An append or another command from the parent. */
   record FromOwner(ChildProtocol.Command command) implements Message {}
 
-  /** Sets the size of the following steps of a chunk transfer. */
-  record SetTransferStep(long bytes) implements Message {}
+  /** Precedes each step of a chunk transfer. */
+  record SetTransferStep(Reservation reserved) implements Message {}
 
   private record ClaimReplied(Replica.ClaimReply response) implements Message {}
 
@@ -83,7 +84,9 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
   private ActorRef<Replica.Append> replicaActor;
 
   private boolean isRetryScheduled;
-  private long transferStepBytes;
+
+  /** Null until the first step of a transfer. */
+  private Reservation transferStep;
 
   private ReplicaChild(
       MemberServices member,
@@ -178,7 +181,7 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
   }
 
   private Behavior<Message> onSetTransferStep(SetTransferStep step) {
-    transferStepBytes = step.bytes();
+    transferStep = step.reserved();
     return this;
   }
 
@@ -293,6 +296,11 @@ final class ReplicaChild extends AbstractBehavior<ReplicaChild.Message>
         getContext().messageAdapter(Replica.TransferReply.class, TransferReplied::new);
     transport.tell(
         replicaActor.<Replica.Command>unsafeUpcast(),
-        new Replica.Transfer(command.transfer(), sources, transferStepBytes, replyTo));
+        new Replica.Transfer(
+            command.transfer(),
+            sources,
+            transferStep.bytes(),
+            transferStep.isRebalance(),
+            replyTo));
   }
 }

@@ -6,13 +6,15 @@ import dev.ringo.metadata.Catalog;
 import dev.ringo.metadata.host.MetadataLog;
 import dev.ringo.metadata.view.ClusterView;
 import dev.ringo.metadata.view.Connectivity;
-import dev.ringo.monitoring.RateLimit;
 import dev.ringo.replica.read.OwnerMessage;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Ownership;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.replication.ReplicaReconciler;
+import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
+import dev.ringo.throttle.Permits;
+import dev.ringo.throttle.ReplicationThrottle;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +27,6 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 final class ReplicaPlacement implements ReplicaReconciler.Nodes {
 
-  private static final Duration MOVE_PERMIT_TIMEOUT = Duration.ofSeconds(10);
-
   /**
    * How long a store that follows the metadata log may take to join the Akka cluster before it
    * counts as failed.
@@ -38,17 +38,19 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   private final ClusterView view;
   private final Connectivity connectivity;
   private final OwnerSettings.Reconciliation settings;
-  private final NodeLimits limits;
+  private final ChunkId id;
+  private final ReplicationThrottle throttle;
+  private final Permits moves;
+  private final int maxMoves;
   private final Runnable wakeOwner;
   private final Catalog catalog;
   private final MetadataLog log;
   private final ReplicaReconciler reconciler;
 
-  /** Whether a replica move holds one of the node's permits. */
+  /** Whether a replica move has acquired one of the node's permits, which may have expired. */
   private boolean isMoving;
 
-  /** When the move began, or its transfer last advanced. */
-  private long moveProgressNanos;
+  private long aliveNanos = System.nanoTime();
 
   private boolean awaitsPing;
 
@@ -58,7 +60,10 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
     this.view = chunk.view();
     this.connectivity = chunk.member().connectivity();
     this.settings = chunk.settings().reconciliation();
-    this.limits = chunk.limits();
+    this.id = chunk.id();
+    this.throttle = chunk.local().throttle();
+    this.moves = chunk.limits().moves();
+    this.maxMoves = chunk.settings().maxConcurrentMoves();
     ActorRef<OwnerMessage> owner = chunk.actor().getSelf();
     this.wakeOwner = () -> owner.tell(ChunkOwner.Tick.INSTANCE);
     this.catalog = chunk.member().catalog();
@@ -67,10 +72,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   }
 
   void tick() {
-    if (isMoving && now() - moveProgressNanos > MOVE_PERMIT_TIMEOUT.toNanos()) {
-      // A replica that cannot catch up must not block the moves of other chunks.
-      onMovesFinished();
-    }
+
     awaitsPing = false;
 
     reconciler.tick();
@@ -90,21 +92,32 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
     return awaitsPing;
   }
 
-  /** Returns the rate limit for the next step of a transfer to a new replica. */
-  RateLimit transferLimit() {
-    reportUrgency();
-    return limits.transferLimit(view.membership(), now());
-  }
-
-  private void reportUrgency() {
-    if (reconciler.isUnderReplicated()) {
-      limits.markUrgent(now());
+  /**
+   * Gives the node's transfers the catch-up rate if a replica is missing, or a node is leaving or
+   * full.
+   */
+  void reportUrgency() {
+    if (reconciler.isUnderReplicated() || view.membership().isDraining()) {
+      throttle.markUrgent(now());
     }
   }
 
-  /** Renews the permit of a move, which may be throttled for longer than the permit's timeout. */
+  /** Records that a transfer has advanced or is throttled. A move keeps its permit meanwhile. */
   void onTransferProgress() {
-    moveProgressNanos = now();
+    keepAlive();
+    if (isMoving) {
+      moves.advance(id, 1, now());
+    }
+  }
+
+  /** Records that a replica has advanced or is throttled, or that a node has reported the chunk. */
+  void keepAlive() {
+    aliveNanos = now();
+  }
+
+  /** Whether the last {@link #keepAlive} is longer ago than a timeout. */
+  boolean isStalledFor(Duration timeout) {
+    return now() - aliveNanos > timeout.toNanos();
   }
 
   boolean awaitsOnlyAbsentNodes() {
@@ -187,12 +200,10 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   public boolean mayMoveTo(NodeId node) {
     boolean isDue = view.isSettled() || isAnyLeaving();
     awaitsPing = isDue && !connectivity.reaches(node, RingAllocation.MAX_PING_AGE);
-    boolean mayBegin = isDue && !awaitsPing;
-    if (mayBegin && !isMoving && limits.moves().tryAcquire(wakeOwner)) {
-      isMoving = true;
-      moveProgressNanos = now();
-    }
-    return mayBegin && isMoving;
+    boolean mayBegin =
+        isDue && !awaitsPing && moves.acquireOrQueue(id, 1, maxMoves, now(), wakeOwner);
+    isMoving |= mayBegin;
+    return mayBegin;
   }
 
   /** Whether a node with a replica is leaving: it waits until other nodes have its replicas. */
@@ -204,7 +215,7 @@ final class ReplicaPlacement implements ReplicaReconciler.Nodes {
   @Override
   public void onMovesFinished() {
     isMoving = false;
-    limits.moves().release(wakeOwner);
+    moves.release(id);
   }
 
   @Override

@@ -73,7 +73,10 @@ record WakeRule(
     return placementNeedOf(state, replica, survivors);
   }
 
-  /** Like {@link #needOf}, for a listed replica that its store does not have. */
+  /**
+   * Like {@link #needOf}, on a node without a replica: it has lost a listed one, or its owner has
+   * stopped with work left.
+   */
   Optional<Need> needOfMissing(ChunkState state, ReplicaId missing) {
     List<ReplicaId> survivors = survivors(state, it -> !it.equals(missing));
     Role role = state.status() == ChunkState.Status.NEW ? Role.BACKUP : Role.WITNESS;

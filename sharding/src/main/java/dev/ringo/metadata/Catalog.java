@@ -210,8 +210,13 @@ public final class Catalog extends CatalogView {
 
   private CompletionStage<Decision> delete(
       DomainName internalName, boolean isTable, Optional<Long> emptyAt, Duration timeout) {
+    long start = System.nanoTime();
     return timeFor(internalName, timeout)
-        .thenCompose(now -> submit(new DeleteDomain(internalName, isTable, emptyAt, now), timeout))
+        .thenCompose(
+            now ->
+                submit(
+                    new DeleteDomain(internalName, isTable, emptyAt, now),
+                    timeout.minusNanos(Math.min(System.nanoTime() - start, timeout.toNanos()))))
         .thenCompose(outcome -> ifDone(outcome, () -> log.awaitLeases().thenApply(any -> outcome)));
   }
 

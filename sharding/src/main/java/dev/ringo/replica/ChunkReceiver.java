@@ -3,13 +3,13 @@ package dev.ringo.replica;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
-import dev.ringo.replica.store.CatchUpPermits;
 import dev.ringo.replica.transfer.ChunkPull;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Protocol;
 import dev.ringo.replication.Protocol.TransferStatus;
 import dev.ringo.replication.ReplicaLog;
 import dev.ringo.ring.ChunkId;
+import dev.ringo.throttle.Permits;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +27,9 @@ import org.slf4j.LoggerFactory;
 public final class ChunkReceiver {
   /** Maximum number of chunks that a node receives concurrently. */
   public static final int MAX_TRANSFERS = 8;
+
+  /** The number of those that slow moves leave for repairs. */
+  private static final int RESERVED_FOR_REPAIRS = 2;
 
   /** The indexes of these chunks may use 1/4 of the node's replica memory. */
   private static final int MEMORY_SHARE = 4;
@@ -90,7 +93,7 @@ public final class ChunkReceiver {
     log.onTransfer(command.transfer());
     if (state == State.CANCELLED || !node.store().onDisk()) {
       reply(command, TransferStatus.DECLINED, 0);
-    } else if (!acquirePermit(command.transfer().log().last())) {
+    } else if (!acquirePermit(command)) {
       reply(command, TransferStatus.WAITING, 0);
     } else if (state != State.PULLING) {
       startStep(log.info(), command);
@@ -98,12 +101,13 @@ public final class ChunkReceiver {
   }
 
   /** Acquires or renews the permit, which expires if the owner stops asking. */
-  private boolean acquirePermit(long entries) {
+  private boolean acquirePermit(Replica.Transfer command) {
     long share = Math.max(1, node.limit().maxEntries() / MEMORY_SHARE / MAX_TRANSFERS);
-    long weight = Math.max(entries, share);
-    CatchUpPermits permits = node.limit().transfers();
+    long weight = Math.max(command.transfer().log().last(), share);
+    Permits permits = node.limit().transfers();
     if (state == State.NONE) {
-      return permits.tryAcquire(chunk, weight, share * MAX_TRANSFERS, System.nanoTime());
+      int slots = MAX_TRANSFERS - (command.isRebalance() ? RESERVED_FOR_REPAIRS : 0);
+      return permits.tryAcquire(chunk, weight, share * slots, System.nanoTime());
     }
     permits.advance(chunk, weight, System.nanoTime());
     return true;
@@ -147,7 +151,7 @@ public final class ChunkReceiver {
   }
 
   private boolean acquireInstallPermit() {
-    CatchUpPermits permits = node.limit().installs();
+    Permits permits = node.limit().installs();
     return permits.tryAcquire(chunk, pull.stagedBytes(), MAX_REPLAY_BYTES, System.nanoTime());
   }
 

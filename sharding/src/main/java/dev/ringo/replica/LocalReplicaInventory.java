@@ -24,6 +24,7 @@ import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.DomainName;
 import dev.ringo.ring.NodeId;
 import dev.ringo.storage.blob.BlobFiles;
+import dev.ringo.throttle.ReplicationThrottle;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -47,6 +48,7 @@ public final class LocalReplicaInventory implements PublishedReplicas {
   private final Set<ChunkId> active = ConcurrentHashMap.newKeySet();
   private final PeerLogs peerLogs = new PeerLogs();
   private final Optional<NodeStore> self;
+  private final ReplicationThrottle throttle;
   private volatile Optional<LocalBlobs> blobs = Optional.empty();
 
   /** Null before the start. */
@@ -59,6 +61,7 @@ public final class LocalReplicaInventory implements PublishedReplicas {
     erased = new ErasedKeys(member.system());
     erased.follow(member.log(), member.view().self().isPresent());
     health = new StoreHealth(member.system(), published::containsKey);
+    throttle = ReplicationThrottle.from(member.config());
     Set<String> roles = Cluster.get(member.system()).selfMember().getRoles();
     boolean onDisk = member.config().getBoolean("ringo.store.on-disk");
     self =
@@ -95,7 +98,8 @@ public final class LocalReplicaInventory implements PublishedReplicas {
 
   /** Starts to receive and serve large values. A node whose store is retired starts only this. */
   public void startBlobs(MemberServices member, NodeId node) {
-    blobs = Optional.of(LocalBlobs.start(member, node, LocalReplicaInventory::blobNamesIn));
+    blobs =
+        Optional.of(LocalBlobs.start(member, node, LocalReplicaInventory::blobNamesIn, throttle));
   }
 
   private static StorageLimit limit(MemberServices member, NodeStore store, long maxBytes) {
@@ -180,6 +184,10 @@ public final class LocalReplicaInventory implements PublishedReplicas {
     return toSeal.contains(chunk);
   }
 
+  public ReplicationThrottle throttle() {
+    return throttle;
+  }
+
   public OwnedLogs owned() {
     return owned;
   }
@@ -210,10 +218,5 @@ public final class LocalReplicaInventory implements PublishedReplicas {
   @Override
   public Optional<PublishedReplica> replicaOf(ChunkId chunk) {
     return Optional.ofNullable(published.get(chunk));
-  }
-
-  /** Returns the number of entries whose index fits into the memory; 0 without a store. */
-  public long maxEntries() {
-    return limit == null ? 0 : limit.maxEntries();
   }
 }

@@ -6,11 +6,12 @@ import dev.ringo.format.EntryScan;
 import dev.ringo.replica.blob.BlobHost;
 import dev.ringo.replica.blob.LocalBlobs;
 import dev.ringo.replication.Batch;
-import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.ReplicaLog.Appended;
 import dev.ringo.replication.ReplicaLog.Event;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.ring.NodeId;
+import dev.ringo.throttle.ReplicationThrottle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,6 +43,11 @@ public final class MissingBlobs {
   /** The names of the blobs being pulled, with the times of the requests. */
   private final Map<String, Long> pulling = new HashMap<>();
 
+  /**
+   * The missing blobs that the throttle has counted, with the times from which they may be pulled.
+   */
+  private final Map<String, Long> reserved = new HashMap<>();
+
   /** The backoff after the disk was full; null if it has space. */
   private Duration backoff;
 
@@ -62,7 +68,7 @@ public final class MissingBlobs {
   /**
    * Whether an append is missing blobs. Requests them; {@link #pulled} returns the append later.
    */
-  boolean areMissingFor(Replica.Append append, Event event, Supplier<List<ReplicaId>> replicas) {
+  boolean areMissingFor(Replica.Append append, Event event, Supplier<Optional<ChunkState>> state) {
     List<BlobRef> missing = missingIn(event);
     if (missing.isEmpty()) {
       waiting = null;
@@ -79,15 +85,42 @@ public final class MissingBlobs {
       return true;
     }
     long now = System.nanoTime();
-    List<NodeId> nodes = replicas.get().stream().map(ReplicaId::node).toList();
+    Optional<ChunkState> current = state.get();
+    List<NodeId> nodes = current.map(ChunkState::nodes).orElse(List.of());
+    boolean isCatchUp = append.append().end().index() <= append.append().committed();
+    boolean isExempt = current.filter(MissingBlobs::isShortOfReplicas).isPresent();
+    reserved.keySet().retainAll(missing.stream().map(BlobRef::name).toList());
     for (BlobRef value : missing) {
       Long since = pulling.get(value.name());
-      if (blobs.isPresent() && (since == null || now - since > RETRY_INTERVAL.toNanos())) {
+      if (blobs.isPresent()
+          && (since == null || now - since > RETRY_INTERVAL.toNanos())
+          && (!isCatchUp || isAdmitted(value, isExempt, now))) {
         pulling.put(value.name(), now);
         blobs.get().host().tell(new BlobHost.Pull(chunk, List.of(), value, nodes, false, onPulled));
       }
     }
     return true;
+  }
+
+  /** Whether so few replicas are in sync that writes may be waiting for this one. */
+  private static boolean isShortOfReplicas(ChunkState state) {
+    return state.inSync().size() <= state.info().replicationFactor() / 2;
+  }
+
+  /**
+   * Counts a blob once, however often its pull fails. A throttled one is pulled when the owner
+   * resends the append.
+   */
+  private boolean isAdmitted(BlobRef value, boolean isExempt, long now) {
+    ReplicationThrottle throttle = blobs.orElseThrow().throttle();
+    if (isExempt && reserved.putIfAbsent(value.name(), now) == null) {
+      throttle.record(value.length(), now);
+    }
+    return isExempt
+        || now
+                - reserved.computeIfAbsent(
+                    value.name(), name -> throttle.reserve(value.length(), now))
+            >= 0;
   }
 
   /** Whether pulls are backing off because the disk was recently full. */

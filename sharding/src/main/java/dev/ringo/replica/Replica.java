@@ -89,11 +89,13 @@ public final class Replica extends ReplicaActor<ReplicaState> {
    *
    * @param sources the replicas to pull from, the preferred one first
    * @param stepBytes approximate number of bytes after which to reply
+   * @param isRebalance whether the transfer has the rebalance rate, and must leave room for repairs
    */
   public record Transfer(
       Protocol.Transfer transfer,
       List<Source> sources,
       long stepBytes,
+      boolean isRebalance,
       ActorRef<TransferReply> replyTo)
       implements Command, DataMessage {}
 
@@ -418,7 +420,8 @@ public final class Replica extends ReplicaActor<ReplicaState> {
 
   @Override
   boolean mustWait(ReplicaState state, Append command, Event event) {
-    boolean areMissing = missingBlobs.areMissingFor(command, event, this::listedReplicas);
+    boolean areMissing =
+        missingBlobs.areMissingFor(command, event, () -> node.metadata().find(chunk));
     // A replica that is waiting for a blob must not hold up others, since the blob may be lost.
     boolean isFull =
         areMissing

@@ -10,9 +10,11 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
+import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.WeakHashMap;
 import java.util.concurrent.ThreadFactory;
@@ -27,8 +29,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class EventLoops extends ExecutorServiceConfigurator {
 
-  /** The threads of each actor system that has this executor. */
-  private static final Map<ActorSystem.Settings, EventLoopGroup> GROUPS =
+  /**
+   * The threads of each actor system that has this executor. They refer to their system, so a
+   * strong reference would keep it on the heap after its termination.
+   */
+  private static final Map<ActorSystem.Settings, WeakReference<EventLoopGroup>> GROUPS =
       Collections.synchronizedMap(new WeakHashMap<>());
 
   private final ActorSystem.Settings system;
@@ -46,7 +51,7 @@ public final class EventLoops extends ExecutorServiceConfigurator {
       // collector.
       int processors = Math.max(1, Runtime.getRuntime().availableProcessors() - 1);
       Group group = new Group(TransportSettings.threads(system.config(), processors), threads);
-      GROUPS.put(system, group);
+      GROUPS.put(system, new WeakReference<>(group));
       return group;
     };
   }
@@ -59,7 +64,14 @@ public final class EventLoops extends ExecutorServiceConfigurator {
     ActorSystem system = Adapter.toClassic(typed);
     // Akka starts the threads with the first task.
     system.dispatcher().execute(() -> {});
-    return GROUPS.computeIfAbsent(system.settings(), settings -> startFor(typed));
+    synchronized (GROUPS) {
+      EventLoopGroup group =
+          Optional.ofNullable(GROUPS.get(system.settings()))
+              .map(WeakReference::get)
+              .orElseGet(() -> startFor(typed));
+      GROUPS.put(system.settings(), new WeakReference<>(group));
+      return group;
+    }
   }
 
   @SuppressWarnings("FutureReturnValueIgnored")

@@ -100,6 +100,7 @@ abstract class OwnerWithFakeReplicas {
   ActorTestKit kit;
 
   ActorRef<OwnerMessage> owner;
+  LocalReplicaInventory local;
 
   /** The actor that takes the appends of the active replica. */
   volatile ActorRef<Replica.Append> replica;
@@ -114,6 +115,10 @@ abstract class OwnerWithFakeReplicas {
 
   ChunkEnd end = ChunkEnd.NONE;
   String idleAfter = "10 minutes";
+  String resendAfter = "20 ms";
+
+  /** Listed replicas that never answer. */
+  List<ReplicaId> outOfSync = List.of();
 
   static Epoch epoch(int number) {
     return new Epoch(number, 7);
@@ -143,7 +148,7 @@ abstract class OwnerWithFakeReplicas {
                         "ringo.domain.passivate-after",
                         idleAfter,
                         "ringo.replication.resend-after",
-                        "20 ms"))));
+                        resendAfter))));
     Cluster cluster = Cluster.get(kit.system());
     cluster.manager().tell(Join.create(cluster.selfMember().address()));
     MemberServices member = Services.startMember(kit.system());
@@ -156,7 +161,7 @@ abstract class OwnerWithFakeReplicas {
     kit.system().systemActorOf(reader(), ReplicaReader.NAME, Props.empty());
     OwnerSettings settings = OwnerSettings.from(kit.system().settings().config());
     shard = kit.createTestProbe();
-    LocalReplicaInventory local = new LocalReplicaInventory(member);
+    local = new LocalReplicaInventory(member);
     OwnerServices services = new OwnerServices(member, local, new LoadTotals(), toOther -> {});
     owner =
         kit.spawn(
@@ -171,7 +176,7 @@ abstract class OwnerWithFakeReplicas {
   private void record(ChunkInfo chunk) {
     ChunkState.Change activation =
         new ChunkState.Change(
-            epoch(4), 0, List.of(OWN), List.of(), new LogPosition(epoch(2), 3), 1);
+            epoch(4), 0, List.of(OWN), outOfSync, new LogPosition(epoch(2), 3), 1);
     for (MetadataRecord record :
         List.of(
             new DomainRecord.CreateDomain(chunk, List.of()),
@@ -214,7 +219,8 @@ abstract class OwnerWithFakeReplicas {
                   "replica");
           return Behaviors.receiveMessage(
               message -> {
-                if (message instanceof ReplicaHost.ClaimReplica ask) {
+                if (message instanceof ReplicaHost.ClaimReplica ask
+                    && !outOfSync.contains(ask.claim().replica())) {
                   log.claimed(ask.claim()).ifPresent(log::apply);
                   lastClaim = ask;
                   claims.add(ask.claim());

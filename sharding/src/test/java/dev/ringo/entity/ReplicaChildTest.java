@@ -106,4 +106,26 @@ final class ReplicaChildTest extends OwnerWithFakeReplicas {
     owner.tell(ChunkOwner.Stop.INSTANCE);
     kit.createTestProbe().expectTerminated(child, AWAIT_TIMEOUT);
   }
+
+  @Test
+  void anOwnerWhoseReplicaCannotCatchUpPassivates() {
+    idleAfter = "1 s";
+    resendAfter = "2 ms";
+    outOfSync = List.of(A);
+    startOwner(INFO, "60 s", "60 s");
+    put("a");
+
+    shard.expectMessageClass(ClusterSharding.Passivate.class, AWAIT_TIMEOUT);
+  }
+
+  @Test
+  void anOwnerWithoutALocalReplicaLeavesItsUnfinishedWorkToTheScheduler() {
+    outOfSync = List.of(A);
+    startOwner(INFO, "60 s", "60 s");
+    put("a");
+
+    kit.stop(owner, AWAIT_TIMEOUT);
+
+    assertThat(local.suspect()).containsExactly(INFO.id());
+  }
 }

@@ -2,6 +2,7 @@ package dev.ringo.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.testkit.typed.javadsl.TestInbox;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import dev.ringo.format.BlobRef;
@@ -10,8 +11,10 @@ import dev.ringo.format.EntryScan;
 import dev.ringo.format.ValueDigest;
 import dev.ringo.replica.Replica.AppendReply;
 import dev.ringo.replica.blob.BlobHost;
+import dev.ringo.replica.blob.LocalBlobs;
 import dev.ringo.replica.host.ReplicaHost.DropReplica;
 import dev.ringo.replication.Batch;
+import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.LogPosition;
 import dev.ringo.replication.Protocol.Accepted;
@@ -20,15 +23,21 @@ import dev.ringo.replication.Protocol.Claim;
 import dev.ringo.replication.Protocol.Granted;
 import dev.ringo.replication.Protocol.StoreFull;
 import dev.ringo.replication.ReplicaId;
+import dev.ringo.replication.ReplicaLog;
 import dev.ringo.ring.ChunkId;
+import dev.ringo.throttle.ReplicationThrottle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A replica whose blobs are in separate files. */
 final class MissingBlobsTest extends ReplicaOnDisk {
@@ -137,5 +146,36 @@ final class MissingBlobsTest extends ReplicaOnDisk {
       missing.pulled(new BlobHost.Pulled(NODE, CHUNK.id(), name, BlobHost.Outcome.NO_SPACE));
     }
     assertThat(missing).hasFieldOrPropertyWithValue("backoff", Duration.ofSeconds(10));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 2, 1", "0, 2, 3", "3, 1, 3"})
+  void theBlobsOfACatchUpAreThrottledUnlessWritesWaitForThem(
+      long committed, int inSync, int pulls) {
+    List<Batch> batches = new ArrayList<>();
+    for (int index = 1; index <= 3; index++) {
+      BlobRef value = describe();
+      batches.add(
+          new Batch(
+              EPOCH,
+              index,
+              1,
+              Batch.Kind.DATA,
+              entry(value, value.frame(EntryId.at(1_000), new byte[] {'a'}))));
+    }
+    TestInbox<BlobHost.Command> requests = TestInbox.create();
+    LocalBlobs blobs = new LocalBlobs(files, requests.getRef(), new ReplicationThrottle(1, 1));
+    ChunkInfo threeReplicas = new ChunkInfo(CHUNK.domain(), 0, 2, false, false, 1);
+
+    new MissingBlobs(CHUNK.id(), Optional.of(blobs), null)
+        .areMissingFor(
+            new Replica.Append(new Append(EPOCH, LogPosition.ORIGIN, batches, committed), null),
+            new ReplicaLog.Appended(0, batches),
+            () ->
+                Optional.of(
+                    FakeMetadata.active(
+                        threeReplicas, EPOCH, Collections.nCopies(inSync, REPLICA))));
+
+    assertThat(requests.getAllReceived()).hasSize(pulls);
   }
 }

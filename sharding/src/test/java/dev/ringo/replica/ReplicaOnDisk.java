@@ -38,6 +38,7 @@ import dev.ringo.ring.NodeId;
 import dev.ringo.ring.RingPosition;
 import dev.ringo.storage.blob.BlobFiles;
 import dev.ringo.storage.log.Selection;
+import dev.ringo.throttle.ReplicationThrottle;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -90,7 +91,8 @@ public abstract class ReplicaOnDisk {
     active = ConcurrentHashMap.newKeySet();
     files = new BlobFiles(directory);
     valueHost = testKit.createTestProbe();
-    Optional<LocalBlobs> values = Optional.of(new LocalBlobs(files, valueHost.ref()));
+    Optional<LocalBlobs> values =
+        Optional.of(new LocalBlobs(files, valueHost.ref(), new ReplicationThrottle(0, 0)));
     limit = new StorageLimit(1_000_000, true);
     host =
         testKit.spawn(

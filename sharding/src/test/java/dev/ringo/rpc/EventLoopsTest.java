@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import com.typesafe.config.ConfigFactory;
 import io.netty.channel.EventLoopGroup;
+import java.lang.ref.WeakReference;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
@@ -62,5 +65,25 @@ final class EventLoopsTest {
         });
 
     assertThat(await(next)).isTrue();
+  }
+
+  /** A node starts another actor system whenever it rejoins. */
+  @Test
+  void aTerminatedSystemCanBeCollected() {
+    WeakReference<?> system = terminatedSystem();
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(
+            () -> {
+              System.gc();
+              return system.get() == null;
+            });
+  }
+
+  private static WeakReference<?> terminatedSystem() {
+    ActorTestKit kit = ActorTestKit.create(KIT.system().settings().config());
+    EventLoops.of(kit.system());
+    kit.shutdownTestKit();
+    return new WeakReference<>(kit.system().classicSystem());
   }
 }

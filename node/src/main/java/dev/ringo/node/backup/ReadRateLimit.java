@@ -3,32 +3,33 @@ package dev.ringo.node.backup;
 import dev.ringo.node.bulk.Entry;
 import dev.ringo.node.cli.CommandFailure;
 import dev.ringo.node.cli.remote.Retries;
+import dev.ringo.throttle.RateLimit;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A read rate limit in bytes per second, shared by all threads. */
+/** Applies {@code --rate} to the entries that all threads of a backup read. */
 final class ReadRateLimit {
-
-  static final ReadRateLimit UNLIMITED = new ReadRateLimit(Long.MAX_VALUE);
 
   private static final int PART_BYTES = 64 * 1024;
 
   /** Burst allowance, which compensates for sleeps that last longer than requested. */
-  private static final long CREDIT_NANOS = 20_000_000;
+  private static final Duration BURST = Duration.ofMillis(20);
+
+  static final ReadRateLimit UNLIMITED = new ReadRateLimit(0);
 
   private static final Pattern RATE = Pattern.compile("(\\d{1,9})([kMG])B");
   private static final Map<String, Long> UNITS =
       Map.of("k", 1_000L, "M", 1_000_000L, "G", 1_000_000_000L);
 
-  private final long bytesPerSecond;
-  private long freeNanos = System.nanoTime();
+  private final RateLimit limit;
 
   private ReadRateLimit(long bytesPerSecond) {
-    this.bytesPerSecond = bytesPerSecond;
+    this.limit = new RateLimit(bytesPerSecond, BURST);
   }
 
   static ReadRateLimit of(String rate) {
@@ -65,11 +66,7 @@ final class ReadRateLimit {
   /** Blocks until the rate limit allows the given number of bytes. */
   private void acquire(long bytes) {
     long now = System.nanoTime();
-    long end;
-    synchronized (this) {
-      freeNanos = Math.max(freeNanos, now - CREDIT_NANOS) + (long) (1e9 * bytes / bytesPerSecond);
-      end = freeNanos;
-    }
-    Retries.sleep(end - now);
+    limit.consume(bytes, now);
+    Retries.sleep(limit.waitNanos(now));
   }
 }

@@ -210,6 +210,7 @@ final class Repairer {
     while (repair.next() <= repair.damage().last()) {
       Optional<List<Batch>> batches =
           ReplicaComparison.fetch(rpc, source, chunk.id(), repair.next(), repair.damage().last());
+      batches.ifPresent(it -> local.throttle().record(Batch.sizeOf(it), System.nanoTime()));
       if (!repair.accept(erased.without(chunk, batches.orElse(List.of())))) {
         return false;
       }

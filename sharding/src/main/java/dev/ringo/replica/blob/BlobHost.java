@@ -19,6 +19,7 @@ import dev.ringo.rpc.DataMessage;
 import dev.ringo.rpc.DataTransport;
 import dev.ringo.storage.blob.BlobFiles;
 import dev.ringo.storage.blob.OrphanBlobCleaner;
+import dev.ringo.throttle.ReplicationThrottle;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -199,6 +200,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
   private final ActorRef<ReadBlock> readers;
   private final ActorRef<Check> checker;
   private final PullQueue pulls;
+  private final ReplicationThrottle throttle;
 
   private final Map<PullQueue.Key, Checking> checking = new HashMap<>();
 
@@ -217,7 +219,8 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
       BlobFiles files,
       BlobNodes nodes,
       int pullParallelism,
-      OrphanBlobCleaner cleaner) {
+      OrphanBlobCleaner cleaner,
+      ReplicationThrottle throttle) {
     super(context);
     this.transport = transport;
     this.self = self;
@@ -225,6 +228,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
     this.nodes = nodes;
     this.pulls = new PullQueue(pullParallelism);
     this.cleaner = cleaner;
+    this.throttle = throttle;
     disk = context.getSystem().dispatchers().lookup(DISK);
     readers =
         context.spawn(
@@ -253,11 +257,13 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
       BlobFiles files,
       BlobNodes nodes,
       int pullParallelism,
-      OrphanBlobCleaner cleaner) {
+      OrphanBlobCleaner cleaner,
+      ReplicationThrottle throttle) {
     Behavior<Command> behavior =
         Behaviors.setup(
             context ->
-                new BlobHost(context, transport, self, files, nodes, pullParallelism, cleaner));
+                new BlobHost(
+                    context, transport, self, files, nodes, pullParallelism, cleaner, throttle));
     return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume());
   }
 
@@ -486,6 +492,7 @@ public final class BlobHost extends AbstractBehavior<BlobHost.Command> {
       Check check = inProgress.check();
       boolean isComplete = repaired.pulled().outcome() == Outcome.COMPLETE;
       if (isComplete) {
+        throttle.record(check.value().length(), System.nanoTime());
         LOG.info("{} of {} was repaired", check.value(), check.chunk());
       }
       completeCheck(check, isComplete ? State.REPAIRED : State.DAMAGED);

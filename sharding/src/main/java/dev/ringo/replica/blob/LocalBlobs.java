@@ -7,6 +7,7 @@ import dev.ringo.metadata.MemberServices;
 import dev.ringo.ring.NodeId;
 import dev.ringo.storage.blob.BlobFiles;
 import dev.ringo.storage.blob.OrphanBlobCleaner;
+import dev.ringo.throttle.ReplicationThrottle;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -16,12 +17,17 @@ import java.nio.file.Path;
  *
  * @param files the files with the blobs
  * @param host the actor that serves blobs to other nodes, and pulls blobs from them
+ * @param throttle limits the pulls that are not part of a put
  */
-public record LocalBlobs(BlobFiles files, ActorRef<BlobHost.Command> host) {
+public record LocalBlobs(
+    BlobFiles files, ActorRef<BlobHost.Command> host, ReplicationThrottle throttle) {
 
   /** Starts to serve and pull blobs in the journal's directory, which is open already. */
   public static LocalBlobs start(
-      MemberServices member, NodeId self, OrphanBlobCleaner.Names names) {
+      MemberServices member,
+      NodeId self,
+      OrphanBlobCleaner.Names names,
+      ReplicationThrottle throttle) {
     Config ringo = member.config().getConfig("ringo");
     BlobFiles files =
         new BlobFiles(
@@ -44,9 +50,10 @@ public record LocalBlobs(BlobFiles files, ActorRef<BlobHost.Command> host) {
                     files,
                     BlobNodes.of(member.view(), member.rpc()),
                     ringo.getInt("value.max-concurrent-fetches"),
-                    new OrphanBlobCleaner(names)),
+                    new OrphanBlobCleaner(names),
+                    throttle),
                 BlobHost.NAME,
                 BlobHost.props());
-    return new LocalBlobs(files, host);
+    return new LocalBlobs(files, host, throttle);
   }
 }

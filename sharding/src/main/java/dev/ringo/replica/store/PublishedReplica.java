@@ -6,6 +6,7 @@ import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.ChunkState;
 import dev.ringo.replication.Epoch;
 import dev.ringo.replication.EpochRuns;
+import dev.ringo.replication.Ownership;
 import dev.ringo.replication.ReplicaId;
 import dev.ringo.ring.ChunkId;
 import dev.ringo.storage.log.LocalLog;
@@ -78,7 +79,16 @@ public record PublishedReplica(
    * missing.
    */
   public long lag() {
-    return Math.max(0, ownersCommitted - log.last());
+    long indexes = Math.max(0, ownersCommitted - log.last());
+    if (!info.isTable()) {
+      return indexes;
+    }
+    // The barrier of each missed takeover is one entry, but spans many indexes.
+    long takeovers =
+        Math.min(
+            promised.number() - log.lastPosition().epoch().number(),
+            indexes / Ownership.MAX_UNCOMMITTED_VERSIONS);
+    return indexes - takeovers * (Ownership.MAX_UNCOMMITTED_VERSIONS - 1);
   }
 
   public boolean isSealed() {

@@ -3,6 +3,7 @@ package dev.ringo.replica.store;
 import dev.ringo.format.file.SpaceUse;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.Capacity;
+import dev.ringo.throttle.Permits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,13 +24,16 @@ public final class StorageLimit {
 
   private static final Duration REFRESH_INTERVAL = Duration.ofMillis(10);
 
+  /** Time without progress after which a received chunk no longer keeps others waiting. */
+  public static final Duration TRANSFER_STALL_TIMEOUT = Duration.ofSeconds(30);
+
   private final long maxBytes;
   private final boolean entriesOnDisk;
   private final Optional<Path> disk;
   private final long reservedBytes;
   private final PartialReplicas partial;
-  private final CatchUpPermits transfers = new CatchUpPermits();
-  private final CatchUpPermits installs = new CatchUpPermits();
+  private final Permits transfers = new Permits(TRANSFER_STALL_TIMEOUT);
+  private final Permits installs = new Permits(TRANSFER_STALL_TIMEOUT);
   private final AtomicLong stored = new AtomicLong();
 
   /** The cached free disk space in bytes, and when to refresh it. */
@@ -96,12 +100,12 @@ public final class StorageLimit {
   }
 
   /** Returns the permits for chunks that this node receives as files. */
-  public CatchUpPermits transfers() {
+  public Permits transfers() {
     return transfers;
   }
 
   /** Returns the permits for received files that are being installed and replayed, in bytes. */
-  public CatchUpPermits installs() {
+  public Permits installs() {
     return installs;
   }
 

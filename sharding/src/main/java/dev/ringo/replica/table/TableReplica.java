@@ -132,11 +132,7 @@ public final class TableReplica extends ReplicaActor<TableState> {
 
   @Override
   protected long sizeOf(List<Batch> batches) {
-    long size = 0;
-    for (Batch batch : batches) {
-      size += batch.bytes().length;
-    }
-    return size;
+    return Batch.sizeOf(batches);
   }
 
   @Override

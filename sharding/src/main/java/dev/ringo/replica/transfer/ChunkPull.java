@@ -115,7 +115,7 @@ public final class ChunkPull {
     List<Batch> batches = erased.without(info, fetched.batches());
     pendingBlobs.addAll(blobsIn(batches));
     file.append(new PersistedEvent(new Appended(fetched.keep(), batches)));
-    long bytes = FetchPipeline.sizeOf(batches);
+    long bytes = Batch.sizeOf(batches);
     stagedBytes += bytes;
     return bytes;
   }

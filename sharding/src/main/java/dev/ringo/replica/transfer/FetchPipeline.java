@@ -68,7 +68,7 @@ public final class FetchPipeline {
       List<Batch> batches = inFlight.remove(log.next()).batches().join();
       Optional<Appended> event = log.accept(batches);
       if (event.isPresent()) {
-        long average = sizeOf(batches) / (log.next() - batches.get(0).first());
+        long average = Batch.sizeOf(batches) / (log.next() - batches.get(0).first());
         entryBytes = entryBytes == 0 ? average : (entryBytes + average) / 2;
         return event.get();
       }
@@ -105,9 +105,5 @@ public final class FetchPipeline {
             .toCompletableFuture()
             // The actor system may terminate, which cancels its timers.
             .completeOnTimeout(List.of(), 2 * REPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
-  }
-
-  public static long sizeOf(List<Batch> batches) {
-    return batches.stream().mapToLong(batch -> batch.bytes().length).sum();
   }
 }

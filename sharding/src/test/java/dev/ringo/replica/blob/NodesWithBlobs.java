@@ -17,6 +17,7 @@ import dev.ringo.storage.blob.BlobFiles;
 import dev.ringo.storage.blob.IncomingBlob;
 import dev.ringo.storage.blob.OrphanBlobCleaner;
 import dev.ringo.storage.blob.SpooledBlob;
+import dev.ringo.throttle.ReplicationThrottle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -77,7 +78,13 @@ public abstract class NodesWithBlobs {
         node(number),
         testKit.spawn(
             BlobHost.create(
-                DataTransport.get(testKit.system()), node(number), files, nodes, 2, leftovers),
+                DataTransport.get(testKit.system()),
+                node(number),
+                files,
+                nodes,
+                2,
+                leftovers,
+                new ReplicationThrottle(0, 0)),
             BlobHost.props()));
     return files;
   }

@@ -19,6 +19,7 @@ import dev.ringo.ring.RingPosition;
 import dev.ringo.rpc.DataTransport;
 import dev.ringo.storage.blob.BlobFiles;
 import dev.ringo.storage.blob.OrphanBlobCleaner;
+import dev.ringo.throttle.ReplicationThrottle;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,7 +71,8 @@ final class PullOrderTest {
             files,
             nodes,
             PARALLELISM,
-            new OrphanBlobCleaner(directory -> Set.of())),
+            new OrphanBlobCleaner(directory -> Set.of()),
+            new ReplicationThrottle(0, 0)),
         BlobHost.props());
   }
 

@@ -26,8 +26,8 @@ import dev.ringo.replica.blob.BlobHost;
 import dev.ringo.replica.host.ReplicaHost;
 import dev.ringo.replica.read.ReplicaReader.Fetch;
 import dev.ringo.replica.read.ReplicaReader.Fetched;
-import dev.ringo.replica.store.CatchUpPermits;
 import dev.ringo.replica.store.LocalErasures;
+import dev.ringo.replica.store.StorageLimit;
 import dev.ringo.replication.Batch;
 import dev.ringo.replication.ChunkInfo;
 import dev.ringo.replication.Epoch;
@@ -70,6 +70,7 @@ final class ChunkTransferTest extends ReplicaOnDisk {
 
   private ReplicaId learner = REPLICA;
   private long logBytes;
+  private boolean isRebalance;
 
   private void add(Batch.Kind kind, byte[] entry) {
     log.add(new Batch(EPOCH, log.last() + 1, 1, kind, entry), 0);
@@ -126,7 +127,7 @@ final class ChunkTransferTest extends ReplicaOnDisk {
   private Source counting(AtomicLong bytes) {
     return source(
         fetch -> {
-          bytes.addAndGet(FetchPipeline.sizeOf(entriesFor(fetch)));
+          bytes.addAndGet(Batch.sizeOf(entriesFor(fetch)));
           return entriesFor(fetch);
         });
   }
@@ -152,7 +153,9 @@ final class ChunkTransferTest extends ReplicaOnDisk {
     claimed
         .replica()
         .<Replica.Command>unsafeUpcast()
-        .tell(new Replica.Transfer(transfer, List.of(sources), stepBytes, replies.ref()));
+        .tell(
+            new Replica.Transfer(
+                transfer, List.of(sources), stepBytes, isRebalance, replies.ref()));
     return replies;
   }
 
@@ -455,7 +458,7 @@ final class ChunkTransferTest extends ReplicaOnDisk {
     send(replicas.get(0), ALL, intact());
 
     Awaitility.await()
-        .atMost(CatchUpPermits.STALL_TIMEOUT.minusSeconds(5))
+        .atMost(StorageLimit.TRANSFER_STALL_TIMEOUT.minusSeconds(5))
         .until(() -> step(1, intact()).status() == IN_PROGRESS);
   }
 
@@ -471,5 +474,19 @@ final class ChunkTransferTest extends ReplicaOnDisk {
 
     assertThat(step(ALL, intact())).isEqualTo(new Transferred(EPOCH, INSTALLED, 0));
     assertBulkReaderFindsAll();
+  }
+
+  @Test
+  void movesLeaveSlotsForRepairs() {
+    fillAndSeal();
+    isRebalance = true;
+    for (int i = 1; i <= ChunkReceiver.MAX_TRANSFERS; i++) {
+      ChunkInfo other = new ChunkInfo(CHUNK.domain(), i, 2, false, false, 1);
+      send(claim(claimOf(other, REPLICA, EPOCH)), 1, intact()).receiveMessage(LIMIT);
+    }
+    assertThat(step(1, intact()).status()).isEqualTo(WAITING);
+
+    isRebalance = false;
+    assertThat(step(1, intact()).status()).isEqualTo(IN_PROGRESS);
   }
 }

@@ -187,6 +187,7 @@ final class GoldenSamples {
             new Protocol.Transfer(EPOCH, EPOCHS),
             List.of(new Source(REPLICA, ref.narrow())),
             2,
+            true,
             ref.narrow()));
     Map.of(
             "transfer-in-progress", Protocol.TransferStatus.IN_PROGRESS,

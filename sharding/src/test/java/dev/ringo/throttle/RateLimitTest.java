@@ -1,4 +1,4 @@
-package dev.ringo.monitoring;
+package dev.ringo.throttle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

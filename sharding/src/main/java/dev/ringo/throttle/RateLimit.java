@@ -1,17 +1,18 @@
-package dev.ringo.monitoring;
+package dev.ringo.throttle;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A lock-free rate limiter for requests or bytes per second. Allows a burst of one second's quota;
- * the caller must wait out any excess. Thread-safe.
+ * A lock-free rate limiter for requests or bytes per second. Allows a burst, by default of one
+ * second's quota; the caller must wait out any excess. Thread-safe.
  */
 public final class RateLimit {
 
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
   private final long perSecond;
+  private final long burstNanos;
 
   /** The time until which the used amount is paid for, by {@link System#nanoTime}. */
   private final AtomicLong paidUntil = new AtomicLong(System.nanoTime());
@@ -22,7 +23,13 @@ public final class RateLimit {
    * @param perSecond 0 for no limit
    */
   public RateLimit(long perSecond) {
+    this(perSecond, Duration.ofSeconds(1));
+  }
+
+  /** Creates a limit that allows the quota of {@code burst} at once. */
+  public RateLimit(long perSecond, Duration burst) {
     this.perSecond = perSecond;
+    this.burstNanos = burst.toNanos();
   }
 
   /** Returns the quota per second; 0 if there is no limit. */
@@ -32,8 +39,12 @@ public final class RateLimit {
 
   /** Returns the seconds for which the caller has to wait, or 0. */
   public long waitSeconds(long now) {
-    long ahead = perSecond == 0 ? 0 : paidUntil.get() - now - SECOND;
-    return ahead < 0 || perSecond == 0 ? 0 : 1 + ahead / SECOND;
+    return (waitNanos(now) + SECOND - 1) / SECOND;
+  }
+
+  /** Returns the nanoseconds for which the caller has to wait, or 0. */
+  public long waitNanos(long now) {
+    return perSecond == 0 ? 0 : Math.max(0, paidUntil.get() - now - burstNanos + 1);
   }
 
   /** Consumes quota. A negative amount refunds unused quota. */
