@@ -7,8 +7,8 @@ import dev.ringo.httpclient.Settings;
 import java.io.Serializable;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 /**
@@ -23,8 +23,11 @@ record Gateways(String domain, String urls, String token, String authority)
 
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  /** A client has a thread and open connections, and cannot be closed. */
-  private static final Map<Map.Entry<Settings, Long>, Ringo> CLIENTS = new ConcurrentHashMap<>();
+  private static final int MAX_CLIENTS = 16;
+
+  /** The least recently used comes first. An evicted client's idle connections time out. */
+  private static final Map<Map.Entry<Settings, Long>, Ringo> CLIENTS =
+      new LinkedHashMap<>(MAX_CLIENTS, 0.75f, true);
 
   static Gateways of(CaseInsensitiveStringMap options) {
     String urls = options.getOrDefault("url", System.getenv("RINGO_URL"));
@@ -48,9 +51,14 @@ record Gateways(String domain, String urls, String token, String authority)
   }
 
   /** Returns the client that all tasks share, until the CA file changes. */
-  static Ringo clientOf(Settings settings) {
+  static synchronized Ringo clientOf(Settings settings) {
     long changed = settings.authority().map(file -> file.toFile().lastModified()).orElse(0L);
-    return CLIENTS.computeIfAbsent(Map.entry(settings, changed), key -> Ringo.connect(settings));
+    Ringo client =
+        CLIENTS.computeIfAbsent(Map.entry(settings, changed), key -> Ringo.connect(settings));
+    if (CLIENTS.size() > MAX_CLIENTS) {
+      CLIENTS.remove(CLIENTS.keySet().iterator().next());
+    }
+    return client;
   }
 
   /** Omits the token, as Spark logs the objects that it writes with. */

@@ -20,4 +20,14 @@ final class GatewaysTest {
         .isSameAs(Gateways.clientOf(Settings.of("node").withToken("a")))
         .isNotSameAs(Gateways.clientOf(Settings.of("node").withToken("b")));
   }
+
+  @Test
+  void theClientsOfPastTokensAreReleased() {
+    Settings past = Settings.of("node").withToken("past");
+    Object client = Gateways.clientOf(past);
+    for (int i = 0; i < 16; i++) {
+      Gateways.clientOf(past.withToken("token" + i));
+    }
+    assertThat(Gateways.clientOf(past)).isNotSameAs(client);
+  }
 }
