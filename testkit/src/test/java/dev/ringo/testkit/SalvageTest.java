@@ -11,6 +11,7 @@ import dev.ringo.client.Domain;
 import dev.ringo.client.Table;
 import dev.ringo.embedded.RingoStore;
 import dev.ringo.embedded.Services;
+import dev.ringo.format.EntryId;
 import dev.ringo.format.Metadata;
 import dev.ringo.format.file.ChunkFile;
 import dev.ringo.model.Codec;
@@ -23,6 +24,7 @@ import dev.ringo.model.TableOptions;
 import dev.ringo.model.Version;
 import dev.ringo.node.Main;
 import dev.ringo.node.cli.ExitCode;
+import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.objects.Attributes;
 import dev.ringo.objects.Bucket;
 import dev.ringo.objects.Upload;
@@ -40,6 +42,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -53,6 +56,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 @Tag("system")
 final class SalvageTest {
@@ -340,6 +344,9 @@ final class SalvageTest {
     assertThat(salvage(stale, one, "--only", "events", "--as", "partial"))
         .as("the first chunk is missing")
         .isEqualTo(ExitCode.FAILED);
+    Directories.delete(ChunkFile.of(one, BUCKET, 0));
+    salvage(one, "--only", "bucket", "--as", "partless");
+    assertThat(entries("partless")).as("an object without its first part").isEmpty();
     Files.writeString(one.resolve("erased"), "damaged line\n");
     assertThat(salvage(one, "--only", "bucket", "--as", "refused")).isEqualTo(ExitCode.FAILED);
     assertThat(names()).doesNotContain(DomainName.of("refused"));
@@ -376,7 +383,7 @@ final class SalvageTest {
   }
 
   @Test
-  void onlyCommittedDeletionsAreImported() throws IOException {
+  void onlyCommittedDeletionsOfKnownValuesAreImported() throws IOException {
     start(1);
     putObject("deleted", "1");
     putObject("overwritten", "1");
@@ -395,6 +402,24 @@ final class SalvageTest {
     Directories.delete(tail);
     assertThat(salvage(lost)).isZero();
     assertThat(entries("bucket")).containsExactly("new=1", "overwritten=2");
+
+    Directories.delete(lost);
+    before = stopAndCopy(0, "before");
+    cluster.restart(0);
+    putObject("native", "1");
+    deleteObject("native");
+    putObject("new", "2");
+    lost = rollBackTo(before);
+    EntryId earlier = EntryId.at(Instant.now().getEpochSecond() - 600);
+    CommandLine.populateCommand(
+            new GatewayClient(), "--url", cluster.node(via).gateway().toString())
+        .post("/mon/data/bucket/native?restore=" + earlier)
+        .with("Content-Type", "application/octet-stream")
+        .send("unseen".getBytes(UTF_8))
+        .text();
+    int code = salvage(lost);
+    assertThat(entries("bucket")).contains("native=unseen", "native=1");
+    assertThat(code).isEqualTo(ExitCode.CONFLICT);
   }
 
   @Test

@@ -16,11 +16,12 @@ import dev.ringo.node.cli.remote.Paths;
 import dev.ringo.node.cli.remote.Retries;
 import dev.ringo.objects.EntryKind;
 import dev.ringo.objects.ObjectEntry;
-import dev.ringo.objects.Upload;
+import dev.ringo.objects.PartList;
 import dev.ringo.objects.search.Positions;
 import dev.ringo.replication.ChunkInfo;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Restores the entries that a domain lacks, in order and with their ids. An entry is appended only
@@ -68,9 +70,6 @@ final class DomainSalvage {
   private final StoredIds stored;
   private final Collection<List<Replica>> chunks;
   private final SalvageReport report;
-
-  /** The multipart uploads of which a part was not imported. */
-  private final Set<EntryId> brokenUploads = new HashSet<>();
 
   private boolean isMarkedAsBucket;
   private boolean hasMarkedEnded;
@@ -127,7 +126,10 @@ final class DomainSalvage {
         } else {
           batch.add(entry);
           bytes += entry.frame().length() + entry.metadata().size();
-          if (isLarge(entry) || batch.size() == BATCH_ENTRIES || bytes >= BATCH_BYTES) {
+          if (isLarge(entry)
+              || isManifest(entry)
+              || batch.size() == BATCH_ENTRIES
+              || bytes >= BATCH_BYTES) {
             importBatch(info, batch);
             batch.clear();
             bytes = 0;
@@ -143,12 +145,17 @@ final class DomainSalvage {
     return entry.external().isPresent() || entry.frame().length() > EntryStream.MAX_IN_MEMORY;
   }
 
+  private static boolean isManifest(Entry entry) {
+    return describe(entry).kind() == EntryKind.MANIFEST;
+  }
+
   private static ObjectEntry describe(Entry entry) {
     return new ObjectEntry(entry.id(), entry.chunk(), 0, entry.metadata());
   }
 
   /**
-   * Imports entries of which only the last may be large. Each attempt first reads what has changed.
+   * Imports entries of which only the last may be large or a manifest. Each attempt first reads
+   * what has changed.
    */
   private void importBatch(ChunkInfo chunk, List<Entry> batch) throws IOException {
     List<Entry> missing = selectMissing(batch);
@@ -160,8 +167,10 @@ final class DomainSalvage {
         last.external().isPresent()
             ? source.findIntact(chunk, last.external().get())
             : Optional.empty();
-    if (last.external().isPresent() && blob.isEmpty()) {
-      skip(missing.remove(missing.size() - 1), Outcome.DAMAGED);
+    if ((last.external().isPresent() && blob.isEmpty())
+        || (isManifest(last) && lacksPart(last, blob, missing) && !isEndedInSource(last))) {
+      missing.remove(missing.size() - 1);
+      report.add(Outcome.DAMAGED, last.key());
     }
     for (Retries retries = new Retries(); ; ) {
       stored.refresh(key -> {});
@@ -174,6 +183,25 @@ final class DomainSalvage {
       }
     }
     onImported(missing);
+  }
+
+  /** Whether a part of a multipart object is neither in the cluster nor in its manifest's batch. */
+  private boolean lacksPart(Entry manifest, Optional<StoredBlob> blob, List<Entry> batch)
+      throws IOException {
+    Set<EntryId> inBatch =
+        batch.stream().map(it -> describe(it).origin()).collect(Collectors.toSet());
+    try (InputStream value = open(manifest, blob)) {
+      for (PartList.Item part : PartList.decode(value.readAllBytes()).items()) {
+        if (!inBatch.contains(part.origin()) && !stored.contains(manifest.key(), part.origin())) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static InputStream open(Entry entry, Optional<StoredBlob> blob) throws IOException {
+    return blob.isPresent() ? blob.get().open() : new ByteArrayInputStream(entry.value());
   }
 
   /** Returns the entries to import, and reports the others. */
@@ -190,10 +218,7 @@ final class DomainSalvage {
         stored.markReached(key, described);
         report.add(Outcome.PRESENT, key);
       } else if (!mayAppend) {
-        skip(entry, isEndedInSource(entry) ? Outcome.PRESENT : Outcome.CONFLICTING);
-      } else if (described.kind() == EntryKind.MANIFEST
-          && Upload.idOf(described).filter(brokenUploads::contains).isPresent()) {
-        skip(entry, Outcome.DAMAGED);
+        report.add(isEndedInSource(entry) ? Outcome.PRESENT : Outcome.CONFLICTING, key);
       } else {
         continued.add(ByteBuffer.wrap(key));
         if (StoredIds.endsNullVersion(described)) {
@@ -236,6 +261,7 @@ final class DomainSalvage {
       // A copy or a rebuilt domain takes all of the newest log, as an election would.
       return followsInLog
           && stored.hasReachedNullVersion(key)
+          && (described.kind() != EntryKind.DELETION || stored.hasReachedNativeValues(key))
           && (isCommitted || (!target.isOriginal() && !isDiscarded));
     }
     return followsInLog || stored.isLaterThanNewest(key, described.origin());
@@ -267,13 +293,6 @@ final class DomainSalvage {
     return Positions.of(entry.chunk(), entry.index());
   }
 
-  private void skip(Entry entry, Outcome reason) {
-    report.add(reason, entry.key());
-    if (describe(entry).kind() == EntryKind.PART) {
-      Upload.idOf(describe(entry)).ifPresent(brokenUploads::add);
-    }
-  }
-
   private void send(List<Entry> entries, Optional<StoredBlob> blob) throws IOException {
     if (!isMarkedAsBucket
         && entries.stream().anyMatch(it -> !describe(it).attributes().isNative())) {
@@ -302,7 +321,7 @@ final class DomainSalvage {
           large.id(),
           large.key(),
           large.metadata(),
-          blob.isPresent() ? blob.get().open() : new ByteArrayInputStream(large.value()),
+          open(large, blob),
           blob.isPresent() ? blob.get().length() : large.value().length);
     }
   }
@@ -311,12 +330,14 @@ final class DomainSalvage {
   private void onImported(List<Entry> entries) throws IOException {
     Map<ByteBuffer, Integer> expected = new HashMap<>();
     for (Entry entry : entries) {
-      stored.markReached(entry.key(), describe(entry));
       report.add(Outcome.IMPORTED, entry.key());
       expected.merge(ByteBuffer.wrap(entry.key()), 1, Integer::sum);
     }
     stored.refresh(
         key -> expected.computeIfPresent(ByteBuffer.wrap(key), (same, count) -> count - 1));
+    for (Entry entry : entries) {
+      stored.markReached(entry.key(), describe(entry));
+    }
     expected.forEach(
         (key, count) -> {
           if (count < 0) {

@@ -70,7 +70,7 @@ public final class SalvageCommand implements Callable<Integer> {
       names = "--temp",
       paramLabel = "DIR",
       defaultValue = "${sys:java.io.tmpdir}",
-      description = "Where to keep temporary files: about 200 bytes per entry of a domain.")
+      description = "Where to keep temporary files: about 300 bytes per entry of a domain.")
   private Path temp;
 
   @Mixin private GatewayClient gateway;
@@ -207,7 +207,11 @@ public final class SalvageCommand implements Callable<Integer> {
                 Collectors.groupingBy(it -> it.info().number(), TreeMap::new, Collectors.toList()));
     Predicate<Long> isExpired =
         it -> listing.expiryOf(original).has(it) || source.isExpired(info.at(it));
-    long absent = target.has(original) ? 0 : absentFrom(chunks).filter(isExpired.negate()).count();
+    // A table that an earlier run has rebuilt looks like its original.
+    long absent =
+        target.has(original) && !info.isTable()
+            ? 0
+            : absentFrom(chunks).filter(isExpired.negate()).count();
     if (absent > 0) {
       report.notice(absent + " chunks are in none of the directories");
       // A copy beside its original is usually partial.

@@ -37,6 +37,8 @@ final class StoredIds implements AutoCloseable {
     REACHED,
     NEWEST_OVERWRITE,
     REACHED_OVERWRITE,
+    NATIVE_COUNT,
+    REACHED_NATIVE_COUNT,
     REMOVED,
     LAST_DELETION,
     LAST_OVERWRITE
@@ -89,6 +91,9 @@ final class StoredIds implements AutoCloseable {
     map.put(hash(Field.ID, key, id.value()), 1);
     map.put(hash(Field.MOVED_ID, key, id.movedTo(0).value()), 1);
     map.put(hash(Field.NEWEST, key, 0), id.value());
+    if (entry.attributes().isNative()) {
+      increment(hash(Field.NATIVE_COUNT, key, 0));
+    }
     if (endsNullVersion(entry)) {
       map.put(hash(Field.NEWEST_OVERWRITE, key, 0), id.value());
     }
@@ -115,9 +120,22 @@ final class StoredIds implements AutoCloseable {
   /** Records that the salvaged log was read up to an entry that the cluster has. */
   void markReached(byte[] key, ObjectEntry entry) throws IOException {
     map.put(hash(Field.REACHED, key, log), entry.origin().value());
+    if (entry.attributes().isNative() && containsAlias(key, entry.origin())) {
+      increment(hash(Field.REACHED_NATIVE_COUNT, key, log));
+    }
     if (endsNullVersion(entry)) {
       map.put(hash(Field.REACHED_OVERWRITE, key, log), entry.origin().value());
     }
+  }
+
+  private void increment(long counter) throws IOException {
+    map.put(counter, map.get(counter) + 1);
+  }
+
+  /** Whether the salvaged log has passed all of the key's native values, which a deletion ends. */
+  boolean hasReachedNativeValues(byte[] key) throws IOException {
+    return map.get(hash(Field.NATIVE_COUNT, key, 0))
+        == map.get(hash(Field.REACHED_NATIVE_COUNT, key, log));
   }
 
   boolean mayHaveNullVersion(byte[] key) throws IOException {
