@@ -410,13 +410,14 @@ final class Archiver {
   }
 
   private void copy(Piece piece, Predicate<Entry> selected, OutputStream out) throws IOException {
-    try (BackupEntries saved = new BackupEntries(archive, List.of(piece), 0)) {
-      for (Optional<Entry> next = saved.next(); next.isPresent(); next = saved.next()) {
-        if (selected.test(next.get())) {
-          ReadRateLimit.UNLIMITED.copy(next.get(), out);
-        }
-      }
-    }
+    BackupEntries.forEach(
+        archive,
+        List.of(piece),
+        entry -> {
+          if (selected.test(entry)) {
+            entry.copyTo(out);
+          }
+        });
     out.write(EntryStream.end());
   }
 

@@ -2,22 +2,23 @@ package dev.ringo.node.backup;
 
 import dev.ringo.node.backup.Backup.Piece;
 import dev.ringo.node.bulk.Entry;
+import dev.ringo.node.bulk.EntryIterator;
 import dev.ringo.node.bulk.EntryStream;
 import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.retention.PublicGrant.Action;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
  * The entries of a domain or table in a backup, in the order in which they were read. Omits those
  * after the damage in a damaged object, and all of an object that was replaced by another.
  */
-final class BackupEntries implements AutoCloseable {
+final class BackupEntries implements EntryIterator {
 
   private final Archive archive;
   private final Iterator<Piece> pieces;
@@ -50,8 +51,8 @@ final class BackupEntries implements AutoCloseable {
     return position;
   }
 
-  /** Returns the next entry, or empty at the end. */
-  Optional<Entry> next() throws IOException {
+  @Override
+  public Optional<Entry> next() throws IOException {
     while (position < end || pieces.hasNext()) {
       if (position == end) {
         close();
@@ -78,13 +79,8 @@ final class BackupEntries implements AutoCloseable {
   }
 
   /** Passes all entries of some pieces to a consumer, which need not read their values. */
-  static void forEach(Archive archive, List<Piece> pieces, Consumer<Entry> consumer)
-      throws IOException {
-    try (BackupEntries entries = new BackupEntries(archive, pieces, 0)) {
-      for (Optional<Entry> next = entries.next(); next.isPresent(); next = entries.next()) {
-        consumer.accept(next.get());
-      }
-    }
+  static void forEach(Archive archive, List<Piece> pieces, Action consumer) throws IOException {
+    new BackupEntries(archive, pieces, 0).drain(consumer);
   }
 
   /** Returns the number of a piece's entries that are readable and selected. */

@@ -15,9 +15,11 @@ import dev.ringo.node.cli.remote.Reply;
 import dev.ringo.node.cli.remote.Retries;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -175,7 +177,7 @@ final class DomainRestore {
     List<Map<?, ?>> replicas = replicas();
     Map<Long, Long> last = Reply.maxPerChunk(replicas, "last").descendingMap();
     for (Map.Entry<Long, Long> chunk : last.entrySet()) {
-      Optional<EntryId> end = lastEntry(chunk.getKey(), chunk.getValue());
+      Optional<Entry> end = lastEntry(chunk.getKey(), chunk.getValue());
       if (end.isPresent()) {
         return positionOf(end.get(), entriesIn(replicas));
       }
@@ -192,37 +194,53 @@ final class DomainRestore {
   }
 
   /**
-   * Fails if the domain has fewer entries than the backup up to a position, not counting erased and
-   * expired ones. A gap cannot be filled, as entries are only appended.
+   * Fails if the domain has fewer entries than the backup up to a position, not counting erased,
+   * compacted and expired ones. A gap cannot be filled, as entries are only appended.
    */
   private void requireNoGap(long end) throws IOException {
     long expired = expiredChunks();
-    Optional<EntryId> first = Optional.empty();
+    DomainPosition first = DomainPosition.at(expired, 1);
+    boolean isBucket = part.bucketQuery().isPresent();
+    SupersededEntries compacted = new SupersededEntries(() -> entriesFrom(first));
     long missing = 0;
-    try (DomainEntries entries =
-        new DomainEntries(
-            gateway, path + "?raw", DomainPosition.at(expired + ":1"), false, "&skip-expired")) {
-      for (Optional<Entry> next = entries.next(); next.isPresent(); next = entries.next()) {
-        first = first.isPresent() ? first : next.map(Entry::id);
-        missing -= erased.test(next.get()) ? 0 : 1;
+    try (DomainEntries domain = entriesFrom(first);
+        BackupEntries backup = new BackupEntries(archive, part.pieces(), 0)) {
+      Optional<EntryId> previous = Optional.empty();
+      Optional<Entry> held = domain.next();
+      for (Optional<Entry> saved = backup.next();
+          saved.isPresent() && backup.position() <= end;
+          saved = backup.next()) {
+        if (held.isPresent() && mayBeSame(held.get(), saved.get())) {
+          previous = held.map(Entry::id);
+          held = domain.next();
+        } else if ((expired == 0 || previous.isPresent()) && !erased.test(saved.get())) {
+          missing++;
+          if (isBucket) {
+            compacted.add(saved.get(), previous);
+          }
+        }
       }
-    }
-    boolean isRetained = expired == 0;
-    try (BackupEntries entries = new BackupEntries(archive, part.pieces(), 0)) {
-      for (Optional<Entry> next = entries.next();
-          next.isPresent() && entries.position() <= end;
-          next = entries.next()) {
-        isRetained |= next.map(Entry::id).equals(first);
-        missing += isRetained && !erased.test(next.get()) ? 1 : 0;
+      // After an entry that this backup lacks, only the numbers are compared.
+      for (; held.isPresent(); held = domain.next()) {
+        missing -= erased.test(held.get()) ? 0 : 1;
       }
     }
     // Chunks that expired meanwhile look like a gap.
-    if (missing > 0 && expiredChunks() == expired) {
+    if (missing > 0 && !(isBucket && compacted.verify()) && expiredChunks() == expired) {
       throw CommandFailure.failed(
           ("%d entries are missing before its last one, as after a restore from a damaged"
                   + " backup; use --as to restore everything under another name")
               .formatted(missing));
     }
+  }
+
+  private DomainEntries entriesFrom(DomainPosition from) {
+    return new DomainEntries(gateway, path + "?raw", from, false, "&skip-expired");
+  }
+
+  /** A restored entry gets another id if its own is taken. */
+  private static boolean mayBeSame(Entry one, Entry other) {
+    return one.id().mayBeAliasOf(other.id()) && Arrays.equals(one.key(), other.key());
   }
 
   /** Follows the entries, or a lifecycle rule would act on a part of a key's history. */
@@ -250,19 +268,13 @@ final class DomainRestore {
   }
 
   /** Returns the last entry from a chunk on. Reads only the end of the chunk if possible. */
-  private Optional<EntryId> lastEntry(long chunk, long last) throws IOException {
-    Optional<EntryId> found = Optional.empty();
+  private Optional<Entry> lastEntry(long chunk, long last) throws IOException {
+    Optional<Entry> found = Optional.empty();
     for (long back = 8; found.isEmpty(); back *= 100) {
       long from = Math.max(1, last - back);
-      try (DomainEntries entries =
-          new DomainEntries(
-              gateway,
-              path + "?raw",
-              DomainPosition.at(chunk + ":" + from),
-              false,
-              "&skip-expired")) {
+      try (DomainEntries entries = entriesFrom(DomainPosition.at(chunk, from))) {
         for (Optional<Entry> next = entries.next(); next.isPresent(); next = entries.next()) {
-          found = Optional.of(next.get().id());
+          found = next;
         }
       }
       if (from == 1) {
@@ -273,7 +285,7 @@ final class DomainRestore {
   }
 
   /** Returns the position of an entry in the backup, which is near a given one. */
-  private long positionOf(EntryId entry, long near) throws IOException {
+  private long positionOf(Entry entry, long near) throws IOException {
     long position = 0;
     for (Piece piece : part.pieces()) {
       if (position + piece.entries() > near - MAX_COUNT_ERROR) {
@@ -281,13 +293,20 @@ final class DomainRestore {
       }
       position += piece.entries();
     }
+    OptionalLong alias = OptionalLong.empty();
     try (BackupEntries entries = new BackupEntries(archive, part.pieces(), position)) {
       for (Optional<Entry> next = entries.next(); next.isPresent(); next = entries.next()) {
-        if (next.get().id().equals(entry)) {
+        Entry saved = next.get();
+        if (saved.id().equals(entry.id()) && mayBeSame(saved, entry)) {
           return entries.position();
+        } else if (mayBeSame(saved, entry) && saved.valueCrc() == entry.valueCrc()) {
+          alias = OptionalLong.of(entries.position());
         }
       }
     }
-    throw CommandFailure.failed("it contains other data; use --as to restore under another name");
+    return alias.orElseThrow(
+        () ->
+            CommandFailure.failed(
+                "it contains other data; use --as to restore under another name"));
   }
 }

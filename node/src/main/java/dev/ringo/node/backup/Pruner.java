@@ -153,7 +153,8 @@ final class Pruner {
       NavigableMap<Long, List<Piece>> before = byChunk(old);
       NavigableMap<Long, List<Piece>> after = byChunk(now);
       Expiry expiry = listing.expiryOf(now);
-      SupersededEntries superseded = new SupersededEntries(archive, now.pieces());
+      SupersededEntries superseded =
+          new SupersededEntries(() -> new BackupEntries(archive, now.pieces(), 0));
       return old.pieces().stream()
               .filter(piece -> names.contains(piece.object()))
               .filter(piece -> !piece.chunks().allMatch(expiry::has))

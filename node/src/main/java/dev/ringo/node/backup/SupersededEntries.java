@@ -2,36 +2,34 @@ package dev.ringo.node.backup;
 
 import dev.ringo.format.Digests;
 import dev.ringo.format.EntryId;
-import dev.ringo.node.backup.Backup.Piece;
 import dev.ringo.node.bulk.Entry;
+import dev.ringo.node.bulk.EntryIterator;
 import dev.ringo.node.cli.CommandFailure;
+import dev.ringo.node.cli.remote.Retries;
 import dev.ringo.objects.MissingEntries;
 import dev.ringo.objects.ObjectEntry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks that the entries which the newest backup of a bucket lacks were compacted away: it must
- * have the entry that replaced or removed each one. Reads that backup once for each batch of them.
- * Not thread-safe.
+ * Checks that the entries which a copy of a bucket lacks were compacted away: it must have the
+ * entry that replaced or removed each one. Reads that copy once for each batch of them. Not
+ * thread-safe.
  */
 final class SupersededEntries {
   private static final int BATCH_SIZE = 250_000;
 
-  private final Archive archive;
-  private final List<Piece> newest;
+  private final Retries.Attempt<EntryIterator, IOException> copy;
 
   private MissingEntries missing = new MissingEntries();
   private boolean areAllDead = true;
 
-  SupersededEntries(Archive archive, List<Piece> newest) {
-    this.archive = archive;
-    this.newest = newest;
+  SupersededEntries(Retries.Attempt<EntryIterator, IOException> copy) {
+    this.copy = copy;
   }
 
-  /** Adds a missing entry, with the last one before it that the newest backup is known to have. */
+  /** Adds a missing entry, with the last one before it that the copy is known to have. */
   void add(Entry entry, Optional<EntryId> predecessor) {
     missing.add(hashOf(entry), describe(entry), predecessor);
     if (missing.unresolved() >= BATCH_SIZE) {
@@ -39,14 +37,15 @@ final class SupersededEntries {
     }
   }
 
-  /** Returns whether all entries so far are superseded; false if the backup is unreadable. */
+  /** Returns whether all entries so far are superseded; false if the copy is unreadable. */
   boolean verify() {
-    try {
-      for (int i = 0; areAllDead && i < newest.size() && missing.unresolved() > 0; i++) {
-        BackupEntries.forEach(
-            archive, List.of(newest.get(i)), it -> missing.apply(hashOf(it), describe(it)));
+    try (EntryIterator entries = copy.get()) {
+      while (areAllDead && missing.unresolved() > 0) {
+        Optional<Entry> next = entries.next();
+        next.ifPresent(it -> missing.apply(hashOf(it), describe(it)));
+        areAllDead = next.isPresent();
       }
-      areAllDead &= missing.unresolved() == 0;
+
     } catch (IOException | CommandFailure e) {
       areAllDead = false;
     }

@@ -60,21 +60,16 @@ record TableRestore(GatewayClient gateway, Archive archive, Part part, String pa
   /** Returns the hashes of the table's entries. Fails if one of them is not in the backup. */
   private LongHashSet present() throws IOException {
     LongHashSet existing = new LongHashSet();
-    try (TableEntries entries = new TableEntries(gateway, path)) {
-      for (Optional<Entry> next = entries.next(); next.isPresent(); next = entries.next()) {
-        existing.add(hash(next.get().key(), next.get().value().readAllBytes()));
-      }
-    }
-    long found = 0;
+    new TableEntries(gateway, path)
+        .drain(it -> existing.add(hash(it.key(), it.value().readAllBytes())));
+    long[] found = new long[1];
     if (!existing.isEmpty()) {
-      try (BackupEntries entries = new BackupEntries(archive, part.pieces(), 0)) {
-        for (Optional<Entry> next = entries.next(); next.isPresent(); next = entries.next()) {
-          found +=
-              existing.contains(hash(next.get().key(), next.get().value().readAllBytes())) ? 1 : 0;
-        }
-      }
+      BackupEntries.forEach(
+          archive,
+          part.pieces(),
+          it -> found[0] += existing.contains(hash(it.key(), it.value().readAllBytes())) ? 1 : 0);
     }
-    if (found < existing.size()) {
+    if (found[0] < existing.size()) {
       throw CommandFailure.failed("it contains other data; use --as to restore under another name");
     }
     return existing;

@@ -3,6 +3,7 @@ package dev.ringo.node.backup;
 import dev.ringo.http.exchange.Call;
 import dev.ringo.node.backup.Backup.Part;
 import dev.ringo.node.bulk.Entry;
+import dev.ringo.node.bulk.EntryIterator;
 import dev.ringo.node.bulk.TableEntries;
 import dev.ringo.node.cli.remote.GatewayClient;
 import dev.ringo.node.cli.remote.Retries;
@@ -22,12 +23,11 @@ final class TokenRestore {
    * Returns the names of the backup's tokens that the cluster does not have, and may have revoked.
    */
   static Set<String> missing(GatewayClient gateway, Archive archive, Part part) throws IOException {
-    Set<String> present = new Retries().retry(() -> tokensOf(gateway));
-    try (BackupEntries entries = new BackupEntries(archive, part.pieces(), 0)) {
-      Set<String> saved = names(entries::next);
-      saved.removeAll(present);
-      return saved;
-    }
+    Set<String> present =
+        new Retries().retry(() -> names(new TableEntries(gateway, Call.TOKENS + "?backup")));
+    Set<String> saved = names(new BackupEntries(archive, part.pieces(), 0));
+    saved.removeAll(present);
+    return saved;
   }
 
   /** Restores the selected tokens unless their names are taken, and returns their number. */
@@ -48,20 +48,9 @@ final class TokenRestore {
     return restored;
   }
 
-  private static Set<String> tokensOf(GatewayClient gateway) throws IOException {
-    String path = Call.TOKENS + "?backup";
-    try (TableEntries entries = new TableEntries(gateway, path)) {
-      return names(entries::next);
-    }
-  }
-
-  private static Set<String> names(Retries.Attempt<Optional<Entry>, IOException> entries)
-      throws IOException {
+  private static Set<String> names(EntryIterator tokens) throws IOException {
     Set<String> names = new TreeSet<>();
-    for (Optional<Entry> next = entries.get(); next.isPresent(); next = entries.get()) {
-      names.add(new String(next.get().key(), StandardCharsets.UTF_8));
-      next.get().value().readAllBytes();
-    }
+    tokens.drain(token -> names.add(new String(token.key(), StandardCharsets.UTF_8)));
     return names;
   }
 }

@@ -69,24 +69,25 @@ public final class DomainEntries implements EntrySource {
 
   @Override
   public Optional<Entry> next() throws IOException {
-    return nextOfStream()
-        .map(
-            entry ->
-                entry.length() <= EntryStream.MAX_IN_MEMORY
-                    ? entry
-                    : new Entry(
-                        entry.head(),
-                        entry.id(),
-                        entry.key(),
-                        entry.length(),
-                        new BlobStream(entry)));
+    Optional<Entry> next = nextOfStream(follow);
+    if (next.isEmpty() && follow) {
+      // The stream that resumed a blob has ended.
+      close();
+      next = nextOfStream(true);
+    }
+    return next.map(
+        entry ->
+            entry.length() <= EntryStream.MAX_IN_MEMORY
+                ? entry
+                : new Entry(
+                    entry.head(), entry.id(), entry.key(), entry.length(), new BlobStream(entry)));
   }
 
-  private Optional<Entry> nextOfStream() throws IOException {
+  private Optional<Entry> nextOfStream(boolean waits) throws IOException {
     while (true) {
       try {
         if (stream.isEmpty()) {
-          stream = Optional.of(open());
+          stream = Optional.of(open(waits));
         }
         Optional<Entry> found = stream.get().next();
         takeCursorOf(stream.get());
@@ -159,10 +160,11 @@ public final class DomainEntries implements EntrySource {
       throw CommandFailure.temporary("the value of entry " + id + " was corrupted in transit");
     }
 
+    /** Does not follow the domain, or it would wait for an entry that was erased. */
     private void reopen() throws IOException {
       toSkip.remove(id);
       remaining =
-          nextOfStream()
+          nextOfStream(false)
               .filter(entry -> entry.id().equals(id))
               .map(Entry::value)
               .orElseThrow(
@@ -179,18 +181,18 @@ public final class DomainEntries implements EntrySource {
     }
   }
 
-  private EntryStream open() throws IOException {
+  private EntryStream open(boolean waits) throws IOException {
     Request request =
         gateway
             .get(
                 path
                     + (path.contains("?") ? "&from=" : "?from=")
                     + cursor
-                    + (follow ? "&follow" : "")
+                    + (waits ? "&follow" : "")
                     + query)
             .with("Accept", "application/octet-stream")
             .with("Ringo-Long-Values", "true");
-    if (follow) {
+    if (waits) {
       request.within(IDLE_TIMEOUT);
     }
     return new EntryStream(new BufferedInputStream(request.body(), 1 << 16));

@@ -18,6 +18,11 @@ public record Entry(byte[] head, EntryId id, byte[] key, long length, InputStrea
         : Metadata.NONE;
   }
 
+  public int valueCrc() {
+    Frame first = new Frame(head, 0);
+    return new Frame(head, first.has(Frame.VALUE_METADATA) ? first.length() : 0).valueCrc();
+  }
+
   public void copyTo(OutputStream out) throws IOException {
     out.write(head);
     value.transferTo(out);

@@ -1,13 +1,17 @@
 package dev.ringo.node.backup;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
+import dev.ringo.format.Metadata;
 import dev.ringo.format.file.Erasure;
 import dev.ringo.node.CommandRun;
 import dev.ringo.node.FakeGateway;
 import dev.ringo.node.bulk.Entries;
 import dev.ringo.node.cli.ExitCode;
+import dev.ringo.objects.Attributes;
+import dev.ringo.objects.EntryKind;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -608,5 +612,45 @@ final class RestoreCommandTest {
     gateway.on("GET /mon/retention/d", 200, "{\"expired\":0}");
     erase(0xc1, "a");
     assertThat(run("restore", "d").out()).isEqualTo("restored: d, 0 entries\n");
+  }
+
+  @Test
+  void aRestoreResumesAfterAnEntryThatGotAnotherId() {
+    restoredInPart("a", "b");
+    for (String value : List.of("2", "x")) {
+      read(
+          "d?raw&from=0:1&skip-expired",
+          new Entries()
+              .entry("a", "1")
+              .entry(Entries.id("b").afterCollision(), "b".getBytes(UTF_8), value.getBytes(UTF_8))
+              .end("0:3"));
+      CommandRun restore = run("restore", "d");
+      assertThat(restore.out() + restore.err())
+          .contains(value.equals("2") ? "restored: d, 1 entries" : "contains other data");
+    }
+  }
+
+  @Test
+  void compactedObjectsAreNoGapButLiveOnesAre() {
+    gateway.on("GET /mon/retention/d", 200, "{\"bucket\":\"used:1\",\"expired\":0}");
+    restoredInPart("a", "b");
+    read("d?raw&from=0:1", objects("a1", "b2", "a3", "c4"));
+    assertThat(run("backup", "--full").code()).isZero();
+
+    read("d?raw&from=0:1&skip-expired", objects("b2", "a3"));
+    assertThat(run("restore", "d").out()).isEqualTo("restored: d, 1 entries\n");
+    read("d?raw&from=0:1&skip-expired", objects("a1", "a3"));
+    assertThat(run("restore", "d").err()).contains("1 entries are missing");
+  }
+
+  /** Returns unversioned objects, whose keys are the first letters of their values. */
+  private static Entries objects(String... values) {
+    Entries entries = new Entries();
+    for (String value : values) {
+      entries
+          .metadata(Attributes.of(EntryKind.VALUE).asNullVersion().applyTo(Metadata.NONE))
+          .entry(Entries.id(value), value.substring(0, 1).getBytes(UTF_8), value.getBytes(UTF_8));
+    }
+    return entries.end("0:9");
   }
 }

@@ -213,4 +213,26 @@ final class CatCommandTest {
     gateway.on(
         "GET /mon/domains/domain?name=d&detail&chunks=1-" + Integer.MAX_VALUE, status, reply);
   }
+
+  private CommandRun tailWithBreakInBlob(Entries afterBreak) {
+    onNewestReplicas(200, "[]");
+    byte[] broken = Arrays.copyOf(new Entries().entry("b", largeValue()).bytes(), 1000);
+    gateway.on("GET /mon/data/d?from=0:1&follow", get -> FakeGateway.answer(get, 200, broken));
+    stream("d?from=0:1", afterBreak.end("0:2"));
+    stream("d?from=0:2&follow", new Entries().entry("c", "3"));
+    return run("tail d --limit 2");
+  }
+
+  @Test
+  void tailDoesNotWaitForAValueThatWasErasedDuringABreak() {
+    assertThat(tailWithBreakInBlob(new Entries()).err())
+        .contains("was erased or expired while it was read");
+  }
+
+  @Test
+  void tailFollowsAgainAfterAResumedBlob() {
+    assertThat(tailWithBreakInBlob(new Entries().entry("b", largeValue())).out())
+        .hasLineCount(2)
+        .endsWith(Entries.line("c", "3"));
+  }
 }

@@ -19,7 +19,7 @@ public final class Entries {
   }
 
   /** Returns the id that the entry of a key has here. */
-  static EntryId id(String key) {
+  public static EntryId id(String key) {
     return new EntryId(1_795_312_748L << 32 | (key.hashCode() & 0xffffffffL));
   }
 
@@ -36,14 +36,18 @@ public final class Entries {
     return entry(id(key), utf8(key), value);
   }
 
-  Entries entry(EntryId id, byte[] key, byte[] value) {
+  public Entries entry(EntryId id, byte[] key, byte[] value) {
     bytes.writeBytes(Frame.encode(id, 0, key, value));
     return this;
   }
 
   /** Gives the next entry a content type. */
   public Entries type(String type) {
-    bytes.writeBytes(MetadataCodec.toFrame(Metadata.NONE.withType(type)));
+    return metadata(Metadata.NONE.withType(type));
+  }
+
+  public Entries metadata(Metadata ofNext) {
+    bytes.writeBytes(MetadataCodec.toFrame(ofNext));
     return this;
   }
 
